@@ -331,6 +331,7 @@ fn the_fields_of_lists_are_documented() {
             removed_ms: 1,
             kept_until_ms: Some(1),
             is_list: false,
+            is_shared: false,
         },
     );
     let (alias_of, catch_all) = (Some(text("b")), Some(text("c")));

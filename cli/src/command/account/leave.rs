@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use admin_api::{AccountRow, EventReport, LeaveAccount, MissingKind, PreviewLeave, StepEffect, StepRow};
+use admin_api::{AccountRow, EventReport, GetShares, LeaveAccount, MissingKind, PreviewLeave, StepEffect, StepRow};
 use mail_model::{Address, MailboxName};
 use mail_transfer::{CopyOptions, FolderMap, Progress};
 
@@ -23,6 +23,7 @@ const MAIL_KIND: &str = "mail";
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast account leave dora@example.org --dry-run\n  \
     holdfast account leave dora@example.org --to carl@example.org --into Dora\n  \
+    holdfast account leave dora@example.org --hand-over carl@example.org --until 2030-03-31\n  \
     holdfast account leave dora@example.org --reply 'Dora has left. Please write to office@example.org.'\n\n\
     Exits with status 3 if it is done in part. Repeat it with the same options to do the rest: each run replaces the reply and \
     the colleague.")]
@@ -41,6 +42,12 @@ pub(in crate::command) struct Leave {
     /// Also copy all existing mail below this folder of the colleague, and compare the copy
     #[arg(long, value_name = "FOLDER", requires = "to", value_parser = MailboxName::new)]
     into: Option<MailboxName>,
+    /// Let this person open the mailbox with their own password, and file and delete its mail; holdfast shared revoke ends that
+    #[arg(long, value_name = "SUCCESSOR")]
+    hand_over: Option<String>,
+    /// The last day of that access, such as 2026-03-31
+    #[arg(long, value_name = "DAY", requires = "hand_over")]
+    until: Option<String>,
     /// Show the steps, and change nothing
     #[arg(long)]
     dry_run: bool,
@@ -49,13 +56,20 @@ pub(in crate::command) struct Leave {
 pub(super) fn run(global: &Global, client: &AdminClient, leave: &Leave) -> anyhow::Result<ExitCode> {
     let address = leave.address.as_str();
     let reply = match &leave.reply {
-        None if !leave.no_reply => Some(default_reply(&find(global, client, address)?, leave.to.as_deref())),
+        None if !leave.no_reply => Some(default_reply(&find(global, client, address)?, leave)),
         text => text.clone(),
     };
+    if leave.hand_over.is_some() {
+        // An older node would ignore the successor. This call fails there, and says why.
+        let address = address.to_owned();
+        global.block_on(client.call_any(&GetShares { address }))??;
+    }
     let call = LeaveAccount {
         address: address.to_owned(),
         reply,
         colleague: leave.to.clone(),
+        successor: leave.hand_over.clone(),
+        successor_end_date: leave.until.clone(),
     };
     let mut report = match leave.dry_run {
         true => call_for_account(global, client, &PreviewLeave(call))?,
@@ -73,13 +87,16 @@ pub(super) fn run(global: &Global, client: &AdminClient, leave: &Leave) -> anyho
     steps::print_result(global, Changed { what, done }, &text, &report)
 }
 
-fn default_reply(account: &AccountRow, colleague: Option<&str>) -> String {
+fn default_reply(account: &AccountRow, leave: &Leave) -> String {
     let name = account.details.name.as_deref().unwrap_or("The owner of this address");
-    match colleague {
-        Some(colleague) => {
+    match (&leave.to, &leave.hand_over) {
+        (Some(colleague), _) => {
             format!("{name} has left. Your message was forwarded to {colleague}. Please use that address from now on.")
         }
-        None => format!("{name} has left, and nobody reads mail to this address. Your message was not forwarded."),
+        (None, Some(successor)) => format!("{name} has left. Please write to {successor} from now on."),
+        (None, None) => {
+            format!("{name} has left, and nobody reads mail to this address. Your message was not forwarded.")
+        }
     }
 }
 

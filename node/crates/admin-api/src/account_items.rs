@@ -115,6 +115,12 @@ pub struct LeaveAccount {
     /// An address of the account that gets the new mail, too.
     #[serde(default)]
     pub colleague: Option<String>,
+    /// An address of the person who gets access to the mailbox, with the rights `write`. Needs level 25.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub successor: Option<String>,
+    /// The last day of that access, such as `2026-03-31`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub successor_end_date: Option<String>,
 }
 
 /// Finds out what [`LeaveAccount`] would do.

@@ -161,9 +161,9 @@ calls! {
     read PreviewRename, "account/rename/preview" -> EventReport,
         needs Accounts, on [account(0.address), address(0.new_address)], level ACCOUNT_ITEMS;
     change LeaveAccount, "account/leave" -> EventReport,
-        needs Accounts, on [account(address), party(colleague)], level ACCOUNT_ITEMS, retry safe;
+        needs Accounts, on [account(address), party(colleague), party(successor), redirect(successor)], level ACCOUNT_ITEMS, retry safe;
     read PreviewLeave, "account/leave/preview" -> EventReport,
-        needs Accounts, on [account(0.address), party(0.colleague)], level ACCOUNT_ITEMS;
+        needs Accounts, on [account(0.address), party(0.colleague), party(0.successor)], level ACCOUNT_ITEMS;
     change SecureAccount, "account/secure" -> EventReport,
         needs Accounts, on [account(address)], level ACCOUNT_ITEMS, retry safe;
     read PreviewSecure, "account/secure/preview" -> EventReport,
@@ -445,6 +445,18 @@ calls! {
     read GetUsage, "account/usage" -> Vec<(u64, UsageRow)>, needs ViewAccounts, on [account_id(accounts)];
     private ListMailboxes, "mailbox/list" -> Vec<MailboxRow>, needs Support, on [account(address)];
     change SetSpecialUse, "mailbox/use" -> Done, needs Accounts, on [account(address)], retry safe;
+
+    change AddSharedAccount, "shared/add" -> AccountCreated,
+        needs Accounts, on [address(address), grantees(members)], level SHARING;
+    read ListSharedAccounts, "shared/list" -> Page<SharedAccountRow>, needs ViewAccounts, on [rows], level SHARING;
+    change RemoveSharedAccount, "shared/remove" -> EventReport, needs Accounts, on [account(address)], level SHARING;
+    change ConvertAccount, "shared/convert" -> AccessChanged,
+        needs Content, on [account(address)], level SHARING, retry safe;
+    read GetShares, "shared/show" -> SharesReport, needs ViewAccounts, on [account(address)], level SHARING;
+    change GrantAccess, "shared/grant" -> AccessChanged,
+        needs Accounts, on [account(address), grantees(grantee)], level SHARING, retry safe;
+    change RevokeAccess, "shared/revoke" -> AccessChanged,
+        needs Accounts, on [account(address), grantees(grantee)], level SHARING;
 
     read ListTeams, "team/list" -> Page<TeamRow>, needs ViewAccounts, level LDAP;
     change AddTeam, "team/add" -> Done, needs Accounts, on [team(name), address(addresses)], level LDAP;

@@ -58,6 +58,7 @@ mod scripts;
 mod seats;
 mod send_as;
 mod sessions;
+mod shares;
 mod shelves;
 mod sizes;
 mod statistics;
@@ -163,6 +164,10 @@ pub use scripts::{
 pub use seats::ResizeGroups;
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, EndWebSessions, ListAccountSessions, ListSessions, SessionRow, SessionsEnded};
+pub use shares::{
+    AccessChanged, AddSharedAccount, CollectionName, ConvertAccount, GetShares, GrantAccess, GranteeName,
+    ListSharedAccounts, RemoveSharedAccount, RevokeAccess, ShareRow, SharedAccountRow, SharesReport,
+};
 pub use shelves::{
     DrainReply, DrainShelf, GetPurge, GetShelf, ProbeRow, ProbeShelf, PurgeReport, PurgeShelves, RecheckShelf,
     ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfPurgeRow, ShelfReport, TrustShelf,

@@ -49,6 +49,9 @@ pub struct AccountDetails {
     /// Whether the account is a mailing list, and has no owner who logs in.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_list: bool,
+    /// Whether it is a shared account, which people open with their own passwords. Needs level 25.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_shared: bool,
     /// The owner's POSIX attributes. This and the following fields need level 24.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub posix: Option<PosixDetails>,

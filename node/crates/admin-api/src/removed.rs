@@ -71,6 +71,9 @@ pub struct RemovedRow {
     /// Whether the account was a mailing list.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_list: bool,
+    /// Whether it was a shared account.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_shared: bool,
 }
 
 /// Restores a removed account, with its addresses and its mail.
@@ -78,7 +81,7 @@ pub struct RemovedRow {
 pub struct RestoreAccount {
     /// The account's id.
     pub account: u64,
-    /// A new password; the old password was discarded. It is ignored for a mailing list.
+    /// A new password; the old password was discarded. It is ignored for a mailing list and a shared account.
     pub password: Password,
 }
 
@@ -101,6 +104,7 @@ mod tests {
             removed_ms: 1,
             kept_until_ms,
             is_list: false,
+            is_shared: false,
         };
         let all = || {
             vec![

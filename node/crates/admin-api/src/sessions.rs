@@ -41,6 +41,9 @@ pub struct SessionRow {
     pub peer: IpAddr,
     /// When the session logged in, in milliseconds since 1970.
     pub since_ms: u64,
+    /// The other account that the person has logged in as.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub logged_in_as: Option<String>,
 }
 
 /// Ends sessions of an account on the called node.

@@ -1,6 +1,6 @@
 //! The accounts, addresses and domains that a call is about. `on [...]` in `calls.rs` names methods of [`Subjects`].
 
-use crate::{AccountSettings, ImportRow, ListRules, Permission, PosixFields, RemovalTarget, RoleHolder};
+use crate::{AccountSettings, GranteeName, ImportRow, ListRules, Permission, PosixFields, RemovalTarget, RoleHolder};
 
 /// Something that a call names, or a further condition for making the call.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -176,6 +176,16 @@ impl Subjects {
     pub(crate) fn redirect(&mut self, address: &Option<String>) {
         if address.is_some() {
             self.0.push(Subject::Needs(Permission::Content));
+        }
+    }
+
+    /// A team, and everyone, belong to no domain.
+    pub(crate) fn grantees(&mut self, field: &impl Values<GranteeName>) {
+        for grantee in field.values() {
+            match grantee {
+                GranteeName::Account(address) => self.party(address),
+                GranteeName::Team(_) | GranteeName::Everyone => self.cluster(),
+            }
         }
     }
 

@@ -54,6 +54,7 @@ pub(super) fn details(zone: &ClusterZone, summary: &AccountSummary) -> AccountDe
             SourceStatus::Removed => "removed".to_owned(),
         }),
         is_list: summary.kind.is_list(),
+        is_shared: summary.kind.is_shared(),
         posix: person.and_then(|person| person.posix.as_deref()).map(posix::details),
         is_posix_removed: person.is_some_and(|person| person.is_posix_removed),
         ssh_keys: Vec::from_iter(

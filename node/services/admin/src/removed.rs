@@ -26,6 +26,7 @@ pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<Re
             removed_ms: record.removed_ms,
             kept_until_ms: Some(kept_until_ms).filter(|_| !record.is_erased),
             is_list: record.kind.is_list(),
+            is_shared: record.kind.is_shared(),
         }
     };
     Ok(Page {

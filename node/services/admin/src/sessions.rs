@@ -31,6 +31,7 @@ pub(super) fn local_rows(
         protocol: holder.protocol.to_owned(),
         peer: holder.peer,
         since_ms: holder.since_ms,
+        logged_in_as: holder.logged_in_as.map(|address| address.to_string()),
     });
     rows.collect()
 }

@@ -2,6 +2,7 @@
 //!
 //! A logged-in session holds a [`Pass`]. One task per node follows the directory. When an account is disabled, locked or removed,
 //! expires, loses a password, or is switched from an old server, the task revokes the passes of that account that are no longer valid.
+//! The pass of a login as another account also has a task of its own, which revokes it when the person's right there ends.
 //!
 //! Invariants
 //! - Each pass is checked once after it is issued, so a change between the login and the issuing of the pass is not missed.
@@ -27,10 +28,12 @@ use node_base::worker::Worker;
 use tokio::sync::Notify;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
+use tokio_util::task::AbortOnDropHandle;
 
 use self::holders::Holder;
 use super::authenticator::LoggedIn;
 use super::limits::{ACCESS_CHECK_RETRY_DELAY, ACCESS_CHECKS_MAX, ACCOUNT_EXPIRY_CHECK_INTERVAL};
+use super::shared_login;
 
 /// The passes of a node. Cheap to clone.
 #[derive(Clone)]
@@ -73,6 +76,7 @@ pub struct Pass {
     account: AccountId,
     number: u64,
     revoked: CancellationToken,
+    _share_task: Option<AbortOnDropHandle<()>>,
 }
 
 #[async_trait]
@@ -110,6 +114,7 @@ impl Access {
         let record = PassRecord {
             holder: Holder {
                 address: user.address.clone(),
+                logged_in_as: user.shared.as_ref().map(|login| login.standing.address.clone()),
                 protocol,
                 peer,
                 since_ms: now_ms(),
@@ -127,7 +132,17 @@ impl Access {
         registry.pending_checks.entry(user.account).or_insert(Read::Local);
         drop(registry);
         self.shared.check_requested.notify_one();
+        let share_task = user.shared.as_ref().map(|login| {
+            let (directory, revocation) = (self.shared.directory.clone(), revocation.clone());
+            let (person, owner, purpose) = (user.account, login.standing.owner, login.purpose);
+            AbortOnDropHandle::new(tokio::spawn(async move {
+                // The guard also ends the session if the task panics.
+                let _guard = revocation.drop_guard();
+                shared_login::right_ended(&directory, person, owner, purpose).await;
+            }))
+        });
         Pass {
+            _share_task: share_task,
             shared: self.shared.clone(),
             account: user.account,
             number,

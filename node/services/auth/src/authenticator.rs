@@ -36,6 +36,7 @@ use super::post_login::PostLoginWrites;
 use super::proof::{Proof, Purpose, SentPassword, VerifiedProof};
 use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
 use super::scram_offer::ScramOffer;
+use super::shared_login::SharedLogin;
 use super::success_cache::SuccessCache;
 use super::throttle::{Attempt, LoginTarget, Throttle, TrustLevel};
 use super::{app_password, credential};
@@ -59,6 +60,8 @@ pub struct LoggedIn {
     pub app_password: Option<u64>,
     /// The [`cluster_directory::SourceLink::missing_ms`] that the login has seen. Any other one suspends the login.
     pub missing_ms: Option<u64>,
+    /// Set if the person has logged in as another account. All other fields are the person's.
+    pub shared: Option<Box<SharedLogin>>,
 }
 
 impl LoginError {
@@ -393,6 +396,7 @@ impl Authenticator {
             may_use_contacts: true,
             app_password: None,
             missing_ms: account.source.as_ref().and_then(|link| link.missing_ms),
+            shared: None,
         })
     }
 
@@ -704,6 +708,7 @@ fn logged_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
         }),
         app_password,
         missing_ms: missing_ms(record),
+        shared: None,
     }
 }
 

@@ -1,10 +1,10 @@
 //! Password log-in, and the connections on which it is allowed.
 //!
-//! Invariant: a user cannot log in to act as another user.
+//! Invariant: a user logs in as another account only by a share, and never by POP3.
 
 use std::net::IpAddr;
 
-use auth::{LoggedIn, LoginError, Pass, report_denial};
+use auth::{LoggedIn, LoginError, Pass, SharedUse, report_denial, split_login_name};
 use line_wire::{AuthPolicy, Tls};
 use mail_model::{Address, PlainCredentials};
 use net::budget::ReachedLimit;
@@ -40,6 +40,10 @@ pub fn auth_policy(connection: &Connection, context: &SessionContext) -> AuthPol
 
 /// The value of [`LoginClient::protocol`] on the IMAP ports.
 pub const IMAP: &str = "imap";
+/// The same on the submission ports.
+pub const SMTP: &str = "smtp";
+/// The same on the ManageSieve port.
+pub const MANAGESIEVE: &str = "managesieve";
 
 /// A client that wants to log in.
 #[derive(Clone, Copy)]
@@ -68,8 +72,27 @@ impl LoginClient<'_> {
             authcid,
             password,
         } = credentials;
-        let user = self.context.auth.log_in(authcid, password, self.peer()).await;
-        self.admit(authcid, user.and_then(|user| check_authzid(authzid, authcid, user)))
+        let (_, person) = split_login_name(authcid);
+        let user = match self.context.auth.log_in(person, password, self.peer()).await {
+            Ok(user) => self.authorize(authzid, authcid, user).await,
+            Err(error) => Err(error),
+        };
+        self.admit(person, user)
+    }
+
+    /// Opens the other account that `authzid` or the login name asks for, if any. `user` has proved to be the person in `name`.
+    pub(crate) async fn authorize(self, authzid: &str, name: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
+        let Some(owner) = requested_owner(authzid, name, &user.address)? else {
+            return Ok(user);
+        };
+        let purpose = match self.protocol {
+            IMAP => Some(SharedUse::Mail),
+            SMTP => Some(SharedUse::Sending),
+            MANAGESIEVE => Some(SharedUse::Filters),
+            _ => None,
+        };
+        // Boxed to keep the session's future small.
+        Box::pin(self.context.auth.log_in_as(user, owner, purpose)).await
     }
 
     /// The last step of every log-in. Issues a pass if the account may have another connection, and logs a refusal. `name` is the
@@ -86,11 +109,14 @@ impl LoginClient<'_> {
     }
 }
 
-/// Returns `user`, who has proved the password of `authcid`. Fails if `authzid` names somebody else.
-pub(crate) fn check_authzid(authzid: &str, authcid: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
-    match is_same_user(authzid, authcid, &user.address) {
-        true => Ok(user),
-        false => Err(LoginError::Denied),
+/// The account that the client wants to open in place of the person's, whose primary address is `address`. Fails if `authzid` and
+/// `name` ask for different ones.
+fn requested_owner<'n>(authzid: &'n str, name: &'n str, address: &Address) -> Result<Option<&'n str>, LoginError> {
+    let is_default = is_same_user(authzid, name, address);
+    match split_login_name(name).0 {
+        None => Ok((!is_default).then_some(authzid)),
+        Some(owner) if is_default || authzid.eq_ignore_ascii_case(owner) => Ok(Some(owner)),
+        Some(_) => Err(LoginError::Denied),
     }
 }
 
@@ -105,7 +131,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn authzid_of_another_user_is_rejected() {
+    fn authzid_and_login_name_must_ask_for_the_same_account() {
+        let address = Address::new("ann@a.org").unwrap();
+        for (authzid, name, expected) in [
+            ("", "ann", Ok(None)),
+            ("o@a.org", "ann", Ok(Some("o@a.org"))),
+            ("", "o@a.org*ann", Ok(Some("o@a.org"))),
+            ("o@a.org*ann", "o@a.org*ann", Ok(Some("o@a.org"))),
+            ("O@a.org", "o@a.org*ann", Ok(Some("o@a.org"))),
+            ("bob@a.org", "o@a.org*ann", Err(LoginError::Denied)),
+        ] {
+            assert_eq!(requested_owner(authzid, name, &address), expected, "{authzid} {name}");
+        }
+    }
+
+    #[test]
+    fn authzid_of_another_user_is_recognized() {
         let address = Address::new("ann@a.org").unwrap();
         for same_user in ["", "Ann", "ann@A.org"] {
             assert!(is_same_user(same_user, "ann", &address), "{same_user}");

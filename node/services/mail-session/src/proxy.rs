@@ -53,6 +53,10 @@ impl LoginClient<'_> {
         (user, pass): &Admitted,
         protocol: MailProtocol,
     ) -> Result<Option<ProxiedSession>, LoginError> {
+        // An account is open to others only while its mail is here, wherever the person's own mail is.
+        if user.shared.is_some() {
+            return Ok(None);
+        }
         let (auth, mut stage, deadline) = (&self.context.auth, user.stage, Instant::now() + SWITCH_WAIT_MAX);
         loop {
             let error = match stage {

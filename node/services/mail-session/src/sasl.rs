@@ -15,7 +15,7 @@ mod scram;
 mod tests;
 
 use auth::limits::SCRAM_NONCE_BYTES;
-use auth::{LoggedIn, LoginError, count_login};
+use auth::{LoggedIn, LoginError, count_login, split_login_name};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_directory::Read;
@@ -25,7 +25,7 @@ use mail_model::{LoginExchange, LoginStep, SaslError, read_plain};
 use self::bearer::Bearer;
 use self::gs2::Binding;
 use self::scram::{ClientFirst, ServerFirst};
-use super::login::{Admitted, IMAP, LoginClient, check_authzid};
+use super::login::{Admitted, IMAP, LoginClient};
 
 const OAUTHBEARER: &str = "OAUTHBEARER";
 const XOAUTH2: &str = "XOAUTH2";
@@ -160,7 +160,7 @@ impl LoginClient<'_> {
         let Some(binding) = binding else {
             return self.refuse(&first.name, LoginError::BadBinding);
         };
-        match self.context.auth.salt(&first.name).await {
+        match self.context.auth.salt(split_login_name(&first.name).1).await {
             Ok(salt) => {
                 let nonce = STANDARD.encode(rand::random::<[u8; SCRAM_NONCE_BYTES]>());
                 let server_first = ServerFirst::new(first, &binding, &nonce, salt);
@@ -175,24 +175,41 @@ impl LoginClient<'_> {
         let Some(proof) = first.read_final(response)? else {
             return Ok(self.refuse(name, LoginError::BadBinding));
         };
-        let login_result = self.context.auth.log_in_by_scram(name, proof, self.peer()).await;
-        let login_result =
-            login_result.and_then(|(user, signature)| Ok((check_authzid(&header.authzid, name, user)?, signature)));
+        let (_, person) = split_login_name(name);
+        let login_result = match self.context.auth.log_in_by_scram(person, proof, self.peer()).await {
+            Ok((user, signature)) => {
+                let authorized = self.authorize(&header.authzid, name, user).await;
+                authorized.map(|user| (user, signature))
+            }
+            Err(error) => Err(error),
+        };
         Ok(match login_result {
             Ok((user, signature)) => {
-                let name = name.clone();
+                let name = person.to_owned();
                 challenge(
                     format!("v={}", STANDARD.encode(signature)),
                     ExpectedResponse::ScramEnd { name, user },
                 )
             }
-            Err(error) => Outcome::Ended(self.admit(name, Err(error))),
+            Err(error) => Outcome::Ended(self.admit(person, Err(error))),
         })
     }
 
     async fn log_in_with_token(self, Bearer { name, token }: Bearer) -> Outcome {
         let auth = &self.context.auth;
-        let user = auth.log_in_by_token(&name, &token, self.peer()).await;
+        // The token says who the person is, so the name of a shared account is enough.
+        let (authzid, person) = if auth.is_shared_account(&name).await {
+            (name.as_str(), "")
+        } else {
+            ("", name.as_str())
+        };
+        let user = match auth
+            .log_in_by_token(split_login_name(person).1, &token, self.peer())
+            .await
+        {
+            Ok(user) => self.authorize(authzid, person, user).await,
+            Err(error) => Err(error),
+        };
         match (self.admit(&name, user), auth.issuer()) {
             (Err(error @ LoginError::BadToken(_)), Some(issuer)) => {
                 challenge(issuer.error_challenge(), ExpectedResponse::Refusal(error))

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use auth::LoginError;
 use mail_model::GroupId;
 use mail_session::channel::now;
-use mail_session::login::{Admitted, LoginClient, auth_policy, tls_state};
+use mail_session::login::{Admitted, LoginClient, MANAGESIEVE, auth_policy, tls_state};
 use mail_session::pump::{End, Pump};
 use mail_session::sasl::{Exchange, Outcome};
 use mailstore::Account;
@@ -68,7 +68,7 @@ impl Session {
     fn login_client(&self) -> LoginClient<'_> {
         LoginClient {
             context: &self.context.session,
-            protocol: "managesieve",
+            protocol: MANAGESIEVE,
             connection: &self.pump.channel.connection,
         }
     }
@@ -94,9 +94,14 @@ impl Session {
         let machine = &mut self.pump.machine;
         Ok(match result {
             Ok((user, pass)) => {
-                self.account = Some(self.context.delivery.store.account(user.account, user.group));
+                // The pass ends with the right to manage the other account.
+                let (account, group, address) = match user.shared.map(|login| login.standing) {
+                    Some(standing) => (standing.owner, standing.group, standing.address),
+                    None => (user.account, user.group, user.address),
+                };
+                self.account = Some(self.context.delivery.store.account(account, group));
                 self.pump.channel.admit(pass);
-                machine.log_in(user.address.to_string())
+                machine.log_in(address.to_string())
             }
             Err(LoginError::Denied) => machine.refuse_credentials("name or password is wrong"),
             Err(LoginError::BadToken(_)) => machine.refuse_credentials("the token is not valid"),

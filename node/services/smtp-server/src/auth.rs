@@ -1,7 +1,7 @@
 //! AUTH (RFC 4954).
 
 use auth::LoginError;
-use mail_session::login::{Admitted, LoginClient};
+use mail_session::login::{Admitted, LoginClient, SMTP};
 use mail_session::sasl::Outcome;
 use smtp_wire::{Machine, SaslStep, replies};
 
@@ -11,7 +11,7 @@ impl Session {
     fn login_client(&self) -> LoginClient<'_> {
         LoginClient {
             context: &self.context.session,
-            protocol: "smtp",
+            protocol: SMTP,
             connection: &self.pump.channel.connection,
         }
     }

@@ -125,6 +125,7 @@ impl ConvertAccount {
         openid::delete_bindings(txn, account)?;
         persons::delete_ssh_keys(txn, account)?;
         suspicion::delete_rows(txn, account)?;
+        super::account_recovery::delete_row(txn, account)?;
         shares::delete_received(txn, Grantee::Account(account))?;
         access::emit_access_event(txn, account);
         Ok(ChangeReply::Done)

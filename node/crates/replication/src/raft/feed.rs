@@ -50,8 +50,12 @@ impl FeedHub {
             return Err(subscriber);
         }
         let subscribers = subscriptions.topics.entry(topic).or_default();
-        // On an idle topic, this is the only place that removes closed subscribers.
-        subscribers.retain(|subscriber| !subscriber.is_closed());
+        // On an idle topic, this is the only place that removes closed subscribers. All sessions may follow one topic, so a
+        // long list is scanned only when it is full, and then gets room for as many again.
+        if subscribers.len() <= 1 || subscribers.len() == subscribers.capacity() {
+            subscribers.retain(|subscriber| !subscriber.is_closed());
+            subscribers.reserve(subscribers.len());
+        }
         subscribers.push(subscriber);
         Ok(())
     }

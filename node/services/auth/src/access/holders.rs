@@ -15,6 +15,8 @@ type PassId = (AccountId, u64);
 #[derive(Clone, Debug)]
 pub struct Holder {
     pub address: Address,
+    /// The other account that the person has logged in as.
+    pub logged_in_as: Option<Address>,
     pub protocol: &'static str,
     pub peer: IpAddr,
     /// When the session logged in, in milliseconds since 1970.
