@@ -156,6 +156,14 @@ impl Metrics {
         describe_gauge!("holdfast_build_info", "1, with the version of the program");
         describe_counter!("holdfast_logins_total", "password checks, by outcome");
         describe_counter!(
+            "holdfast_shared_logins_total",
+            "logins as a shared or delegated account"
+        );
+        describe_counter!(
+            "holdfast_shared_sent_copies_total",
+            "copies of sent mail for the Sent folder of a shared or delegated account, by result: filed or failed"
+        );
+        describe_counter!(
             "holdfast_password_resets_total",
             "links that reset a password, by step: sent, not-sent or done"
         );

@@ -196,7 +196,9 @@ fn detail_cell(record: &TraceRow) -> Cell {
         .filtered
         .as_ref()
         .map_or_else(String::new, |text| format!("; {label}{text}"));
-    format!("{detail}{screened}{filtered}").into()
+    let sent_by = record.sent_by.as_ref();
+    let sent_by = sent_by.map_or_else(String::new, |person| format!("; sent by {person}"));
+    format!("{detail}{screened}{filtered}{sent_by}").into()
 }
 
 fn outcome_cell(record: &TraceRow) -> Cell {
@@ -280,6 +282,7 @@ mod tests {
             detail_by_name: Some(format!("{name}@example.org INBOX uid 7")),
             screened: None,
             filtered: None,
+            sent_by: None,
         };
         let formatted = format_by_message(&[record("ann"), record("bob")], 100);
         let lines = [

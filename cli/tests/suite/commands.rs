@@ -435,6 +435,7 @@ fn the_fields_of_lists_are_documented() {
             detail: text("d"),
             bytes: 1,
             filtered: None,
+            sent_by: None,
         },
     );
     let findings = vec![text("f")];

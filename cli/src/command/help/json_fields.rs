@@ -490,7 +490,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `time_ms`, `id`, `node`, `protocol`, `peer`, `sender`, `recipient`, `message_id`, `bytes`, \
          `outcome` (`accepted`, `refused` or `deferred`; of an attempt at another site `sent`, `deferred`, `failed` \
          or `expired`), `detail`, and `detail_by_name` with names for the numbers of account and mailbox; `screened`, \
-         the verdict and its reasons; `filtered`, what the Sieve scripts did.",
+         the verdict and its reasons; `filtered`, what the Sieve scripts did; `sent_by`, who sent it for a shared account.",
     ),
     (
         &[

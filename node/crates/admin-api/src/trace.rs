@@ -67,4 +67,7 @@ pub struct TraceRow {
     /// What the recipient's Sieve scripts have done, with script and line; absent if none has run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filtered: Option<String>,
+    /// The person who has submitted the message, if that person may send for other accounts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sent_by: Option<String>,
 }

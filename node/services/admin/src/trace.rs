@@ -103,6 +103,7 @@ fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
         detail_by_name: Some(by_name),
         screened: record.screened,
         filtered: record.filtered,
+        sent_by: record.sent_by,
     }
 }
 

@@ -23,6 +23,7 @@
 //! | at each end | determine the outcome for each addressee | `outcome` |
 //! | | send a success DSN, if the sender requested one | `transaction::success` |
 //! | | let the filters scan an account's outgoing mail in the background | `transaction::spam_check` |
+//! | | name the person who sends for another account, and file a copy there | `transaction::shared_sender`, `transaction::sent_copy` |
 //! | | reply to the sender | `transaction::answer` |
 //! | | write a line to the delivery log | `transaction::record` |
 //!
@@ -76,6 +77,6 @@ pub use queue::{QueueWorker, queue_row};
 pub use recovery_mail::RecoveryRecipient;
 pub use relay_policy::{RelayPolicy, Relayer, is_site};
 pub use reroute::{Rerouting, reroute};
-pub use sender::{check_sender, is_send_as_host};
+pub use sender::{check_sender, is_send_as_host, send_right};
 pub use traffic_reporter::TrafficReporter;
 pub use transaction::{Answer, Message, Origin, RecipientOutcome, Transaction};

@@ -50,6 +50,13 @@ pub const UNDELIVERABLE_EXPIRY_INTERVAL: Duration = Duration::from_secs(10);
 /// Time that a submission waits for its foreign From field to be recorded.
 pub const FOREIGN_FROM_RECORD_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Time that a submission waits for its copy in the Sent folder of another account. The copy may arrive later.
+pub const SENT_COPY_WAIT: Duration = Duration::from_secs(2);
+/// Attempts to file that copy, before the sender is told that it is missing.
+pub const SENT_COPY_ATTEMPTS_MAX: u32 = 6;
+/// Delay between two such attempts.
+pub const SENT_COPY_RETRY_DELAY: Duration = Duration::from_secs(10);
+
 /// Timeout for reading which recipients an account knows, and for confirming a suspicion.
 pub const SENDING_READ_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for counting an account's recipients in its group, and for a change of its suspicion. It outlasts an election.
@@ -160,7 +167,7 @@ mail_model::limits_table!("node: delivery":
     QUEUE_MOVE_TIMEOUT, QUEUE_MOVE_RETRY_DELAY,
     UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL, QUEUE_CONCURRENCY as "QUEUES_AT_ONCE",
     QUEUE_COUNT_INTERVAL_ROUNDS as "QUEUE_COUNT_TURNS", QUEUE_CHANGE_TIMEOUT as "QUEUE_CHANGED_WITHIN",
-    FOREIGN_FROM_RECORD_TIMEOUT as "FOREIGN_FROM_NOTED_WITHIN",
+    FOREIGN_FROM_RECORD_TIMEOUT as "FOREIGN_FROM_NOTED_WITHIN", SENT_COPY_WAIT, SENT_COPY_ATTEMPTS_MAX, SENT_COPY_RETRY_DELAY,
     SECURITY_NOTICE_WAIT, SECURITY_NOTICE_ATTEMPTS_MAX, SECURITY_NOTICE_RETRY_DELAY, SECURITY_NOTICE_TARGETS_MAX,
     FORWARDING_NOTICE_PERIOD_MS,
     SCRIPT_CACHE_BYTES_MAX, INLINE_SCRIPT_STEPS_MAX, FILTER_TIMEOUT, REDIRECT_HOPS_MAX, REDIRECT_TARGETS_MAX,

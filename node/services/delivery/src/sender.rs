@@ -1,5 +1,5 @@
 //! Checks the addresses that an account may use in the envelope and in the From field: its own (incident i31), those of its
-//! send-as rights, and any address from a host that the policy lists. The envelope sender may also be `<>`, as in read receipts
+//! send-as rights and of its shares, and any address from a host that the policy lists. The envelope sender may also be `<>`, as in read receipts
 //! from mail clients (RFC 8098 3).
 //!
 //! Invariant: a permanent refusal is based on a fresh read of the directory (DESIGN D16).
@@ -10,7 +10,7 @@ use cluster_config::Network;
 use cluster_directory::limits::FOREIGN_FROM_BYTES_MAX;
 use cluster_directory::{Directory, Policy, Read, RecordForeignFrom, Unavailable};
 use mail_message::Author;
-use mail_model::{AccountId, Level, ReversePath};
+use mail_model::{AccountId, Address, Level, ReversePath, SendRight};
 use node_base::clock::now_ms;
 use tokio::time::timeout;
 
@@ -41,24 +41,49 @@ pub async fn check_sender(
     };
     let address = mailbox.address().ok_or(Refusal::SenderNotOwned)?;
     let may_send = is_send_as_host(&directory.policy(Read::Local).await.map_err(try_later)?, peer)
-        || directory.may_send_as(account, &address).await.map_err(try_later)?
+        || send_right(directory, account, &address).await.map_err(try_later)? != SendRight::None
         || is_send_as_host(&directory.policy(Read::Fresh).await.map_err(try_later)?, peer);
     if may_send { Ok(()) } else { Err(Refusal::SenderNotOwned) }
 }
 
+/// How `account` may use `address` as the sender: as its own, or by a share. ReadIndex confirms [`SendRight::None`].
+///
+/// # Errors
+/// When the directory cannot confirm a negative answer.
+pub async fn send_right(
+    directory: &Directory,
+    account: AccountId,
+    address: &Address,
+) -> Result<SendRight, Unavailable> {
+    let is_own = directory.may_send_as(account, address).await;
+    if is_own == Ok(true) {
+        return Ok(SendRight::As);
+    }
+    let shared = |read| Box::pin(directory.sending_standing(account, address, now_ms(), read));
+    let standing = match shared(Read::Local).await? {
+        Some(standing) => Some(standing),
+        None => {
+            is_own?;
+            shared(Read::Fresh).await?
+        }
+    };
+    Ok(standing.map_or(SendRight::None, |standing| standing.send))
+}
+
 /// Checks that `account` may send a message with these authors. A foreign author is recorded, whether or not the policy refuses
-/// it.
+/// it. `has_sender_field` says whether the message has got the field for mail on behalf of another account.
 pub(super) async fn check_authors(
     directory: &Directory,
     account: AccountId,
     peer: IpAddr,
     authors: Vec<Author>,
+    has_sender_field: bool,
 ) -> Result<(), Refusal> {
     let local_policy = directory.policy(Read::Local).await.map_err(try_later)?;
     if is_send_as_host(&local_policy, peer) {
         return Ok(());
     }
-    let (mut from, policy) = match first_foreign(directory, account, authors).await {
+    let (mut from, policy) = match first_foreign(directory, account, authors, has_sender_field).await {
         Ok(Some((from, policy))) if !is_send_as_host(&policy, peer) => (from, policy),
         Err(error) if local_policy.refuses_foreign_from => return Err(try_later(error)),
         Ok(_) | Err(_) => return Ok(()),
@@ -85,11 +110,18 @@ async fn first_foreign(
     directory: &Directory,
     account: AccountId,
     authors: Vec<Author>,
+    has_sender_field: bool,
 ) -> Result<Option<(String, Policy)>, Unavailable> {
     for author in authors {
         let from = match author {
-            Author::Address(address) if directory.may_send_as(account, &address).await? => continue,
-            Author::Address(address) => address.to_string(),
+            Author::Address(address) => match send_right(directory, account, &address).await? {
+                SendRight::OnBehalf if !has_sender_field => {
+                    let reason = "the right to send on behalf was not known when the message began".to_owned();
+                    return Err(Unavailable { reason });
+                }
+                SendRight::OnBehalf | SendRight::As => continue,
+                SendRight::None => address.to_string(),
+            },
             Author::NameOnly(text) | Author::Unreadable(text) => text.replace(char::is_control, " "),
         };
         return Ok(Some((from, directory.policy(Read::Fresh).await?)));
@@ -138,7 +170,7 @@ mod tests {
             ];
             directory.change(SetPolicy { changes }).await.unwrap();
             let boss = Author::Address(address("boss@a.org"));
-            let check = || check_authors(&directory, AccountId(1), peer.into(), vec![boss.clone()]);
+            let check = || check_authors(&directory, AccountId(1), peer.into(), vec![boss.clone()], false);
             assert_eq!(check().await, with_leader);
             group.set(GroupId::SYSTEM, Fault::NoLeader);
             assert_eq!(check().await, without_leader);

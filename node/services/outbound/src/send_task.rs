@@ -194,6 +194,7 @@ impl<P: OutboundEnv> SendTask<P> {
                 remote: remote.map(ToString::to_string),
             },
             filtered: None,
+            sent_by: None,
         });
     }
 }

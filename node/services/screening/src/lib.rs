@@ -202,6 +202,11 @@ impl Screening {
         ContentWriter::new(self.0.config.as_ref().map(|_| self.0.spool_dir.clone()))
     }
 
+    /// Returns a writer that keeps a whole message, even if the site screens nothing.
+    pub fn whole_content_writer(&self) -> ContentWriter {
+        ContentWriter::new(Some(self.0.spool_dir.clone()))
+    }
+
     /// Returns the filter that removes forged Authentication-Results with our name. `None` if we write no results.
     pub fn forged_results_filter(&self) -> Option<ForgedResultsFilter> {
         self.0.senders.as_ref().map(Senders::forged_results_filter)

@@ -1,7 +1,7 @@
 //! MAIL (RFC 5321 3.3): begins a transaction.
 
 use delivery::{Origin, Refusal, Relayer, Transaction, check_sender};
-use mail_model::ReversePath;
+use mail_model::{ReversePath, Rights};
 use smtp_wire::{MailRequest, Profile};
 
 use super::charge::Charge;
@@ -19,20 +19,25 @@ impl Session {
         if let Err(refusal) = self.check_sender(&sender).await {
             return Ok(self.pump.machine.refuse(reply_map::refusal(&refusal))?);
         }
-        let transaction = Transaction::new(
+        let mut transaction = Transaction::new(
             self.context.delivery.clone(),
             self.origin(),
             sender,
             dsn,
             declared_bytes,
         );
+        // A client that has logged in as another account files its own copy there, if it may.
+        let shared = self.user.as_ref().and_then(|user| user.shared.as_ref());
+        if let Some(login) = shared.filter(|login| login.standing.rights.contains(Rights::INSERT)) {
+            transaction.skip_shared_sent_copy(login.standing.owner);
+        }
         self.transaction = Some(transaction);
         // Reset the charge: a message that was deferred at its first BDAT ends without an event.
         self.charge = Charge::None;
         Ok(self.pump.machine.accept()?)
     }
 
-    /// A logged-in user may send only from their own addresses.
+    /// A logged-in user may send only from their own addresses, and from those of their shares.
     async fn check_sender(&self, sender: &ReversePath) -> Result<(), Refusal> {
         let peer = self.pump.channel.connection.peer().ip();
         match (self.profile, &self.user) {

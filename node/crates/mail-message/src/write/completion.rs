@@ -174,6 +174,12 @@ impl MessageRewriter {
         self.header.len() + self.buffered_body.len()
     }
 
+    /// The authors that the client has named, once the header has ended. There is no output before that.
+    #[must_use]
+    pub fn authors(&self) -> Option<&[Author]> {
+        self.default_fields.is_none().then_some(&self.authors[..])
+    }
+
     /// Appends the remaining output to `out`, and returns the authors that the client has named.
     ///
     /// # Errors

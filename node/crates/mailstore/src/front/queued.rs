@@ -452,6 +452,20 @@ impl Mailstore {
         let writer = self.body_writer([target.group]).with_utf8(message.envelope.is_utf8);
         let copied = copy_body(&mut reader, writer).await;
         let body = copied.map_err(|(BatchError::Source(error) | BatchError::Target(error))| error)?;
+        self.deliver_once(&body, message.date, key, target).await
+    }
+
+    /// Delivers a body that was written for the group of `target`, ignoring the quota. Repeats with the same key are stored once.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn deliver_once(
+        &self,
+        body: &Body,
+        date: InternalDate,
+        key: DeliveryKey,
+        target: GeneratedRecipient,
+    ) -> Result<StoredDelivery, StoreError> {
         let recipient = DeliverTo {
             account: target.account,
             downgraded_size: body.downgraded_size(&target.prefix),
@@ -464,11 +478,11 @@ impl Mailstore {
             delivery: DeliveryId(key.0),
             acknowledged_ms: Some(u64::MAX),
             enforces_quota: false,
-            date: message.date,
+            date,
             received_ms: 0,
             recipients: &[recipient],
         };
-        let answer = self.deliver_from_queue(target.group, &body, &transaction).await?.pop();
+        let answer = self.deliver_from_queue(target.group, body, &transaction).await?.pop();
         answer.unwrap_or_else(|| {
             Err(StoreError::Inconsistent(
                 "missing delivery result for a recipient".to_owned(),

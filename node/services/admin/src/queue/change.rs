@@ -139,5 +139,6 @@ pub(super) fn record(context: &DeliveryContext, row: QueueRow, text: &str) -> De
             text: text.to_owned(),
         },
         filtered: None,
+        sent_by: None,
     }
 }

@@ -44,6 +44,9 @@ pub struct DeliveryRecord {
     /// What the recipient's Sieve scripts have done, with script and line; absent if none has run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filtered: Option<String>,
+    /// The person who has submitted the message, if that person may send for other accounts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sent_by: Option<String>,
     /// The outcome.
     #[serde(flatten)]
     pub outcome: LoggedOutcome,
@@ -209,6 +212,7 @@ impl DeliveryRecord {
         }
         self.accounts.truncate(ACCOUNTS_PER_RECORD_MAX);
         truncate_optional(&mut self.helo, NAME_BYTES_MAX);
+        truncate_optional(&mut self.sent_by, NAME_BYTES_MAX);
         truncate_optional(&mut self.message_id, MESSAGE_ID_BYTES_MAX);
         truncate_optional(&mut self.screened, TEXT_BYTES_MAX);
         truncate_optional(&mut self.filtered, TEXT_BYTES_MAX);

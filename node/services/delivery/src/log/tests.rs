@@ -39,6 +39,7 @@ fn record(number: u64, recipient: &str) -> DeliveryRecord {
             first: None,
         },
         filtered: None,
+        sent_by: None,
     }
 }
 

@@ -198,6 +198,7 @@ impl QueueWorker {
             bytes: 0,
             screened: None,
             outcome,
+            sent_by: None,
             filtered: match settled {
                 Settled::Placed(_, filtered) => filtered.clone(),
                 Settled::Undeliverable(_) => None,

@@ -10,6 +10,7 @@ use mailstore::StoreError;
 use mailstore::front::BodyWriter;
 use screening::{ContentWriter, ForgedResultsFilter};
 
+use super::shared_sender::SharedSender;
 use super::submission::Submission;
 use crate::Refusal;
 use crate::limits::FIELDS_READ_BYTES;
@@ -20,6 +21,8 @@ const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
 const STRIPPED_FIELDS: &[&str] = &["Return-Path"];
 /// Removed from the messages of the site's own clients.
 const STRIPPED_RELAY_FIELDS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
+/// Removed from a message on behalf of another account, which gets our Sender field.
+const STRIPPED_ON_BEHALF_FIELDS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc", "Sender"];
 
 /// A message that is being received.
 pub struct Message {
@@ -45,6 +48,8 @@ pub struct Message {
     header_filter: Option<Box<HeaderFilter>>,
     /// Completes a submitted message. `None` once the message is complete.
     submission: Option<Box<Submission>>,
+    /// Set if the submitter may send for other accounts.
+    pub(super) shared_sender: Option<Box<SharedSender>>,
 }
 
 impl Message {
@@ -73,6 +78,7 @@ impl Message {
             forgery_filter: None,
             header_filter: Some(Box::new(HeaderFilter::removing(removed))),
             submission,
+            shared_sender: None,
         }
     }
 
@@ -82,7 +88,23 @@ impl Message {
             content.push(bytes).await;
         }
         let completed = self.submission.as_mut().map(|submission| submission.push(bytes));
+        let submission = self.submission.as_ref().filter(|_| self.shared_sender.is_some());
+        if let Some(authors) = submission
+            .and_then(|submission| submission.authors())
+            .map(<[_]>::to_vec)
+        {
+            Box::pin(self.add_sender_field(&authors)).await;
+        }
         self.store(completed.as_deref().unwrap_or(bytes)).await;
+    }
+
+    /// Begins a message on behalf of another account with its Sender field. Call it before any byte of the header is stored.
+    async fn add_sender_field(&mut self, authors: &[Author]) {
+        let Some(sender) = &mut self.shared_sender else { return };
+        if let Some(field) = sender.see_authors(authors).await {
+            self.header_filter = Some(Box::new(HeaderFilter::removing(STRIPPED_ON_BEHALF_FIELDS)));
+            self.remove_forgeries(field.as_bytes()).await;
+        }
     }
 
     /// Makes a submitted message a duplicate only of those with the same `key` (DESIGN M14).
@@ -103,6 +125,7 @@ impl Message {
             return Ok(Vec::new());
         };
         let submitted = submission.finish()?;
+        Box::pin(self.add_sender_field(&submitted.authors)).await;
         self.store(&submitted.rest).await;
         self.flush().await;
         if let Ok(writer) = &mut self.body {
@@ -160,6 +183,9 @@ impl Message {
         if let Some(scanned) = &mut self.scanned {
             scanned.push(bytes).await;
         }
+        if let Some((_, copy)) = self.shared_sender.as_mut().and_then(|sender| sender.copy.as_mut()) {
+            copy.push(bytes).await;
+        }
         if self.fields.as_mut().is_some_and(|fields| fields.push(bytes)) {
             self.end_header();
         }
@@ -199,13 +225,9 @@ impl Message {
         let mut footprint = self.body.as_ref().map(BodyWriter::footprint).unwrap_or_default();
         footprint.memory_bytes += self.submission.as_deref().map_or(0, Submission::held_bytes);
         footprint.memory_bytes += self.signing.as_deref().map_or(0, Signing::held_bytes);
-        for copy in self
-            .content
-            .iter()
-            .chain(&self.stored)
-            .chain(&self.scanned)
-            .map(|copy| copy.footprint())
-        {
+        let copies = self.content.iter().chain(&self.stored).chain(&self.scanned);
+        let sent_copy = self.shared_sender.as_ref().and_then(|sender| sender.copy.as_ref());
+        for copy in (copies.map(|copy| copy.footprint())).chain(sent_copy.map(|(_, copy)| copy.footprint())) {
             footprint.memory_bytes += copy.memory_bytes;
             footprint.disk_bytes += copy.disk_bytes;
         }

@@ -9,6 +9,8 @@ mod record;
 mod relay_author;
 mod resolve;
 mod screen;
+mod sent_copy;
+mod shared_sender;
 mod spam_check;
 mod submission;
 pub(crate) mod success;
@@ -19,7 +21,7 @@ use std::sync::Arc;
 
 use cluster_directory::Read;
 use futures::future::BoxFuture;
-use mail_model::{AccountId, ForwardPath, GroupId, Level, ListFacts, MessageDsn, RecipientDsn, ReversePath};
+use mail_model::{AccountId, Address, ForwardPath, GroupId, Level, ListFacts, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::DeliveryId;
 use mailstore::command::Enqueued;
 use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
@@ -90,6 +92,10 @@ pub struct Transaction {
     pub(crate) outbound_group: Option<GroupId>,
     /// See [`Self::forbid_failover`].
     may_fail_over: bool,
+    /// See [`Self::skip_shared_sent_copy`].
+    owner_without_copy: Option<AccountId>,
+    /// The submitter's address, if the submitter may send for other accounts. Set when the message data starts.
+    sent_by: Option<Address>,
     /// Whether the message was screened when it first arrived.
     was_screened: bool,
     /// The checks of an unauthenticated client, which run while the message arrives.
@@ -172,6 +178,8 @@ impl Transaction {
             recipients: Vec::new(),
             outbound_group: None,
             may_fail_over: true,
+            owner_without_copy: None,
+            sent_by: None,
             was_screened: false,
             checks: Pending::default(),
             client_name: None,
@@ -315,6 +323,10 @@ impl Transaction {
             wants_success || self.has_list(),
         );
         message.signing = signing;
+        if self.origin.submitter.is_some() {
+            message.shared_sender = Box::pin(self.begin_shared_sender()).await;
+            self.sent_by = message.shared_sender.as_ref().map(|sender| sender.address.clone());
+        }
         message.content = self.begin_screening();
         message.scanned = self.begin_spam_check();
         message.stored = self.begin_filtering().await;
@@ -397,6 +409,12 @@ impl Transaction {
         }
         self.record_settled(&info, &outcomes);
         let answers = self.answers(&outcomes);
+        if let Some(sender) = message
+            .shared_sender
+            .filter(|_| answers.iter().any(Answer::is_accepted))
+        {
+            Box::pin(self.file_sent_copy(*sender, &info)).await;
+        }
         Box::pin(self.send_success_dsns(&outcomes, &answers, &message.beginning.unwrap_or_default(), deadline)).await;
         let open = open.map(|mut open| {
             let acknowledged = self.acknowledged_accounts(&answers);
@@ -418,11 +436,13 @@ impl Transaction {
 
     async fn end_submission(&self, message: &mut Message) -> Result<(), Refusal> {
         let authors = message.end_submission().await?;
-        match self.origin.submitter {
-            Some(account) => check_authors(&self.context.directory, account, self.origin.peer.ip(), authors).await,
-            // A `relay_from` host may use any From address.
-            None => Ok(()),
-        }
+        // A `relay_from` host may use any From address.
+        let Some(account) = self.origin.submitter else {
+            return Ok(());
+        };
+        let has_sender_field = message.shared_sender.as_ref().is_some_and(|sender| sender.is_on_behalf);
+        let peer = self.origin.peer.ip();
+        check_authors(&self.context.directory, account, peer, authors, has_sender_field).await
     }
 
     fn refuse_message(self, message: Message, refusal: Refusal) -> Delivered {

@@ -120,6 +120,7 @@ impl Transaction {
             screened: verdict.map(|verdict| verdict.summary.clone()),
             outcome,
             filtered: None,
+            sent_by: self.sent_by.as_ref().map(ToString::to_string),
         }
     }
 }

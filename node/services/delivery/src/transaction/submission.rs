@@ -53,6 +53,11 @@ impl Submission {
         ready
     }
 
+    /// `None` until the header has ended.
+    pub(super) fn authors(&self) -> Option<&[Author]> {
+        self.rewriter.authors()
+    }
+
     pub(super) fn add_to_key(&mut self, bytes: &[u8]) {
         self.sent_hasher.update(bytes);
     }

@@ -106,5 +106,6 @@ fn record(context: &DeliveryContext, message: &Undeliverable, recipient: String,
         screened: None,
         outcome,
         filtered: None,
+        sent_by: None,
     });
 }

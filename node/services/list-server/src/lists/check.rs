@@ -72,7 +72,9 @@ impl List {
     pub(crate) async fn arrival(&self, facts: ListFacts, header: &[u8], bytes: u64) -> Result<Arrival, ListError> {
         let header = PostHeader::read(header);
         let is_proven = match (&header.author, facts.submitter) {
-            (Some(author), Some(account)) => self.context().directory.may_send_as(account, author).await?,
+            (Some(author), Some(account)) => {
+                delivery::send_right(&self.context().directory, account, author).await? != mail_model::SendRight::None
+            }
             (Some(author), None) if facts.confirmed_author.as_ref() == Some(author) => {
                 Box::pin(self.is_addressed(&facts, &header)).await?
             }

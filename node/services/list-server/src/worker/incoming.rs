@@ -191,6 +191,7 @@ impl List {
             bytes: 0,
             screened: None,
             filtered: None,
+            sent_by: None,
             outcome,
         }
     }

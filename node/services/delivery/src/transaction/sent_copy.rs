@@ -1,0 +1,134 @@
+//! Files a message that a person has sent for another account in that account's Sent folder, so that colleagues do not answer twice.
+//!
+//! Invariants
+//! - The copy is made after the message is accepted, and never changes the reply.
+//! - A message that is submitted twice is filed once. If it cannot be filed, the person gets a notice.
+
+use std::sync::Arc;
+
+use anyhow::{Context, ensure};
+use cluster_directory::Read;
+use futures::StreamExt;
+use mail_model::{AccountId, Address, FlagSet, MailboxName, SpecialUse, SystemFlags};
+use mailstore::command::{Filing, FilterActions, Filtering};
+use mailstore::front::{Freshness, GeneratedRecipient};
+use mailstore::{DeliveryKey, derive_id};
+use screening::{Content, ContentWriter};
+use tokio::time::{sleep, timeout};
+
+use super::record::MessageInfo;
+use super::shared_sender::SharedSender;
+use crate::limits::{SENT_COPY_ATTEMPTS_MAX, SENT_COPY_RETRY_DELAY, SENT_COPY_WAIT};
+use crate::{DeliveryContext, OwnerNotice, Transaction, notify_owner};
+
+/// Tells the readers of the copy who has sent the message. No recipient gets this field.
+const SENT_BY_FIELD: &str = "Holdfast-Sent-By";
+
+struct SentCopy {
+    context: Arc<DeliveryContext>,
+    owner: AccountId,
+    person: AccountId,
+    person_address: Address,
+    key: DeliveryKey,
+    is_utf8: bool,
+}
+
+impl Transaction {
+    /// Files the copy in a task of its own, and waits a moment for it.
+    pub(super) async fn file_sent_copy(&self, sender: SharedSender, info: &MessageInfo) {
+        let Some((owner, content)) = sender.copy else { return };
+        let message_id = info.message_id.clone().unwrap_or_else(|| self.id_text.clone());
+        let parts: [&[u8]; 4] = [
+            b"sent copy",
+            &owner.0.to_be_bytes(),
+            &info.bytes.to_be_bytes(),
+            message_id.as_bytes(),
+        ];
+        let copy = SentCopy {
+            context: self.context.clone(),
+            owner,
+            person: sender.person,
+            person_address: sender.address,
+            key: DeliveryKey(derive_id(&parts)),
+            is_utf8: self.origin.is_utf8(),
+        };
+        let task = tokio::spawn(copy.file_or_report(content, message_id));
+        drop(timeout(SENT_COPY_WAIT, task).await);
+    }
+}
+
+impl SentCopy {
+    async fn file_or_report(self, content: ContentWriter, message_id: String) {
+        let outcome = Box::pin(self.file(content)).await;
+        let result = if outcome.is_ok() { "filed" } else { "failed" };
+        metrics::counter!("holdfast_shared_sent_copies_total", "result" => result).increment(1);
+        let Err(error) = outcome else { return };
+        tracing::warn!(account = %self.owner, %error, "failed to file a sent message in a shared account");
+        let notice = OwnerNotice {
+            key: format!("sent copy {message_id}"),
+            subject: "Your message is missing from the shared Sent folder".to_owned(),
+            text: format!(
+                "Your message <{message_id}> was sent from a shared address. Its copy could not be filed in the Sent folder of \
+                 that account, which may be full, so your colleagues do not see it.\n\nYou can copy it there with your mail client.\n"
+            ),
+        };
+        if let Err(error) = Box::pin(notify_owner(&self.context, self.person, notice)).await {
+            tracing::debug!(account = %self.person, %error, "failed to report a missing copy of a sent message");
+        }
+    }
+
+    async fn file(&self, content: ContentWriter) -> anyhow::Result<()> {
+        let content = content.finish().await?;
+        for _ in 1..SENT_COPY_ATTEMPTS_MAX {
+            if self.attempt(&content).await.is_ok() {
+                return Ok(());
+            }
+            sleep(SENT_COPY_RETRY_DELAY).await;
+        }
+        self.attempt(&content).await
+    }
+
+    async fn attempt(&self, content: &Content) -> anyhow::Result<()> {
+        let (context, account) = (&self.context, self.owner);
+        let record = context.directory.account(account, Read::Local).await?;
+        let group = record.context("the account was removed")?.group;
+        let quota = context.store.account(account, group).quota(Freshness::Latest).await?;
+        ensure!(quota.fits(content.size()), "the account is over its quota");
+        let mut writer = context.store.body_writer([group]).with_utf8(self.is_utf8);
+        let mut chunks = content.chunks(0);
+        while let Some(chunk) = chunks.next().await {
+            writer.push(&chunk?).await?;
+        }
+        let body = writer.finish().await?;
+        let target = GeneratedRecipient {
+            account,
+            group,
+            prefix: format!("{SENT_BY_FIELD}: <{}>\r\n", self.person_address.quoted()).into_bytes(),
+            filtering: Some(into_sent(quota.scripts_version.unwrap_or(0))?),
+        };
+        Box::pin(context.store.deliver_once(&body, context.zone.now(), self.key, target)).await?;
+        Ok(())
+    }
+}
+
+/// What a script would do that files the message as read in the Sent folder.
+fn into_sent(scripts_version: u64) -> anyhow::Result<Filtering> {
+    let filing = Filing {
+        names: vec![MailboxName::new("Sent")?],
+        special_use: Some(SpecialUse::Sent),
+        creates: true,
+        flags: FlagSet {
+            system: SystemFlags::SEEN,
+            ..FlagSet::default()
+        },
+        ..Filing::default()
+    };
+    let actions = FilterActions {
+        copies: vec![filing],
+        ..FilterActions::default()
+    };
+    Ok(Filtering {
+        scripts_version,
+        actions: Some(Box::new(actions)),
+    })
+}
