@@ -8,8 +8,10 @@
 //!
 //! Must not know: HTTP, JSON, what a node does with a call.
 
+use std::borrow::Cow;
 use std::fmt;
 
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -71,8 +73,8 @@ pub trait NodeCall: Serialize + Sync {
     type Reply: DeserializeOwned;
 }
 
-/// A password in a request. `Debug` prints `Password(..)`. The field's name must contain `password` or `secret`, because the
-/// journal omits such fields.
+/// A password in a request. `Debug` prints `Password(..)`. Its schema has the mark `x-secret`, by which the audit log omits a
+/// field.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Password(pub String);
@@ -83,17 +85,98 @@ impl fmt::Debug for Password {
     }
 }
 
+impl JsonSchema for Password {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        "Password".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({"type": "string", "format": "password", "x-secret": true})
+    }
+}
+
 /// Why a call failed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Failure {
     /// The class of failure.
     pub kind: FailureKind,
+    /// The cause, for programs. A released code keeps its meaning.
+    #[serde(default)]
+    pub code: FailureCode,
     /// A human-readable message.
     pub error: String,
 }
 
+impl Failure {
+    /// A failure with the kind that belongs to `code`.
+    #[must_use]
+    pub fn new(code: FailureCode, error: impl fmt::Display) -> Self {
+        let kind = match code {
+            FailureCode::Unavailable | FailureCode::TooManyRequests => FailureKind::Unavailable,
+            FailureCode::OutcomeUnknown => FailureKind::Uncertain,
+            _ => FailureKind::Refused,
+        };
+        let error = error.to_string();
+        Self { kind, code, error }
+    }
+}
+
+/// The cause of a failure.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FailureCode {
+    /// The request, or a value in it, is malformed.
+    Invalid,
+    /// The token is missing, unknown, expired, or not valid from this network.
+    Unauthorized,
+    /// The caller lacks a permission.
+    Forbidden,
+    /// The object does not exist, or is outside the caller's domains.
+    NotFound,
+    /// The name or address is taken.
+    Exists,
+    /// The call needs `holdfast upgrade` first.
+    NeedsUpgrade,
+    /// The request is too large.
+    TooLarge,
+    /// The client has failed to authenticate too often.
+    TooManyRequests,
+    /// A temporary failure. Nothing changed.
+    Unavailable,
+    /// The change may or may not take effect.
+    OutcomeUnknown,
+    /// Any other failure. The message says why.
+    #[default]
+    #[serde(other)]
+    Refused,
+}
+
+impl FailureCode {
+    /// The name in JSON and in the audit log.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Invalid => "invalid",
+            Self::Unauthorized => "unauthorized",
+            Self::Forbidden => "forbidden",
+            Self::NotFound => "not-found",
+            Self::Exists => "exists",
+            Self::NeedsUpgrade => "needs-upgrade",
+            Self::TooLarge => "too-large",
+            Self::TooManyRequests => "too-many-requests",
+            Self::Unavailable => "unavailable",
+            Self::OutcomeUnknown => "outcome-unknown",
+            Self::Refused => "refused",
+        }
+    }
+}
+
 /// The class of a failure, which decides whether to retry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum FailureKind {
     /// The request was rejected. Nothing changed.
@@ -105,7 +188,7 @@ pub enum FailureKind {
 }
 
 /// Gets a node's status and its view of the other nodes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetNode {}
 
 impl NodeCall for GetNode {
@@ -114,7 +197,7 @@ impl NodeCall for GetNode {
 }
 
 /// The reply to [`GetNode`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeReport {
     /// Id of the cluster.
     pub cluster: String,
@@ -213,7 +296,7 @@ pub struct NodeReport {
 }
 
 /// One shelf of a node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShelfRow {
     /// The shelf's name on its node.
     pub name: String,
@@ -238,7 +321,7 @@ pub struct ShelfRow {
 }
 
 /// The state of a shelf.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ShelfState {
     /// The shelf is being opened for the first time since its node started.
@@ -295,7 +378,7 @@ impl ShelfState {
 }
 
 /// One replica and its view of its group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReplicaRow {
     /// The replica's id.
     pub replica: u64,
@@ -317,7 +400,7 @@ pub struct ReplicaRow {
 }
 
 /// One member of a group.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct MemberRow {
     /// The replica.
     pub replica: u64,

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use mail_model::Domain;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{CARDDAV_PATH, Listener, MailRole, ServiceConfig};
@@ -43,7 +44,7 @@ pub fn srv_text(label: &str) -> Option<String> {
 }
 
 /// A node as clients reach it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PublicNode {
     /// The node's name.
     pub name: String,

@@ -12,6 +12,7 @@ use std::{fmt, io};
 
 use mail_model::{ClusterId, NodeId, ShelfId};
 use placement::{Labels, ShelfSite};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::keys::KeyEntry;
@@ -22,10 +23,11 @@ use crate::{BootstrapPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, 
 pub const INVENTORY_FILE: &str = "inventory.toml";
 
 /// A snapshot of the cluster's nodes, shelves and node keys.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Inventory {
     /// The cluster.
     #[serde(with = "id_text")]
+    #[schemars(with = "String")]
     pub cluster: ClusterId,
     /// The time (ms) when the directory was last recovered from one replica, and the directory's change count. A greater value is
     /// newer.
@@ -42,10 +44,11 @@ pub struct Inventory {
 }
 
 /// One node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeEntry {
     /// The id in the node's certificate.
     #[serde(with = "id_text")]
+    #[schemars(with = "String")]
     pub id: NodeId,
     /// The node's name.
     pub name: String,
@@ -56,7 +59,7 @@ pub struct NodeEntry {
 }
 
 /// The address of a node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeEndpoint {
     /// A host name or an IP address.
     pub host: String,
@@ -67,10 +70,11 @@ pub struct NodeEndpoint {
 }
 
 /// One shelf.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShelfEntry {
     /// The id stored on the shelf's disk.
     #[serde(with = "id_text")]
+    #[schemars(with = "String")]
     pub id: ShelfId,
     /// The shelf's name on its node.
     pub name: String,
@@ -82,10 +86,11 @@ pub struct ShelfEntry {
 }
 
 /// A node that was removed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemovedNodeEntry {
     /// The id in the node's certificate.
     #[serde(with = "id_text")]
+    #[schemars(with = "String")]
     pub id: NodeId,
     /// The node's last name. Another node may have the same name now.
     pub name: String,

@@ -16,6 +16,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 use mail_model::NodeId;
 use rustls::pki_types::CertificateDer;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use x509_parser::prelude::{FromDer, X509Certificate};
 
@@ -23,10 +24,11 @@ use crate::limits::KEY_RENEWALS_MAX;
 use crate::{id_text, tls};
 
 /// The key of a node, as registered in the directory.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct KeyEntry {
     /// The node.
     #[serde(with = "id_text")]
+    #[schemars(with = "String")]
     pub node: NodeId,
     /// See [`Lineage::admission`].
     pub admission: u64,

@@ -7,6 +7,7 @@ use std::fmt;
 use std::net::IpAddr;
 
 use mail_model::Domain;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{ClusterConfig, NodeConfig};
@@ -17,7 +18,7 @@ pub const NO_KEY: &str = "v=DKIM1; p=";
 pub const DMARC: &str = "v=DMARC1; p=none";
 
 /// A DKIM signing algorithm.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Algorithm {
     /// Every receiver verifies it.

@@ -16,6 +16,7 @@ mod tests;
 use std::fmt::Display;
 use std::ops::Range;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
@@ -27,7 +28,7 @@ use crate::mail_role::MailRole;
 use crate::oauth::KeySource;
 
 /// One effective setting.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Setting {
     /// Its key, such as `node n1: shelf sun0: path`.
     pub key: String,

@@ -1,9 +1,10 @@
 //! The state of the cluster's backup. Times are in milliseconds since 1970. A run is identified by its start time.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The backup in brief, for `holdfast status`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupSummary {
     /// The backup destination; absent if backup is off.
     pub place: Option<String>,
@@ -12,7 +13,7 @@ pub struct BackupSummary {
 }
 
 /// The archive's state for one group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupGroupRow {
     /// The group's number.
     pub group: u32,
@@ -33,7 +34,7 @@ pub struct BackupGroupRow {
 }
 
 /// A base snapshot: the full state of a group in the archive.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupBaseRow {
     /// When writing the snapshot began.
     pub began_ms: u64,
@@ -51,7 +52,7 @@ pub struct BackupBaseRow {
 }
 
 /// A period for which the archive has no log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupGapRow {
     /// The time of the last archived state before the gap.
     pub after_ms: u64,
@@ -60,7 +61,7 @@ pub struct BackupGapRow {
 }
 
 /// A base snapshot that is being written.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupRunningRow {
     /// The node that writes the snapshot.
     pub node: String,
@@ -69,7 +70,7 @@ pub struct BackupRunningRow {
 }
 
 /// A failure of one node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupErrorRow {
     /// The node that failed.
     pub node: String,

@@ -1,10 +1,11 @@
 //! The use and growth of space. Shelves are named `node/shelf`.
 
 use placement::NodeLoss;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The reply to `GetCapacity`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CapacityReport {
     /// Every shelf that has ever been measured.
     pub shelves: Vec<ShelfCapacityRow>,
@@ -23,7 +24,7 @@ pub struct CapacityReport {
 }
 
 /// The space of one or several shelves.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SpaceRow {
     /// The usable size of the file system.
     pub size_bytes: u64,
@@ -46,7 +47,7 @@ impl SpaceRow {
 }
 
 /// One shelf.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShelfCapacityRow {
     /// The shelf.
     pub shelf: String,
@@ -58,7 +59,7 @@ pub struct ShelfCapacityRow {
 }
 
 /// The shelves of one class.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClassCapacityRow {
     /// The class; absent for the shelves without one.
     pub class: Option<String>,
@@ -68,7 +69,7 @@ pub struct ClassCapacityRow {
 }
 
 /// The accounts whose primary address is in one domain.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainCapacityRow {
     /// The domain.
     pub domain: String,
@@ -79,7 +80,7 @@ pub struct DomainCapacityRow {
 }
 
 /// One account.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountSizeRow {
     /// Its primary address.
     pub address: String,
@@ -90,7 +91,7 @@ pub struct AccountSizeRow {
 }
 
 /// What the permanent loss of a node would mean.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeLossRow {
     /// The node.
     pub node: String,
@@ -99,7 +100,7 @@ pub struct NodeLossRow {
 }
 
 /// A problem with space or classes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum CapacityWarning {
     /// A shelf will soon be full.
@@ -127,7 +128,7 @@ pub enum CapacityWarning {
 }
 
 /// The space of a shelf, as its node measures it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShelfSpaceRow {
     /// The shelf's name on its node.
     pub name: String,

@@ -1,9 +1,10 @@
 //! The certificates that the cluster orders by ACME.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The ordered certificate of one host name.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CertificateRow {
     /// The host name.
     pub name: String,
@@ -18,7 +19,7 @@ pub struct CertificateRow {
 }
 
 /// The state in a [`CertificateRow`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum CertificateState {
     /// The name has a certificate.

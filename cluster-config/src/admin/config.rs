@@ -2,13 +2,14 @@
 
 use std::path::PathBuf;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::compare::TableDigests;
 use crate::settings::Setting;
 
 /// The reply to `GetConfig`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeSettings {
     /// Name of the node.
     pub node: String,
@@ -21,7 +22,7 @@ pub struct NodeSettings {
 }
 
 /// One built-in limit.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LimitRow {
     /// The component that enforces the limit.
     pub part: String,
@@ -48,7 +49,7 @@ impl From<mail_model::Limit> for LimitRow {
 }
 
 /// The state of a node's cluster file, for comparison with other nodes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConfigState {
     /// The settings that the node runs with.
     pub running: TableDigests,
@@ -59,7 +60,7 @@ pub struct ConfigState {
 }
 
 /// The output of `holdfast-node --check-startup`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StartupFindings {
     /// Errors that would keep the node from starting.
     pub fatal: Vec<String>,
@@ -68,7 +69,7 @@ pub struct StartupFindings {
 }
 
 /// The input of `holdfast-node --check-startup`. A running node passes it to the installed program, which may be of another release.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StartupCheck {
     /// The path of the cluster file, against which relative paths are resolved.
     pub file: PathBuf,

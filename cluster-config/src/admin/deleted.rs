@@ -1,9 +1,10 @@
 //! The copies of deleted mail that remain in backups.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A folder that still has copies of deleted messages.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemainingCopiesRow {
     /// The folder's name.
     pub folder: String,

@@ -1,11 +1,12 @@
 //! The keys that sign outgoing mail.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::sending::Algorithm;
 
 /// The reply to `GetDkim`. Empty below level 7.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DkimReport {
     /// The keys, oldest first.
     pub keys: Vec<DkimKeyRow>,
@@ -16,7 +17,7 @@ pub struct DkimReport {
 }
 
 /// One key.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DkimKeyRow {
     /// The key's DKIM selector.
     pub selector: String,
@@ -36,7 +37,7 @@ pub struct DkimKeyRow {
 }
 
 /// How the mail of one domain is signed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DkimDomainRow {
     /// The domain name.
     pub domain: String,

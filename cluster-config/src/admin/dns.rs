@@ -2,12 +2,13 @@
 
 use std::net::SocketAddr;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::NodeCall;
 
 /// Lists this node's connections to the floating addresses. Only another node may call it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListFloatingConnections {}
 
 impl NodeCall for ListFloatingConnections {
@@ -16,7 +17,7 @@ impl NodeCall for ListFloatingConnections {
 }
 
 /// A TCP connection to a floating address.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FloatingConnection {
     /// The floating address, and the port of a listener.
     pub server: SocketAddr,

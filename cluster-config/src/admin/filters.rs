@@ -1,9 +1,10 @@
 //! The status of the mail filters, as seen from each node.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// One host of one filter, seen from one node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FilterRow {
     /// Name of the node.
     pub node: String,
@@ -43,7 +44,7 @@ impl FilterRow {
 }
 
 /// Asks a node to train the filters on its machine with stored messages. It answers before it does. Only another node may call it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrainFilters {
     /// The id of the account.
     pub account: u64,

@@ -1,9 +1,10 @@
 //! The search index. Each node builds its own, and knows only that one.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The state of one node's search index.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct IndexReport {
     /// The setting `search_index` that the node runs with.
     pub is_enabled: bool,
@@ -20,7 +21,7 @@ pub struct IndexReport {
 }
 
 /// The search index on one shelf.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct IndexShelfRow {
     /// The shelf's name on its node.
     pub shelf: String,
@@ -33,7 +34,7 @@ pub struct IndexShelfRow {
 }
 
 /// The state of the search index on a shelf.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum IndexShelfState {
     /// The index is in use.

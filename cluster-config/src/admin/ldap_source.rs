@@ -1,11 +1,12 @@
 //! The state of copying accounts and teams from another directory server, the *source*.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::NodeReport;
 
 /// The reply to `GetSync`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SyncProgress {
     /// The changes to make; 0 while the source is being read.
     pub planned: u64,
@@ -16,7 +17,7 @@ pub struct SyncProgress {
 }
 
 /// What a copy has done, or what it would do. The lists are cut off; the counts are complete.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SyncOutcome {
     /// Whether nothing was written.
     pub dry_run: bool,
@@ -48,7 +49,7 @@ pub struct SyncOutcome {
 }
 
 /// The change of one account or team.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SyncChange {
     /// `add`, `adopt`, `change` or `remove`.
     pub action: String,
@@ -61,7 +62,7 @@ pub struct SyncChange {
 }
 
 /// What one node knows about the source.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SourceReport {
     /// The servers, in the order of the cluster file.
     pub servers: Vec<SourceServerRow>,
@@ -70,7 +71,7 @@ pub struct SourceReport {
 }
 
 /// One server of the source.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SourceServerRow {
     /// Its URL.
     pub url: String,
@@ -79,7 +80,7 @@ pub struct SourceServerRow {
 }
 
 /// The latest copy, by whichever node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LastSync {
     /// When it ended, in milliseconds since 1970; absent if there has been none.
     pub ended_ms: Option<u64>,

@@ -1,9 +1,10 @@
 //! The state of imports, and of comparisons with an old server.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// How far a comparison is.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum VerificationState {
     /// It is still running.
@@ -16,7 +17,7 @@ pub enum VerificationState {
 }
 
 /// The result of comparing an account with the old server.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Verification {
     /// The messages that were read from the old server.
     pub messages: u64,
@@ -31,7 +32,7 @@ pub struct Verification {
 }
 
 /// Interrupted imports, or migrations that fail.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StuckTransfers {
     /// Whether they are imports.
     pub is_import: bool,

@@ -1,9 +1,10 @@
 //! Failing routes to other sites.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A route by which a node fails to send mail to other sites.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RouteFailure {
     /// The smarthost, as `host:port`; absent for direct delivery to MX hosts.
     pub smarthost: Option<String>,

@@ -4,10 +4,11 @@ use std::fmt;
 use std::str::FromStr;
 
 use mail_model::{Address, Domain};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// One queued delivery of a message to one recipient.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct QueueRow {
     /// The id of the transaction, as given in its 250 reply.
     pub id: String,
@@ -73,7 +74,7 @@ impl QueueRow {
 }
 
 /// Why a delivery waits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum QueueReason {
     /// A local mailbox is full.
@@ -133,7 +134,7 @@ impl FromStr for QueueReason {
 
 /// Selects the deliveries that meet all of the filter's conditions. A node rejects unknown fields, because ignoring a condition
 /// would select too much.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct QueueFilter {
     /// Ids of transactions, or Message-IDs without brackets; empty for any.
@@ -195,7 +196,7 @@ fn is_same_address(requested: &str, stored: &str) -> bool {
 }
 
 /// Mail held by a rate limit, or held since the cluster was restored.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HeldRow {
     /// As in [`QueueRow::charged_to`]; empty if `is_restored` is set.
     pub charged_to: String,
@@ -207,7 +208,7 @@ pub struct HeldRow {
 }
 
 /// An account that is suspected of being stolen.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SuspectedAccount {
     /// Its first address.
     pub address: String,
@@ -229,7 +230,7 @@ impl fmt::Display for SuspectedAccount {
 }
 
 /// The amount of retained undeliverable forwarded mail.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UndeliverableMail {
     /// The number of messages. A message counts once for each domain at which it has failed.
     pub messages: u64,
@@ -247,7 +248,7 @@ impl std::iter::Sum for UndeliverableMail {
 }
 
 /// The action of a `ChangeQueue`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum QueueAction {
     /// Makes an extra attempt for local deliveries, and makes remote deliveries due now.
@@ -263,7 +264,7 @@ pub enum QueueAction {
 }
 
 /// The outcome for the selected deliveries.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct QueueChanged {
     /// The number of deliveries that are in their mailboxes now.
     pub delivered: usize,

@@ -1,11 +1,12 @@
 //! What a restore from an archive is to do, and what it has done.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Password, RemainingCopiesRow};
 
 /// Gets the label of an archive. A reply shows that the node can reach the archive.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetLabel {
     /// The location of the archive, as the node sees it.
     pub place: String,
@@ -14,7 +15,7 @@ pub struct GetLabel {
 }
 
 /// Selects the mail to restore, and its destination.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RestoreSpec {
     /// Account addresses; `None` for all accounts in the archived state.
     pub accounts: Option<Vec<String>>,
@@ -48,7 +49,7 @@ pub struct RestoreSpec {
 }
 
 /// Gets the progress of a job.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetRestore {
     /// The job's number.
     pub job: u64,
@@ -60,7 +61,7 @@ pub struct GetRestore {
 }
 
 /// The reply to [`GetRestore`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RestoreReport {
     /// A human-readable description of the current step.
     pub doing: String,
@@ -76,7 +77,7 @@ pub struct RestoreReport {
 }
 
 /// The result of a restore or dry run for one account.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RestoredAccount {
     /// The account's address.
     pub address: String,
@@ -154,7 +155,7 @@ pub struct RestoredAccount {
 }
 
 /// Things of one kind that are not restored, for one reason.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LeftOut {
     /// A noun in the singular, such as `message`, `card` or [`LeftOut::MEMBER`].
     pub kind: String,
@@ -174,7 +175,7 @@ impl LeftOut {
 }
 
 /// A member of a mailing list in the archived state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FormerMember {
     /// The address, with its capitals.
     pub address: String,
@@ -195,7 +196,7 @@ pub struct FormerMember {
 }
 
 /// One folder of the archived state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RestoredFolder {
     /// The folder's name in the archive.
     pub name: String,
@@ -210,7 +211,7 @@ pub struct RestoredFolder {
 }
 
 /// A message whose body the backup lacks.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MissingBodyRow {
     /// The message's folder in the archive.
     pub folder: String,
@@ -223,7 +224,7 @@ pub struct MissingBodyRow {
 }
 
 /// The standard input of `holdfast-node --check-backup`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupCheckInput {
     /// The archive.
     pub archive: GetLabel,
@@ -232,7 +233,7 @@ pub struct BackupCheckInput {
 }
 
 /// The standard output of `holdfast-node --check-backup`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupCheckOutput {
     /// The number of accounts in the latest state.
     pub accounts: u64,

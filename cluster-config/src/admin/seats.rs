@@ -1,9 +1,10 @@
 //! The number of groups, and the number of replicas in each group.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The targets that administrators have set. A target that was never set is absent.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SeatGoalRow {
     /// Replicas of each mail group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -27,7 +28,7 @@ impl From<placement::SeatGoal> for SeatGoalRow {
 }
 
 /// A node's view of the directory of a resized cluster.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SeatsReport {
     /// The targets.
     pub goal: SeatGoalRow,

@@ -1,9 +1,10 @@
 //! The filter of a search in a node's delivery log.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Selects records of the delivery log by time, outcome, sender and recipient. The default selects all.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TraceFilter {
     /// The earliest time, in milliseconds since 1970.
     pub since_ms: Option<u64>,

@@ -1,10 +1,11 @@
 //! The level that a cluster may use.
 
 use mail_model::LevelMark;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A level with the release that it needs.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LevelRow {
     /// The level's number.
     pub level: u32,

@@ -1,9 +1,10 @@
 //! The status of a node's background workers.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// One background worker.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WorkerRow {
     /// The worker's name, such as `queue`.
     pub name: String,
@@ -16,7 +17,7 @@ pub struct WorkerRow {
 }
 
 /// The state of a worker.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum WorkerState {
     /// The worker is working or idle.

@@ -1,18 +1,19 @@
 //! Everything that belongs to a person or acts in their name (DESIGN D44), and what an event such as a rename does to it.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::Password;
 
 /// Lists everything that belongs to an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetAccountItems {
     /// Any address of the account.
     pub address: String,
 }
 
 /// The reply to [`GetAccountItems`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct AccountItems {
     /// All kinds of item that this account can have.
@@ -24,7 +25,7 @@ pub struct AccountItems {
 }
 
 /// A kind of item that could not be read, for example because its group did not answer.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MissingKind {
     /// As [`AccountItem::kind`].
     pub kind: String,
@@ -33,7 +34,7 @@ pub struct MissingKind {
 }
 
 /// One thing that belongs to an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountItem {
     /// The kind of item, such as `alias`. Later releases add kinds.
     pub kind: String,
@@ -44,7 +45,7 @@ pub struct AccountItem {
 }
 
 /// What an event means for an item.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum StepEffect {
     /// The item is changed.
@@ -58,7 +59,7 @@ pub enum StepEffect {
 }
 
 /// One line in the plan of an event.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StepRow {
     /// As [`AccountItem::kind`].
     pub kind: String,
@@ -74,7 +75,7 @@ pub struct StepRow {
 /// What an event has done to an account, or would do. An older node answers a removal or an erasure with the empty report.
 ///
 /// Only a preview has blockers: the call that makes the change is refused instead, and its error names them all.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct EventReport {
     /// The steps, in the order in which they run.
@@ -92,7 +93,7 @@ impl EventReport {
 }
 
 /// Gives an account another primary address. The old one keeps working.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RenameAccount {
     /// Any address of the account.
     pub address: String,
@@ -101,11 +102,11 @@ pub struct RenameAccount {
 }
 
 /// Finds out what [`RenameAccount`] would do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PreviewRename(pub RenameAccount);
 
 /// Locks the account of a person who leaves, and ends its forwarding and its roles. The account keeps its mail.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LeaveAccount {
     /// Any address of the account.
     pub address: String,
@@ -124,11 +125,11 @@ pub struct LeaveAccount {
 }
 
 /// Finds out what [`LeaveAccount`] would do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PreviewLeave(pub LeaveAccount);
 
 /// Stops everything that a thief may have set up with a stolen password. Deletes nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SecureAccount {
     /// Any address of the account.
     pub address: String,
@@ -141,5 +142,5 @@ pub struct SecureAccount {
 }
 
 /// Finds out what [`SecureAccount`] would do. Its password is ignored.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PreviewSecure(pub SecureAccount);

@@ -1,10 +1,11 @@
 //! The moves of accounts between mail groups. All calls can be repeated. A call names at most
 //! [`cluster_config::limits::ACCOUNT_MOVES_PER_CALL`] addresses.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Requests moves. The reply has one item for each address.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StartAccountMoves {
     /// Where the accounts go. The journal sorts the fields by name and cuts a long line, so this one has to come first.
     #[serde(rename = "destination")]
@@ -18,7 +19,7 @@ pub struct StartAccountMoves {
 }
 
 /// Where accounts go.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum MoveTarget {
     /// This mail group.
@@ -28,7 +29,7 @@ pub enum MoveTarget {
 }
 
 /// The reply to [`StartAccountMoves`] for one account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum MoveStart {
     /// The move is recorded. The groups are equal if the account is where it should be.
@@ -45,35 +46,35 @@ pub enum MoveStart {
 }
 
 /// Stops moves that have not switched, and dismisses those that have failed. [`GetAccountMoves`] shows whether it was in time.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StopAccountMoves {
     /// Any address of each account or mailing list.
     pub addresses: Vec<String>,
 }
 
 /// Gets the state of accounts. The reply has one item for each address: `None` if no account has it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetAccountMoves {
     /// Any address of each account or mailing list.
     pub addresses: Vec<String>,
 }
 
 /// Lists a page of the moves that have not ended, or have failed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListAccountMoves {
     /// Lists only accounts with higher ids.
     pub after: Option<u64>,
 }
 
 /// Lists the copies that a group keeps since a restore or recovery, with changes that the live account lacks.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListSupersededCopies {
     /// The group.
     pub group: u32,
 }
 
 /// One such copy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SupersededCopyRow {
     /// The account's id.
     pub account: u64,
@@ -87,7 +88,7 @@ pub struct SupersededCopyRow {
 pub const SUPERSEDED_TRANSFER_PATH: &str = "/v1/mail/superseded";
 
 /// An account and its move. Without a move, both groups are the account's group.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountMoveRow {
     /// The account's id.
     pub account: u64,
@@ -108,7 +109,7 @@ pub struct AccountMoveRow {
 }
 
 /// How far a move is.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum AccountMoveState {
     /// There is no move, and the account's group serves it.
@@ -135,7 +136,7 @@ pub enum AccountMoveState {
 }
 
 /// The figures of a copy. The totals are estimates: they include deleted mail, and count a body once for each of its messages.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CopyProgress {
     /// The bytes that the target has.
     pub copied_bytes: u64,

@@ -1,11 +1,12 @@
 //! Calls that list and create accounts, and set their state, password and quota.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{AccountDetails, Password};
 
 /// Lists a page of accounts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListAccounts {
     /// Lists only accounts with higher ids.
     #[serde(default)]
@@ -13,7 +14,7 @@ pub struct ListAccounts {
 }
 
 /// One account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountRow {
     /// The account's id.
     pub account: u64,
@@ -33,7 +34,7 @@ pub struct AccountRow {
 }
 
 /// Creates an account, or completes an interrupted creation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddAccount {
     /// The address of the new account.
     pub address: String,
@@ -45,7 +46,7 @@ pub struct AddAccount {
 }
 
 /// The reply to [`AddAccount`] and [`RestoreAccount`](crate::RestoreAccount).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountCreated {
     /// The account's id.
     pub account: u64,
@@ -54,7 +55,7 @@ pub struct AccountCreated {
 }
 
 /// Enables or disables login and mail delivery for an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetAccountEnabled {
     /// Any address of the account.
     pub address: String,
@@ -63,7 +64,7 @@ pub struct SetAccountEnabled {
 }
 
 /// Sets the password of an account, and removes its app passwords.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetPassword {
     /// Any address of the account.
     pub address: String,
@@ -72,7 +73,7 @@ pub struct SetPassword {
 }
 
 /// Sets the quota of an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetQuota {
     /// Any address of the account.
     pub address: String,

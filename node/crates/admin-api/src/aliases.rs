@@ -1,9 +1,10 @@
 //! Calls about aliases and catch-all addresses.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists a page of aliases.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListAliases {
     /// Lists only aliases that sort after this one.
     #[serde(default)]
@@ -11,14 +12,14 @@ pub struct ListAliases {
 }
 
 /// Gets the targets of one alias, if it exists.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FindAlias {
     /// The alias address.
     pub address: String,
 }
 
 /// One alias.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AliasRow {
     /// The alias address.
     pub address: String,
@@ -27,7 +28,7 @@ pub struct AliasRow {
 }
 
 /// Creates an alias, or adds targets to it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddAlias {
     /// The alias address.
     pub address: String,
@@ -36,7 +37,7 @@ pub struct AddAlias {
 }
 
 /// Removes targets from an alias. Removes the alias itself if no target remains, or if `targets` is empty.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveAlias {
     /// The alias.
     pub address: String,
@@ -46,7 +47,7 @@ pub struct RemoveAlias {
 }
 
 /// Sets the recipient of mail for a domain's unknown addresses.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetCatchAll {
     /// The domain.
     pub domain: String,

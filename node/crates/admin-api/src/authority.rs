@@ -1,13 +1,14 @@
 //! The call that gets what is needed to issue certificates.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Gets the data needed to issue certificates for the cluster.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetAuthority {}
 
 /// The reply to [`GetAuthority`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Authority {
     /// Id of the cluster.
     pub cluster: String,
@@ -23,7 +24,7 @@ pub struct Authority {
 }
 
 /// The name and id of a node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeIdRow {
     /// The node's name in the cluster file.
     pub name: String,

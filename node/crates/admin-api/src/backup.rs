@@ -1,15 +1,16 @@
 //! Calls about the cluster's backup. Times are in milliseconds since 1970. A run is identified by its start time.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{BackupGroupRow, Password};
 
 /// Gets the backup status known to one node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetBackup {}
 
 /// The reply to [`GetBackup`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupReport {
     /// The backup destination; absent if backup is off.
     pub place: Option<String>,
@@ -26,7 +27,7 @@ pub struct BackupReport {
 }
 
 /// The backup schedule.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupScheduleRow {
     /// When a run begins, in minutes after midnight.
     pub at_minute: u32,
@@ -39,13 +40,13 @@ pub struct BackupScheduleRow {
 }
 
 /// The credential for a backup destination, in base64.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct BackupAccess(pub Password);
 
 /// Gets the archive that this node finds at a destination. Fails if the archive belongs to this cluster and the node cannot write
 /// to the archive.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ProbeArchive {
     /// The address of the destination.
     pub place: String,
@@ -54,7 +55,7 @@ pub struct ProbeArchive {
 }
 
 /// The reply to [`ProbeArchive`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ArchiveRow {
     /// Whether the archive belongs to this cluster.
     pub is_ours: bool,
@@ -68,7 +69,7 @@ pub struct ArchiveRow {
 }
 
 /// Creates an archive at an empty destination.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CreateArchive {
     /// The address of the destination.
     pub place: String,
@@ -81,7 +82,7 @@ pub struct CreateArchive {
 }
 
 /// Sets the backup destination to an existing archive and starts a run. The reply identifies the run.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetBackupDestination {
     /// The address of the destination.
     pub place: String,
@@ -94,11 +95,11 @@ pub struct SetBackupDestination {
 }
 
 /// Starts a run. The reply identifies the run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RunBackup {}
 
 /// Changes the given fields of the [`BackupScheduleRow`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ScheduleBackup {
     /// When a run begins, in minutes after midnight.
     pub at_minute: Option<u32>,
@@ -109,5 +110,5 @@ pub struct ScheduleBackup {
 }
 
 /// Turns backup off. The archive is not deleted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StopBackup {}

@@ -1,20 +1,21 @@
 //! Calls about the use of space, and about the classes of shelves.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Measures the cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetCapacity {
     /// How many of the largest accounts to list.
     pub accounts: usize,
 }
 
 /// Lists the classes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListClasses {}
 
 /// Sets or removes the class of shelves, groups and domains: of all, or of none.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetClass {
     /// The class; `None` removes it.
     pub class: Option<String>,
@@ -27,7 +28,7 @@ pub struct SetClass {
 }
 
 /// One class.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClassRow {
     /// Its name.
     pub class: String,

@@ -1,16 +1,17 @@
 //! Consistency checks, and recovery of a group that has lost its quorum.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Checks the stored data of an account for consistency.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckAccount {
     /// Any address of the account.
     pub address: String,
 }
 
 /// The reply to [`CheckAccount`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckRow {
     /// The account's id.
     pub account: u64,
@@ -23,7 +24,7 @@ pub struct CheckRow {
 }
 
 /// Reads the next few megabytes of an account's messages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckMail {
     /// Any address of the account.
     pub address: String,
@@ -35,7 +36,7 @@ pub struct CheckMail {
 }
 
 /// The reply to [`CheckMail`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MailCheckRow {
     /// One description for each unreadable message.
     pub findings: Vec<String>,
@@ -47,14 +48,14 @@ pub struct MailCheckRow {
 }
 
 /// Checks that the bodies in a mail group are consistent with the messages of all accounts that refer to them.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckGroup {
     /// The group.
     pub group: u32,
 }
 
 /// The reply to [`CheckGroup`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GroupCheckRow {
     /// The group.
     pub group: u32,
@@ -67,14 +68,14 @@ pub struct GroupCheckRow {
 }
 
 /// Compares the state of all replicas of a group at one log entry. Must be sent to the node that leads the group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CompareGroup {
     /// The group.
     pub group: u32,
 }
 
 /// The reply to [`CompareGroup`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CopiesRow {
     /// Replicas that answered.
     pub copies: u64,
@@ -86,7 +87,7 @@ pub struct CopiesRow {
 
 /// Recovers a group that has permanently lost its quorum, using this node's replica. Without `accept_data_loss`, only reports
 /// what the recovery would lose.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RecoverGroup {
     /// The group.
     pub group: u32,
@@ -95,7 +96,7 @@ pub struct RecoverGroup {
 }
 
 /// The reply to [`RecoverGroup`]: the surviving state of the group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GroupRecoveryReport {
     /// The group.
     pub group: u32,

@@ -3,23 +3,24 @@
 use std::path::PathBuf;
 
 use cluster_config::Setting;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::StartupFindings;
 
 /// Gets a node's effective configuration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetConfig {}
 
 /// Checks whether the called node could start with a new cluster file. Changes nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckConfig {
     /// The text of the new file.
     pub text: String,
 }
 
 /// The reply to [`CheckConfig`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConfigCheck {
     /// The path of the cluster file on the node's machine.
     pub file: PathBuf,

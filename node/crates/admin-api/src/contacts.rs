@@ -1,17 +1,18 @@
 //! The address books of an account.
 
 use mail_model::{CardOrigin, CardTag};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists the books of an account. The default book is the first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListBooks {
     /// An address of the account.
     pub account: String,
 }
 
 /// One address book.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddressBook {
     /// Its id.
     pub id: String,
@@ -32,7 +33,7 @@ impl AddressBook {
 }
 
 /// Creates a book, unless one has this title. The reply is its id.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddBook {
     /// An address of the account.
     pub account: String,
@@ -41,7 +42,7 @@ pub struct AddBook {
 }
 
 /// Where a card is.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CardLocation {
     /// The id of its book.
     pub book: String,
@@ -50,7 +51,7 @@ pub struct CardLocation {
 }
 
 /// Reads the next cards of all books. The reply is empty at the end.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReadCards {
     /// An address of the account.
     pub account: String,
@@ -59,7 +60,7 @@ pub struct ReadCards {
 }
 
 /// One card.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StoredCard {
     /// Its book and name.
     pub location: CardLocation,
@@ -73,7 +74,7 @@ pub struct StoredCard {
 
 /// Reads the next checksums of the imported entries whose cards the owner has deleted. The reply has numbered rows of them, and is
 /// empty at the end. Below level 24 there are none.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReadDeletedEntries {
     /// An address of the account.
     pub account: String,
@@ -82,7 +83,7 @@ pub struct ReadDeletedEntries {
 }
 
 /// Stores or deletes cards, regardless of the quota. The reply has an outcome for each. Safe to repeat.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeCards {
     /// An address of the account.
     pub account: String,
@@ -91,20 +92,21 @@ pub struct ChangeCards {
 }
 
 /// A conditional change of one card.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CardChange {
     /// Its book and name.
     pub location: CardLocation,
     /// The tag that it has to have; `None` if it has to be absent.
     pub tag: Option<CardTag>,
     /// Its new vCard. `None` deletes it to undo an import, so a later import adds it again.
+    #[schemars(extend("x-secret" = true))]
     pub vcard: Option<String>,
     /// Its new origins.
     pub origins: Vec<CardOrigin>,
 }
 
 /// The result of a [`CardChange`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum CardChangeOutcome {
     /// It has taken effect.
@@ -116,7 +118,7 @@ pub enum CardChangeOutcome {
 }
 
 /// Selects deleted cards. All conditions must match.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct DeletedCardFilter {
     /// Cards that were deleted at this time or later, in milliseconds since 1970.
@@ -131,7 +133,7 @@ pub struct DeletedCardFilter {
 }
 
 /// Lists the cards that [`UndeleteCards`] would restore.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListDeletedCards {
     /// An address of the account.
     pub account: String,
@@ -142,7 +144,7 @@ pub struct ListDeletedCards {
 }
 
 /// The reply to [`ListDeletedCards`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedCardsReport {
     /// The policy's retention period, in days.
     pub undelete_days: u32,
@@ -153,7 +155,7 @@ pub struct DeletedCardsReport {
 }
 
 /// One deleted card.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedCardSummary {
     /// When it was deleted, in milliseconds since 1970.
     pub deleted_ms: u64,
@@ -166,7 +168,7 @@ pub struct DeletedCardSummary {
 }
 
 /// Restores deleted cards, and their books. Repeating the call creates no duplicates.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UndeleteCards {
     /// An address of the account.
     pub account: String,
@@ -175,7 +177,7 @@ pub struct UndeleteCards {
 }
 
 /// Permanently purges deleted cards.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ForgetCards {
     /// An address of the account.
     pub account: String,
@@ -184,7 +186,7 @@ pub struct ForgetCards {
 }
 
 /// The result of one [`UndeleteCards`] or [`ForgetCards`] call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedCardsOutcome {
     /// Cards restored or purged.
     pub cards: u64,

@@ -1,11 +1,12 @@
 //! Calls that list, restore or purge retained deleted mail.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::RemainingCopiesRow;
 
 /// Selects deleted mail. All conditions must match.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct DeletedFilter {
     /// Mail of this folder and its subfolders, by current or former name.
@@ -35,7 +36,7 @@ pub struct DeletedFilter {
 }
 
 /// Lists the mail that [`Undelete`] would restore.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListDeleted {
     /// An address of the account.
     pub address: String,
@@ -46,7 +47,7 @@ pub struct ListDeleted {
 }
 
 /// The reply to [`ListDeleted`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedReport {
     /// The policy's retention period for deleted mail, in days.
     pub undelete_days: u32,
@@ -65,7 +66,7 @@ pub struct DeletedReport {
 }
 
 /// Mail that was deleted together with a folder, or expunged from that folder.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedFolderRow {
     /// The folder's current name, or the name that it will be restored under.
     pub folder: String,
@@ -82,7 +83,7 @@ pub struct DeletedFolderRow {
 }
 
 /// One deleted message.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedRow {
     /// The folder that the message would be restored to.
     pub folder: String,
@@ -99,7 +100,7 @@ pub struct DeletedRow {
 }
 
 /// Mail that matches a filter but is excluded from the selection.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExcludedMail {
     /// Expunged drafts.
     pub drafts: u64,
@@ -108,7 +109,7 @@ pub struct ExcludedMail {
 }
 
 /// Restores deleted mail. Repeating the call creates no duplicates.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Undelete {
     /// An address of the account.
     pub address: String,
@@ -120,7 +121,7 @@ pub struct Undelete {
 }
 
 /// Permanently purges deleted mail, including every retained copy of that mail.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ForgetDeleted {
     /// An address of the account.
     pub address: String,
@@ -129,7 +130,7 @@ pub struct ForgetDeleted {
 }
 
 /// The result of one [`Undelete`] or [`ForgetDeleted`] call.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedMailOutcome {
     /// Messages restored or purged.
     pub messages: u64,

@@ -1,9 +1,10 @@
 //! Calls about domains and domain aliases.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists a page of domains.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListDomains {
     /// Lists only domains that sort after this one.
     #[serde(default)]
@@ -11,7 +12,7 @@ pub struct ListDomains {
 }
 
 /// One domain.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainRow {
     /// The domain name.
     pub domain: String,
@@ -27,7 +28,7 @@ pub struct DomainRow {
 }
 
 /// Adds a domain.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddDomain {
     /// The domain name.
     pub domain: String,
@@ -37,7 +38,7 @@ pub struct AddDomain {
 }
 
 /// Removes a domain that has no addresses, or a domain alias.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveDomain {
     /// The domain name.
     pub domain: String,

@@ -1,9 +1,10 @@
 //! Calls that read the cluster's journal.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists a page of the cluster's journal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListEvents {
     /// Lists only events with higher numbers; absent for the newest events.
     #[serde(default)]
@@ -13,11 +14,11 @@ pub struct ListEvents {
 }
 
 /// Lists a node's events that are not in the journal yet. The journal accepts no events while the system group has no quorum.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListPendingEvents {}
 
 /// A cluster event.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EventRow {
     /// The event's number in the journal; `None` while only the reporting node has the event.
     #[serde(default)]

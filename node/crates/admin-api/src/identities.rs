@@ -1,9 +1,10 @@
 //! The sender identities that owners set up in webmail or another JMAP client.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Removes Bcc and Reply-To from the identities of an account. The reply has the changed identities as they were before.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClearIdentities {
     /// An address of the account.
     pub address: String,
@@ -14,7 +15,7 @@ pub struct ClearIdentities {
 }
 
 /// One identity.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct IdentityRow {
     /// The sender address.
     pub sender: String,

@@ -1,11 +1,12 @@
 //! The allow and deny lists: site rules, per-account rules and subscribed lists.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::Effect;
 
 /// Adds a rule, or replaces the rule with the same pattern. The reply is the normalized pattern.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetRule {
     /// An address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
@@ -20,7 +21,7 @@ pub struct SetRule {
 }
 
 /// Removes a rule. The reply is the normalized pattern.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveRule {
     /// As in [`SetRule`].
     pub account: Option<String>,
@@ -29,7 +30,7 @@ pub struct RemoveRule {
 }
 
 /// Lists rules, sorted by account and pattern.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ListRules {
     /// The site's rules.
@@ -41,7 +42,7 @@ pub enum ListRules {
 }
 
 /// One rule.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RuleRow {
     /// The first address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
@@ -66,5 +67,5 @@ pub struct RuleRow {
 }
 
 /// Lists the subscribed lists on the called node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListSubscriptions {}

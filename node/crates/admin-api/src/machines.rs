@@ -1,17 +1,18 @@
 //! Calls that add and remove nodes and shelves. Each call is safe to repeat.
 
 use cluster_config::{Inventory, NodeEntry};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Gets the cluster's nodes and shelves.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetInventory {
     /// Whether the node first reads the inventory from a quorum of the system group, and applies that inventory.
     pub is_fresh: bool,
 }
 
 /// Adds a node to the inventory.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddNode {
     /// The node, with its address.
     pub node: NodeEntry,
@@ -22,11 +23,11 @@ pub struct AddNode {
 }
 
 /// A dry run of [`AddNode`]: fails in the same way, and changes nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckNewNode(pub AddNode);
 
 /// Moves all replicas off a node, or cancels the drain.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DrainNode {
     /// The node's name.
     pub node: String,
@@ -37,7 +38,7 @@ pub struct DrainNode {
 }
 
 /// Removes a node permanently.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveNode {
     /// The node's name.
     pub node: String,
@@ -48,7 +49,7 @@ pub struct RemoveNode {
 }
 
 /// Makes the called node create and use a shelf from its cluster file, or update the labels and weight of an existing shelf.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddShelf {
     /// The name of the called node.
     pub node: String,
@@ -59,7 +60,7 @@ pub struct AddShelf {
 }
 
 /// Removes a shelf permanently.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveShelf {
     /// The name of the shelf's node.
     pub node: String,
@@ -70,7 +71,7 @@ pub struct RemoveShelf {
 }
 
 /// The result of removing a node or shelf.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Removal {
     /// The groups that lost a voter because of this call.
     pub weakened: Vec<u32>,

@@ -2,21 +2,22 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists all lists that are not disabled, by address.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListLists {}
 
 /// Describes a list. The reply is `None` if no account has the address.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetList {
     /// Any address of the list.
     pub list: String,
 }
 
 /// Creates a list, or completes an interrupted creation. The list never exists without these settings.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CreateList {
     /// The address of the new list.
     pub address: String,
@@ -26,14 +27,14 @@ pub struct CreateList {
 
 /// Removes a list, like [`RemoveAccount`](crate::RemoveAccount), and refuses the account of a person. The list may be disabled,
 /// and its group may be down.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveList {
     /// Any address of the list.
     pub list: String,
 }
 
 /// Changes settings: all, or none if one is invalid.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeList {
     /// Any address of the list.
     pub list: String,
@@ -42,7 +43,7 @@ pub struct ChangeList {
 }
 
 /// Lists a page of members, in a fixed order.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListMembers {
     /// Any address of the list.
     pub list: String,
@@ -51,7 +52,7 @@ pub struct ListMembers {
 }
 
 /// Adds members without asking them. Those who are members stay as they are.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddMembers {
     /// Any address of the list.
     pub list: String,
@@ -62,7 +63,7 @@ pub struct AddMembers {
 }
 
 /// Removes members, and tells nobody.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveMembers {
     /// Any address of the list.
     pub list: String,
@@ -71,7 +72,7 @@ pub struct RemoveMembers {
 }
 
 /// Changes one member.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeMember {
     /// Any address of the list.
     pub list: String,
@@ -82,14 +83,14 @@ pub struct ChangeMember {
 }
 
 /// Lists what waits for a moderator.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListHeld {
     /// Any address of the list.
     pub list: String,
 }
 
 /// Decides on a held post, which `item` names by its number, or on a request to join, which it names by its address.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Moderate {
     /// Any address of the list.
     pub list: String,
@@ -100,14 +101,14 @@ pub struct Moderate {
 }
 
 /// Sends a digest now. The reply is the number of its posts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SendDigest {
     /// Any address of the list.
     pub list: String,
 }
 
 /// Removes a post from the archive.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemovePost {
     /// Any address of the list.
     pub list: String,
@@ -116,7 +117,7 @@ pub struct RemovePost {
 }
 
 /// Sends or drops the messages that a restore of the cluster has set aside. The reply is their number.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SettleRestored {
     /// Any address of the list.
     pub list: String,
@@ -125,7 +126,7 @@ pub struct SettleRestored {
 }
 
 /// Stores the URLs of a pipermail archive, each with the id of its post.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetOldUrls {
     /// Any address of the list.
     pub list: String,
@@ -134,7 +135,7 @@ pub struct SetOldUrls {
 }
 
 /// Records that an import has brought what the keys stand for. A key has ASCII letters, digits and slashes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MarkImported {
     /// Any address of the list.
     pub list: String,
@@ -143,7 +144,7 @@ pub struct MarkImported {
 }
 
 /// Tells for each key whether [`MarkImported`] has recorded it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FindImported {
     /// Any address of the list.
     pub list: String,
@@ -152,7 +153,7 @@ pub struct FindImported {
 }
 
 /// One line of the list of lists.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListSummary {
     /// The primary address.
     pub address: String,
@@ -167,7 +168,7 @@ pub struct ListSummary {
 }
 
 /// One list.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListRow {
     /// The primary address.
     pub address: String,
@@ -194,7 +195,7 @@ pub struct ListRow {
 }
 
 /// Whether a member gets mail; see `mailing_list::MemberState`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum DeliveryState {
     /// Mail is sent.
@@ -207,7 +208,7 @@ pub enum DeliveryState {
 }
 
 /// A member as it is added.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NewMember {
     /// The address, with its capitals.
     pub address: String,
@@ -222,7 +223,8 @@ pub struct NewMember {
 }
 
 /// A member of a list.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "ListMemberRow")]
 pub struct MemberRow {
     /// What can be set.
     #[serde(flatten)]
@@ -240,14 +242,14 @@ pub struct MemberRow {
 }
 
 /// Names a member. The audit log shortens a list of such rows.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MemberAddress {
     /// The address.
     pub address: String,
 }
 
 /// Changes to a member. An absent field leaves its value unchanged.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MemberChange {
     /// See [`NewMember::name`].
     pub name: Option<String>,
@@ -260,7 +262,7 @@ pub struct MemberChange {
 }
 
 /// What has become of an address that was to be added or removed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum MemberOutcome {
     /// It is added, or removed.
@@ -280,7 +282,7 @@ pub enum MemberOutcome {
 }
 
 /// What waits for a moderator, oldest first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HeldReport {
     /// The posts.
     pub posts: Vec<HeldPostRow>,
@@ -289,7 +291,7 @@ pub struct HeldReport {
 }
 
 /// A held post.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HeldPostRow {
     /// Identifies it in its list.
     pub number: u32,
@@ -310,7 +312,7 @@ pub struct HeldPostRow {
 }
 
 /// A moderator's decision.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Moderation {
     /// The post is sent, or the person joins.
@@ -322,7 +324,7 @@ pub enum Moderation {
 }
 
 /// Names a post in the archive.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum PostName {
     /// See `mailing_list::archive::post_id`.
@@ -332,7 +334,7 @@ pub enum PostName {
 }
 
 /// A URL of a pipermail archive.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum OldPath {
     /// The page `NNNNNN.html`.

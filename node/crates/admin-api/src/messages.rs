@@ -1,11 +1,12 @@
 //! Calls that search the mail of many accounts, and remove what was found. They show senders and subjects, but no message text.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::Failure;
 
 /// Selects messages. All conditions must match.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 // A node that ignored a later condition would remove too much.
 #[serde(default, deny_unknown_fields)]
 pub struct MessageFilter {
@@ -27,7 +28,7 @@ pub struct MessageFilter {
 }
 
 /// Identifies a message in its account. It is never reused, and a message that is moved gets another one.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct MessageLocation {
     /// The id of its folder.
     pub mailbox: u64,
@@ -36,7 +37,7 @@ pub struct MessageLocation {
 }
 
 /// Searches accounts and mailing lists, for a limited time. The journal records each call.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FindMessages {
     /// The selection.
     pub filter: MessageFilter,
@@ -47,7 +48,7 @@ pub struct FindMessages {
 }
 
 /// The reply to [`FindMessages`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FoundMessages {
     /// One result for each of the first addresses, and at least one. Call again for the others.
     pub accounts: Vec<SearchedAccount>,
@@ -56,7 +57,7 @@ pub struct FoundMessages {
 }
 
 /// The result for one account.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SearchedAccount {
     /// The account's id; `None` if the address has no account.
     pub account: Option<u64>,
@@ -67,7 +68,7 @@ pub struct SearchedAccount {
 }
 
 /// One message that matches.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MessageRow {
     /// Where it is.
     #[serde(flatten)]
@@ -85,7 +86,7 @@ pub struct MessageRow {
 }
 
 /// Deletes messages that [`FindMessages`] has found, so that undelete retains them. It touches no other message.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveMessages {
     /// The selection that found them, which the node checks again. It needs a Message-ID, a sender or a subject.
     pub filter: MessageFilter,
@@ -94,12 +95,12 @@ pub struct RemoveMessages {
 }
 
 /// Reports what [`RemoveMessages`] would do, and changes nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct CheckMessageRemoval(pub RemoveMessages);
 
 /// The messages to remove from one account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemovalTarget {
     /// The address by which the account was found.
     pub address: String,
@@ -110,7 +111,7 @@ pub struct RemovalTarget {
 }
 
 /// The result for one [`RemovalTarget`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemovalOutcome {
     /// The messages that are now in undelete, or would be.
     pub removed: u64,

@@ -1,12 +1,13 @@
 //! Imports of mail, and the migration from an old server. The mail itself is not sent as JSON: the crate
 //! `mail-transfer` defines those requests.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::Password;
 
 /// Tells the cluster that an import of mail begins, runs or ends. The call can be repeated.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetImporting {
     /// Any address of the account.
     pub address: String,
@@ -15,7 +16,7 @@ pub struct SetImporting {
 }
 
 /// Whether mail clients and new mail wait for an import.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportPause {
     /// Before the call.
     pub was_paused: bool,
@@ -24,14 +25,14 @@ pub struct ImportPause {
 }
 
 /// Tells the cluster that an import is still running, so that it does not count as interrupted.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RenewImport {
     /// Any address of the account.
     pub address: String,
 }
 
 /// Sets the server that accounts migrate from, after checking that it answers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetOldServer {
     /// Where it is.
     pub server: OldServerRow,
@@ -40,15 +41,15 @@ pub struct SetOldServer {
 }
 
 /// Removes the old server and its password. Refused while accounts migrate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ForgetOldServer {}
 
 /// Gets the old server, if one is set.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetOldServer {}
 
 /// The server that accounts migrate from.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OldServerRow {
     /// Its name or address.
     pub host: String,
@@ -68,7 +69,7 @@ pub struct OldServerRow {
 }
 
 /// Takes one step in the migration of an account. The call can be repeated.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeMigration {
     /// Any address of the account.
     pub address: String,
@@ -77,7 +78,7 @@ pub struct ChangeMigration {
 }
 
 /// A step of a migration. [`GetMigration`] shows when a switch or the finish is done.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum MigrationStep {
     /// Passes the account to the old server, and begins to copy.
@@ -97,21 +98,21 @@ pub enum MigrationStep {
 }
 
 /// Gets the import or migration of one account, if it has one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetMigration {
     /// Any address of the account.
     pub address: String,
 }
 
 /// Lists a page of the accounts that are being imported or migrated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListMigrations {
     /// Lists only accounts with a higher number.
     pub after: Option<u64>,
 }
 
 /// One account that is being imported or migrated.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MigrationRow {
     /// The account's number.
     pub account: u64,
@@ -140,7 +141,7 @@ pub struct MigrationRow {
 }
 
 /// Compares an account with the old server. The caller repeats the call at the same node until the comparison is done.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct VerifyMigration {
     /// Any address of the account.
     pub address: String,

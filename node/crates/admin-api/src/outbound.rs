@@ -1,9 +1,10 @@
 //! An account's outbound mail: forwarding, and the rate limit for sending to other sites.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Sets the forwarding of an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetForwarding {
     /// An address of the account.
     pub address: String,
@@ -14,7 +15,7 @@ pub struct SetForwarding {
 }
 
 /// Sets the sending rate limit of an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetAllowance {
     /// An address of the account.
     pub address: String,
@@ -23,7 +24,7 @@ pub struct SetAllowance {
 }
 
 /// A sending rate limit: the number of remote recipients after which further mail is held.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Allowance {
     /// Remote recipients per hour.
     pub per_hour: u32,
@@ -45,14 +46,14 @@ impl Allowance {
 }
 
 /// Ends the suspicion that an account is stolen, releases the mail that it has held, and allows no new suspicion for a day.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrustAccount {
     /// An address of the account.
     pub address: String,
 }
 
 /// The reply to [`TrustAccount`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountTrusted {
     /// Whether the account was suspected.
     pub was_suspected: bool,
@@ -61,18 +62,18 @@ pub struct AccountTrusted {
 }
 
 /// Lists the accounts that forward their mail or have their own rate limit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListOutboundSettings {}
 
 /// Gets the row of [`ListOutboundSettings`] for one account, if it has one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetOutboundSettings {
     /// Any address of the account.
     pub address: String,
 }
 
 /// One row of [`ListOutboundSettings`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OutboundSettingsRow {
     /// The account's first address.
     pub address: String,

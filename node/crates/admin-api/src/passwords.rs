@@ -1,18 +1,19 @@
 //! App passwords, and the accounts that lack keys for SCRAM.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::AccountRow;
 
 /// Lists the app passwords of an account, oldest first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListAppPasswords {
     /// An address of the account.
     pub address: String,
 }
 
 /// One app password.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AppPasswordRow {
     /// The name that the owner gave the app password.
     pub name: String,
@@ -35,7 +36,7 @@ fn mail_only() -> Vec<String> {
 }
 
 /// Revokes app passwords, which ends their sessions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RevokeAppPasswords {
     /// An address of the account.
     pub address: String,
@@ -44,28 +45,28 @@ pub struct RevokeAppPasswords {
 }
 
 /// Removes the second factor of an account, whose owner has lost it. Needs level 16.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveSecondFactor {
     /// An address of the account.
     pub address: String,
 }
 
 /// Frees an account from its OpenID Connect subjects, and ends its sessions. Needs level 23.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ResetOpenidSubjects {
     /// An address of the account.
     pub address: String,
 }
 
 /// Scans one page of accounts for passwords without SCRAM keys.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListWithoutScram {
     /// [`WithoutScramPage::next`] of the previous page.
     pub after: Option<u64>,
 }
 
 /// The reply to [`ListWithoutScram`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WithoutScramPage {
     /// The accounts of this page that lack keys; may be empty.
     pub rows: Vec<AccountRow>,

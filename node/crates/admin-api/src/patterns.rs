@@ -1,9 +1,10 @@
 //! Selects accounts by a pattern of addresses, such as `*@example.org`.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists a page of the accounts whose primary address matches a pattern.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MatchAccounts {
     /// See [`matches_pattern`].
     pub pattern: String,
@@ -14,7 +15,7 @@ pub struct MatchAccounts {
 }
 
 /// An account that matches a pattern.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MatchRow {
     /// The account's id.
     pub account: u64,

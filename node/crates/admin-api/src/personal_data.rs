@@ -1,18 +1,19 @@
 //! Reads the data of a person that no other call returns, for a data-protection request. The journal records these reads.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::IdentityRow;
 
 /// Reads what JMAP clients have stored in an account besides mail and cards.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReadPersonalData {
     /// An address of the account.
     pub address: String,
 }
 
 /// The reply to [`ReadPersonalData`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PersonalData {
     /// The identities that the owner has changed or added.
     pub identities: Vec<IdentityRow>,
@@ -21,7 +22,7 @@ pub struct PersonalData {
 }
 
 /// The envelope of a message that was sent or scheduled by JMAP.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SubmissionRecord {
     /// When it was submitted, in milliseconds since 1970.
     pub created_ms: u64,
@@ -36,7 +37,7 @@ pub struct SubmissionRecord {
 }
 
 /// Reads a page of the deleted mail that an account retains, with its content.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReadDeletedMail {
     /// An address of the account.
     pub address: String,
@@ -45,7 +46,7 @@ pub struct ReadDeletedMail {
 }
 
 /// A byte of an account's deleted mail.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedMailPosition {
     /// Identifies the deletion.
     pub deletion: u64,
@@ -56,7 +57,7 @@ pub struct DeletedMailPosition {
 }
 
 /// The reply to [`ReadDeletedMail`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedMailPage {
     /// The messages, oldest deletion first. The last one may continue on the next page.
     pub chunks: Vec<DeletedMailChunk>,
@@ -65,7 +66,7 @@ pub struct DeletedMailPage {
 }
 
 /// A deleted message or a part of one, without the trace fields that delivery has added.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedMailChunk {
     /// The position of its first byte.
     pub position: DeletedMailPosition,
@@ -80,7 +81,7 @@ pub struct DeletedMailChunk {
 }
 
 /// Reads a page of the deleted cards that an account retains. The last page is empty.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReadDeletedCards {
     /// An address of the account.
     pub address: String,
@@ -89,7 +90,7 @@ pub struct ReadDeletedCards {
 }
 
 /// One deleted card.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedCardRecord {
     /// Orders the deletions of an account.
     pub position: u64,

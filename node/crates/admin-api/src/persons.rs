@@ -1,11 +1,12 @@
 //! Persons, login restrictions, moved addresses, and the import of accounts.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Password, PosixDetails, PosixFields};
 
 /// The part of [`AccountRow`](crate::AccountRow) that an older node does not send.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct AccountDetails {
     /// The owner's full name.
@@ -64,7 +65,7 @@ pub struct AccountDetails {
 }
 
 /// Changes to [`AccountDetails`]. An absent field leaves its value unchanged. An empty text clears a name or the end date.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[allow(missing_docs, reason = "the fields are those of AccountDetails")]
 pub struct AccountSettings {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -112,7 +113,7 @@ impl AccountSettings {
 }
 
 /// Changes the settings of an account atomically.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeAccount {
     /// Any address of the account.
     pub address: String,
@@ -121,21 +122,21 @@ pub struct ChangeAccount {
 }
 
 /// Creates or updates accounts. The reply has one result for each row. The call can be repeated.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportAccounts {
     /// At most [`IMPORT_ROWS_PER_CALL`](cluster_config::limits::IMPORT_ROWS_PER_CALL).
     pub rows: Vec<ImportRow>,
 }
 
 /// Finds out what [`ImportAccounts`] would do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckImport {
     /// As in [`ImportAccounts`].
     pub rows: Vec<ImportRow>,
 }
 
 /// The wanted state of one account. An absent field leaves its value unchanged.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportRow {
     /// The first address of the account.
     pub address: String,
@@ -157,14 +158,14 @@ pub struct ImportRow {
 }
 
 /// The quota of an account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct QuotaSetting {
     /// 0 for no limit; absent for the policy's default.
     pub bytes: Option<u64>,
 }
 
 /// The forwarding of an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Forwarding {
     /// Addresses; none turns forwarding off.
     pub targets: Vec<String>,
@@ -173,7 +174,7 @@ pub struct Forwarding {
 }
 
 /// What the import of one row changes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportPlan {
     /// Whether the account is created.
     pub is_new: bool,
@@ -186,7 +187,7 @@ pub struct ImportPlan {
 }
 
 /// Sets or clears the address that senders are told when mail to an old address is refused.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetMoved {
     /// The old address.
     pub address: String,
@@ -195,14 +196,14 @@ pub struct SetMoved {
 }
 
 /// Lists a page of moved addresses.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListMoved {
     /// Lists only addresses that sort after this one.
     pub after: Option<String>,
 }
 
 /// One moved address.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MovedRow {
     /// The old address.
     pub address: String,

@@ -1,10 +1,11 @@
 //! The planner's replica moves, and the calls that control a rebalance.
 
 use placement::{Pace, RebalanceState};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Gets the current and planned replica moves.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetPlan {
     /// Whether to measure the cluster, and plan what [`ControlRebalance::Start`] would do, with proposals for accounts.
     #[serde(default)]
@@ -12,7 +13,7 @@ pub struct GetPlan {
 }
 
 /// Changes the state of the rebalance. An action that does not apply in the current state has no effect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "action", rename_all = "lowercase")]
 pub enum ControlRebalance {
     /// Starts or continues the rebalance.
@@ -29,7 +30,7 @@ pub enum ControlRebalance {
 }
 
 /// The reply to [`GetPlan`].
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct PlanReport {
     /// State of the present or last rebalance.
     pub state: RebalanceState,
@@ -63,7 +64,7 @@ pub struct PlanReport {
 }
 
 /// A proposal to move an account.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ProposalRow {
     /// The account's primary address.
     pub address: String,
@@ -76,7 +77,7 @@ pub struct ProposalRow {
 }
 
 /// One move. Shelves are named `node/shelf`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MoveRow {
     /// The group.
     pub group: u32,
@@ -94,7 +95,7 @@ pub struct MoveRow {
 }
 
 /// A replica that has to move and cannot.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StuckRow {
     /// The replica's group.
     pub group: u32,
@@ -103,7 +104,7 @@ pub struct StuckRow {
 }
 
 /// The current and planned replicas and bytes of a shelf.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShareRow {
     /// The shelf.
     pub shelf: String,

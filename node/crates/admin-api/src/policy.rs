@@ -1,13 +1,14 @@
 //! Cluster-wide and per-domain policy.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Gets the cluster-wide policy.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetPolicy {}
 
 /// The reply to [`GetPolicy`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PolicyRow {
     /// The quota in bytes of accounts that have no quota of their own; absent for no limit.
     pub default_quota_bytes: Option<u64>,
@@ -48,7 +49,7 @@ pub struct PolicyRow {
 }
 
 /// See [`PolicyRow::second_factor`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SecondFactorRule {
     /// Nothing.
@@ -61,7 +62,7 @@ pub enum SecondFactorRule {
 }
 
 /// See [`PolicyRow::foreign_from`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ForeignFromRule {
     /// Accepts the message, and records the field for administrators.
@@ -72,14 +73,14 @@ pub enum ForeignFromRule {
 }
 
 /// Changes the cluster-wide policy atomically.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetPolicy {
     /// The changes, applied in this order.
     pub changes: Vec<PolicyChange>,
 }
 
 /// One value of [`PolicyRow`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum PolicyChange {
     /// The default quota. The caller must propagate the new value to each account without its own quota, by calling
@@ -113,7 +114,7 @@ pub enum PolicyChange {
 }
 
 /// Turns subaddressing (`ann+anything` reaches `ann`) on or off for a domain.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetSubaddressing {
     /// The domain.
     pub domain: String,
@@ -123,14 +124,14 @@ pub struct SetSubaddressing {
 
 /// Gives the policy's default quota to some of the accounts that have no quota of their own. After a change of that default, the
 /// caller repeats this call until [`DefaultQuotaProgress::next`] is absent.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ApplyDefaultQuota {
     /// Continues with the accounts that have higher ids.
     pub after: Option<u64>,
 }
 
 /// The reply to [`ApplyDefaultQuota`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DefaultQuotaProgress {
     /// The accounts that did not get the quota, each as `ADDRESS: cause`.
     pub failures: Vec<String>,

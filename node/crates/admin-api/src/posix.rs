@@ -1,9 +1,10 @@
 //! POSIX attributes, SSH keys, and the assignment of numbers. All need level 24.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The wanted user id of a person, or group id of a team.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum PosixNumber {
     /// This number. Refused if somebody else has it or had it.
@@ -17,7 +18,7 @@ pub enum PosixNumber {
 }
 
 /// The POSIX attributes of a person.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PosixDetails {
     /// The user id.
     pub uid_number: u32,
@@ -32,7 +33,7 @@ pub struct PosixDetails {
 }
 
 /// Changes to [`PosixDetails`] and to the SSH keys. An absent field keeps its value, or gets the default.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[allow(missing_docs, reason = "the fields are those of PosixDetails")]
 pub struct PosixFields {
@@ -63,11 +64,11 @@ impl PosixFields {
 }
 
 /// Reads how numbers are assigned.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetPosixSettings {}
 
 /// How numbers are assigned.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PosixSettingsRow {
     /// The first and the last number for automatic assignment; absent if it is off.
     pub range: Option<(u32, u32)>,
@@ -84,7 +85,7 @@ pub struct PosixSettingsRow {
 }
 
 /// Changes the fields of [`PosixSettingsRow`]. An absent field leaves its value unchanged.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[allow(missing_docs, reason = "the fields are those of PosixSettingsRow")]
 pub struct SetPosixSettings {
@@ -101,7 +102,7 @@ pub struct SetPosixSettings {
 
 /// Assigns numbers to one page of the persons or teams that have none, and whose number was not taken away. The call can be
 /// repeated.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum AssignPosixNumbers {
     /// The accounts after this one.
@@ -111,7 +112,7 @@ pub enum AssignPosixNumbers {
 }
 
 /// What one page of an assignment has done.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AssignedNumbers {
     /// How many got a number.
     pub assigned: usize,

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{QueueAction, QueueFilter, QueueReason, QueueRow};
 
 /// Lists a page of a mail group's queue.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListQueue {
     /// The group.
     pub group: u32,
@@ -20,7 +21,7 @@ pub struct ListQueue {
 }
 
 /// The reply to [`ListQueue`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct QueuePage {
     /// The deliveries.
     pub rows: Vec<QueueRow>,
@@ -35,7 +36,7 @@ pub struct QueuePage {
 }
 
 /// Counts the queued deliveries of a mail group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SumQueue {
     /// The group.
     pub group: u32,
@@ -46,7 +47,7 @@ pub struct SumQueue {
 }
 
 /// The grouping key of [`SumQueue`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SumBy {
     /// The domain of the recipient.
@@ -56,7 +57,7 @@ pub enum SumBy {
 }
 
 /// The deliveries of one domain or sender that wait for one reason, with one SMTP status.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct QueueSum {
     /// The domain or the sender.
     pub name: String,
@@ -104,7 +105,7 @@ impl QueueSum {
 }
 
 /// Changes queued deliveries. May be sent to any node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeQueue {
     /// The group that holds the deliveries.
     pub group: u32,
@@ -119,7 +120,7 @@ pub struct ChangeQueue {
 }
 
 /// Lists a page of the mail that the accounts of a mail group have scheduled. Needs no quorum. Refused below level 23.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListScheduled {
     /// The group.
     pub group: u32,
@@ -130,7 +131,7 @@ pub struct ListScheduled {
 }
 
 /// Holds, releases or cancels scheduled mail. Other actions change nothing. May be sent to any node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeScheduled {
     /// The group of the senders' accounts.
     pub group: u32,

@@ -1,22 +1,23 @@
 //! Removed accounts whose mail is still retained. Such an account can be restored, or erased early.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::Password;
 
 /// Removes an account. Its mail is retained for `removed_mail_days` of the cluster file, and then erased.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveAccount {
     /// Any address of the account.
     pub address: String,
 }
 
 /// Finds out what [`RemoveAccount`] would do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PreviewRemove(pub RemoveAccount);
 
 /// Lists a page of removed accounts that still have mail.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListRemoved {
     /// Lists only accounts with higher ids.
     #[serde(default)]
@@ -24,7 +25,7 @@ pub struct ListRemoved {
 }
 
 /// Finds the one removed account that can still be restored, and that has this number or had this address.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FindRemoved {
     /// The account's number, or a former address.
     pub account: String,
@@ -58,7 +59,7 @@ impl FindRemoved {
 }
 
 /// One removed account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemovedRow {
     /// The account's id.
     pub account: u64,
@@ -77,7 +78,7 @@ pub struct RemovedRow {
 }
 
 /// Restores a removed account, with its addresses and its mail.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RestoreAccount {
     /// The account's id.
     pub account: u64,
@@ -86,7 +87,7 @@ pub struct RestoreAccount {
 }
 
 /// Erases the mail of a removed account now.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EraseAccount {
     /// The account's id.
     pub account: u64,

@@ -1,11 +1,12 @@
 //! Restoring mail from an archive. One node runs the restore as a job, and the tool polls its progress.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{GetLabel, Password, RestoreSpec};
 
 /// The fields of `backup_archive::Label`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LabelRow {
     /// The id of the cluster that writes the archive.
     pub cluster: [u8; 16],
@@ -18,7 +19,7 @@ pub struct LabelRow {
 }
 
 /// Starts a restore and returns its job number. The node cancels a job that nobody polls.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StartRestore {
     /// The archive.
     #[serde(flatten)]
@@ -31,7 +32,7 @@ pub struct StartRestore {
 }
 
 /// Like [`StartRestore`], for address books and no mail. It is a call of its own, since an older node would ignore a new field.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StartContactsRestore {
     /// The archive, the accounts and the time. Cards are always restored in place.
     #[serde(flatten)]

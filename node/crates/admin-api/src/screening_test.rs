@@ -2,13 +2,15 @@
 
 use std::net::IpAddr;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Runs each screening step on a message. Nothing is delivered or counted.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TestScreening {
     /// The message with CR LF line ends, in base64. At most [`FILTER_TEST_BYTES_MAX`](cluster_config::limits::FILTER_TEST_BYTES_MAX)
     /// octets.
+    #[schemars(extend("x-secret" = true))]
     pub message: String,
     /// The sending host. `None` means a relay of the site.
     pub client: Option<IpAddr>,
@@ -21,7 +23,7 @@ pub struct TestScreening {
 }
 
 /// The reply to [`TestScreening`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ScreeningTestReport {
     /// The reverse path that was assumed, empty for `<>`.
     pub sender: String,
@@ -32,7 +34,7 @@ pub struct ScreeningTestReport {
 }
 
 /// The result of one step.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FindingRow {
     /// The name of the step, such as `sender`, or the name of a filter.
     pub step: String,
@@ -47,7 +49,7 @@ pub struct FindingRow {
 }
 
 /// The outcome that the message would have for one recipient, if received over SMTP.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct VerdictRow {
     /// The local address.
     pub recipient: String,

@@ -1,16 +1,17 @@
 //! The Sieve scripts of an account, and the settings of its account page.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists the scripts of an account.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListScripts {
     /// An address of the account.
     pub account: String,
 }
 
 /// The reply to [`ListScripts`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ScriptsReport {
     /// Ordered by name.
     pub scripts: Vec<ScriptRow>,
@@ -28,7 +29,7 @@ pub struct ScriptsReport {
 }
 
 /// One script.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ScriptRow {
     /// Its name.
     pub name: String,
@@ -45,7 +46,7 @@ pub struct ScriptRow {
 }
 
 /// A vacation reply.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct VacationRow {
     /// Whether it is sent.
     pub is_on: bool,
@@ -60,7 +61,7 @@ pub struct VacationRow {
 }
 
 /// Reads a script. The reply is in base64.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetScript {
     /// An address of the account.
     pub account: String,
@@ -69,11 +70,12 @@ pub struct GetScript {
 }
 
 /// Checks a script without storing it. The reply is why the account cannot save it, if so.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CheckScript {
     /// An address of the account.
     pub account: String,
     /// The script.
+    #[schemars(extend("x-secret" = true))]
     pub script_base64: String,
     /// Whether it is from another server. It may then have values that cannot work, such as an unknown date part.
     #[serde(default)]
@@ -81,13 +83,14 @@ pub struct CheckScript {
 }
 
 /// Stores a script.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PutScript {
     /// An address of the account.
     pub account: String,
     /// The name of the script.
     pub name: String,
     /// The script.
+    #[schemars(extend("x-secret" = true))]
     pub script_base64: String,
     /// Whether it also becomes the active script. It must then be valid.
     #[serde(default)]
@@ -98,7 +101,7 @@ pub struct PutScript {
 }
 
 /// Makes a valid script the active one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ActivateScript {
     /// An address of the account.
     pub account: String,
@@ -107,7 +110,7 @@ pub struct ActivateScript {
 }
 
 /// Removes a script that is not active.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeleteScript {
     /// An address of the account.
     pub account: String,
@@ -116,7 +119,7 @@ pub struct DeleteScript {
 }
 
 /// Replaces the vacation reply of the account page.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetVacation {
     /// An address of the account.
     pub account: String,
@@ -125,14 +128,14 @@ pub struct SetVacation {
 }
 
 /// Switches off the forwarding of the account page.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StopOwnForwarding {
     /// An address of the account.
     pub account: String,
 }
 
 /// Finds out where some accounts of one group forward their mail by their own settings and scripts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListOwnForwarding {
     /// The mail group.
     pub group: u32,
@@ -141,7 +144,7 @@ pub struct ListOwnForwarding {
 }
 
 /// The forwarding of one account. An account without any has no row.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OwnForwardingRow {
     /// The id of the account.
     pub account: u64,

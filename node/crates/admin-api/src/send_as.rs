@@ -1,9 +1,10 @@
 //! Send-as rights, and the accounts that send as other addresses without such a right.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Grants or revokes a send-as right.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetSendAs {
     /// An address of the account.
     pub account: String,
@@ -14,11 +15,11 @@ pub struct SetSendAs {
 }
 
 /// Lists all send-as rights.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListSendAs {}
 
 /// One right.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SendAsRow {
     /// The first address of the account.
     pub address: String,
@@ -27,11 +28,11 @@ pub struct SendAsRow {
 }
 
 /// Lists the From fields that accounts have submitted and still have no right to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListForeignFrom {}
 
 /// One row of [`ListForeignFrom`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ForeignFromRow {
     /// The first address of the account.
     pub address: String,

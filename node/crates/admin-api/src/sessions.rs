@@ -3,10 +3,11 @@
 use std::net::IpAddr;
 
 use cluster_config::admin::NodeCall;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Lists a page of the called node's sessions, sorted by account and number.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListSessions {
     /// Lists only the sessions of this account.
     pub account: Option<u64>,
@@ -15,7 +16,7 @@ pub struct ListSessions {
 }
 
 /// Lists the first sessions of an account at the called node. Only another node may call it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListAccountSessions {
     /// Id of the account.
     pub account: u64,
@@ -27,7 +28,7 @@ impl NodeCall for ListAccountSessions {
 }
 
 /// One session.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SessionRow {
     /// The session's number on its node. Numbering restarts when the node restarts.
     pub number: u64,
@@ -47,7 +48,7 @@ pub struct SessionRow {
 }
 
 /// Ends sessions of an account on the called node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EndSessions {
     /// Id of the account.
     pub account: u64,
@@ -56,14 +57,14 @@ pub struct EndSessions {
 }
 
 /// Ends the web sessions of an account, which belong to no node. Needs level 16.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EndWebSessions {
     /// An address of the account.
     pub address: String,
 }
 
 /// The reply to [`EndSessions`] and [`EndWebSessions`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SessionsEnded {
     /// How many sessions were ended.
     pub ended: usize,

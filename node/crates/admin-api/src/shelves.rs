@@ -1,18 +1,19 @@
 //! Calls about one shelf.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{ReplicaRow, ShelfRow};
 
 /// Gets the state of a shelf, and the reason for that state, from the shelf's node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
 
 /// The reply to [`GetShelf`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShelfReport {
     /// Name of the shelf's node.
     pub node: String,
@@ -35,28 +36,28 @@ pub struct ShelfReport {
 }
 
 /// Triggers an immediate check of a shelf that is not in use.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RecheckShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
 
 /// Scrubs a shelf: reads all its data from disk and repairs any damage.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ScrubShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
 
 /// Ends the probation of a suspect shelf.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrustShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
 
 /// Creates a new shelf in the directory of a lost shelf. The directory must be empty.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReplaceShelf {
     /// The shelf's name on the node.
     pub shelf: String,
@@ -66,7 +67,7 @@ pub struct ReplaceShelf {
 }
 
 /// Moves all replicas off a shelf, or cancels the drain. May be sent to any node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DrainShelf {
     /// Name of the shelf's node.
     pub node: String,
@@ -80,28 +81,28 @@ pub struct DrainShelf {
 }
 
 /// The reply to [`DrainShelf`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DrainReply {
     /// The number of replicas currently on the shelf.
     pub copies: usize,
 }
 
 /// Tests the disk of a shelf, whether in use or not: reads the existing data twice, then writes a file and reads it back.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ProbeShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
 
 /// The reply to [`ProbeShelf`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShelfProbeReport {
     /// The steps, in order of execution.
     pub steps: Vec<ProbeRow>,
 }
 
 /// One step of a probe.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ProbeRow {
     /// The test performed.
     pub step: String,
@@ -110,15 +111,15 @@ pub struct ProbeRow {
 }
 
 /// Starts removing all deleted data from the files of a node's shelves. It replaces a purge that is running there.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PurgeShelves {}
 
 /// Gets the state of that purge; `None` if none was requested since the node started.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetPurge {}
 
 /// The state of a node's purge.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PurgeReport {
     /// Whether the purge has ended, with or without troubles.
     pub is_finished: bool,
@@ -133,7 +134,7 @@ pub struct PurgeReport {
 }
 
 /// The result of a purge on one shelf.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShelfPurgeRow {
     /// The shelf's name on the node.
     pub shelf: String,

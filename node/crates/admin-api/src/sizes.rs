@@ -1,16 +1,17 @@
 //! Account usage: bytes, messages and mailboxes.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Looks an account up by any of its addresses.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FindAccount {
     /// Any address of the account.
     pub address: String,
 }
 
 /// Gets the usage of some accounts of one group. The reply omits accounts that are not in the group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetUsage {
     /// The mail group.
     pub group: u32,
@@ -19,7 +20,7 @@ pub struct GetUsage {
 }
 
 /// The usage of one account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UsageRow {
     /// Bytes of the account's messages, as the quota counts them.
     pub used_bytes: u64,
@@ -36,14 +37,14 @@ pub struct UsageRow {
 }
 
 /// Lists all mailboxes of an account by name, INBOX first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListMailboxes {
     /// An address of the account.
     pub address: String,
 }
 
 /// Assigns a special use (RFC 6154) to a mailbox.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetSpecialUse {
     /// An address of the account.
     pub address: String,
@@ -54,7 +55,7 @@ pub struct SetSpecialUse {
 }
 
 /// One mailbox.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MailboxRow {
     /// The mailbox's id in the account.
     pub mailbox: u64,

@@ -1,11 +1,12 @@
 //! Teams, and the applications that bind to LDAP.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::PosixNumber;
 
 /// The direct members of a team.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TeamMembers {
     /// The numbers of accounts. Those of a stored team may include removed accounts.
     pub accounts: Vec<u64>,
@@ -14,7 +15,7 @@ pub struct TeamMembers {
 }
 
 /// One team.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TeamRow {
     /// Its name, which never changes.
     pub name: String,
@@ -32,14 +33,14 @@ pub struct TeamRow {
 }
 
 /// Lists a page of teams.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListTeams {
     /// Lists only teams that sort after this name.
     pub after: Option<String>,
 }
 
 /// Creates or changes a team. An absent field leaves its value unchanged. The call can be repeated.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeTeam {
     /// The team.
     pub name: String,
@@ -61,7 +62,7 @@ pub struct ChangeTeam {
 }
 
 /// Creates a team. Refused if a team of this name exists.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddTeam {
     /// The name, which never changes.
     pub name: String,
@@ -75,7 +76,7 @@ pub struct AddTeam {
 }
 
 /// Members of a team, as an administrator writes them.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NamedMembers {
     /// The team.
     pub name: String,
@@ -86,22 +87,22 @@ pub struct NamedMembers {
 }
 
 /// Adds direct members to a team: all of them, or none. The call can be repeated.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddTeamMembers(pub NamedMembers);
 
 /// Removes direct members from a team: all of them, or none. Refused if one of them is not a direct member.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveTeamMembers(pub NamedMembers);
 
 /// Removes a team and its addresses. Its members' accounts stay.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveTeam {
     /// The team.
     pub name: String,
 }
 
 /// One application.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ApplicationRow {
     /// Its name.
     pub name: String,
@@ -110,14 +111,14 @@ pub struct ApplicationRow {
 }
 
 /// Lists a page of applications.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListApplications {
     /// Lists only applications that sort after this name.
     pub after: Option<String>,
 }
 
 /// Adds an application, or replaces its password. The reply is the generated password, which is not stored.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SetApplication {
     /// The application.
     pub name: String,
@@ -126,7 +127,7 @@ pub struct SetApplication {
 }
 
 /// Removes an application.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RemoveApplication {
     /// The application.
     pub name: String,

@@ -1,11 +1,12 @@
 //! The call that searches a node's delivery log.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::TraceFilter;
 
 /// Searches the delivery log of the called node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Trace {
     /// The id of a transaction, a Message-ID, or a part of sender or recipient. Empty for all records that pass the filter.
     pub text: String,
@@ -17,7 +18,7 @@ pub struct Trace {
 }
 
 /// The reply to [`Trace`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TraceReply {
     /// The matching records, newest first.
     pub records: Vec<TraceRow>,
@@ -33,7 +34,7 @@ pub struct TraceReply {
 }
 
 /// The outcome for one recipient of one message.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TraceRow {
     /// Time of the outcome, in milliseconds since 1970.
     pub time_ms: u64,

@@ -2,6 +2,7 @@
 //! installed release. Every release supports all levels from 0 up to its own highest level.
 
 use mail_model::Level;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::LevelRow;
@@ -15,11 +16,11 @@ pub fn level_needed(level: Level) -> String {
 }
 
 /// Gets the allowed level, the level that each node supports, and each group's current level from the directory.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetUpgrade {}
 
 /// The reply to [`GetUpgrade`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UpgradeReport {
     /// The level that groups may adopt. Only [`RaiseLevel`] raises this level, and nothing lowers it.
     pub allowed: LevelRow,
@@ -33,7 +34,7 @@ pub struct UpgradeReport {
 }
 
 /// The version and level that a node reported.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeVersionRow {
     /// Name of the node.
     pub node: String,
@@ -46,7 +47,7 @@ pub struct NodeVersionRow {
 }
 
 /// The current level of a group.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GroupLevelRow {
     /// The group.
     pub group: u32,
@@ -55,7 +56,7 @@ pub struct GroupLevelRow {
 }
 
 /// A level that the cluster may not use yet.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NextLevelRow {
     /// The level's number.
     pub level: u32,
@@ -79,12 +80,12 @@ impl NextLevelRow {
 }
 
 /// Allows the groups to adopt the next level. Older releases cannot run in the cluster after that.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RaiseLevel {
     /// The level to allow, which follows the currently allowed level.
     pub to: u32,
 }
 
 /// Shuts the called node down gracefully. systemd then starts the installed release.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RestartNode {}

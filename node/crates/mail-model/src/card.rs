@@ -3,10 +3,11 @@
 use std::fmt;
 
 use minicbor::{Decode, Encode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The hash of a vCard's bytes, which is its entity tag.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, JsonSchema)]
 #[cbor(transparent)]
 pub struct CardTag(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
@@ -25,7 +26,7 @@ impl fmt::Display for CardTag {
 }
 
 /// A file from which an import has created a card, or added to it. It is stored beside the vCard, so no client can drop it.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, JsonSchema)]
 pub struct CardOrigin {
     /// When the import began, in milliseconds since 1970. It identifies the import.
     #[n(0)]
@@ -52,7 +53,7 @@ pub struct CardOrigin {
 }
 
 /// What undoes the import of a file into a card.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, JsonSchema)]
 pub enum ImportUndo {
     /// The file has created the card.
     #[n(0)]

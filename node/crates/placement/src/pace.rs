@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{GroupId, NodeId, ShelfId};
 use minicbor::{Decode, Encode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::ReplicaPlace;
@@ -13,7 +14,7 @@ use crate::required_moves::{Move, PlacementView, ShelfUse};
 use crate::succession::is_changing;
 
 /// The speed of a rebalance. It is stored, so its CBOR indices never change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, JsonSchema)]
 #[cbor(index_only)]
 #[serde(rename_all = "lowercase")]
 pub enum Pace {

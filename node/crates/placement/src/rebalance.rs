@@ -3,6 +3,7 @@
 //! Invariant: the directory's `apply` calls [`Rebalance::after_command`], so its results may change only with a new level.
 
 use minicbor::{Decode, Encode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::pace::Pace;
@@ -29,7 +30,7 @@ pub struct Rebalance {
 }
 
 /// The state of a [`Rebalance`].
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, JsonSchema)]
 #[cbor(index_only)]
 #[serde(rename_all = "lowercase")]
 pub enum RebalanceState {

@@ -12,13 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::{GroupPlan, ReplicaPlace};
 use crate::limits::{REPLICATION_MAX, SYSTEM_VOTERS_MAX};
 
 /// Failure domains. Shelves with an equal label fail together, on whichever node they are.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Encode, Decode)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Encode, Decode, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Labels {
     /// The rack: its power and its switch.

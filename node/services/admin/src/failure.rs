@@ -3,7 +3,7 @@
 use std::fmt;
 
 use accounts::CreateError;
-use admin_api::{Failure, FailureKind};
+use admin_api::{Failure, FailureCode, FailureKind};
 use auth::CredentialError;
 use cluster_directory::text::InvalidText;
 use cluster_directory::{ChangeError, Unavailable};
@@ -23,28 +23,46 @@ impl ApiError {
         self.0.kind
     }
 
+    pub(super) fn code(&self) -> FailureCode {
+        self.0.code
+    }
+
     pub(super) fn into_failure(self) -> Failure {
         self.0
     }
 
-    fn new(kind: FailureKind, error: impl fmt::Display) -> Self {
-        let error = error.to_string();
-        Self(Failure { kind, error })
+    pub(super) fn new(code: FailureCode, error: impl fmt::Display) -> Self {
+        Self(Failure::new(code, error))
     }
 
-    /// The request is invalid or not allowed.
+    /// A value in the request is malformed.
+    pub(super) fn invalid(error: impl fmt::Display) -> Self {
+        Self::new(FailureCode::Invalid, error)
+    }
+
+    /// The caller lacks a permission.
+    pub(super) fn forbidden(error: impl fmt::Display) -> Self {
+        Self::new(FailureCode::Forbidden, error)
+    }
+
+    /// The object does not exist, or the caller must not know it.
+    pub(super) fn not_found(error: impl fmt::Display) -> Self {
+        Self::new(FailureCode::NotFound, error)
+    }
+
+    /// The request cannot be carried out, for a reason that has no code of its own.
     pub(super) fn refused(error: impl fmt::Display) -> Self {
-        Self::new(FailureKind::Refused, error)
+        Self::new(FailureCode::Refused, error)
     }
 
     /// The request was partly applied, or may have been.
     pub(super) fn uncertain(error: impl fmt::Display) -> Self {
-        Self::new(FailureKind::Uncertain, error)
+        Self::new(FailureCode::OutcomeUnknown, error)
     }
 
     /// The request failed temporarily.
     pub(super) fn unavailable(error: impl fmt::Display) -> Self {
-        Self::new(FailureKind::Unavailable, error)
+        Self::new(FailureCode::Unavailable, error)
     }
 }
 
@@ -68,16 +86,16 @@ impl From<InvalidText> for ApiError {
 
 impl From<ChangeError> for ApiError {
     fn from(error: ChangeError) -> Self {
-        let kind = match &error {
-            ChangeError::Rejected(_) | ChangeError::Proposal(ProposeError::TooLarge { .. }) => FailureKind::Refused,
+        let code = match &error {
+            ChangeError::Rejected(_) | ChangeError::Proposal(ProposeError::TooLarge { .. }) => FailureCode::Refused,
             ChangeError::Proposal(ProposeError::NotDone { .. } | ProposeError::NoSpace { .. }) => {
-                FailureKind::Unavailable
+                FailureCode::Unavailable
             }
             ChangeError::Proposal(ProposeError::Uncertain { .. }) | ChangeError::Unreadable(_) => {
-                FailureKind::Uncertain
+                FailureCode::OutcomeUnknown
             }
         };
-        Self::new(kind, error)
+        Self::new(code, error)
     }
 }
 
@@ -92,12 +110,12 @@ impl From<RetireError> for ApiError {
 
 impl From<StoreError> for ApiError {
     fn from(error: StoreError) -> Self {
-        let kind = match error.class() {
-            ErrorClass::User => FailureKind::Refused,
-            ErrorClass::Temporary | ErrorClass::Server => FailureKind::Unavailable,
-            ErrorClass::Uncertain => FailureKind::Uncertain,
+        let code = match error.class() {
+            ErrorClass::User => FailureCode::Refused,
+            ErrorClass::Temporary | ErrorClass::Server => FailureCode::Unavailable,
+            ErrorClass::Uncertain => FailureCode::OutcomeUnknown,
         };
-        Self::new(kind, error)
+        Self::new(code, error)
     }
 }
 
@@ -123,25 +141,25 @@ impl From<CreateError> for ApiError {
 
 /// Parses a call.
 pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, ApiError> {
-    serde_json::from_slice(body).map_err(|error| ApiError::refused(format_args!("failed to parse the call: {error}")))
+    serde_json::from_slice(body).map_err(|error| ApiError::invalid(format_args!("failed to parse the call: {error}")))
 }
 
 /// Reads an address that names something that is stored. It checks no syntax, so that every stored address can be named.
 pub(super) fn address(text: &str) -> Result<Address, ApiError> {
-    Address::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")))
+    Address::new(text).map_err(|error| ApiError::invalid(format_args!("{text:?}: {error}")))
 }
 
 /// Parses an address that is about to be stored, or to get mail.
 pub(super) fn typed_address(text: &str) -> Result<TypedAddress, ApiError> {
-    TypedAddress::parse(text).map_err(|error| ApiError::refused(format_args!("{text:?} is not an address: {error}")))
+    TypedAddress::parse(text).map_err(|error| ApiError::invalid(format_args!("{text:?} is not an address: {error}")))
 }
 
 /// Parses a new address for an account or alias.
 pub(super) fn new_address(text: &str) -> Result<Address, ApiError> {
-    cluster_config::new_address(text).map_err(ApiError::refused)
+    cluster_config::new_address(text).map_err(ApiError::invalid)
 }
 
 /// Parses a domain from an administrator.
 pub(super) fn domain(text: &str) -> Result<Domain, ApiError> {
-    Domain::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")))
+    Domain::new(text).map_err(|error| ApiError::invalid(format_args!("{text:?}: {error}")))
 }
