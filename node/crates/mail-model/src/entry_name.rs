@@ -72,6 +72,12 @@ impl EntryName {
         &self.0
     }
 
+    /// Whether it is below `/shared`, and so is the same for all who may read its mailbox.
+    #[must_use]
+    pub fn is_shared(&self) -> bool {
+        self.0.starts_with("/shared/")
+    }
+
     /// Whether it is `/private` or `/shared` alone, which has entries below it and no value.
     #[must_use]
     pub fn is_scope(&self) -> bool {

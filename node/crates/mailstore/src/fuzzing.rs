@@ -18,7 +18,7 @@ use crate::record::{
     ReplyRow, RetainedMessage, RetainedRow, StoredSenderRow, StructureRow, SubmissionRow, TombstoneRow, Undeliverable,
     UnsweptRow, UploadPieceRow, UploadRow,
 };
-use crate::record::{BookRow, CardData, CardRow, ContactChange, DeletedCardRow, SendingActivity};
+use crate::record::{BookRow, CardData, CardRow, ContactChange, DeletedCardRow, ReaderSettings, SendingActivity};
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
 
@@ -35,6 +35,7 @@ kinds! {
     OutboundMessage, OutboundRow, OutboundSummary, OutboundDedupRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
     DeletionRow, DeletedTotal, Undeliverable, StoredSenderRow, ObjectRow, CopyRow, LogEntry, BlobRow, SubmissionRow,
     ObjectsChanged, BookRow, CardRow, CardData, DeletedCardRow, ContactChange, ContactsChanged, SendingActivity,
+    ReaderSettings,
 }
 
 /// Decodes `bytes` as the record type that `kind` selects, modulo the number of types.

@@ -9,6 +9,7 @@ pub(crate) mod contacts;
 pub(crate) mod moves;
 pub(crate) mod push;
 pub(crate) mod sending;
+pub(crate) mod sharing;
 
 use crate::tables::{self, AccountTable};
 use std::ops::Range;

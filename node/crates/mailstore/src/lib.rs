@@ -4,10 +4,12 @@
 //! Invariants
 //! - Everything that `apply` does depends on the log alone; it never parses a message.
 //! - A body is stored once per group and is freed with its last reference.
+//! - What somebody other than the owner may do or see is decided here, and the default is nothing.
 //! - UIDs, UIDVALIDITY, UIDL, MODSEQ and object ids never change their meaning.
 //!
 //! Must not know: consensus, databases, sockets, protocols on the wire.
 
+mod actor;
 mod codec;
 pub mod command;
 mod event;
@@ -30,6 +32,7 @@ pub mod testing;
 mod tests;
 mod uid_set;
 
+pub use actor::{Actor, Grants};
 pub use event::{AccountEvent, account_of_topic};
 pub use front::{Account, Mailstore, StoreError};
 pub use id::{

@@ -467,6 +467,17 @@ pub const CARD_UPDATE_WEIGHT: usize = 10;
 /// Cards that one query asks for by place or id.
 pub const CARDS_PER_QUERY: usize = 1_000;
 
+/// Grantees of one mailbox or address book. A team counts as one.
+pub const GRANTS_PER_COLLECTION: usize = 100;
+/// The grantees that a request names for the person who asks. The grants of further teams do not count.
+pub const ACTOR_GRANTEES_MAX: usize = 512;
+/// Other accounts for which a person's subscriptions and titles are stored. Beyond this, the oldest ones are dropped.
+pub const READER_SETTINGS_OWNERS_MAX: usize = 500;
+/// The encoded size of those settings for one other account.
+pub const READER_SETTINGS_BYTES_MAX: usize = 128 << 10;
+/// A COPY or MOVE between accounts stores what it has transferred after this many bytes of messages.
+pub const TRANSFER_BATCH_BYTES: u64 = 64 << 20;
+
 /// Rows that one entry of a move copies or deletes.
 pub const MOVE_PAGE_ROWS: usize = 1_000;
 /// Their size. A single row may be larger.
@@ -558,6 +569,8 @@ const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= RETENTION_
 // Every account retains enough tombstones for a whole page of expunges.
 const _: () = assert!(PAGE_ROWS as u64 <= RETENTION_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES);
 const _: () = assert!(DETAILS_PER_QUERY <= MESSAGES_PER_APPEND);
+// The largest APPEND still fits into an entry when it names who asks.
+const _: () = assert!(APPEND_BYTES_MAX + ACTOR_GRANTEES_MAX * 24 + 1_024 <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(
     STRUCTURE_BYTES_MAX + PREFIX_BYTES_MAX + KEYWORDS_PER_MESSAGE * 132 + APPEND_ITEM_BYTES <= APPEND_BYTES_MAX
 );
@@ -621,6 +634,7 @@ mail_model::limits_table!("mailstore":
     BOOKS_PER_ACCOUNT, CARDS_PER_ACCOUNT, CARD_BYTES_PER_ACCOUNT, DELETED_CARD_BYTES_PER_ACCOUNT, CONTACT_NAME_BYTES_MAX,
     BOOK_DESCRIPTION_BYTES_MAX, CARD_UID_BYTES_MAX, CARD_ORIGINS_BYTES_MAX, CONTACT_LOG_ENTRIES, CARD_UPDATE_WEIGHT,
     CARDS_PER_QUERY, BOOK_PROPERTIES_BYTES_MAX, DELETED_ENTRIES_PER_ROW, DELETED_BOOK_BYTES_PER_COMMAND,
+    GRANTS_PER_COLLECTION, ACTOR_GRANTEES_MAX, READER_SETTINGS_OWNERS_MAX, READER_SETTINGS_BYTES_MAX, TRANSFER_BATCH_BYTES,
     MOVE_PAGE_ROWS, MOVE_PAGE_BYTES, MOVE_SKIPPED_ROWS, MOVE_PAGE_BODY_BYTES, MOVE_BODIES_IN_FLIGHT, MOVE_BYTES_IN_FLIGHT,
     MOVE_PAUSE_MS_MAX, REDIRECT_DELAY, REDIRECTED_DELIVERY_TIMEOUT,
 );

@@ -208,6 +208,14 @@ pub enum Rejection {
     #[n(127)]
     #[error("the account has too many objects of this kind")]
     TooManyObjects,
+    /// The asker may know of the object, but lacks a right. From level 25 on, like the next.
+    #[n(500)]
+    #[error("you do not have the right to do this")]
+    Forbidden,
+    /// [`crate::limits::GRANTS_PER_COLLECTION`]
+    #[n(501)]
+    #[error("this is shared with too many people: share it with a team instead")]
+    TooManyGrants,
     /// The account is live in another group, or about to be. From level 20 on, like the following.
     #[n(130)]
     #[error("the account has moved to group {0}")]

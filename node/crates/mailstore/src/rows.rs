@@ -6,12 +6,14 @@
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use mail_model::{Level, LogIndex};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, RowVisitor, ShelfError, ShelfLabel, StateTxn, StateView};
 
+use crate::actor::Actor;
 use crate::codec::{self, CodecError};
 use crate::rejection::Rejection;
 
@@ -162,6 +164,7 @@ pub(crate) struct WriteBuffer<'t, 'v> {
     freed_blobs: Vec<LogIndex>,
     events: Vec<(u64, Vec<u8>)>,
     blob_adopted: bool,
+    actor: Option<Arc<Actor>>,
 }
 
 impl<'t, 'v> WriteBuffer<'t, 'v> {
@@ -173,7 +176,17 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
             freed_blobs: Vec::new(),
             events: Vec::new(),
             blob_adopted: false,
+            actor: None,
         }
+    }
+
+    /// Who has sent the command; `None` for the owner of its account, or for the cluster itself.
+    pub(crate) fn actor(&self) -> Option<Arc<Actor>> {
+        self.actor.clone()
+    }
+
+    pub(crate) fn act_as(&mut self, actor: Arc<Actor>) {
+        self.actor = Some(actor);
     }
 
     /// Timestamp of the command's log entry, in milliseconds since 1970.

@@ -171,6 +171,9 @@ account_tables! {
     /// JMAP push subscriptions. From level 24 on.
     /// Key: account, id (16 bytes). Value: `push.rs`.
     PushSubscription = 0xBC,
+    /// What the account's owner has chosen for the mailboxes and books of others. From level 25 on.
+    /// Key: account, the other account. Value: `sharing.rs`.
+    ReaderSettings = 0xC0,
     /// In the source of a move: the keys that have changed since it began, by log index. A copy reads them after all
     /// other tables, so they have the highest prefix. From level 20 on.
     /// Key: account, log index, the changed key. Value: none.

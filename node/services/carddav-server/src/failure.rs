@@ -63,7 +63,7 @@ pub(crate) fn of_rejection(rejection: &ContactRejection, href_of: impl Fn(&CardP
         ContactRejection::NoSuchCard => not_found(),
         ContactRejection::NoSuchBook | ContactRejection::BookNotEmpty => refusal(409),
         ContactRejection::BookExists => refusal(405),
-        ContactRejection::DefaultBook => refusal(403),
+        ContactRejection::DefaultBook | ContactRejection::Forbidden => refusal(403),
         ContactRejection::ConditionFailed => refusal(412),
         ContactRejection::InvalidName => refusal(400),
         ContactRejection::TooLarge => refusal(413).violating(carddav("max-resource-size")),

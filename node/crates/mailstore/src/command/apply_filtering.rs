@@ -149,6 +149,7 @@ impl FilteredDelivery<'_, '_, '_, '_> {
             None if filing.creates => {
                 let name = name_with_parent(account, &filing.names)?.unwrap_or(first_name);
                 check_name(name)?;
+                account.inherits_grants = true;
                 find_or_create(account, name, true)?
             }
             None => return Err(Rejection::NoSuchMailbox.into()),

@@ -25,6 +25,7 @@ impl GroupCommand for CreateMailbox {
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
         let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.inherits_grants = true;
         let id = create_selectable(&mut account, &self.name)?;
         account.finish();
         Ok(id)
@@ -43,8 +44,9 @@ pub(super) fn create_selectable(
         // The mailbox was deleted while it had children, and got a new id and UIDVALIDITY at that time.
         Some(id) if account.mailbox(id)?.no_select => {
             account.check_writable(id)?;
+            let grants = account.inherited_grants(parent)?;
             let row = account.touch(id)?;
-            (row.no_select, row.special_use) = (false, special_use);
+            (row.no_select, row.special_use, row.grants) = (false, special_use, grants);
             Ok(id)
         }
         Some(_) => Err(Rejection::MailboxExists.into()),

@@ -76,7 +76,9 @@ pub(super) fn delete_mailbox(
         account.remove_empty_parents(row.parent)?;
     } else {
         let placeholder = account.create(row.parent, &row.leaf, None)?;
-        account.touch(placeholder)?.no_select = true;
+        let placeholder_row = account.touch(placeholder)?;
+        // The name stays in the lists that had it. CREATE replaces these grants.
+        (placeholder_row.no_select, placeholder_row.grants) = (true, row.grants);
         for (child_key, bytes) in children {
             let child = codec::decode("name row", &bytes)?;
             account.buffer.delete(child_key);

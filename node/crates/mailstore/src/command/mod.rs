@@ -6,6 +6,7 @@
 //!   It never parses a message (DESIGN M2) and never panics on the content of a command.
 
 mod account_move;
+mod acting;
 mod advance_recent;
 mod append;
 mod append_to_selected;
@@ -29,17 +30,21 @@ mod ensure_account;
 mod erase_account;
 mod expunge;
 mod filtering;
+mod grants;
 mod import;
 mod list_copies;
 mod maildrop_lock;
 mod move_messages;
 mod objects;
+mod permissions;
 mod pop3_quit;
 mod prepare_import;
 mod purge_deleted;
 mod queue;
 mod record_imported_grants;
+mod reader_choices;
 mod record_sending;
+mod remove_messages;
 mod rename_mailbox;
 mod reopen;
 mod restore;
@@ -63,6 +68,7 @@ use mail_model::{Level, MailboxName};
 use minicbor::{Decode, Encode};
 
 pub use account_move::{ChangeMove, MoveStep, MovedRow};
+pub(crate) use acting::Acting;
 pub use advance_recent::{AdvanceRecent, ClaimedRecent};
 pub use append::{AppendItem, AppendMessages, Appended};
 pub use append_to_selected::AppendToSelected;
@@ -92,6 +98,7 @@ pub use filtering::{
     DuplicateMark, Filing, FilterActions, FilterReply, FilterReport, Filtering, LocalRedirects, LocalTarget,
     RemoteRedirects,
 };
+pub use grants::{ChangeGrants, GrantChange, GrantUpdate, GrantsChanged, RemoveGrants};
 pub use import::{FinishImport, ImportMessages, UpdateImported};
 pub use list_copies::{ListCopies, ListCopy};
 pub use maildrop_lock::{LockMaildrop, UnlockMaildrop};
@@ -105,7 +112,9 @@ pub use prepare_import::{ImportTarget, PrepareImport, SourceNumbers};
 pub use purge_deleted::{PurgeDeleted, PurgeOutcome};
 pub use queue::{CompleteQueued, Enqueue, QueueEntryId, QueuedRecipient, Retry, RetryQueued};
 pub use record_imported_grants::RecordImportedGrants;
+pub use reader_choices::SetReaderChoices;
 pub use record_sending::{Detection, Observation, RecordSending};
+pub use remove_messages::RemoveMessages;
 pub use rename_mailbox::RenameMailbox;
 pub use reopen::{Reopen, Reopened};
 pub use restore::{RestoreMailbox, RestoreMessages, RestoredFolderOptions, RestoredItem};
@@ -181,6 +190,8 @@ macro_rules! commands {
         #[expect(clippy::large_enum_variant, reason = "one exists at a time, while it is encoded or applied")]
         pub(crate) enum AnyCommand {
             $(#[n($number)] $name(#[n(0)] $name),)*
+            #[n(500)]
+            Acting(#[n(0)] Acting),
         }
 
         $(impl From<$name> for AnyCommand {
@@ -195,6 +206,7 @@ macro_rules! commands {
                 match self {
                     _ if self.stores_wildcards() => Level::WILDCARD_NAMES,
                     $(Self::$name(command) => command.level(),)*
+                    Self::Acting(_) => Level::SHARING,
                 }
             }
 
@@ -202,6 +214,7 @@ macro_rules! commands {
             pub(crate) fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<u8>, Failure> {
                 match self {
                     $(Self::$name(command) => command.apply(work).map(|reply| codec::encode(&Answer::Done(reply))),)*
+                    Self::Acting(command) => command.apply(work),
                 }
             }
         }
@@ -239,6 +252,7 @@ impl AnyCommand {
             | Self::ImportMessages(_)
             | Self::StartChangeLog(_)
             | Self::Enqueue(_) => true,
+            Self::Acting(command) => command.adds_data(),
             Self::ChangeObjects(command) => command.adds_data(),
             Self::ChangeContacts(command) => command.adds_data(),
             Self::ChangeMove(command) => command.step.adds_data(),
@@ -255,6 +269,11 @@ impl AnyCommand {
             | Self::MoveMessages(_)
             | Self::StoreFlags(_)
             | Self::StoreUnchanged(_)
+            | Self::RemoveMessages(_)
+            // Their rows are small and bounded, and a right must be revocable on full shelves too.
+            | Self::ChangeGrants(_)
+            | Self::RemoveGrants(_)
+            | Self::SetReaderChoices(_)
             | Self::Expunge(_)
             | Self::Pop3Quit(_)
             | Self::DeleteMailbox(_)
@@ -337,6 +356,10 @@ commands! {
     350 RecordSending
     40 StoreUnchanged
     41 SetMetadata
+    501 ChangeGrants
+    502 RemoveGrants
+    503 SetReaderChoices
+    504 RemoveMessages
     50 ExpungeRetaining
     51 Pop3QuitRetaining
     52 DeleteMailboxRetaining

@@ -1,7 +1,7 @@
 //! RenameMailbox: RENAME (RFC 3501, section 6.3.5; DESIGN M5, M6). A mailbox keeps its id, UIDVALIDITY and UIDs. Changing one row
 //! renames its children too. RENAME of INBOX moves its messages to a new mailbox. From level 3 on subscriptions are renamed too.
 //! From level 9 on the new mailbox gets copies of the metadata of INBOX (RFC 5464, section 4.1). A restored mailbox becomes an
-//! ordinary one. An imported mailbox that shares its UIDVALIDITY gets a new one.
+//! ordinary one. Grants stay as they are (RFC 4314, section 4). An imported mailbox that shares its UIDVALIDITY gets a new one.
 
 use mail_model::{AccountId, DEPTH_MAX, Level, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
@@ -50,6 +50,7 @@ impl GroupCommand for RenameMailbox {
         }
         self.check_names_below(buffer)?;
         let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.inherits_grants = true;
         let parent = create_parents(&mut account, &self.to)?;
         let (modseq, was_restored) = (account.modseq, account.is_restored(id)?);
         let leaf = self.to.leaf().to_owned();

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use mail_model::{AccountId, FlagSet, GroupId, Level, MailboxId, MailboxName, SpecialUse, Uid};
 
+use super::acting::Reader;
 use super::routing::{AccountState, AnsweredBy};
 use super::{Freshness, Mailstore, StoreError};
 use crate::codec::CodecError;
@@ -26,6 +27,8 @@ pub struct Account {
     store: Mailstore,
     shared: Arc<AccountState>,
     answered_by: Arc<Mutex<AnsweredBy>>,
+    /// Set if the user of the handle is not the owner.
+    reader: Option<Arc<Reader>>,
 }
 
 impl fmt::Debug for Account {
@@ -42,7 +45,17 @@ impl Account {
             store,
             shared,
             answered_by,
+            reader: None,
         }
+    }
+
+    pub(super) fn reader(&self) -> Option<&Reader> {
+        self.reader.as_deref()
+    }
+
+    pub(super) fn with_reader(self, reader: Option<Reader>) -> Self {
+        let reader = reader.map(Arc::new);
+        Self { reader, ..self }
     }
 
     /// Its id.
@@ -59,7 +72,10 @@ impl Account {
 
     /// Another handle, which has read no ids of bodies yet.
     pub(super) fn reopened(&self) -> Self {
-        Self::new(self.store.clone(), self.shared.clone(), self.group())
+        Self {
+            reader: self.reader.clone(),
+            ..Self::new(self.store.clone(), self.shared.clone(), self.group())
+        }
     }
 
     /// Whether its group is known to have reached [`Level::ACCOUNT_RULES`].
@@ -114,11 +130,14 @@ impl Account {
         self.run(SetQuota { account, quota_bytes }, None).await
     }
 
-    /// All mailboxes and subscriptions (LIST, LSUB).
+    /// All mailboxes and subscriptions (LIST, LSUB). A reader gets the mailboxes with `l`, and the own subscriptions to them.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn list(&self, freshness: Freshness) -> Result<MailboxList, StoreError> {
+        if self.is_shared() {
+            return self.list_for_reader(freshness).await;
+        }
         let account = self.id();
         self.query(freshness, ListMailboxes { account }).await
     }
@@ -128,7 +147,7 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn listing(&self, name: &MailboxName) -> Result<Listing, StoreError> {
-        if self.store.client().level(self.group()) < Level::METADATA {
+        if self.is_shared() || self.store.client().level(self.group()) < Level::METADATA {
             return Ok(self.list(Freshness::Seen).await?.listing(name.as_str()));
         }
         let (account, name) = (self.id(), name.clone());
@@ -193,6 +212,9 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn set_subscription(&self, name: MailboxName, subscribed: bool) -> Result<(), StoreError> {
+        if self.is_shared() {
+            return self.subscribe_reader(name, subscribed).await;
+        }
         let account = self.id();
         self.run(
             SetSubscription {

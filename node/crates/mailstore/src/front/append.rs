@@ -194,6 +194,7 @@ impl PendingAppend {
     pub async fn finish_in(self, view: &mut MailboxView, last: NewMessage) -> Result<Appended, StoreError> {
         let level = self.account.store().client().level(self.account.group());
         if (view.mailbox(), view.recent_mode()) != (self.mailbox, Some(SelectMode::ReadWrite))
+            || view.account().id() != self.account.id()
             || level < Level::SHARED_FRAMES
         {
             return self.finish(last).await;

@@ -34,17 +34,23 @@ impl Account {
         for uids in rest.chunks(MESSAGES_PER_COMMAND) {
             match self.copy_step(step(uids), Amount::default()).await {
                 Ok(copied) => copied_steps.push(copied),
-                Err(error @ StoreError::Uncertain(_)) => return Err(error),
-                Err(error) => {
-                    return Err(match self.roll_back_copies(to, &copied_steps).await {
-                        // The copies were deleted with the mailbox.
-                        Ok(()) | Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => error,
-                        Err(cause) => StoreError::Uncertain(format!("roll back a partial COPY: {cause}")),
-                    });
-                }
+                Err(error) => return Err(self.fail_copy(to, &copied_steps, error).await),
             }
         }
         Ok(copied_steps)
+    }
+
+    /// Removes the copies of earlier steps after `error`, and returns the error of the COPY.
+    pub(super) async fn fail_copy(&self, to: MailboxId, copied_steps: &[Copied], error: StoreError) -> StoreError {
+        if matches!(error, StoreError::Uncertain(_)) {
+            return error;
+        }
+        // A reader may lack the rights to delete, and these messages are the reader's own copies.
+        match self.as_owner().roll_back_copies(to, copied_steps).await {
+            // The copies were deleted with the mailbox.
+            Ok(()) | Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => error,
+            Err(cause) => StoreError::Uncertain(format!("roll back a partial COPY: {cause}")),
+        }
     }
 
     async fn copy_step(&self, copy: CopyMessages, later_amount: Amount) -> Result<Copied, StoreError> {

@@ -44,7 +44,7 @@ impl Account {
             }
             for _ in 0..SWEEPS_PER_YIELD {
                 // Whatever the sweep's outcome, the mailbox has not been deleted.
-                match tokio::time::timeout_at(deadline, self.run(Sweep, None)).await {
+                match tokio::time::timeout_at(deadline, self.as_owner().run(Sweep, None)).await {
                     Ok(Ok(swept)) if !swept.has_more => return self.delete_once(command, may_retain).await,
                     Ok(Ok(_)) => {}
                     Ok(Err(_)) | Err(_) => return outcome,

@@ -94,6 +94,8 @@ impl StoreError {
                 | Rejection::UseTaken
                 | Rejection::WrongStage
                 | Rejection::TooManyObjects
+                | Rejection::Forbidden
+                | Rejection::TooManyGrants
                 | Rejection::BadUidl => ErrorClass::User,
             },
             Self::Expunged | Self::WildcardsNotEnabled => ErrorClass::User,

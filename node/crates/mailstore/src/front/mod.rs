@@ -10,6 +10,7 @@
 
 mod account;
 mod account_move;
+mod acting;
 mod analysis;
 mod append;
 mod backup_folder;
@@ -52,6 +53,7 @@ mod sending;
 mod shared_list;
 mod submissions;
 mod sweeper;
+mod transfer;
 mod undeliverable;
 mod unreadable_retained;
 mod updates;
@@ -72,6 +74,7 @@ use replication::{Command, GroupClient, Token};
 
 pub use account::Account;
 pub use account_move::AccountCopy;
+pub use acting::ActorSource;
 pub use append::{NewMessage, PendingAppend};
 pub use body_reader::BodyReader;
 pub use body_writer::{Body, BodyWriter};

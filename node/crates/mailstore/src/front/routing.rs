@@ -161,6 +161,10 @@ impl Account {
         bodies: &[&Body],
         timeout: Duration,
     ) -> Result<Bytes, StoreError> {
+        let command = match self.reader() {
+            Some(reader) => reader.wrap_command(self.id(), command).await?,
+            None => command,
+        };
         let (mut request, mut prepared_groups) = (self.begin_request(is_bound, timeout)?, Vec::new());
         loop {
             let group = request.route.group;
@@ -207,6 +211,10 @@ impl Account {
         is_bound: bool,
         timeout: Duration,
     ) -> Result<(Bytes, GroupId), StoreError> {
+        let query = match self.reader() {
+            Some(reader) => reader.wrap_query(self.id(), query).await?,
+            None => query,
+        };
         let (client, mut request) = (self.store().client(), self.begin_request(is_bound, READ_TIMEOUT)?);
         loop {
             let group = request.route.group;

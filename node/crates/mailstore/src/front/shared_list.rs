@@ -9,6 +9,7 @@
 //! - A published version never changes, and is replaced only by a version with a higher `position`.
 //! - A version is published only after the last page of changes has been applied. Before that, it may lack a message below its
 //!   highest UID.
+//! - The list is the same for all who may read the mailbox. Each use begins with a query, which checks the rights of its session.
 //! - A session that fails or is cancelled publishes nothing. It never waits for its client while it holds the permit.
 //!
 //! Must not know: what a session has reported to its client.
@@ -115,9 +116,12 @@ impl SharedList {
         }
         let result = self.read(account, selected).await;
         result.map(|version| self.publish(version)).inspect_err(|error| {
-            let mut state = self.state();
-            state.failure_count += 1;
-            state.last_error = Some(error.clone());
+            // A rejection may concern only the rights of this session.
+            if error.rejection().is_none() {
+                let mut state = self.state();
+                state.failure_count += 1;
+                state.last_error = Some(error.clone());
+            }
         })
     }
 

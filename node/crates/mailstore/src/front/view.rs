@@ -90,6 +90,8 @@ impl Account {
         mode: SelectMode,
         supports_recent: bool,
     ) -> Result<MailboxView, StoreError> {
+        // `\Recent` is the owner's.
+        let supports_recent = supports_recent && !self.is_shared();
         let selected = self.mailbox(mailbox, Freshness::Latest).await?;
         if selected.info.no_select {
             return Err(Rejection::NotSelectable.into());

@@ -4,9 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, Level, LogIndex, MailboxId, SystemFlags, Uid};
+use mail_model::{AccountId, Grantee, Level, LogIndex, MailboxId, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
+use crate::actor::Grants;
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
 use crate::query::check_contacts::check_contacts;
@@ -17,8 +18,9 @@ use crate::record::{
 };
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{
-    Deletion, EXPUNGED, INBOX, TOP, account_row, active_script, all_mailboxes, deleted_total, deletion_counters_row,
-    entries, entry_value, full_names, keywords_row, metadata_row, object_value, objects, restored_sum,
+    Deletion, EXPUNGED, INBOX, TOP, account_row, active_script, all_mailboxes, books, deleted_total,
+    deletion_counters_row, entries, entry_value, full_names, keywords_row, metadata_row, object_value, objects,
+    restored_sum,
 };
 use crate::tables::AccountTable;
 use crate::{codec, key};
@@ -53,6 +55,17 @@ impl CheckReport {
         if !condition && self.findings.len() < FINDINGS_MAX {
             self.findings.push(finding());
         }
+    }
+
+    fn expect_valid_grants(&mut self, grants: Option<&Grants>, (id, account): (AccountId, &AccountRow)) {
+        let Some(grants) = grants else { return };
+        self.expect(account.has_had_grants, || {
+            "there are grants, and the account does not say so".to_owned()
+        });
+        let has_empty = grants.is_empty() || grants.values().any(|rights| rights.is_empty());
+        self.expect(!has_empty && !grants.contains_key(&Grantee::Account(id)), || {
+            "a grant has no rights, or is for the owner".to_owned()
+        });
     }
 }
 
@@ -111,6 +124,10 @@ impl<R: Rows> Check<'_, R> {
             T::Book => {
                 let head = account.contacts.unwrap_or_default();
                 check_contacts(self.rows, (self.account, head), &mut self.report)?;
+                for book in books(self.rows, self.account)? {
+                    self.report
+                        .expect_valid_grants(book.grants.as_ref(), (self.account, account));
+                }
             }
             // Left by a move. `CheckBodies` counts their references.
             T::MovedBody | T::ChangedKey => {}
@@ -137,7 +154,7 @@ impl<R: Rows> Check<'_, R> {
             | T::DeletedMessage
             | T::DeletedTotal => {}
             // No other row has to agree with these.
-            T::DeletedEntries => {}
+            T::DeletedEntries | T::ReaderSettings => {}
             T::SendingActivity | T::KnownRecipients | T::PushSubscription => {}
             T::Thread | T::Reply | T::Maildrop | T::Delivery | T::ListSchedule => {}
         }
@@ -169,6 +186,9 @@ impl<R: Rows> Check<'_, R> {
         report.expect(counted == restored, || {
             format!("account counts {counted:?} as restored, there are {restored:?}")
         });
+        for row in mailboxes.values() {
+            report.expect_valid_grants(row.grants.as_ref(), (self.account, account));
+        }
         let mut chosen = BTreeSet::new();
         for special in mailboxes.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
             report.expect(chosen.insert(special), || {

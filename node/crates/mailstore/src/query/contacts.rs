@@ -1,6 +1,8 @@
 //! Queries on the address books of an account. From level 19 on. A page has at least one item, unless none is left.
 
-use mail_model::{AccountId, BookId, CardId, Level};
+use std::collections::BTreeMap;
+
+use mail_model::{AccountId, BookId, CardId, Level, Rights};
 use minicbor::{Decode, Encode};
 use replication::KeyRange;
 
@@ -41,12 +43,21 @@ pub struct Contacts {
     /// Their states and totals.
     #[n(0)]
     pub head: ContactsHead,
-    /// The default book is the first.
+    /// The default book is the first. A reader gets only the books on which they have `lr`.
     #[n(1)]
     pub books: Vec<BookRow>,
+    /// The rights of the asker on each book, unless that is the owner. From level 25 on.
+    #[n(2)]
+    pub(super) reader_rights: Option<BTreeMap<BookId, Rights>>,
 }
 
 impl Contacts {
+    /// What the asker may do in one of the books.
+    #[must_use]
+    pub fn rights(&self, book: BookId) -> Rights {
+        (self.reader_rights.as_ref()).map_or(Rights::ALL, |all| all.get(&book).copied().unwrap_or_default())
+    }
+
     /// The book with this id.
     #[must_use]
     pub fn book(&self, id: BookId) -> Option<&BookRow> {
@@ -67,6 +78,7 @@ impl GroupQuery for GetContacts {
         Ok(Contacts {
             head: account_row(rows, self.account)?.contacts.unwrap_or_default(),
             books: books(rows, self.account)?,
+            reader_rights: None,
         })
     }
 }

@@ -52,6 +52,9 @@ pub struct DeletedPart {
     /// Ascending by UID.
     #[n(4)]
     pub messages: Vec<DeletedMessage>,
+    /// Who has deleted them, unless the owner has. From level 25 on.
+    #[n(5)]
+    pub deleted_by: Option<AccountId>,
 }
 
 /// One message that is retained for undelete.
@@ -96,6 +99,7 @@ impl GroupQuery for GetDeleted {
             page.parts.push(DeletedPart {
                 deletion: deletion.modseq,
                 deleted_ms: deletion.row.deleted_ms,
+                deleted_by: deletion.row.deleted_by,
                 location: deletion.row.location,
                 is_mailbox_deletion: deletion.row.is_mailbox_deletion,
                 messages: messages.into_iter().map(deleted_message).collect(),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, Level, MailboxId, ModSeq, SEPARATOR, SpecialUse, UidValidity};
+use mail_model::{AccountId, Level, MailboxId, ModSeq, Rights, SEPARATOR, SpecialUse, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::key;
@@ -38,6 +38,22 @@ pub struct MailboxList {
 }
 
 impl MailboxList {
+    /// A list of all mailboxes, without subscriptions.
+    pub(super) fn of(rows: &BTreeMap<MailboxId, MailboxRow>, level: Level) -> Self {
+        let mut mailboxes: Vec<_> = full_names(rows)
+            .into_iter()
+            .filter_map(|(id, name)| Some(MailboxInfo::new(rows.get(&id)?, name)))
+            .collect();
+        mailboxes.sort_by(|a, b| sort_key(&a.name).cmp(&sort_key(&b.name)));
+        let parents = rows.values().map(|row| row.parent);
+        Self {
+            mailboxes,
+            subscriptions: Vec::new(),
+            special_use_mailboxes: (level >= Level::ACCOUNT_RULES).then(|| special_use_holders(rows)),
+            parents: parents.filter(|parent| *parent != TOP).collect(),
+        }
+    }
+
     /// The mailbox of a name.
     #[must_use]
     pub fn by_name(&self, name: &str) -> Option<&MailboxInfo> {
@@ -164,6 +180,9 @@ pub struct MailboxInfo {
     /// Set on the top mailbox of a restored tree.
     #[n(13)]
     pub restored: Option<Restored>,
+    /// The rights of the asker, unless that is the owner. From level 25 on.
+    #[n(14)]
+    reader_rights: Option<Rights>,
 }
 
 impl MailboxInfo {
@@ -182,7 +201,23 @@ impl MailboxInfo {
             highest_modseq: row.highest_modseq,
             first_recent: row.first_recent,
             restored: row.restored,
+            reader_rights: None,
         }
+    }
+
+    /// MYRIGHTS: what the asker may do in it.
+    #[must_use]
+    pub fn rights(&self) -> Rights {
+        self.reader_rights.unwrap_or(Rights::ALL)
+    }
+
+    /// Leaves what a reader with `rights` may know. No message is recent for a reader, and without `r` it seems empty.
+    pub(super) fn limit_to(&mut self, rights: Rights) {
+        if !rights.contains(Rights::READ) {
+            (self.messages, self.unseen, self.deleted, self.bytes) = (0, 0, 0, 0);
+            (self.uid_next, self.highest_modseq) = (1, ModSeq::default());
+        }
+        (self.reader_rights, self.first_recent, self.special_use) = (Some(rights), self.uid_next, None);
     }
 }
 
@@ -191,27 +226,13 @@ impl GroupQuery for ListMailboxes {
 
     fn run(&self, rows: &impl Rows, level: Level) -> Result<MailboxList, Failure> {
         account_row(rows, self.account)?;
-        let mailbox_rows = all_mailboxes(rows, self.account)?;
-        let mut mailboxes: Vec<_> = full_names(&mailbox_rows)
-            .into_iter()
-            .filter_map(|(id, name)| Some(MailboxInfo::new(mailbox_rows.get(&id)?, name)))
-            .collect();
-        mailboxes.sort_by(|a, b| sort_key(&a.name).cmp(&sort_key(&b.name)));
+        let list = MailboxList::of(&all_mailboxes(rows, self.account)?, level);
         let rows = rows.rows(&key::subscriptions(self.account), SUBSCRIPTIONS_MAX)?;
         let subscriptions = rows.iter().map(|(key, _)| {
             let name = std::str::from_utf8(key::after_account(key)).map_err(|_| missing("name of a subscription"));
             name.map(str::to_owned)
         });
         let subscriptions = subscriptions.collect::<Result<_, _>>()?;
-        Ok(MailboxList {
-            mailboxes,
-            subscriptions,
-            special_use_mailboxes: (level >= Level::ACCOUNT_RULES).then(|| special_use_holders(&mailbox_rows)),
-            parents: mailbox_rows
-                .values()
-                .map(|row| row.parent)
-                .filter(|parent| *parent != TOP)
-                .collect(),
-        })
+        Ok(MailboxList { subscriptions, ..list })
     }
 }

@@ -2,6 +2,7 @@
 
 mod account;
 mod account_move;
+mod acting;
 mod change_log;
 mod changes;
 mod check;
@@ -30,6 +31,7 @@ mod scripts;
 mod select;
 mod sending;
 mod sent_allowance;
+mod sharing;
 mod sizes;
 mod superseded;
 mod undeliverable;
@@ -40,6 +42,7 @@ use minicbor::{Decode, Encode};
 
 pub use account::{GetAccount, Quota};
 pub use account_move::{GetHolding, GetMissingBodies, GetMovePage, ListMoveRows, MovePage, MovedBody};
+pub(crate) use acting::ActingQuery;
 pub use change_log::{AccountStates, GetCopies, GetLogEntries, GetLogHead, MailboxProperties};
 pub use changes::{Changes, GetChanges, Position};
 pub use check::{CheckAccount, CheckReport};
@@ -71,6 +74,7 @@ pub use scripts::{GetPendingReplies, GetRemembered, GetScript, ListScripts, Scri
 pub use select::{GetMailbox, MailboxRef, Selected};
 pub use sending::{GetSending, Sending};
 pub use sent_allowance::FitsSentAllowance;
+pub use sharing::{AccountRights, FindMailbox, GetGrants, GetReaderSettings, GetRights, ListGrants};
 pub use sizes::ListAccountSizes;
 pub(crate) use superseded::ReadSuperseded;
 pub use undeliverable::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
@@ -97,6 +101,8 @@ macro_rules! queries {
             $(#[n($number)] $name(#[n(0)] $name),)*
             #[n(135)]
             ReadSuperseded(#[n(0)] ReadSuperseded),
+            #[n(500)]
+            Acting(#[n(0)] ActingQuery),
         }
 
         $(impl From<$name> for AnyQuery {
@@ -111,6 +117,7 @@ macro_rules! queries {
                 match self {
                     $(Self::$name(query) => query.run(rows, level).map(|reply| codec::encode(&Answer::Done(reply))),)*
                     Self::ReadSuperseded(query) => query.run(rows, level),
+                    Self::Acting(query) => query.run(rows, level),
                 }
             }
         }
@@ -143,6 +150,11 @@ queries! {
     31 GetListing
     32 ListEntries
     33 GetEntries
+    501 FindMailbox
+    502 GetGrants
+    503 ListGrants
+    504 GetRights
+    505 GetReaderSettings
     40 GetDeleted
     41 GetDeletedTotal
     42 GetOldestDeleted

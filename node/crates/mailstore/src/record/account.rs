@@ -79,6 +79,9 @@ pub struct AccountRow {
     /// Set by the first change of its address books. From level 19 on.
     #[n(20)]
     pub contacts: Option<ContactsHead>,
+    /// Set by the first grant on one of its mailboxes or books. From level 25 on.
+    #[cbor(n(21), skip_if = "std::ops::Not::not")]
+    pub has_had_grants: bool,
 }
 
 impl AccountRow {

@@ -112,6 +112,9 @@ pub enum LogEntry {
     /// Changes that are not listed. It raises the floor.
     #[n(3)]
     Gap,
+    /// Stands for an entry that the reader may not see. It is never stored.
+    #[n(500)]
+    Hidden,
 }
 
 /// The data that a state describes.

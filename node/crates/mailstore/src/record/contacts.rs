@@ -9,9 +9,10 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{BookId, CardId, CardOrigin, CardTag};
+use mail_model::{AccountId, BookId, CardId, CardOrigin, CardTag};
 use minicbor::{Decode, Encode};
 
+use crate::actor::Grants;
 use crate::codec;
 use crate::limits::{BOOK_PROPERTIES_BYTES_MAX, CHARGED_BYTES_MIN, CONTACT_LOG_ENTRIES};
 use crate::record::{Amount, ChangeKind, DataKind, LogState};
@@ -64,6 +65,18 @@ impl ContactsHead {
     #[must_use]
     pub fn has_had(&self, state: LogState) -> bool {
         state == LogState::default() || (state.epoch == self.last.epoch && state.position <= self.last.position)
+    }
+
+    /// The head for a reader. The totals include hidden books, unless the reader `reads_all`.
+    pub(crate) fn as_seen_by(self, reads_all: bool) -> Self {
+        let (cards, bytes) = if reads_all { (self.cards, self.bytes) } else { (0, 0) };
+        Self {
+            cards,
+            bytes,
+            deleted: Amount::default(),
+            deleted_from: 0,
+            ..self
+        }
     }
 
     /// Whether the log has all changes after `state`.
@@ -145,6 +158,9 @@ pub struct BookRow {
     /// The last entry of the log that has changed it or one of its cards.
     #[n(3)]
     pub position: u64,
+    /// The rights of others on it. Not empty. From level 25 on.
+    #[n(4)]
+    pub(crate) grants: Option<Grants>,
 }
 
 impl Default for BookRow {
@@ -154,6 +170,7 @@ impl Default for BookRow {
             settings: BookSettings::new("contacts".to_owned(), "Contacts".to_owned()),
             cards: 0,
             position: 0,
+            grants: None,
         }
     }
 }
@@ -221,6 +238,9 @@ pub struct DeletedCardRow {
     /// The title of that book.
     #[n(4)]
     pub book_title: String,
+    /// Who has deleted it, unless the owner has. From level 25 on.
+    #[n(5)]
+    pub deleted_by: Option<AccountId>,
 }
 
 impl DeletedCardRow {
@@ -242,4 +262,7 @@ pub enum ContactChange {
     /// A card, with its place before and after. They differ if it has moved, and are `None` if it is absent.
     #[n(1)]
     Card(#[n(0)] CardId, #[n(1)] Option<CardPlace>, #[n(2)] Option<CardPlace>),
+    /// Stands for a change that the reader may not see. It is never stored.
+    #[n(500)]
+    Hidden,
 }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{Keyword, MailboxId, ModSeq, SystemFlags, Uid};
+use mail_model::{AccountId, Keyword, MailboxId, ModSeq, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
 use crate::record::{Amount, HotRow};
@@ -36,6 +36,9 @@ pub struct DeletionRow {
     /// Set if the command has expunged drafts. From level 22 on.
     #[n(6)]
     pub drafts: Option<DeletedDrafts>,
+    /// Who has sent the command, unless the owner has. From level 25 on.
+    #[n(7)]
+    pub deleted_by: Option<AccountId>,
 }
 
 /// The drafts of a deletion. Mail clients expunge one each time they save a new version.

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 use mail_model::{Keyword, MailboxId, ModSeq, SpecialUse, UidValidity};
 use minicbor::{Decode, Encode};
 
+use crate::actor::Grants;
 use crate::record::{Imported, Restored};
 
 /// A mailbox's name, counters and attributes.
@@ -81,6 +82,9 @@ pub struct MailboxRow {
     /// Where mail clients list it among its siblings. From level 18 on.
     #[n(20)]
     pub sort_order: Option<u32>,
+    /// The rights of others on it. Not empty. From level 25 on.
+    #[n(21)]
+    pub grants: Option<Grants>,
 }
 
 impl MailboxRow {

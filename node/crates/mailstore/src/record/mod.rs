@@ -33,6 +33,7 @@ mod reply;
 mod restored;
 mod retained;
 mod sending;
+mod sharing;
 mod stored_sender;
 mod submission;
 mod tombstone;
@@ -82,6 +83,7 @@ pub use restored::{Restored, Restores};
 pub use retained::{ExpungeReason, RetainedRow, RetainedTotal};
 pub(crate) use sending::push_bounded;
 pub use sending::{RecipientHash, SendingActivity, SendingReset, SuspicionReason};
+pub use sharing::{Collection, ReaderChoices, ReaderSettings};
 pub use stored_sender::{StoredSender, StoredSenderRow};
 pub use submission::{
     SubmissionHold, SubmissionHoldReason, SubmissionProgress, SubmissionRequest, SubmissionResult, SubmissionRow,

@@ -41,6 +41,9 @@ pub(crate) struct AccountTxn<'w, 't, 'v> {
     pub(crate) metadata: Option<MailboxId>,
     /// The command may fill [restored mailboxes](super::restored).
     pub(crate) is_restoring: bool,
+    /// New mailboxes get the grants of their parents. Restore, undelete and import leave this off, because those who may read a
+    /// parent today need not have been allowed to read the mail that they bring.
+    pub(crate) inherits_grants: bool,
 }
 
 impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
@@ -61,6 +64,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
             touched_mailboxes: Vec::new(),
             metadata: None,
             is_restoring: false,
+            inherits_grants: false,
         }
     }
 
@@ -135,6 +139,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
             uid_floor: None,
             imported: None,
             sort_order: None,
+            grants: self.inherited_grants(parent)?,
         };
         self.buffer.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);

@@ -243,6 +243,7 @@ impl StepLog<'_, '_, '_> {
             LogEntry::Copy(..) => &[DataKind::Email, DataKind::Mailbox, DataKind::Thread],
             LogEntry::Mailbox(..) => &[DataKind::Mailbox, DataKind::MailboxProperties],
             LogEntry::Object(kind, ..) => std::slice::from_ref(kind),
+            LogEntry::Hidden => &[],
             LogEntry::Gap => {
                 (head.floor, head.last_gap) = (position, position);
                 (head.positions).retain(|kind, _| matches!(kind, DataKind::Identity | DataKind::Submission));
@@ -261,7 +262,7 @@ fn mailbox_of(row: Option<Bytes>) -> Result<Option<MailboxRow>, Failure> {
 fn properties(row: &MailboxRow) -> impl PartialEq {
     let (name, uses) = ((row.parent, &row.leaf), (row.special_use, &row.chosen_uses));
     let is_shown = row.restored.map(|restored| restored.is_visible);
-    (name, uses, row.no_select, row.sort_order, is_shown)
+    (name, uses, row.no_select, row.sort_order, is_shown, &row.grants)
 }
 
 fn listed_submission(row: Option<Bytes>) -> Result<Option<SubmissionRow>, Failure> {

@@ -30,6 +30,12 @@ pub(crate) fn books(rows: &impl Rows, account: AccountId) -> Result<Vec<BookRow>
     Ok(books)
 }
 
+/// The row of a book. The default book has one even before its first change.
+pub(crate) fn book_row(rows: &impl Rows, account: AccountId, id: BookId) -> Result<Option<BookRow>, Failure> {
+    let row = rows.row("book row", &key::book(account, id))?;
+    Ok(row.or_else(|| (id == BookId::default()).then(BookRow::default)))
+}
+
 pub(crate) fn card_row(rows: &impl Rows, account: AccountId, place: &CardPlace) -> Result<Option<CardRow>, Failure> {
     rows.row("card row", &key::card(account, place))
 }
@@ -96,8 +102,7 @@ impl<'w, 't, 'v> ContactsTxn<'w, 't, 'v> {
     }
 
     pub(crate) fn book(&self, id: BookId) -> Result<Option<BookRow>, Failure> {
-        let row = self.buffer.row("book row", &key::book(self.account, id))?;
-        Ok(row.or_else(|| (id == BookId::default()).then(BookRow::default)))
+        book_row(self.buffer, self.account, id)
     }
 
     /// The id for the book or card that the next entry of the log creates.
@@ -167,6 +172,7 @@ impl<'w, 't, 'v> ContactsTxn<'w, 't, 'v> {
             card,
             book_name: book.name,
             book_title: book.title,
+            deleted_by: self.buffer.actor().map(|actor| actor.account),
         };
         self.head.deleted = self.head.deleted.plus(deleted.charge());
         self.buffer.put(key::deleted_card(self.account, position), &deleted);

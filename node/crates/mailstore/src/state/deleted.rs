@@ -248,6 +248,7 @@ impl AccountTxn<'_, '_, '_> {
             remaining: Amount::default(),
             from_uid: 0,
             drafts: None,
+            deleted_by: self.buffer.actor().map(|actor| actor.account),
         })
     }
 

@@ -1,13 +1,13 @@
 //! Finds the messages that share an EMAILID. A copy is *visible* unless it has `\Deleted`, or its mailbox is deleted or is a
 //! hidden [restored](super::restored) one.
 
-use mail_model::{AccountId, DEPTH_MAX, EmailId, MailboxId, Uid};
+use mail_model::{AccountId, DEPTH_MAX, EmailId, MailboxId, Rights, Uid};
 
 use crate::limits::MESSAGES_PER_COMMAND;
 use crate::record::{CopyId, CopyRow, HotRow, MailboxRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, account_row, cold_row, hot_row};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::{TOP, Visitor, account_row, cold_row, hot_row};
 use crate::{codec, key};
 
 /// How JMAP shows a mailbox.
@@ -57,6 +57,27 @@ pub(crate) fn copy_row_of(
     let email = cold.email;
     let row = CopyRow::new(&HotRow::from_bytes(hot)?, cold.thread);
     Ok((CopyId { email, mailbox, uid }, row))
+}
+
+/// Like [`visible_copies`], without the copies that the sender of the command may not read.
+pub(crate) fn readable_copies(
+    buffer: &WriteBuffer<'_, '_>,
+    account: AccountId,
+    email: EmailId,
+    row_budget: &mut usize,
+) -> Result<Vec<(CopyId, HotRow)>, Failure> {
+    let copies = visible_copies(buffer, account, email, row_budget)?;
+    let Some(actor) = buffer.actor() else { return Ok(copies) };
+    let (visitor, mut readable) = (Visitor::new(buffer, account, &actor), Vec::new());
+    for copy in copies {
+        if visitor.rights(copy.0.mailbox)?.contains(Rights::PRESET_READ) {
+            readable.push(copy);
+        }
+    }
+    if readable.is_empty() {
+        return Err(Rejection::NoSuchObject.into());
+    }
+    Ok(readable)
 }
 
 /// The visible copies of an email, by mailbox and UID. Rejects an email that has none. The rows that it reads, hidden

@@ -94,7 +94,9 @@ impl AccountTxn<'_, '_, '_> {
         cold.saved_ms = self.buffer.now_ms();
         // A UIDL is unique in its maildrop and identifies the original message, so the copy does not inherit it.
         cold.pop3 = None;
-        copied.keywords = self.translate_keywords(from, to, &hot.keywords)?;
+        let (flags, keywords) = self.permitted_flags(to, None, (hot.flags, hot.keywords.clone()))?;
+        copied.flags = flags;
+        copied.keywords = self.translate_keywords(from, to, &keywords)?;
         self.insert(to, None, &copied, &cold)
     }
 
@@ -196,7 +198,7 @@ impl AccountTxn<'_, '_, '_> {
         Ok(uid)
     }
 
-    /// Sets a message's flags. Returns whether they changed.
+    /// Sets a message's flags, as far as the sender of the command may. Returns whether they changed.
     pub(crate) fn set_flags(
         &mut self,
         mailbox: MailboxId,
@@ -205,6 +207,7 @@ impl AccountTxn<'_, '_, '_> {
         flags: SystemFlags,
         keywords: KeywordBits,
     ) -> Result<bool, Failure> {
+        let (flags, keywords) = self.permitted_flags(mailbox, Some(hot), (flags, keywords))?;
         if hot.flags == flags && hot.keywords == keywords {
             return Ok(false);
         }

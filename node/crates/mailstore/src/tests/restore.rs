@@ -566,6 +566,8 @@ fn is_restored(table: AccountTable) -> bool {
         T::Blob | T::Submission | T::SubmissionDue | T::MovedBody | T::ChangedKey => false,
         // A device that has lost its access must not get it back.
         T::PushSubscription => false,
+        // They are about the shares of other accounts, which may have ended. A collection without them is subscribed.
+        T::ReaderSettings => false,
         // The first message of a new account seeds them from Sent.
         T::SendingActivity | T::KnownRecipients => false,
         // They follow from the restored messages, if the account has a change log.

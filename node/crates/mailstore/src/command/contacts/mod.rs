@@ -8,6 +8,7 @@
 
 mod book;
 mod card;
+mod permissions;
 
 use mail_model::{AccountId, BookId, CardId, CardTag, Level};
 use minicbor::{Decode, Encode};
@@ -19,7 +20,7 @@ use crate::limits::{CARD_UPDATE_WEIGHT, CONTACT_NAME_BYTES_MAX, OPERATIONS_PER_C
 use crate::record::{BookSettings, CardPlace, ContactsHead, DataKind, LogState};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, WriteBuffer};
-use crate::state::ContactsTxn;
+use crate::state::{ContactsTxn, Visitor};
 
 /// Runs operations in order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -173,6 +174,10 @@ pub enum ContactRejection {
     #[n(10)]
     #[error("the quota is used up")]
     OverQuota,
+    /// The asker may read the book, but lacks another right. From level 25 on.
+    #[n(500)]
+    #[error("you do not have the right to do this")]
+    Forbidden,
 }
 
 /// The reply to [`ChangeContacts`].
@@ -251,9 +256,11 @@ impl GroupCommand for ChangeContacts {
         txn.write_deleted_entries()?;
         let after = txn.head;
         txn.finish();
+        let actor = buffer.actor();
+        let shown = |head: ContactsHead| actor.as_ref().map_or(head, |actor| head.as_seen_by(actor.reads_all()));
         Ok(ContactsChanged {
-            before,
-            after,
+            before: shown(before),
+            after: shown(after),
             outcomes,
         })
     }
@@ -272,7 +279,14 @@ impl ChangeContacts {
     }
 
     fn run(&self, txn: &mut ContactsTxn<'_, '_, '_>, operation: &ContactOperation) -> Result<ContactOutcome, Abort> {
-        match operation {
+        let permitted = (txn.buffer.actor())
+            .map(|actor| {
+                operation
+                    .clone()
+                    .permitted_for(&Visitor::new(&*txn.buffer, self.account, &actor))
+            })
+            .transpose()?;
+        match permitted.as_ref().unwrap_or(operation) {
             ContactOperation::CreateBook(settings) => book::create(txn, settings),
             ContactOperation::UpdateBook(id, update) => update.apply(txn, *id),
             ContactOperation::DeleteBook(id, with_cards) => book::delete(txn, *id, *with_cards, self.retains_deleted),

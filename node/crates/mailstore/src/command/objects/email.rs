@@ -3,10 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{AccountId, EmailId, FlagSet, MailboxId, SystemFlags, Uid};
+use mail_model::{AccountId, EmailId, FlagSet, MailboxId, Rights, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
 use super::Outcome;
+use super::permissions::{require_in_each, rights_to_change};
 use crate::command::{AppendItem, AppendMessages, GroupCommand};
 use crate::id::IdSeed;
 use crate::limits::MAILBOXES_PER_EMAIL;
@@ -15,7 +16,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer, missing};
 use crate::state::{
     AccountTxn, DeletedMailFate, Visibility, account_row, cold_row, hot_row, is_visible_mailbox, keyword_bits,
-    keywords_row, mailbox_row, visibility, visible_copies,
+    keywords_row, mailbox_row, readable_copies, visibility,
 };
 
 /// A message for one or more mailboxes.
@@ -91,7 +92,7 @@ impl EmailUpdate {
         fate: DeletedMailFate,
         row_budget: &mut usize,
     ) -> Result<Outcome, Failure> {
-        let mut copies = visible_copies(buffer, account, self.email, row_budget)?;
+        let mut copies = readable_copies(buffer, account, self.email, row_budget)?;
         check_targets(buffer, account, &self.added_mailboxes)?;
         let mut ordinary = ordinary_copies(buffer, account, &copies)?;
         if ordinary.len() < copies.len() && self.deletes(&ordinary, &copies) {
@@ -111,11 +112,18 @@ impl EmailUpdate {
         if !targets.is_empty() && kept_mailboxes + targets.len() > MAILBOXES_PER_EMAIL {
             return Err(Rejection::Limit(LimitKind::Mailboxes).into());
         }
+        require_in_each(
+            buffer,
+            account,
+            leaving.iter().map(|(id, _)| id.mailbox),
+            Rights::REMOVE,
+        )?;
+        require_in_each(buffer, account, targets.iter().copied(), Rights::INSERT)?;
         let mut txn = AccountTxn::begin(buffer, account)?;
-        let merged = self.patched(merged_flags(
-            &txn,
-            if ordinary.is_empty() { &copies } else { &ordinary },
-        )?);
+        let old_flags = merged_flags(&txn, if ordinary.is_empty() { &copies } else { &ordinary })?;
+        let merged = self.patched(old_flags.clone());
+        let remaining = (staying.iter().map(|(id, _)| id.mailbox)).chain(targets.iter().copied());
+        require_in_each(txn.buffer, account, remaining, rights_to_change(&old_flags, &merged))?;
         let mut is_changed = !leaving.is_empty() || !targets.is_empty();
         for (id, hot) in staying {
             // The email must not lose a keyword together with the only copy that has it.
@@ -177,7 +185,7 @@ pub(super) fn destroy(
     fate: DeletedMailFate,
     row_budget: &mut usize,
 ) -> Result<Outcome, Failure> {
-    let copies = visible_copies(buffer, account, email, row_budget)?;
+    let copies = readable_copies(buffer, account, email, row_budget)?;
     delete_copies(buffer, account, &copies, fate).map(|()| Outcome::Done)
 }
 
@@ -187,6 +195,7 @@ fn delete_copies(
     copies: &[(CopyId, HotRow)],
     fate: DeletedMailFate,
 ) -> Result<(), Failure> {
+    require_in_each(buffer, account, copies.iter().map(|(id, _)| id.mailbox), Rights::REMOVE)?;
     // A deletion is of one mailbox, and has a modseq of its own.
     for in_mailbox in copies.chunk_by(|(one, _), (next, _)| one.mailbox == next.mailbox) {
         let messages = Vec::from_iter(in_mailbox.iter().map(|(id, hot)| (id.uid, hot.clone())));

@@ -7,6 +7,7 @@
 
 mod email;
 mod mailbox;
+mod permissions;
 mod submission;
 
 use mail_model::{AccountId, EmailId, Level, MailboxId, SubmissionId, ThreadId, Uid, UploadedBlobId};
@@ -24,7 +25,8 @@ use crate::record::{DataKind, LogHead, LogState, ObjectKind, ObjectValue, Submis
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer};
 use crate::state::{
-    AccountTxn, BodySource, DeletedMailFate, adopt_body, complete_log, logged_step, object_value, objects, store_blob,
+    AccountTxn, BodySource, DeletedMailFate, Visitor, adopt_body, complete_log, logged_step, object_value, objects,
+    store_blob,
 };
 
 /// Runs operations in order. The account needs a complete change log.
@@ -202,7 +204,14 @@ impl ChangeObjects {
             true => DeletedMailFate::Retained,
             false => DeletedMailFate::Discarded,
         };
-        match operation {
+        let permitted = (buffer.actor())
+            .map(|actor| {
+                operation
+                    .clone()
+                    .permitted_for(&Visitor::new(&*buffer, account, &actor))
+            })
+            .transpose()?;
+        match permitted.as_ref().unwrap_or(operation) {
             Operation::CreateEmail(new) => new.create(buffer, account),
             Operation::UpdateEmail(update) => update.apply(buffer, account, fate, row_budget),
             Operation::DestroyEmail(id) => email::destroy(buffer, account, *id, fate, row_budget),

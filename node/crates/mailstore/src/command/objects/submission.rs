@@ -11,7 +11,7 @@ use crate::record::{
 };
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{account_row, cold_row, lease_submission, replace_submission, submission_row, visible_copies};
+use crate::state::{account_row, cold_row, lease_submission, readable_copies, replace_submission, submission_row};
 use crate::{codec, key};
 
 /// A request to send an email.
@@ -87,7 +87,7 @@ impl NewSubmission {
         if let Some(earlier) = self.earlier_attempt(buffer, account)? {
             return Ok(earlier);
         }
-        let (copy, hot) = visible_copies(buffer, account, self.request.email, row_budget)?.swap_remove(0);
+        let (copy, hot) = readable_copies(buffer, account, self.request.email, row_budget)?.swap_remove(0);
         let (totals, now_ms) = (
             account_row(buffer, account)?.submissions.unwrap_or_default(),
             buffer.now_ms(),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{LogIndex, MailboxId, ModSeq};
+use mail_model::{AccountId, LogIndex, MailboxId, ModSeq};
 
 use crate::front::{Account, Freshness, StoreError};
 use crate::limits::COPY_SCAN_PASSES_MAX;
@@ -17,6 +17,8 @@ pub struct DeletedMail {
     pub deleted_ms: u64,
     /// Whether the message was deleted together with its mailbox.
     pub is_mailbox_deletion: bool,
+    /// Who has deleted it, unless the owner has.
+    pub deleted_by: Option<AccountId>,
     /// The message.
     pub message: DeletedMessage,
     pub(super) deletion: ModSeq,
@@ -91,6 +93,7 @@ impl Account {
                 retained.mail.extend(part.messages.iter().map(|message| DeletedMail {
                     deleted_ms,
                     is_mailbox_deletion: part.is_mailbox_deletion,
+                    deleted_by: part.deleted_by,
                     message: *message,
                     deletion,
                     location_index: location,

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{EntryName, MailboxId, MailboxName, ModSeq, SpecialUse};
+use mail_model::{EntryName, MailboxId, MailboxName, ModSeq, Rights, SpecialUse};
 
 use super::Change;
 use super::tracker::MailboxesSnapshot;
@@ -67,7 +67,7 @@ fn name_changes(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<Change>
 
 pub(super) fn message_change(before: Option<&MailboxInfo>, current: &MailboxInfo) -> Option<Change> {
     let has_changed = before.is_none_or(|before| before.highest_modseq != current.highest_modseq);
-    (has_changed && !current.no_select).then(|| Change::Messages {
+    (has_changed && !current.no_select && current.rights().contains(Rights::READ)).then(|| Change::Messages {
         mailbox: current.id,
         before: before.cloned(),
     })

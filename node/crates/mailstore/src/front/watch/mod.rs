@@ -1,7 +1,7 @@
 //! A watch on all mailboxes of an account, for NOTIFY (RFC 5465). It holds its last snapshot and reports the differences.
 //!
 //! A watch has its own feed, which only wakes its session. One `Tracker` does the reading for all watches of the account on this
-//! node.
+//! node. A reader sees less than the owner, and so has a tracker that is not shared.
 //!
 //! Invariants
 //! - The feed starts before the first read, so no change is missed.
@@ -19,6 +19,7 @@ use tokio::time::timeout;
 
 use self::tracker::{MailboxesSnapshot, Tracker};
 use super::{Account, AccountFeed, FeedNotification, Freshness, StoreError};
+use crate::actor::Actor;
 use crate::event::AccountEvent;
 use crate::limits::READ_TIMEOUT;
 use crate::query::{MailboxInfo, MailboxList};
@@ -89,6 +90,8 @@ pub struct AccountWatch {
     /// The latest event after `synced_modseq`.
     latest_event: Option<AccountEvent>,
     may_lack_events: bool,
+    /// Who the reader was before `snapshot` was read. A change of a share is no event of the account.
+    actor: Option<Actor>,
 }
 
 impl Account {
@@ -98,7 +101,12 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn watch(&self, with_metadata: bool) -> Result<AccountWatch, StoreError> {
-        let (feed, shared) = (self.subscribe_changes(), self.trackers().get(with_metadata));
+        let feed = self.subscribe_changes();
+        let actor = self.actor().await?;
+        let shared = match actor {
+            Some(_) => Arc::default(),
+            None => self.trackers().get(with_metadata),
+        };
         let min_modseq = self.quota(Freshness::Latest).await?.modseq;
         let mut slot = lock(&shared).await?;
         let tracker = match &mut *slot {
@@ -114,6 +122,7 @@ impl Account {
             synced_modseq: tracker.synced_modseq,
             latest_event: None,
             may_lack_events: false,
+            actor,
         })
     }
 }
@@ -176,13 +185,18 @@ impl AccountWatch {
             true => self.account.quota(freshness).await?.modseq,
             false => self.synced_modseq,
         };
-        if min_modseq <= self.synced_modseq && self.latest_event.is_none() {
+        let actor = self.account.actor().await?;
+        if min_modseq <= self.synced_modseq && self.latest_event.is_none() && actor == self.actor {
             self.may_lack_events = false;
             return Ok(Vec::new());
         }
         let mut slot = lock(&self.tracker).await?;
         let tracker = slot.as_mut().expect("a watch is created with a tracker");
+        if actor != self.actor {
+            tracker.invalidate();
+        }
         tracker.update(min_modseq, self.latest_event.as_ref()).await?;
+        self.actor = actor;
         let changes = tracker.changes_since(&self.snapshot);
         (self.snapshot, self.synced_modseq) = (tracker.snapshot.clone(), tracker.synced_modseq);
         (self.latest_event, self.may_lack_events) = (None, false);

@@ -6,7 +6,7 @@
 //! | messages have changed | the row of that mailbox |
 //! | metadata has changed | the names of the entries of that mailbox |
 //! | too little for the modseq that a watch asks for | everything |
-//! | names, subscriptions or special uses have changed | everything |
+//! | names, subscriptions, special uses or rights have changed | everything |
 //!
 //! Invariants
 //! - The feed starts before the first read, so no change is missed.
@@ -119,6 +119,11 @@ impl Tracker {
             .clone()
     }
 
+    /// Makes the next update read everything.
+    pub(super) fn invalidate(&mut self) {
+        self.pending.needs_full_read = true;
+    }
+
     /// Reads the changes up to at least `min_modseq`. `watch_event` is an event that a watch's feed received first.
     pub(super) async fn update(
         &mut self,
@@ -174,11 +179,12 @@ impl Tracker {
             let (Some(index), Some(old)) = (self.snapshot.indexes.get(id), self.snapshot.mailbox(*id)) else {
                 return Ok(None);
             };
-            let new = match self.account.mailbox(*id, Freshness::Seen).await {
+            let new = match self.account.find_mailbox(*id, Freshness::Seen).await {
                 Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => return Ok(None),
                 read => read?.info,
             };
-            if new.highest_modseq < *event_modseq || (&new.name, new.no_select) != (&old.name, old.no_select) {
+            let is_same = (&new.name, new.no_select, new.rights()) == (&old.name, old.no_select, old.rights());
+            if new.highest_modseq < *event_modseq || !is_same {
                 return Ok(None);
             }
             found.push((*index, new));

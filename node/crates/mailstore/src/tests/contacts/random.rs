@@ -46,6 +46,7 @@ impl Client {
         }
         for change in group.changes_since(self.state)? {
             match change {
+                ContactChange::Hidden => panic!("the owner sees every change"),
                 ContactChange::Book(id, _) => {
                     self.books.remove(&id);
                     self.books

@@ -102,6 +102,7 @@ impl Visible {
                 }
                 LogEntry::Mailbox(id, kind) => mailboxes.apply(*id, *kind),
                 LogEntry::Object(_, id, kind) => objects.apply(id.clone(), *kind),
+                LogEntry::Hidden => panic!("the owner sees every entry"),
                 LogEntry::Gap => panic!("a gap above the floor"),
             }
         }

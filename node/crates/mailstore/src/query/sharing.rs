@@ -1,0 +1,191 @@
+//! Queries on grants, on a reader's rights, and on a reader's settings. From level 25 on.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{AccountId, BookId, Level, MailboxId, Rights, SendRight};
+use minicbor::{Decode, Encode};
+
+use crate::actor::{Actor, Grants};
+use crate::limits::DETAILS_BYTES;
+use crate::query::{GetMailbox, GroupQuery, Selected};
+use crate::record::{Collection, ReaderSettings};
+use crate::rows::{Failure, Rows};
+use crate::state::{account_row, administered_grants, all_mailboxes, books};
+use crate::{codec, key};
+
+/// The collections that have grants, ascending.
+fn granted_collections(rows: &impl Rows, account: AccountId) -> Result<Vec<(Collection, Grants)>, Failure> {
+    // Most accounts have none, and a scan would go to the disk threads.
+    if !account_row(rows, account)?.has_had_grants {
+        return Ok(Vec::new());
+    }
+    let mailboxes = all_mailboxes(rows, account)?.into_values();
+    let mailboxes = mailboxes.filter_map(|row| Some((Collection::Mailbox(row.id), row.grants?)));
+    let books = books(rows, account)?.into_iter();
+    let books = books.filter_map(|row| Some((Collection::Book(row.id), row.grants?)));
+    Ok(mailboxes.chain(books).collect())
+}
+
+/// Like [`GetMailbox`], for a reader who may lack `r`.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct FindMailbox(#[n(0)] pub GetMailbox);
+
+impl GroupQuery for FindMailbox {
+    type Reply = Selected;
+
+    fn run(&self, rows: &impl Rows, level: Level) -> Result<Selected, Failure> {
+        self.0.run(rows, level)
+    }
+}
+
+/// Reads the grants of one collection.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetGrants {
+    /// The account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The collection.
+    #[n(1)]
+    pub collection: Collection,
+}
+
+impl GroupQuery for GetGrants {
+    type Reply = Grants;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Grants, Failure> {
+        account_row(rows, self.account)?;
+        Ok(administered_grants(rows, self.account, self.collection, None)?.0)
+    }
+}
+
+/// Reads a page of the collections that have grants. The last page is empty.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ListGrants {
+    /// The account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The last collection of the previous page.
+    #[n(1)]
+    pub after: Option<Collection>,
+}
+
+impl ListGrants {
+    /// An actor gets only the collections that they may administer.
+    pub(super) fn page(&self, rows: &impl Rows, actor: Option<&Actor>) -> Result<Vec<(Collection, Grants)>, Failure> {
+        let mut bytes = 0;
+        let page = (granted_collections(rows, self.account)?.into_iter())
+            .filter(|(collection, _)| self.after.is_none_or(|after| *collection > after))
+            .filter(|(_, grants)| actor.is_none_or(|it| it.rights_with(Some(grants)).contains(Rights::ADMINISTER)))
+            .take_while(|item| {
+                let fits = bytes < DETAILS_BYTES;
+                bytes += codec::encode(item).len();
+                fits
+            });
+        Ok(page.collect())
+    }
+}
+
+impl GroupQuery for ListGrants {
+    type Reply = Vec<(Collection, Grants)>;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
+        self.page(rows, None)
+    }
+}
+
+/// Reads all rights of the asker.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetRights {
+    /// The account.
+    #[n(0)]
+    pub account: AccountId,
+}
+
+/// Everything that somebody may do in an account, at one moment.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Encode, Decode)]
+pub struct AccountRights {
+    /// The rights on the whole account.
+    #[n(0)]
+    pub whole: Rights,
+    /// How they may use its addresses.
+    #[n(1)]
+    pub send: SendRight,
+    /// All rights on each mailbox on which grants add some.
+    #[n(2)]
+    pub mailboxes: BTreeMap<MailboxId, Rights>,
+    /// The same for address books.
+    #[n(3)]
+    pub books: BTreeMap<BookId, Rights>,
+}
+
+impl AccountRights {
+    /// The rights of the owner.
+    pub const OWNER: Self = Self {
+        whole: Rights::ALL,
+        send: SendRight::As,
+        mailboxes: BTreeMap::new(),
+        books: BTreeMap::new(),
+    };
+
+    pub(super) fn read(rows: &impl Rows, account: AccountId, actor: &Actor) -> Result<Self, Failure> {
+        let mut all = Self {
+            whole: actor.rights,
+            send: actor.send,
+            ..Self::OWNER
+        };
+        for (collection, grants) in granted_collections(rows, account)? {
+            let rights = actor.rights_with(Some(&grants));
+            match collection {
+                _ if rights == all.whole => None,
+                Collection::Mailbox(id) => all.mailboxes.insert(id, rights),
+                Collection::Book(id) => all.books.insert(id, rights),
+            };
+        }
+        Ok(all)
+    }
+
+    /// The rights on a collection, if it exists.
+    #[must_use]
+    pub fn on(&self, collection: impl Into<Collection>) -> Rights {
+        let granted = match collection.into() {
+            Collection::Mailbox(id) => self.mailboxes.get(&id),
+            Collection::Book(id) => self.books.get(&id),
+        };
+        granted.copied().unwrap_or(self.whole)
+    }
+
+    /// The mailboxes on which they have `lr`; `None` if they have that on the whole account.
+    #[must_use]
+    pub fn readable_mailboxes(&self) -> Option<BTreeSet<MailboxId>> {
+        let readable = (self.mailboxes.iter()).filter(|(_, rights)| rights.contains(Rights::PRESET_READ));
+        (!self.whole.contains(Rights::PRESET_READ)).then(|| readable.map(|(id, _)| *id).collect())
+    }
+}
+
+impl GroupQuery for GetRights {
+    type Reply = AccountRights;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<AccountRights, Failure> {
+        account_row(rows, self.account).map(|_| AccountRights::OWNER)
+    }
+}
+
+/// Reads what a reader has chosen for the collections of one owner.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetReaderSettings {
+    /// The reader's account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The owner.
+    #[n(1)]
+    pub owner: AccountId,
+}
+
+impl GroupQuery for GetReaderSettings {
+    type Reply = ReaderSettings;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<ReaderSettings, Failure> {
+        let row_key = key::sharing::reader_settings(self.account, self.owner);
+        Ok(rows.row("reader settings", &row_key)?.unwrap_or_default())
+    }
+}
