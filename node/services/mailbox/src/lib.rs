@@ -1,12 +1,14 @@
 //! The mail layer that all protocols share: search, sort, thread, copy and move (DESIGN D36), and the search index (D33).
 //!
-//! Listing, flagging and appending need nothing beyond [`mailstore::Account`]. This crate adds the operations that take long or
-//! have side effects: it limits their time, memory and concurrency, reports their progress, and trains the spam filters.
+//! [`Access`] opens accounts. Listing, flagging and appending need nothing beyond [`mailstore::Account`]. This crate adds the
+//! operations that take long or have side effects: it limits their time, memory and concurrency, reports their progress, and
+//! trains the spam filters.
 //!
 //! Messages are identified by their position in a [`mailstore::front::MailboxView`], except in [`emails`].
 //!
 //! Must not know: any protocol, consensus, databases.
 
+mod access;
 pub mod emails;
 mod envelope;
 mod error;
@@ -25,6 +27,7 @@ mod sort;
 mod thread;
 mod transfer;
 
+pub use self::access::{Access, Grant, GrantError, SharedAccount};
 pub use self::error::{Error, LimitExceeded};
 pub use self::filter::{AddressField, DayRange, Filter};
 pub use self::folders::{FolderSearch, is_folder_deleted};

@@ -27,7 +27,7 @@ impl MailLayer {
         let operation = &mut Operation::start(self, observer);
         let found = find(view, filter, operation).await?;
         let _permit = operation
-            .permit_if(found.len() > LIGHT_MESSAGES_MAX, view.account().id())
+            .permit_if(found.len() > LIGHT_MESSAGES_MAX, view.account().own_account().id())
             .await?;
         // A repeated key breaks no tie.
         let mut criteria: Vec<SortCriterion> = Vec::new();

@@ -1,5 +1,6 @@
-//! Copies and moves messages between the mailboxes of an account. A transfer into or out of Junk trains the spam filters.
+//! Copies and moves messages between mailboxes. Within an account, a transfer into or out of Junk trains the spam filters.
 
+use futures::future::BoxFuture;
 use mail_model::{MailboxId, Uid};
 use mailstore::command::Copied;
 use mailstore::{Account, StoreError};
@@ -12,12 +13,14 @@ use crate::{Error, MailLayer, Observer};
 /// The messages to copy or move, and their destination.
 #[derive(Clone, Copy)]
 pub struct Transfer<'a> {
-    /// The account that has both mailboxes.
+    /// The account that has the messages.
     pub account: &'a Account,
     /// The mailbox that has the messages.
     pub source: MailboxId,
     /// The messages, ascending.
     pub uids: &'a [Uid],
+    /// The account that gets them, for the same person. It may be the same account.
+    pub target_account: &'a Account,
     /// The mailbox that gets them.
     pub target: MailboxId,
     /// From [`MailLayer::transfer_permit`].
@@ -41,7 +44,9 @@ impl MailLayer {
         observer: &mut dyn Observer,
     ) -> Result<TransferPermit, Error> {
         let mut operation = Operation::start(self, observer);
-        let heavy = operation.permit_if(count > LIGHT_MESSAGES_MAX, account.id()).await?;
+        let heavy = operation
+            .permit_if(count > LIGHT_MESSAGES_MAX, account.own_account().id())
+            .await?;
         Ok(TransferPermit { _heavy: heavy })
     }
 
@@ -56,6 +61,9 @@ impl MailLayer {
             target,
             ..
         } = transfer;
+        if transfer.target_account.id() != account.id() {
+            return copy_between_accounts(transfer).await;
+        }
         let copied = account.copy(source, transfer.uids, target).await?;
         self.screening
             .record_move(account, source, target, copied.iter().rev().flat_map(newest_first));
@@ -70,14 +78,32 @@ impl MailLayer {
             target,
             ..
         } = transfer;
-        let (moved, error) = match account.move_messages(source, transfer.uids, target).await {
-            Ok(moved) => (moved, None),
-            Err((moved, error)) => (moved, Some(error)),
-        };
+        if transfer.target_account.id() != account.id() {
+            return with_error(move_between_accounts(transfer).await);
+        }
+        let (moved, error) = with_error(account.move_messages(source, transfer.uids, target).await);
         self.screening
             .record_move(account, source, target, moved.iter().rev().flat_map(newest_first));
         (moved, error)
     }
+}
+
+/// The batches that were moved; after a failure, with its error.
+type Moved = Result<Vec<Copied>, (Vec<Copied>, StoreError)>;
+
+fn with_error(moved: Moved) -> (Vec<Copied>, Option<StoreError>) {
+    moved.map_or_else(|(moved, error)| (moved, Some(error)), |moved| (moved, None))
+}
+
+/// Boxed, so that the protocols neither compile this nor hold its large future.
+fn copy_between_accounts(transfer: Transfer<'_>) -> BoxFuture<'_, Result<Vec<Copied>, StoreError>> {
+    let target = (transfer.target_account, transfer.target);
+    Box::pin(transfer.account.copy_to(transfer.source, transfer.uids, target))
+}
+
+fn move_between_accounts(transfer: Transfer<'_>) -> BoxFuture<'_, Moved> {
+    let target = (transfer.target_account, transfer.target);
+    Box::pin(transfer.account.move_to(transfer.source, transfer.uids, target))
 }
 
 /// Returns the UIDs of each original and of its copy, newest first.

@@ -88,6 +88,7 @@ impl AnyCommand {
             | Self::RetainUndeliverable(_)
             | Self::RemoveUndeliverable(_)
             | Self::PrepareImport(_)
+            | Self::RecordImportedGrants(_)
             | Self::ImportMessages(_)
             | Self::UpdateImported(_)
             | Self::FinishImport(_)

@@ -55,8 +55,13 @@ impl GroupCommand for SetReaderChoices {
             settings.choices.insert(self.collection, new);
         }
         settings.changed_ms = txn.buffer.now_ms();
-        if codec::encode(&settings).len() > READER_SETTINGS_BYTES_MAX {
-            return Err(Rejection::Limit(LimitKind::Subscriptions).into());
+        while codec::encode(&settings).len() > READER_SETTINGS_BYTES_MAX {
+            // The row has room for more mailboxes than an account can have, so the lowest ids are probably of deleted ones.
+            let oldest = settings.choices.keys().copied().find(|other| *other != self.collection);
+            match (self.collection, oldest) {
+                (Collection::Mailbox(_), Some(oldest @ Collection::Mailbox(_))) => settings.choices.remove(&oldest),
+                _ => return Err(Rejection::Limit(LimitKind::Subscriptions).into()),
+            };
         }
         if is_new_owner {
             make_room(txn.buffer, self.account)?;

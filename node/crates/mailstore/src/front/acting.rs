@@ -222,11 +222,13 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn reader_settings(&self, freshness: Freshness) -> Result<ReaderSettings, StoreError> {
-        let Some(Reader { own, .. }) = self.reader() else {
+        let Some(Reader { own, source, .. }) = self.reader() else {
             return Ok(ReaderSettings::default());
         };
         let (account, owner) = (own.id(), self.id());
-        own.query(freshness, GetReaderSettings { account, owner }).await
+        let mut settings = own.query(freshness, GetReaderSettings { account, owner }).await?;
+        settings.is_public = (source.actor().await?.grantees.iter()).all(|grantee| *grantee == Grantee::Everyone);
+        Ok(settings)
     }
 
     /// Stores choices of the reader, in the reader's account. The caller has seen that the collection exists.

@@ -178,9 +178,11 @@ impl<'a> Transfer<'a> {
     /// Takes at least one of the remaining UIDs. Messages that are gone are skipped.
     async fn fill(&mut self, batch: &mut Batch) -> Result<(), StoreError> {
         let asked = &self.remaining[..self.remaining.len().min(DETAILS_PER_QUERY)];
-        let (page, is_cut_short) = self.source.details(self.from, asked, false).await?;
+        let (mut page, is_cut_short) = self.source.details(self.from, asked, false).await?;
+        let last_read = page.last().map(|details| details.summary.uid).filter(|_| is_cut_short);
+        page.retain(|details| !details.summary.expunged);
         let (keywords, settable) = self.keywords(&page).await?;
-        for details in page.iter().filter(|details| !details.summary.expunged) {
+        for details in &page {
             let (uid, hot) = (details.summary.uid, &details.summary.hot);
             let body = match self.target.copy_body_from(self.source, details).await {
                 Err(StoreError::Expunged) => continue,
@@ -210,8 +212,7 @@ impl<'a> Transfer<'a> {
                 return Ok(());
             }
         }
-        let last = page.last().map(|details| details.summary.uid).filter(|_| is_cut_short);
-        if let Some(last) = last.or(asked.last().copied()) {
+        if let Some(last) = last_read.or(asked.last().copied()) {
             self.skip_through(last);
         }
         Ok(())

@@ -35,7 +35,7 @@ impl From<BookId> for Collection {
 /// What a reader has chosen for one collection of another account. `None` is no choice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct ReaderChoices {
-    /// Whether clients should show it. Without a choice they should.
+    /// Whether clients should show it.
     #[n(0)]
     pub is_subscribed: Option<bool>,
     /// Where clients list it.
@@ -62,10 +62,10 @@ impl ReaderChoices {
         }
     }
 
-    /// These choices, overridden by those of `change`. An empty or default value ends a choice.
+    /// These choices, overridden by those of `change`. An empty text or the order 0 ends a choice.
     pub(crate) fn changed_by(self, change: Self) -> Self {
         Self {
-            is_subscribed: change.is_subscribed.or(self.is_subscribed).filter(|is| !is),
+            is_subscribed: change.is_subscribed.or(self.is_subscribed),
             sort_order: change.sort_order.or(self.sort_order).filter(|order| *order > 0),
             title: change.title.or(self.title).filter(|text| !text.is_empty()),
             description: change.description.or(self.description).filter(|text| !text.is_empty()),
@@ -83,14 +83,19 @@ pub struct ReaderSettings {
     /// No value is the default one.
     #[n(1)]
     pub choices: BTreeMap<Collection, ReaderChoices>,
+    /// Whether the reader sees only what the owner shares with everyone. It is not stored.
+    #[cbor(skip)]
+    pub(crate) is_public: bool,
 }
 
 impl ReaderSettings {
-    /// Whether the reader has not unsubscribed from a collection.
+    /// Whether the reader subscribes to a collection. Without a choice they do, since many clients would hide it otherwise. Public
+    /// mailboxes are the exception: there may be thousands.
     #[must_use]
     pub fn is_subscribed(&self, collection: impl Into<Collection>) -> bool {
-        let choices = self.choices.get(&collection.into());
-        choices.and_then(|choices| choices.is_subscribed).unwrap_or(true)
+        let collection = collection.into();
+        let chosen = self.choices.get(&collection).and_then(|choices| choices.is_subscribed);
+        chosen.unwrap_or(!self.is_public || matches!(collection, Collection::Book(_)))
     }
 
     /// Where the reader's clients list a collection.

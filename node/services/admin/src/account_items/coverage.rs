@@ -34,7 +34,7 @@ const MAIL_TABLES: &[(&str, Coverage)] = &[
     ("SendingActivity KnownRecipients", Kind("suspicion")),
     (
         "Mailbox Name Subscription Hot Cold Keywords Uidl RetainedBody Entry EntryValue Deletion DeletedMessage Blob Book Card \
-         DeletedCard CardData",
+         DeletedCard CardData ReaderSettings",
         CONTENT,
     ),
     (

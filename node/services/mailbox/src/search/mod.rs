@@ -51,7 +51,7 @@ pub(crate) async fn find(
     let mut undecided = search.view_pass(0..view.entries().len(), operation).await?;
     let (uses_index, account) = (
         !undecided.is_empty() && !search.criteria.lookups.is_empty(),
-        view.account().id(),
+        view.account().own_account().id(),
     );
     let _permit = operation.permit_if(uses_index, account).await?;
     if uses_index {

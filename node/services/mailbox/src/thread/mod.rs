@@ -39,7 +39,7 @@ impl MailLayer {
             return Err(LimitExceeded::ThreadMessages.into());
         }
         let _permit = operation
-            .permit_if(found.len() > LIGHT_MESSAGES_MAX, view.account().id())
+            .permit_if(found.len() > LIGHT_MESSAGES_MAX, view.account().own_account().id())
             .await?;
         let mut links = Links::default();
         visit_keys(view, &found, &[Key::Thread], operation, |position, keys| {

@@ -106,6 +106,7 @@ impl ActingQuery {
             | AnyQuery::GetRestores(_)
             | AnyQuery::HasBodies(_)
             | AnyQuery::GetImports(_)
+            | AnyQuery::ListImportedGrants(_)
             | AnyQuery::GetRemembered(_)
             | AnyQuery::GetPendingReplies(_)
             | AnyQuery::GetWebSession(_)

@@ -1,0 +1,280 @@
+//! Reads and changes the grants of mailboxes and address books.
+//!
+//! A grant is in the owner's group, and counts only while its grantee has a share in the directory, by which readers find the
+//! owner. The two are written one after the other:
+//!
+//! | after a crash | effect | repair |
+//! |---|---|---|
+//! | a share without rights, and no grant | the reader sees an empty account | the next removal of a grant of that grantee |
+//! | grants without a share | none | they are deleted before that grantee gets a share for a new grant |
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use cluster_directory::{ChangeError, Read, RemoveShare, SetShare, Share, Unavailable};
+use futures::future::BoxFuture;
+use mail_model::{AccountId, Grantee, Rights};
+use mailstore::command::{GrantChange, GrantUpdate, GrantsChanged};
+use mailstore::front::Freshness;
+use mailstore::limits::GRANTS_PER_COLLECTION;
+use mailstore::record::Collection;
+use mailstore::{Account, Grants, Rejection, StoreError};
+use node_base::clock::now_ms;
+
+use super::{Access, unavailable};
+
+/// A grant that counts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Grant {
+    /// Who has it.
+    pub grantee: Grantee,
+    /// The primary address of a person, the name of a team, or empty for everyone.
+    pub name: String,
+    /// Not empty.
+    pub rights: Rights,
+}
+
+/// Why grants were not changed.
+#[derive(Debug, thiserror::Error)]
+pub enum GrantError {
+    /// The store has failed or rejected the change, or the directory did not answer.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// The cluster or the owner's group is below the level of sharing.
+    #[error("folders and address books can be shared once the administrator has finished the upgrade")]
+    NeedsUpgrade,
+    /// The directory has no such grantee, or does not allow a share with it. The text is meant for users.
+    #[error("{0}")]
+    Grantee(String),
+}
+
+impl From<Unavailable> for GrantError {
+    fn from(error: Unavailable) -> Self {
+        unavailable(error).into()
+    }
+}
+
+impl From<ChangeError> for GrantError {
+    fn from(error: ChangeError) -> Self {
+        match error {
+            ChangeError::Rejected(rejection) => Self::Grantee(rejection.to_string()),
+            // A share without rights gives nothing, so it does not matter whether it was written.
+            other => StoreError::Unavailable(other.to_string()).into(),
+        }
+    }
+}
+
+impl Access {
+    /// The grants of a collection. The user of `account` needs `a`.
+    ///
+    /// # Errors
+    /// As [`Account::stored_grants`].
+    pub fn grants<'a>(
+        &'a self,
+        account: &'a Account,
+        collection: Collection,
+    ) -> BoxFuture<'a, Result<Vec<Grant>, StoreError>> {
+        Box::pin(async move {
+            if !account.supports_sharing() {
+                return Ok(Vec::new());
+            }
+            let stored = account.stored_grants(collection, Freshness::Latest).await?;
+            let names = self
+                .names_of_grantees(account.id(), stored.keys().copied().collect())
+                .await?;
+            Ok(named(stored, &names))
+        })
+    }
+
+    /// The grants of all collections that have some, and that the user of `account` may administer.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub fn all_grants<'a>(
+        &'a self,
+        account: &'a Account,
+        freshness: Freshness,
+    ) -> BoxFuture<'a, Result<BTreeMap<Collection, Vec<Grant>>, StoreError>> {
+        Box::pin(async move {
+            let stored = account.all_stored_grants(freshness).await?;
+            let grantees = BTreeSet::from_iter(stored.values().flat_map(Grants::keys).copied());
+            let names = self.names_of_grantees(account.id(), grantees).await?;
+            let all = stored.into_iter().map(|(id, grants)| (id, named(grants, &names)));
+            Ok(all.filter(|(_, grants)| !grants.is_empty()).collect())
+        })
+    }
+
+    /// Changes grants for the user of `account`, who needs `a` and each right that is added. Not cancel safe; safe to repeat.
+    ///
+    /// # Errors
+    /// As [`Account::store_grants`]; see [`GrantError`].
+    pub fn change_grants<'a>(
+        &'a self,
+        account: &'a Account,
+        collection: Collection,
+        update: GrantUpdate,
+    ) -> BoxFuture<'a, Result<GrantsChanged, GrantError>> {
+        Box::pin(self.change_grants_by(Some(account.own_account().id()), account, collection, update))
+    }
+
+    /// Like [`Self::change_grants`], for an administrator or an import. `account` is the owner's handle.
+    ///
+    /// # Errors
+    /// As [`Self::change_grants`].
+    pub fn change_grants_as_administrator<'a>(
+        &'a self,
+        account: &'a Account,
+        collection: Collection,
+        update: GrantUpdate,
+    ) -> BoxFuture<'a, Result<GrantsChanged, GrantError>> {
+        Box::pin(self.change_grants_by(None, account, collection, update))
+    }
+
+    async fn change_grants_by(
+        &self,
+        person: Option<AccountId>,
+        account: &Account,
+        collection: Collection,
+        update: GrantUpdate,
+    ) -> Result<GrantsChanged, GrantError> {
+        if !self.directory.has_sharing() || !account.supports_sharing() {
+            return Err(GrantError::NeedsUpgrade);
+        }
+        // Nothing is written to the directory for somebody without `a`.
+        account.stored_grants(collection, Freshness::Latest).await?;
+        let gains = |(_, change): &(&Grantee, &GrantChange)| !change.applied_to(Rights::NONE).is_empty();
+        let gaining = BTreeSet::from_iter(update.changes.iter().filter(gains).map(|(grantee, _)| *grantee));
+        if gaining.len() > GRANTS_PER_COLLECTION {
+            return Err(StoreError::from(Rejection::TooManyGrants).into());
+        }
+        let owner = self.own(account.id(), account.group());
+        let changed = async {
+            for grantee in &gaining {
+                if !self.has_share(owner.id(), *grantee).await? {
+                    // Grants that have ended with an earlier share must not count again.
+                    owner.remove_grants_of(*grantee).await?;
+                    self.add_share(owner.id(), *grantee, person).await?;
+                }
+            }
+            let changed = self.store_grants(account, collection, update).await?;
+            // A concurrent removal of the grantee's last other grant may have taken the share.
+            for grantee in &gaining {
+                if !self.has_share(owner.id(), *grantee).await? {
+                    self.add_share(owner.id(), *grantee, person).await?;
+                }
+            }
+            Ok::<_, GrantError>(changed)
+        };
+        let changed = changed.await;
+        let unused = match &changed {
+            Ok(GrantsChanged { before, after }) => {
+                before.keys().filter(|it| !after.contains_key(it)).copied().collect()
+            }
+            Err(_) => gaining,
+        };
+        if let Err(error) = self.remove_unused_shares(&owner, unused, person).await {
+            tracing::debug!(account = %owner.id(), %error, "failed to remove a share that has no grants left");
+        }
+        changed
+    }
+
+    /// If the collection has too many grants, those that no longer count make room.
+    async fn store_grants(
+        &self,
+        account: &Account,
+        collection: Collection,
+        mut update: GrantUpdate,
+    ) -> Result<GrantsChanged, StoreError> {
+        match account.store_grants(collection, update.clone()).await {
+            Err(StoreError::Rejected(Rejection::TooManyGrants)) => {}
+            changed => return changed,
+        }
+        let stored = account.stored_grants(collection, Freshness::Seen).await?;
+        let names = self
+            .names_of_grantees(account.id(), stored.keys().copied().collect())
+            .await?;
+        for stale in stored.into_keys().filter(|grantee| !names.contains_key(grantee)) {
+            update.changes.insert(stale, GrantChange::Replace(Rights::NONE));
+        }
+        account.store_grants(collection, update).await
+    }
+
+    async fn has_share(&self, owner: AccountId, grantee: Grantee) -> Result<bool, Unavailable> {
+        let share = self.directory.share(owner, grantee, Read::Fresh).await?;
+        Ok(share.is_some_and(|share| !share.is_expired(now_ms())))
+    }
+
+    async fn add_share(
+        &self,
+        owner: AccountId,
+        grantee: Grantee,
+        set_by: Option<AccountId>,
+    ) -> Result<(), ChangeError> {
+        let command = SetShare {
+            owner,
+            grantee,
+            share: Share {
+                set_by,
+                ..Share::default()
+            },
+            keeps_existing: true,
+        };
+        self.directory.change(command).await.map(drop)
+    }
+
+    /// Removes the shares of those `grantees` that give no rights and have no grant left.
+    async fn remove_unused_shares(
+        &self,
+        owner: &Account,
+        grantees: BTreeSet<Grantee>,
+        person: Option<AccountId>,
+    ) -> Result<(), GrantError> {
+        if grantees.is_empty() {
+            return Ok(());
+        }
+        let unused = &grantees - &grantees_in(owner).await?;
+        for grantee in &unused {
+            let command = RemoveShare {
+                owner: owner.id(),
+                grantee: *grantee,
+                keeps_rights: true,
+            };
+            self.directory.change(command).await?;
+        }
+        // A concurrent grant may have found the share still there.
+        for grantee in &unused & &grantees_in(owner).await? {
+            self.add_share(owner.id(), grantee, person).await?;
+        }
+        Ok(())
+    }
+
+    /// The names of the grantees whose shares count. Asks the leader only if this node lacks one of `wanted`.
+    async fn names_of_grantees(
+        &self,
+        owner: AccountId,
+        wanted: BTreeSet<Grantee>,
+    ) -> Result<BTreeMap<Grantee, String>, StoreError> {
+        let mut names = BTreeMap::new();
+        for read in [Read::Local, Read::Fresh] {
+            if wanted.iter().all(|grantee| names.contains_key(grantee)) {
+                break;
+            }
+            let shares = self.directory.given_shares(owner, read).await.map_err(unavailable)?;
+            let live = shares.into_iter().filter(|it| !it.share.is_expired(now_ms()));
+            names = live.map(|it| (it.grantee, it.grantee_name)).collect();
+        }
+        Ok(names)
+    }
+}
+
+async fn grantees_in(owner: &Account) -> Result<BTreeSet<Grantee>, StoreError> {
+    let all = owner.all_stored_grants(Freshness::Latest).await?;
+    Ok(all.into_values().flat_map(Grants::into_keys).collect())
+}
+
+fn named(grants: Grants, names: &BTreeMap<Grantee, String>) -> Vec<Grant> {
+    let with_name = |(grantee, rights): (Grantee, Rights)| {
+        let name = names.get(&grantee)?.clone();
+        Some(Grant { grantee, name, rights })
+    };
+    grants.into_iter().filter_map(with_name).collect()
+}

@@ -1,0 +1,125 @@
+//! Opens accounts for the protocols. It finds out who asks; the store then decides what that person may do.
+//!
+//! Invariant: a handle of another's account reads the person's shares and teams before each request. Once nothing is shared any
+//! more, the account seems empty through that handle.
+
+mod grants;
+
+use std::sync::Arc;
+
+use cluster_directory::{Directory, Read, Standing, Unavailable};
+use futures::future::BoxFuture;
+use mail_model::{AccountId, GroupId};
+use mailstore::front::ActorSource;
+use mailstore::limits::ACTOR_GRANTEES_MAX;
+use mailstore::{Account, Actor, Mailstore, StoreError};
+use node_base::clock::now_ms;
+
+pub use self::grants::{Grant, GrantError};
+
+/// The only way by which IMAP, JMAP and CardDAV get an [`Account`]. Cheap to clone and to create.
+#[derive(Clone)]
+pub struct Access {
+    store: Mailstore,
+    directory: Directory,
+}
+
+/// Another account that a person can see.
+#[derive(Clone, Debug)]
+pub struct SharedAccount {
+    /// The person's handle of it.
+    pub account: Account,
+    /// Its address, and what its shares gave the person when it was opened.
+    pub standing: Standing,
+}
+
+/// One person in one other account, by this node's replica of the directory.
+struct DirectoryActor {
+    directory: Directory,
+    person: AccountId,
+    owner: AccountId,
+}
+
+impl ActorSource for DirectoryActor {
+    fn actor(&self) -> BoxFuture<'_, Result<Actor, StoreError>> {
+        Box::pin(async move {
+            let standing = self.directory.standing(self.person, self.owner, now_ms(), Read::Local);
+            let Some(standing) = standing.await.map_err(unavailable)? else {
+                return Ok(Actor::stranger(self.person));
+            };
+            Ok(Actor {
+                account: self.person,
+                grantees: standing.grantees.into_iter().take(ACTOR_GRANTEES_MAX).collect(),
+                rights: standing.rights,
+                send: standing.send,
+            })
+        })
+    }
+}
+
+fn unavailable(error: Unavailable) -> StoreError {
+    StoreError::Unavailable(error.to_string())
+}
+
+impl Access {
+    /// Opens the accounts of `store` by the shares in `directory`.
+    #[must_use]
+    pub fn new(store: Mailstore, directory: Directory) -> Self {
+        Self { store, directory }
+    }
+
+    /// The handle of a person who has logged in, or for whom a worker acts, on the own account.
+    #[must_use]
+    pub fn own(&self, person: AccountId, group: GroupId) -> Account {
+        self.store.account(person, group)
+    }
+
+    /// Opens the account `owner` for the person who uses the handle `person`. `None` if nothing in it is shared with that
+    /// person, if it does not exist, or if it is the person's own.
+    ///
+    /// # Errors
+    /// If the directory does not answer.
+    pub fn open<'a>(
+        &'a self,
+        person: &'a Account,
+        owner: AccountId,
+    ) -> BoxFuture<'a, Result<Option<SharedAccount>, StoreError>> {
+        Box::pin(async move {
+            // Another node may have acknowledged the share a moment ago.
+            for read in [Read::Local, Read::Fresh] {
+                let standing = (self.directory).standing(person.own_account().id(), owner, now_ms(), read);
+                if let Some(standing) = standing.await.map_err(unavailable)? {
+                    return Ok(Some(self.open_standing(person, standing)));
+                }
+            }
+            Ok(None)
+        })
+    }
+
+    /// The other accounts that a person can see, by id. It asks no mail group, so some may have no visible collection.
+    ///
+    /// # Errors
+    /// If the directory does not answer.
+    pub fn owners<'a>(&'a self, person: &'a Account) -> BoxFuture<'a, Result<Vec<SharedAccount>, StoreError>> {
+        Box::pin(async move {
+            let standings = (self.directory).standings(person.own_account().id(), now_ms(), Read::Local);
+            let standings = standings.await.map_err(unavailable)?.into_iter();
+            Ok(standings.map(|standing| self.open_standing(person, standing)).collect())
+        })
+    }
+
+    /// Opens an account that a login or an earlier query has found. The handle takes only its id and group from `standing`.
+    #[must_use]
+    pub fn open_standing(&self, person: &Account, standing: Standing) -> SharedAccount {
+        let source = DirectoryActor {
+            directory: self.directory.clone(),
+            person: person.own_account().id(),
+            owner: standing.owner,
+        };
+        let account = self.store.account(standing.owner, standing.group);
+        SharedAccount {
+            account: account.acting_as(person, Arc::new(source)),
+            standing,
+        }
+    }
+}
