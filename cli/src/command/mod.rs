@@ -45,6 +45,7 @@ mod queue;
 mod quickstart;
 mod read_list;
 mod rebalance;
+mod role;
 mod selftest;
 mod session;
 mod shelf;
@@ -166,6 +167,8 @@ enum Command {
     Alias(alias::Alias),
     #[command(subcommand)]
     Team(team::Team),
+    #[command(subcommand)]
+    Role(role::Role),
     #[command(subcommand)]
     MailingList(self::mailing_list::MailingList),
     #[command(subcommand)]
@@ -388,6 +391,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Team(team) => team::run(global, team).map(|()| ExitCode::SUCCESS),
         Command::MailingList(command) => self::mailing_list::run(global, command),
         Command::Ldap(ldap) => ldap::run(global, ldap),
+        Command::Role(role) => role::run(global, role).map(|()| ExitCode::SUCCESS),
         Command::Posix(posix) => posix::run(global, posix),
         Command::Policy(policy) => policy::run(global, policy).map(|()| ExitCode::SUCCESS),
         Command::Group(group) => group::run(global, group),

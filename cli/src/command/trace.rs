@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use admin_api::{Trace as Call, TraceFilter, TraceRow};
+use admin_api::{ClusterTrace, LogStart, Trace as Call, TraceFilter, TraceRow};
 use anyhow::bail;
 use clap::builder::{NonEmptyStringValueParser, RangedU64ValueParser};
 
@@ -72,24 +72,6 @@ impl Trace {
     }
 }
 
-/// The records of a reply that pass the filter. A node of an older release ignores the filter, or its addresses.
-fn select(filter: &TraceFilter, records: Vec<TraceRow>, node_filters_addresses: bool) -> Vec<TraceRow> {
-    let has_addresses = |record: &TraceRow| {
-        // The detail begins with the account that has got the message, or names the remote recipient.
-        let destination = record
-            .detail_by_name
-            .as_deref()
-            .filter(|_| record.outcome == "accepted");
-        filter.selects_sender(&record.sender)
-            && (filter.selects_recipient(&record.recipient)
-                || destination.is_some_and(|it| filter.selects_recipient(it)))
-    };
-    let is_selected = |record: &TraceRow| {
-        filter.selects(record.time_ms, &record.outcome) && (node_filters_addresses || has_addresses(record))
-    };
-    records.into_iter().filter(is_selected).collect()
-}
-
 pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode> {
     let client = global.client()?;
     let call = arguments.call()?;
@@ -99,32 +81,20 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
         note("no line can match, because the time of --since is later than that of --until");
     }
     let answers = global.block_on(client.call_all(&call, REPLY_TIMEOUT))?;
-    let mut records = Vec::new();
+    let mut trace = ClusterTrace::default();
     let mut unreachable = Vec::new();
-    let mut partly_read = Vec::new();
-    let mut log_starts = Vec::new();
     for (node, answer) in answers {
         match answer {
-            Ok(reply) => {
-                let selected = select(&call.filter, reply.records, reply.filters_addresses);
-                if !reply.is_whole && selected.len() < limit {
-                    partly_read.push(node.name.as_str());
-                }
-                records.extend(selected);
-                log_starts.extend(
-                    reply
-                        .begins_ms
-                        .map(|ms| format!("{} at {} UTC", node.name, output::time(ms))),
-                );
-            }
+            Ok(reply) => trace.add(&call, node.name.as_str(), reply),
             Err(error) => {
                 note(&error.to_string());
                 unreachable.push(node.name.as_str());
             }
         }
     }
-    records.sort_by_key(|record: &TraceRow| record.time_ms);
-    let records = records.split_off(records.len().saturating_sub(limit));
+    let (records, partly_read) = (trace.records, trace.partly_read);
+    let log_start = |start: &LogStart| format!("{} at {} UTC", start.node, output::time(start.time_ms));
+    let log_starts = Vec::from_iter(trace.log_starts.iter().map(log_start));
     if global.json {
         output::json(&records)?;
     } else if output::is_terminal() && !records.is_empty() {

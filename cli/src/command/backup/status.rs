@@ -55,32 +55,13 @@ pub(in crate::command) fn warn_backup_retains(global: &Global, client: &AdminCli
     }
 }
 
-/// Merges the reports of all nodes. Only nodes with a replica of a group know that group's log lag. A base snapshot counts as
-/// verified if any node has read it back.
+/// The merged reports of all nodes that answer.
 pub(super) async fn collect_reports(client: &AdminClient) -> Result<BackupReport, CallError> {
     let answers = client.call_all(&GetBackup {}, STATUS_TIMEOUT).await;
-    let mut reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());
-    let Some(mut merged) = reports.next() else {
-        return client.call_any(&GetBackup {}).await;
-    };
-    for other in reports {
-        for (row, other_row) in merged.groups.iter_mut().zip(other.groups) {
-            row.behind_s = row.behind_s.max(other_row.behind_s);
-            if let Some((base, other)) = row
-                .base
-                .as_mut()
-                .zip(other_row.base)
-                .filter(|(a, b)| a.began_ms == b.began_ms)
-            {
-                base.missing_pieces = base.missing_pieces.max(other.missing_pieces);
-                base.is_unverified = base.is_unverified.into_iter().chain(other.is_unverified).min();
-            }
-        }
-        merged.troubles.extend(other.troubles);
+    match BackupReport::merged(answers.into_iter().filter_map(|(_, answer)| answer.ok())) {
+        Some(merged) => Ok(merged),
+        None => client.call_any(&GetBackup {}).await,
     }
-    merged.troubles.sort();
-    merged.troubles.dedup();
-    Ok(merged)
 }
 
 fn show(destination: &str, report: &BackupReport) -> std::io::Result<()> {

@@ -30,6 +30,7 @@ const HEADINGS: &[(&str, &[&str])] = &[
             "alias",
             "domain",
             "team",
+            "role",
             "mailing-list",
             "ldap",
             "posix",

@@ -52,6 +52,9 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
             "mailing-list member add",
             "mailing-list member remove",
             "policy set",
+            "role add",
+            "role limit",
+            "role remove",
             "shelf drain",
             "shelf reopen",
             "shelf replace",
@@ -412,6 +415,14 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `check` (`delegation`, `name-server`, `name`, `mx`, `srv`, `srv-path`, `autoconfig`, \
          `autodiscover`, `mta-sts`, `ptr`, `helo`, `spf`, `dkim`, `dmarc`, `alignment`), `name`, `verdict` (`ok`, \
          `note`, `unknown`, `wrong`), what was `found`, and `why` it matters.",
+    ),
+    (
+        &["role list"],
+        "Array of `holder` (`account` or `team`), `role`, and `scope` (`cluster`, or its `domains`).",
+    ),
+    (
+        &["role limits"],
+        "Array of `domain`, the number of its `accounts`, `accounts_max` and `quota_bytes_max`.",
     ),
     (
         &["team list", "team show"],

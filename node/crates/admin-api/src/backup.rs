@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{BackupGroupRow, Password};
+use crate::{BackupGroupRow, Password, Unanswered};
 
 /// Gets the backup status known to one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -24,6 +24,45 @@ pub struct BackupReport {
     pub groups: Vec<BackupGroupRow>,
     /// Problems, one sentence each.
     pub troubles: Vec<String>,
+}
+
+impl BackupReport {
+    /// Merges the reports of several nodes. Only nodes with a replica of a group know that group's log lag. A base snapshot counts
+    /// as verified if any node has read it back.
+    pub fn merged(mut reports: impl Iterator<Item = Self>) -> Option<Self> {
+        let mut merged = reports.next()?;
+        for other in reports {
+            for (row, other_row) in merged.groups.iter_mut().zip(other.groups) {
+                row.behind_s = row.behind_s.max(other_row.behind_s);
+                if let Some((base, other)) = row
+                    .base
+                    .as_mut()
+                    .zip(other_row.base)
+                    .filter(|(a, b)| a.began_ms == b.began_ms)
+                {
+                    base.missing_pieces = base.missing_pieces.max(other.missing_pieces);
+                    base.is_unverified = base.is_unverified.into_iter().chain(other.is_unverified).min();
+                }
+            }
+            merged.troubles.extend(other.troubles);
+        }
+        merged.troubles.sort();
+        merged.troubles.dedup();
+        Some(merged)
+    }
+}
+
+/// Gets the backup status from all nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct GetBackupStatus {}
+
+/// The reply to [`GetBackupStatus`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BackupStatusReport {
+    /// What the nodes know together.
+    pub report: BackupReport,
+    /// The nodes that did not answer.
+    pub unanswered: Vec<Unanswered>,
 }
 
 /// The backup schedule.

@@ -93,18 +93,17 @@ impl CallInfo {
     /// Whether every request of this call needs the permission in the whole cluster.
     #[must_use]
     pub fn needs_cluster(&self) -> bool {
-        let is_cluster_wide = |kind: &&str| ["cluster", "everybody", "team", "redirect"].contains(kind);
+        let is_cluster_wide = |kind: &&str| ["cluster", "everybody", "team"].contains(kind);
         self.subject_kinds.is_empty() || self.subject_kinds.iter().any(is_cluster_wide)
     }
 
     /// Whether `privileges` allow this call for some subjects. The node checks the subjects of each request.
     #[must_use]
     pub fn is_open_to(&self, privileges: &Privileges) -> bool {
-        let administrator = || Privileges::of_roles([(Role::Administrator, Scope::Cluster)]).without(Permission::Roles);
         match privileges.scope(self.permission) {
             None => false,
             Some(Scope::Domains(_)) => !self.needs_cluster(),
-            Some(Scope::Cluster) => !self.subject_kinds.contains(&"everybody") || privileges.covers(&administrator()),
+            Some(Scope::Cluster) => !self.subject_kinds.contains(&"everybody") || privileges.is_cluster_administrator(),
         }
     }
 }
@@ -165,7 +164,7 @@ calls! {
     read PreviewLeave, "account/leave/preview" -> EventReport,
         needs Accounts, on [account(0.address), party(0.colleague), party(0.successor)], level ACCOUNT_ITEMS;
     change SecureAccount, "account/secure" -> EventReport,
-        needs Accounts, on [account(address)], level ACCOUNT_ITEMS, retry safe;
+        needs Accounts, on [account(address), login], level ACCOUNT_ITEMS, retry safe;
     read PreviewSecure, "account/secure/preview" -> EventReport,
         needs Accounts, on [account(0.address)], level ACCOUNT_ITEMS;
 
@@ -180,7 +179,7 @@ calls! {
     read MatchAccounts, "account/match" -> Page<MatchRow>, needs ViewAccounts, on [rows];
     change AddAccount, "account/add" -> AccountCreated, needs Accounts, on [address(address)];
     change SetAccountEnabled, "account/enable" -> Done, needs Accounts, on [account(address)], retry safe;
-    change SetPassword, "account/password" -> Done, needs Accounts, on [account(address)], retry safe;
+    change SetPassword, "account/password" -> Done, needs Accounts, on [account(address), login], retry safe;
     change SetQuota, "account/quota" -> Done, needs Accounts, on [account(address)], retry safe;
 
     change AddAddress, "account/address/add" -> Done, needs Accounts, on [account(account), address(address)];
@@ -200,6 +199,7 @@ calls! {
     read GetAuthority, "authority" -> Authority, needs Certificate;
 
     read GetBackup, "backup/get" -> BackupReport, needs ViewCluster, at each;
+    read GetBackupStatus, "backup/status" -> BackupStatusReport, needs ViewCluster, level ADMIN_ROLES;
     read ProbeArchive, "backup/reach" -> Option<ArchiveRow>, needs Certificate, level BACKUP;
     change CreateArchive, "backup/make" -> (), needs Certificate, level BACKUP;
     change SetBackupDestination, "backup/place" -> u64, needs Certificate, level BACKUP;
@@ -257,7 +257,7 @@ calls! {
 
     change UnlockAccount, "account/unlock" -> Done, needs Support, on [account(address)], level PERSONS, retry safe;
     change ResetPassword, "account/password/reset" -> TemporaryPassword,
-        needs Support, on [account(address)], level PERSONS;
+        needs Support, on [account(address), login], level PERSONS;
     change SignOut, "account/sign-out" -> SignedOut,
         needs Support, on [account(address)], level ADMIN_ROLES, retry safe;
 
@@ -343,9 +343,9 @@ calls! {
     read ListAppPasswords, "app-password/list" -> Vec<AppPasswordRow>, needs ViewAccounts, on [account(address)];
     change RevokeAppPasswords, "app-password/revoke" -> Done, needs Support, on [account(address)], level APP_PASSWORDS;
     change RemoveSecondFactor, "second-factor/remove" -> Done,
-        needs Accounts, on [account(address)], level SIGN_IN, retry safe;
+        needs Accounts, on [account(address), login], level SIGN_IN, retry safe;
     change ResetOpenidSubjects, "openid/reset" -> Done,
-        needs Accounts, on [account(address)], level OPENID_SUBJECTS, retry safe;
+        needs Accounts, on [account(address), login], level OPENID_SUBJECTS, retry safe;
     read ListWithoutScram, "account/without-scram" -> WithoutScramPage, needs ViewAccounts, level APP_PASSWORDS;
 
     private ReadPersonalData, "account/report/data" -> PersonalData, needs Content, on [account(address)], level JMAP;
@@ -379,7 +379,7 @@ calls! {
 
     private ListQueue, "queue/list" -> QueuePage, needs Queue;
     read SumQueue, "queue/sum" -> Vec<QueueSum>, needs Queue;
-    change ChangeQueue, "queue/change" -> QueueChanged, needs Queue, on [redirect(redirect)];
+    change ChangeQueue, "queue/change" -> QueueChanged, needs Queue, on [redirect(redirect), cluster];
     private ListScheduled, "queue/scheduled/list" -> QueuePage, needs Queue;
     change ChangeScheduled, "queue/scheduled/change" -> QueueChanged, needs Queue, level SCHEDULED_MAIL_HOLDS;
 
@@ -387,7 +387,7 @@ calls! {
     read PreviewRemove, "account/remove/preview" -> EventReport, needs Accounts, on [account(0.address)];
     read ListRemoved, "account/removed" -> Page<RemovedRow>, needs ViewAccounts, on [rows];
     read FindRemoved, "account/removed/find" -> RemovedRow, needs ViewAccounts, on [rows];
-    change RestoreAccount, "account/restore" -> AccountCreated, needs Accounts, on [account_id(account)];
+    change RestoreAccount, "account/restore" -> AccountCreated, needs Accounts, on [account_id(account), login];
     change EraseAccount, "account/erase" -> EventReport, needs Accounts, on [account_id(account)], retry safe;
 
     read GetLabel, "backup/label" -> LabelRow, needs Content, on [everybody], at named, level BACKUP;
@@ -461,9 +461,9 @@ calls! {
     read ListTeams, "team/list" -> Page<TeamRow>, needs ViewAccounts, level LDAP;
     change AddTeam, "team/add" -> Done, needs Accounts, on [team(name), address(addresses)], level LDAP;
     change AddTeamMembers, "team/member/add" -> Done,
-        needs Accounts, on [team(0.name), party(0.addresses)], level LDAP, retry safe;
+        needs Accounts, on [team(0.name)], level LDAP, retry safe;
     change RemoveTeamMembers, "team/member/remove" -> Done,
-        needs Accounts, on [team(0.name), party(0.addresses)], level LDAP;
+        needs Accounts, on [team(0.name)], level LDAP;
     change ChangeTeam, "team/set" -> Done, needs Accounts, on [team(name), address(addresses)], level LDAP, retry safe;
     change RemoveTeam, "team/remove" -> Done, needs Accounts, on [team(name)], level LDAP;
     read ListApplications, "ldap/application/list" -> Page<ApplicationRow>, needs ViewSettings, level LDAP;
@@ -471,6 +471,7 @@ calls! {
     change RemoveApplication, "ldap/application/remove" -> Done, needs Settings, level LDAP;
 
     private Trace, "trace" -> TraceReply, needs Trace, on [rows], at each;
+    private TraceCluster, "trace/cluster" -> ClusterTrace, needs Trace, on [rows], level ADMIN_ROLES;
 
     read GetUpgrade, "upgrade" -> UpgradeReport, needs ViewCluster;
     change RaiseLevel, "upgrade/raise" -> Done, needs Certificate;
@@ -493,6 +494,13 @@ mod tests {
         ]);
         for call in CALLS {
             assert!(paths.insert(call.path), "{}", call.path);
+        }
+    }
+
+    #[test]
+    fn what_needs_a_certificate_is_never_passed_on_by_a_node() {
+        for call in CALLS.iter().filter(|call| call.permission == Permission::Certificate) {
+            assert_eq!(call.place, Place::AnyNode, "{}", call.path);
         }
     }
 

@@ -81,8 +81,8 @@ pub use aliases::{AddAlias, AliasRow, FindAlias, ListAliases, RemoveAlias, SetCa
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use authority::{Authority, GetAuthority, NodeIdRow};
 pub use backup::{
-    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, CreateArchive, GetBackup, ProbeArchive, RunBackup,
-    ScheduleBackup, SetBackupDestination, StopBackup,
+    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, BackupStatusReport, CreateArchive, GetBackup,
+    GetBackupStatus, ProbeArchive, RunBackup, ScheduleBackup, SetBackupDestination, StopBackup,
 };
 pub use calls::{CALLS, Call, CallInfo, CallKind, Place};
 pub use capacity::{ClassRow, GetCapacity, ListClasses, SetClass};
@@ -179,7 +179,7 @@ pub use teams::{
     AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, ListApplications, ListTeams, NamedMembers, RemoveApplication,
     RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamRow,
 };
-pub use trace::{Trace, TraceReply, TraceRow};
+pub use trace::{ClusterTrace, LogStart, Trace, TraceCluster, TraceReply, TraceRow};
 pub use upgrade::{
     GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport, level_needed,
 };

@@ -271,6 +271,12 @@ impl Privileges {
         theirs.all(|(permission, scope)| self.scope(*permission).is_some_and(|ours| ours.covers(scope)))
     }
 
+    /// Whether these are all the privileges that a token can have.
+    #[must_use]
+    pub fn is_cluster_administrator(&self) -> bool {
+        self.covers(&Self::of_roles([(Role::Administrator, Scope::Cluster)]).without(Permission::Roles))
+    }
+
     /// What both allow.
     #[must_use]
     pub fn intersection(&self, other: &Self) -> Self {

@@ -21,6 +21,9 @@ pub enum Subject {
     Domain(String),
     /// A team that the call changes. Teams belong to no domain, so the caller needs the whole cluster, and the team's privileges.
     Team(String),
+    /// The call may let the caller log in to its accounts. What these may read or send as in other accounts counts as a subject
+    /// too.
+    Login,
     /// The reply is a list, from which the handler omits what is outside the caller's domains.
     Rows,
     /// The caller needs the permission in the whole cluster.
@@ -113,6 +116,10 @@ impl Subjects {
         self.add(Subject::Team, field);
     }
 
+    pub(crate) fn login(&mut self) {
+        self.0.push(Subject::Login);
+    }
+
     pub(crate) fn rows(&mut self) {
         self.0.push(Subject::Rows);
     }
@@ -141,6 +148,12 @@ impl Subjects {
     }
 
     pub(crate) fn import_rows(&mut self, rows: &[ImportRow]) {
+        if rows
+            .iter()
+            .any(|row| row.password.is_some() || row.password_hash.is_some())
+        {
+            self.login();
+        }
         for row in rows {
             self.address(&row.address);
             self.address(&row.aliases);
@@ -168,7 +181,7 @@ impl Subjects {
 
     pub(crate) fn removal_targets(&mut self, targets: &[RemovalTarget]) {
         for target in targets {
-            self.account(&target.address);
+            self.account_id(&target.account);
         }
     }
 

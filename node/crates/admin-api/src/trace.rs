@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::TraceFilter;
+use crate::{TraceFilter, Unanswered};
 
 /// Searches the delivery log of the called node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -71,4 +71,65 @@ pub struct TraceRow {
     /// The person who has submitted the message, if that person may send for other accounts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent_by: Option<String>,
+}
+
+/// Searches the delivery logs of all nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TraceCluster(pub Trace);
+
+/// The reply to [`TraceCluster`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ClusterTrace {
+    /// The newest matching records, oldest first.
+    pub records: Vec<TraceRow>,
+    /// The nodes whose logs could only be read in part.
+    pub partly_read: Vec<String>,
+    /// When the log of each node begins. Earlier mail is not known.
+    pub log_starts: Vec<LogStart>,
+    /// The nodes whose logs are missing.
+    pub unanswered: Vec<Unanswered>,
+}
+
+/// When the delivery log of a node begins.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct LogStart {
+    /// The name of the node.
+    pub node: String,
+    /// The time in milliseconds since 1970.
+    pub time_ms: u64,
+}
+
+impl ClusterTrace {
+    /// Adds the reply of one node to `call`.
+    pub fn add(&mut self, call: &Trace, node: &str, reply: TraceReply) {
+        let selected = select(&call.filter, reply.records, reply.filters_addresses);
+        if !reply.is_whole && selected.len() < call.limit {
+            self.partly_read.push(node.to_owned());
+        }
+        self.log_starts.extend(reply.begins_ms.map(|time_ms| LogStart {
+            node: node.to_owned(),
+            time_ms,
+        }));
+        self.records.extend(selected);
+        self.records.sort_by_key(|record| record.time_ms);
+        self.records.drain(..self.records.len().saturating_sub(call.limit));
+    }
+}
+
+/// The records of a reply that pass the filter. A node of an older release ignores the filter, or its addresses.
+fn select(filter: &TraceFilter, records: Vec<TraceRow>, node_filters_addresses: bool) -> Vec<TraceRow> {
+    let has_addresses = |record: &TraceRow| {
+        // The detail begins with the account that has got the message, or names the remote recipient.
+        let destination = record
+            .detail_by_name
+            .as_deref()
+            .filter(|_| record.outcome == "accepted");
+        filter.selects_sender(&record.sender)
+            && (filter.selects_recipient(&record.recipient)
+                || destination.is_some_and(|it| filter.selects_recipient(it)))
+    };
+    let is_selected = |record: &TraceRow| {
+        filter.selects(record.time_ms, &record.outcome) && (node_filters_addresses || has_addresses(record))
+    };
+    records.into_iter().filter(is_selected).collect()
 }

@@ -16,6 +16,7 @@ mod openid;
 mod persons;
 mod posix;
 mod references;
+mod roles;
 mod shares;
 mod statistics;
 mod suspicions;

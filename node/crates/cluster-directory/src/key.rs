@@ -11,7 +11,7 @@
 
 use mail_model::{AccountId, Address, Domain, Grantee, GroupId, NodeId, ReplicaId, ShelfId};
 
-use super::record::{EntryKey, RuleName, SecretName, Target};
+use super::record::{EntryKey, Role, RoleHolder, RuleName, SecretName, Target};
 
 /// The cluster's id, counters, level, and the time of the last recovery.
 /// Value: `Cluster`.
@@ -154,6 +154,12 @@ pub(super) const LIST_RULES: &[u8] = &[0x4D];
 /// Teams. A team's addresses are aliases whose target is the team. From level 15 on.
 /// Key: name in lower case. Value: `Team`.
 pub(super) const TEAMS: &[u8] = &[0x50];
+/// The roles of accounts and teams. From level 25 on.
+/// Key: `02` account, or `04` team name in lower case `00`; then the role (1 byte). Value: `RoleAssignment`.
+pub(super) const ROLES: &[u8] = &[0xCB];
+/// What the administrators of a domain may hand out. From level 25 on.
+/// Key: domain. Value: `DomainLimits`.
+pub(super) const DOMAIN_LIMITS: &[u8] = &[0xCC];
 /// The websites and programs that bind to LDAP. From level 15 on.
 /// Key: name in lower case. Value: `Application`.
 pub(super) const APPLICATIONS: &[u8] = &[0x51];
@@ -410,6 +416,27 @@ pub(super) fn grantee_teams_of(member: AccountId) -> Vec<u8> {
 
 pub(super) fn grantee_member(member: AccountId, uuid: &[u8; 16]) -> Vec<u8> {
     [grantee_teams_of(member).as_slice(), uuid].concat()
+}
+
+/// The key prefix of the roles of all teams.
+pub(super) fn team_roles() -> Vec<u8> {
+    [ROLES, TARGET_TEAM].concat()
+}
+
+/// The key prefix of the roles of one holder.
+pub(super) fn roles_of(holder: &RoleHolder) -> Vec<u8> {
+    match holder {
+        RoleHolder::Account(id) => [ROLES, TARGET_ACCOUNT, &id.0.to_be_bytes()].concat(),
+        RoleHolder::Team(name) => [ROLES, TARGET_TEAM, name.to_ascii_lowercase().as_bytes(), SEPARATOR].concat(),
+    }
+}
+
+pub(super) fn role(holder: &RoleHolder, role: Role) -> Vec<u8> {
+    [roles_of(holder).as_slice(), &[role as u8]].concat()
+}
+
+pub(super) fn domain_limits(name: &Domain) -> Vec<u8> {
+    [DOMAIN_LIMITS, name.as_str().as_bytes()].concat()
 }
 
 /// `table` is [`UID_NUMBERS`] or [`GID_NUMBERS`].

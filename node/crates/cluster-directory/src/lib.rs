@@ -39,6 +39,7 @@ pub mod testing;
 
 pub use access::{AccessFeed, AccessUpdate};
 pub use command::AddMailingList;
+pub use command::ChangeRoles;
 pub use command::RenameAccount;
 pub use command::RevokeSessions;
 pub use command::{AccountMoveStep, ChangeAccountMove};
@@ -80,6 +81,7 @@ pub use query::AccountPlace;
 pub use query::BackupState;
 pub use query::CertificateRecords;
 pub use query::Growth;
+pub use query::LimitedDomain;
 pub use query::{
     AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
@@ -106,6 +108,7 @@ pub use record::{
 };
 pub use record::{CopyResult, OldServer, Stage, Transfer, TransferRequest};
 pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
+pub use record::{DomainLimits, Role, RoleAssignment, RoleHolder};
 pub use record::{EntryKey, Modified, PosixAccount, PosixGroup, PosixSettings, SshKey};
 pub use record::{
     Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfAttributes,

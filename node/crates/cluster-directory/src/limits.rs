@@ -70,6 +70,12 @@ pub const TEAM_TEAMS_MAX: usize = 1_000;
 /// Addresses that a listing shows for one team, and that are copied to it from another directory server.
 pub const TEAM_ADDRESSES_MAX: usize = 20;
 
+/// The domains of one role of one holder.
+pub const ROLE_DOMAINS_MAX: usize = 100;
+
+/// The roles of all teams together. Each call of an administrator reads the members of these teams.
+pub const TEAM_ROLES_MAX: usize = 200;
+
 // A team fits a command, and a page that ends with one fits a reply.
 const _: () = assert!(
     TEAM_ACCOUNTS_MAX * 9 + TEAM_TEAMS_MAX * (ENTRY_NAME_BYTES_MAX + 2) + PAGE_BYTES_MAX + (32 << 10)
@@ -356,6 +362,7 @@ mail_model::limits_table!("mailstore: directory":
     CLASS_NAME_BYTES_MAX, DOMAIN_CLASSES_MAX, MEASURED_DOMAINS_MAX, USAGE_HISTORY_DAYS, GROWTH_DAYS_MIN,
     GROWTH_INTERVAL_MS_MIN,
     OLD_SERVER_BYTES_MAX, TRANSFER_BYTES_MAX, ENTRY_NAME_BYTES_MAX, TEAM_ACCOUNTS_MAX, TEAM_TEAMS_MAX, TEAM_ADDRESSES_MAX,
+    ROLE_DOMAINS_MAX, TEAM_ROLES_MAX,
     OPENID_BINDINGS_MAX, OPENID_TEXT_BYTES_MAX, SSH_KEYS_MAX, SSH_KEY_BYTES_MAX, POSIX_RECOVERY_GAP,
     SHARES_OF_OWNER_MAX, SHARES_OF_GRANTEE_MAX, VISIBLE_OWNERS_MAX, SHARE_EVENTS_MAX, SHARE_WATCH_RETRY_DELAY,
     SHARE_WATCH_SLEEP_MAX,

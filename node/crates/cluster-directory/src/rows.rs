@@ -248,6 +248,12 @@ pub(super) fn team(rows: &dyn Rows, name: &str) -> Result<Option<Team>, ShelfErr
     read(rows, &key::team(name))
 }
 
+/// The assignments whose keys start with `prefix`.
+pub(super) fn roles(rows: &dyn Rows, prefix: &[u8]) -> Result<Vec<record::RoleAssignment>, ShelfError> {
+    let assignments = list(rows, &KeyRange::prefix(prefix), usize::MAX)?;
+    Ok(assignments.into_iter().map(|(_, assignment)| assignment).collect())
+}
+
 pub(super) fn moved_to(rows: &dyn Rows, address: &Address) -> Result<Option<Address>, ShelfError> {
     read(rows, &key::moved(address))
 }

@@ -13,10 +13,14 @@ use mail_model::{AccountId, Address, Level, Secret};
 use mailstore::Mailstore;
 
 use super::failure::{ApiError, address, new_address};
-use super::{CallContext, weak_passwords};
+use super::view::View;
+use super::{CallContext, domain_limits, weak_passwords};
 
 pub(super) async fn list(node: CallContext, call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
-    let page = node.directory.accounts(call.after.map(AccountId), Read::Fresh).await?;
+    let read = |after| node.directory.accounts(after, Read::Fresh);
+    let (after, id) = (call.after.map(AccountId), |row: &AccountSummary| row.account);
+    let is_shown = |view: &View, row: &AccountSummary| view.has_addresses(&row.addresses);
+    let page = node.view.filtered_page(after, read, id, is_shown).await?;
     Ok(Page {
         rows: page.rows.iter().map(|summary| row(&node, summary)).collect(),
         more: page.has_more,
@@ -40,7 +44,8 @@ pub(super) async fn add(node: CallContext, call: AddAccount) -> Result<AccountCr
     weak_passwords::check(&node.local.config, &call.password, &call.address).await?;
     let password = Secret::new(call.password.0);
     let (directory, store, auth) = (&node.directory, &node.store, &node.auth);
-    let (account, group) = accounts::create(directory, store, auth, address, &password, call.quota_bytes).await?;
+    let admission = domain_limits::admit(&node, &address, call.quota_bytes).await?;
+    let (account, group) = accounts::create(directory, store, auth, address, &password, admission.quota_bytes).await?;
     // A concurrent policy change skips accounts that are still being created.
     if let Err(error) = set_store_quota(&node.directory, &node.store, account).await {
         tracing::warn!(%account, %error, "failed to apply the current quota policy to a new account");
@@ -67,16 +72,21 @@ pub(super) async fn set_enabled(node: CallContext, call: SetAccountEnabled) -> R
 }
 
 pub(super) async fn set_password(node: CallContext, call: SetPassword) -> Result<Done, ApiError> {
-    let (account, record) = find_person(&node, &call.address).await?;
+    replace_password(&node, &call).await?;
+    Ok(Done {})
+}
+
+pub(super) async fn replace_password(node: &CallContext, call: &SetPassword) -> Result<AccountId, ApiError> {
+    let (account, record) = find_person(node, &call.address).await?;
     if record.stage.is_some_and(cluster_directory::Stage::is_before_switch) {
         return Err(ApiError::refused(
             "until the switch the old server checks the password: change it there, or use holdfast account lock",
         ));
     }
     weak_passwords::check(&node.local.config, &call.password, &call.address).await?;
-    store_password(&node, account, &call.password).await?;
+    store_password(node, account, &call.password).await?;
     super::queue::scheduled::hold_after_new_password(&node.store.account(account, record.group)).await;
-    Ok(Done {})
+    Ok(account)
 }
 
 /// Replaces the password of an account, which ends its sessions and revokes its app passwords.
@@ -93,8 +103,8 @@ pub(super) async fn store_password(
 }
 
 pub(super) async fn set_quota(node: CallContext, call: SetQuota) -> Result<Done, ApiError> {
-    let (account, _) = find(&node, &call.address).await?;
-    let quota_bytes = call.quota_bytes;
+    let (account, record) = find(&node, &call.address).await?;
+    let quota_bytes = domain_limits::allowed_quota(&node, &record.addresses, call.quota_bytes).await?;
     let command = SetQuotaInDirectory { account, quota_bytes };
     node.directory.change(command).await?;
     set_store_quota(&node.directory, &node.store, account).await?;
@@ -103,8 +113,9 @@ pub(super) async fn set_quota(node: CallContext, call: SetQuota) -> Result<Done,
 }
 
 pub(super) async fn add_address(node: CallContext, call: AddAddress) -> Result<Done, ApiError> {
-    let (account, _) = find(&node, &call.account).await?;
+    let (account, record) = find(&node, &call.account).await?;
     let address = new_address(&call.address)?;
+    let _reservation = domain_limits::reserve(&node, &record.addresses, std::slice::from_ref(&address)).await?;
     node.directory.change(AddToAccount { account, address }).await?;
     tracing::info!(%account, address = call.address, "address added");
     Ok(Done {})
@@ -162,12 +173,17 @@ pub(super) async fn set_store_quota(
     Ok(handle.set_quota(quota).await?)
 }
 
-/// Finds the account that has this address.
+/// Finds the account that had this address when the call was checked.
 pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
     let directory = &node.directory;
     let address = address(text)?;
     let not_found = || ApiError::refused(format_args!("no account has the address {address}"));
-    let Some(id) = directory.account_of(&address, Read::Fresh).await? else {
+    let owner = if node.checked.allows_any_account {
+        directory.account_of(&address, Read::Fresh).await?
+    } else {
+        node.checked.owner(&address)?
+    };
+    let Some(id) = owner else {
         // People give the help desk the address that they use, which may be an alias or have a tag.
         return Err(match Box::pin(holder_address(node, &address)).await {
             Some(own) => ApiError::refused(format_args!("{}, but it leads to the account {own}", not_found())),
@@ -182,7 +198,10 @@ pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, A
 async fn holder_address(node: &CallContext, address: &Address) -> Option<String> {
     let id = node.directory.holder_of(address, Read::Local).await.ok()??;
     let account = node.directory.account(id, Read::Local).await.ok()??;
-    account.primary().map(ToString::to_string)
+    let primary = account
+        .primary()
+        .filter(|_| node.view.has_addresses(&account.addresses));
+    primary.map(ToString::to_string)
 }
 
 /// Like [`find`], for a call that makes no sense for a mailing list.

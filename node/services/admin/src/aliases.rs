@@ -11,10 +11,14 @@ use mail_model::{Level, Mailbox};
 use super::CallContext;
 use super::failure::{ApiError, address, domain, new_address, typed_address};
 use super::level::ensure_level;
+use super::view::View;
 
 pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<AliasRow>, ApiError> {
     let after = call.after.as_deref().map(address).transpose()?;
-    let page = node.directory.aliases(after, Read::Fresh).await?;
+    let read = |after| node.directory.aliases(after, Read::Fresh);
+    let key = |row: &AliasSummary| row.address.clone();
+    let is_shown = |view: &View, row: &AliasSummary| view.has_domain(row.address.domain());
+    let page = node.view.filtered_page(after, read, key, is_shown).await?;
     let mut rows = Vec::with_capacity(page.rows.len());
     for summary in page.rows {
         rows.push(row(&node, summary).await?);
@@ -28,6 +32,9 @@ pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<Al
 /// The directory has no query for one alias, and a new query would need a new level.
 pub(super) async fn find(node: CallContext, call: FindAlias) -> Result<Option<AliasRow>, ApiError> {
     let wanted = address(&call.address)?;
+    if !node.view.has_domain(wanted.domain()) {
+        return Ok(None);
+    }
     let mut after = None;
     loop {
         let page = node.directory.aliases(after, Read::Fresh).await?;

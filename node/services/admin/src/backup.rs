@@ -4,8 +4,8 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 
 use admin_api::{
-    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, CreateArchive, GetBackup, Password, ProbeArchive,
-    RunBackup, ScheduleBackup, SetBackupDestination, StopBackup,
+    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, BackupStatusReport, CreateArchive, GetBackup,
+    GetBackupStatus, Password, ProbeArchive, RunBackup, ScheduleBackup, SetBackupDestination, StopBackup,
 };
 use backup::limits::{BACKUP_DESTINATION_TIMEOUT, BACKUP_READBACK_TIMEOUT};
 use backup::{BackupSnapshot, Target, next_run_ms, without_absent_nodes};
@@ -31,6 +31,16 @@ pub(super) async fn current_state(node: &CallContext) -> Result<BackupSnapshot, 
     };
     let previous = node.backup.borrow();
     Ok(previous.next_snapshot(state, previous.behind_s.clone(), now_ms))
+}
+
+pub(super) async fn status(node: CallContext, _: GetBackupStatus) -> Result<BackupStatusReport, ApiError> {
+    let answers = super::forward::call_each(&node, &GetBackup {}).await?;
+    let report = match BackupReport::merged(answers.replies.into_iter().map(|answer| answer.reply)) {
+        Some(merged) => merged,
+        None => Box::pin(get(node, GetBackup {})).await?,
+    };
+    let unanswered = answers.unanswered;
+    Ok(BackupStatusReport { report, unanswered })
 }
 
 pub(super) async fn get(node: CallContext, _: GetBackup) -> Result<BackupReport, ApiError> {

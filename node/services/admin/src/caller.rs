@@ -46,6 +46,18 @@ impl Caller {
         }
     }
 
+    /// A caller without any privilege.
+    pub(crate) fn nobody() -> Self {
+        Self {
+            name: String::new(),
+            identity: Identity::Token {
+                owner: None,
+                privileges: Privileges::default(),
+            },
+            client: None,
+        }
+    }
+
     /// Whether the caller has an administrator's certificate.
     #[must_use]
     pub fn is_certificate(&self) -> bool {

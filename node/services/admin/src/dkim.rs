@@ -14,12 +14,9 @@ pub(super) async fn get(node: CallContext, _: GetDkim) -> Result<DkimReport, Api
     }
     let keys = directory.dkim_keys(Read::Fresh).await?;
     let records = directory.dkim_domains(Read::Fresh).await?;
-    Ok(dkim::report(
-        node.local.config.signatures(),
-        &keys,
-        &records,
-        &directory.domain_names(Read::Fresh).await?,
-    ))
+    let mut domains = directory.domain_names(Read::Fresh).await?;
+    domains.retain(|domain| node.view.has_domain(domain));
+    Ok(dkim::report(node.local.config.signatures(), &keys, &records, &domains))
 }
 
 pub(super) async fn rotate(node: CallContext, call: RotateDkim) -> Result<(), ApiError> {

@@ -2,17 +2,21 @@
 
 use admin_api::{AddDomain, DomainRow, Done, ListDomains, Page, RemoveDomain};
 use cluster_directory::{
-    AddDomain as AddToDirectory, AddDomainAlias, DomainKind, Read, RemoveDomain as RemoveFromDirectory,
+    AddDomain as AddToDirectory, AddDomainAlias, DomainKind, DomainSummary, Read, RemoveDomain as RemoveFromDirectory,
     RemoveDomainAlias,
 };
 
 use super::CallContext;
 use super::aliases::format_target;
 use super::failure::{ApiError, domain};
+use super::view::View;
 
 pub(super) async fn list(node: CallContext, call: ListDomains) -> Result<Page<DomainRow>, ApiError> {
     let after = call.after.as_deref().map(domain).transpose()?;
-    let page = node.directory.domains(after, Read::Fresh).await?;
+    let read = |after| node.directory.domains(after, Read::Fresh);
+    let key = |row: &DomainSummary| row.domain.clone();
+    let is_shown = |view: &View, row: &DomainSummary| view.has_domain(&row.domain);
+    let page = node.view.filtered_page(after, read, key, is_shown).await?;
     let mut rows = Vec::with_capacity(page.rows.len());
     for summary in page.rows {
         let (mut alias_of, mut catch_all, mut detail) = (None, None, None);

@@ -1,12 +1,12 @@
-//! The calls that other nodes may make. None changes stored data.
+//! The calls that other nodes may make. Only one that a node passes on for an administrator changes stored data.
 //!
 //! Each handler reads the request body, so that the connection is not reset before the response.
 
 use std::sync::Arc;
 
 use admin_api::{
-    FloatingConnection, GetNode, ListAccountSessions, ListFloatingConnections, NodeCall, NodeReport, SessionRow,
-    TrainFilters,
+    Failure, FloatingConnection, GetNode, ListAccountSessions, ListFloatingConnections, NodeCall, NodeReport,
+    SessionRow, TrainFilters,
 };
 use axum::body::Bytes;
 use axum::extract::State;
@@ -15,18 +15,26 @@ use axum::{Json, Router};
 use cluster_directory::Read;
 use ingress::floating;
 use mail_model::{AccountId, MailboxId, Uid};
+use serde_json::Value;
 use tokio::task::spawn_blocking;
 
 use super::failure::ApiError;
-use crate::{AdminContext, sessions};
+use crate::forward::ForwardedCall;
+use crate::{AdminContext, CallContext, sessions};
 
-pub(super) fn routes(context: Arc<AdminContext>) -> Router {
+pub(super) fn routes(node: CallContext) -> Router {
+    let context = node.context.clone();
     Router::new()
         .route(GetNode::PATH, post(report))
         .route(ListFloatingConnections::PATH, post(connections))
         .route(ListAccountSessions::PATH, post(account_sessions))
         .route(TrainFilters::PATH, post(train_filters))
+        .route(ForwardedCall::PATH, post(forwarded).with_state(node))
         .with_state(context)
+}
+
+async fn forwarded(State(node): State<CallContext>, Json(call): Json<ForwardedCall>) -> Json<Result<Value, Failure>> {
+    Json(call.run(&node).await.map_err(ApiError::into_failure))
 }
 
 async fn report(State(context): State<Arc<AdminContext>>, _: Bytes) -> Json<NodeReport> {

@@ -9,11 +9,11 @@ use crate::limits::{CARD_CALL_BYTES_MAX, TEAM_CALL_BYTES_MAX};
 use crate::registry::Handlers;
 use crate::{
     CallContext, account_items, account_moves, accounts, aliases, announcements, applications, authority, backup,
-    capacity, certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domains, drain,
-    events, filter_test, groups, grow, identities, import, index, inventory, ldap_source, lists, mailing_lists,
-    messages, migrate, moved, outbound, passwords, patterns, personal_data, persons, plan, policy, posix, purge, queue,
-    removed, resize, restore, scripts, send_as, sessions, shelves, shrink, special_use, statistics, team_members,
-    teams, trace, transfer, upgrade, usage,
+    capacity, certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domain_limits,
+    domains, drain, events, filter_test, groups, grow, help_desk, identities, import, index, inventory, ldap_source,
+    lists, mailing_lists, messages, migrate, moved, outbound, passwords, patterns, personal_data, persons, plan,
+    policy, posix, purge, queue, removed, resize, restore, roles, scripts, send_as, sessions, shelves, shrink,
+    special_use, statistics, team_members, teams, trace, transfer, upgrade, usage,
 };
 
 pub(super) fn all() -> Handlers {
@@ -38,6 +38,14 @@ pub(super) fn all() -> Handlers {
         .call(account_items::calls::remove_list)
         .call(accounts::set_password)
         .call(accounts::set_quota)
+        .call(help_desk::unlock)
+        .call(help_desk::reset_password)
+        .call(help_desk::sign_out)
+        .call(roles::assign)
+        .call(roles::revoke)
+        .call(roles::list)
+        .call(domain_limits::set)
+        .call(domain_limits::list)
         .call(accounts::add_address)
         .call(accounts::remove_address)
         .call(account_moves::start)
@@ -132,6 +140,7 @@ pub(super) fn all() -> Handlers {
         .call(aliases::remove)
         .call(aliases::set_catch_all)
         .call(trace::trace)
+        .call(trace::cluster)
         .call(check::check)
         .call(check::check_group)
         .call(queue::list)
@@ -191,6 +200,7 @@ pub(super) fn all() -> Handlers {
         .call(dkim::get)
         .call(dkim::rotate)
         .call(backup::get)
+        .call(backup::status)
         .call(backup::probe)
         .call(backup::create_archive)
         .call(backup::set_destination)
@@ -218,14 +228,10 @@ pub(super) fn all() -> Handlers {
         .large_call(team_members::add, TEAM_CALL_BYTES_MAX)
         .large_call(team_members::remove, TEAM_CALL_BYTES_MAX)
         .large_call(contacts::change, CARD_CALL_BYTES_MAX)
-        .binary_call(
-            mail_transfer::protocol::PATH,
-            transfer::execute,
-            TRANSFER_CALL_BYTES_MAX,
-        )
+        .binary_call(mail_transfer::protocol::PATH, transfer::parse, TRANSFER_CALL_BYTES_MAX)
         .binary_call(
             SUPERSEDED_TRANSFER_PATH,
-            account_moves::superseded::read,
+            account_moves::superseded::parse,
             TRANSFER_CALL_BYTES_MAX,
         )
 }

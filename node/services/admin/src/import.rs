@@ -27,7 +27,7 @@ use super::failure::{ApiError, address, new_address};
 use super::level::ensure_level;
 use super::limits::IMPORT_CONCURRENCY;
 use super::persons::{Difference, details};
-use super::{CallContext, weak_passwords};
+use super::{CallContext, domain_limits, weak_passwords};
 
 type Results = Vec<Result<ImportPlan, Failure>>;
 
@@ -56,6 +56,9 @@ struct Changes {
     existing: Option<AccountSummary>,
     settings: Difference,
     new_aliases: Vec<Address>,
+    /// All addresses, and the quota, that the account is to have.
+    addresses: Vec<Address>,
+    quota_bytes: Option<u64>,
     /// The new targets, and whether a copy stays.
     forwarding: Option<(Vec<String>, bool)>,
     plan: ImportPlan,
@@ -130,6 +133,7 @@ impl Importer {
             )));
         }
         let id = stored.as_ref().map(|stored| stored.account);
+        id.map_or(Ok(()), |id| node.checked.confirm(id))?;
         let zone = &node.delivery.zone;
         let current = stored
             .as_ref()
@@ -146,6 +150,7 @@ impl Importer {
             .as_ref()
             .map_or(std::slice::from_ref(&address), |stored| &stored.addresses);
         let new_aliases = self.new_aliases(known_addresses, &row.aliases).await?;
+        let addresses = [known_addresses, new_aliases.as_slice()].concat();
         let existing = stored.filter(|stored| stored.state != AccountState::Creating);
         let mut plan = ImportPlan {
             is_new: existing.is_none(),
@@ -162,6 +167,10 @@ impl Importer {
             weak_passwords::check(&node.local.config, password, &row.address).await?;
         }
         let quota_bytes = existing.as_ref().and_then(|stored| stored.quota_bytes);
+        let mut new_quota = row.quota.map_or(quota_bytes, |quota| quota.bytes);
+        if existing.is_none() || new_quota != quota_bytes {
+            new_quota = Box::pin(domain_limits::allowed_quota(node, &addresses, new_quota)).await?;
+        }
         let is_disabled = existing
             .as_ref()
             .is_some_and(|stored| stored.state == AccountState::Disabled);
@@ -170,7 +179,7 @@ impl Importer {
                 "password",
                 (row.password.is_some() || hashed.is_some()) && !plan.had_password,
             ),
-            ("quota", row.quota.is_some_and(|quota| quota.bytes != quota_bytes)),
+            ("quota", new_quota != quota_bytes),
             ("aliases", !new_aliases.is_empty()),
             ("forwarding", forwarding.is_some()),
             ("disabled", row.is_disabled == Some(!is_disabled)),
@@ -182,6 +191,8 @@ impl Importer {
             existing,
             settings,
             new_aliases,
+            addresses,
+            quota_bytes: new_quota,
             forwarding,
             plan,
         })
@@ -310,7 +321,9 @@ impl Importer {
     async fn apply(&self, row: &ImportRow, changes: &Changes) -> Result<(), ApiError> {
         let (node, directory) = (&self.node, &self.node.directory);
         let first_password = self.first_password(row, &changes.plan).await?;
-        let quota_bytes = row.quota.and_then(|quota| quota.bytes);
+        let quota_bytes = changes.quota_bytes;
+        let current = changes.existing.as_ref().map_or(&[][..], |stored| &stored.addresses);
+        let _reservation = Box::pin(domain_limits::reserve(node, current, &changes.addresses)).await?;
         let (account, group) = match &changes.existing {
             Some(stored) => (stored.account, stored.group),
             None => {

@@ -4,7 +4,7 @@
 //! have the handlers of one subject.
 //!
 //! Invariants
-//! - A caller needs an administrator certificate of this cluster. Other nodes may make only the calls in `from_nodes`.
+//! - `authorize` checks each call against its declaration. Other nodes may make only the calls in `from_nodes`.
 //! - A failure says whether the change may still take effect (DESIGN P6).
 //! - The journal records who changed what.
 //!
@@ -18,10 +18,13 @@ mod announcements;
 mod applications;
 mod audit;
 mod authority;
+mod authorize;
 mod backup;
+mod caller;
 mod capacity;
 mod certificates;
 mod check;
+mod checked;
 mod config;
 mod contacts;
 mod context;
@@ -31,15 +34,18 @@ mod deleted_cards;
 mod dispatch;
 mod dkim;
 mod dns;
+mod domain_limits;
 mod domains;
 mod drain;
 mod events;
 mod failure;
 mod filter_test;
+mod forward;
 mod from_nodes;
 mod groups;
 mod grow;
 mod handlers;
+mod help_desk;
 mod identities;
 mod import;
 mod index;
@@ -61,12 +67,14 @@ mod persons;
 mod plan;
 mod policy;
 mod posix;
+mod privileges;
 mod purge;
 mod queue;
 mod registry;
 mod removed;
 mod resize;
 mod restore;
+mod roles;
 mod script_outline;
 mod scripts;
 mod send_as;
@@ -82,28 +90,66 @@ mod trace;
 mod transfer;
 mod upgrade;
 mod usage;
+mod view;
 mod weak_passwords;
 
 use std::ops::Deref;
 use std::sync::Arc;
 
+use admin_api::Privileges;
+
+pub use self::caller::{Caller, Identity};
+use self::checked::Checked;
 pub use self::config::Startup;
 pub use self::context::AdminContext;
-pub use self::dispatch::{Actor, Dispatcher};
+pub use self::dispatch::{Dispatcher, Nodes};
 pub use self::lists::rule_rows;
 pub use self::move_audit::MoveAudit;
 pub use self::purge::PurgeJob;
 pub use self::queue::{HeldMail, HeldMailMonitor, sums as queue_sums};
+use self::registry::Handlers;
 pub use self::registry::Reply;
 pub use self::server::AdminApi;
 pub use self::transfer::TransferAudits;
+use self::view::View;
 
 /// The context of one call.
 #[derive(Clone)]
 struct CallContext {
     context: Arc<AdminContext>,
-    /// The name of the administrator.
-    caller: String,
+    handlers: Arc<Handlers>,
+    /// Held while an account is created in a domain that limits their number.
+    account_creation: Arc<tokio::sync::Mutex<()>>,
+    caller: Arc<Caller>,
+    /// All that the caller may do.
+    privileges: Arc<Privileges>,
+    /// Where the call's own permission applies.
+    view: Arc<View>,
+    checked: Arc<Checked>,
+}
+
+impl CallContext {
+    /// A context for a call of `caller`. It allows nothing until the call is authorized.
+    fn for_caller(&self, caller: Caller) -> Self {
+        Self {
+            caller: Arc::new(caller),
+            privileges: Arc::default(),
+            view: Arc::new(View::nothing()),
+            checked: Arc::default(),
+            ..self.clone()
+        }
+    }
+
+    /// A context for a worker of the node, which may act on every account.
+    fn for_worker(&self, name: &str) -> Self {
+        Self {
+            caller: Arc::new(Caller::certificate(name.to_owned())),
+            privileges: Arc::new(Privileges::all()),
+            view: Arc::new(View::Cluster),
+            checked: Arc::new(Checked::any_account()),
+            ..self.clone()
+        }
+    }
 }
 
 impl Deref for CallContext {

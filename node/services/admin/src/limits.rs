@@ -60,6 +60,27 @@ pub const TEAM_LOOKUP_CONCURRENCY: usize = 64;
 
 /// How long a node waits for the other nodes to list the sessions of an account.
 pub const NODE_SESSIONS_TIMEOUT: Duration = Duration::from_secs(2);
+/// Timeout for a node that is asked, with all others, for its state.
+pub const EACH_NODE_READ_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Timeout for a node that is asked, with all others, for a search or a change.
+pub const EACH_NODE_TIMEOUT: Duration = Duration::from_secs(25);
+
+/// Timeout for a call that is passed on to a named node.
+pub const NAMED_NODE_TIMEOUT: Duration = Duration::from_secs(100);
+
+/// How often a node that waits for another one checks whether that one is down.
+pub const NODE_LIVENESS_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+const _: () = assert!(delivery::log::limits::SEARCH_TIME_MAX.as_secs() < EACH_NODE_TIMEOUT.as_secs());
+const _: () = assert!(NAMED_NODE_TIMEOUT.as_secs() < net::limits::ADMIN_REQUEST_TIMEOUT.as_secs());
+
+/// Number of rows after which a listing for some domains stops reading further pages of the directory.
+pub const FILTERED_PAGE_ROWS_MIN: usize = 100;
+
+/// Groups of four letters in a password that the help desk hands out.
+pub const TEMPORARY_PASSWORD_GROUPS: usize = 4;
+
 /// Actions of one Sieve script that the list of an account's items names.
 pub const SCRIPT_ACTIONS_SHOWN_MAX: usize = 20;
 /// Accounts whose scripts one call reads concurrently.
@@ -147,6 +168,8 @@ mail_model::limits_table!("node":
     MESSAGE_ACCOUNT_CONCURRENCY, MESSAGE_SEARCH_STEP, MESSAGE_ROWS_MAX, MESSAGE_SEARCH_STEPS_TIMEOUT,
     MESSAGE_CALL_TIMEOUT, AUDIT_ADDRESSES_PER_LINE,
     TRANSFER_AUDIT_INTERVAL, APPLICATION_PASSWORD_GROUPS, LIST_MEMBER_ROWS_MAX, CARD_CALL_BYTES_MAX,
+    EACH_NODE_READ_TIMEOUT, EACH_NODE_TIMEOUT, NAMED_NODE_TIMEOUT, NODE_LIVENESS_POLL_INTERVAL,
+    FILTERED_PAGE_ROWS_MIN, TEMPORARY_PASSWORD_GROUPS,
     NODE_SESSIONS_TIMEOUT, SCRIPT_ACTIONS_SHOWN_MAX, SCRIPT_READ_CONCURRENCY, DELETED_MAIL_PAGE_BYTES,
     DELETED_MAIL_PAGE_MESSAGES,
     DELETED_CARDS_PER_CALL, ACCOUNT_MOVE_CONCURRENCY, MOVE_PROGRESS_TIMEOUT, MOVE_AUDIT_ATTEMPTS_MAX,

@@ -25,7 +25,7 @@ pub(super) async fn set(node: CallContext, call: SetRule) -> Result<String, ApiE
             Effect::Deny => RuleEffect::Deny,
         },
         comment: call.comment.trim().to_owned(),
-        author: node.caller.clone(),
+        author: node.caller.name.clone(),
         expires_ms: call
             .lasts_s
             .map(|lasts_s| now_ms().saturating_add(lasts_s.saturating_mul(1_000))),
@@ -59,7 +59,16 @@ pub(super) async fn rules(node: CallContext, call: ListRules) -> Result<Vec<Rule
         ListRules::OfAccount(address) => ListSelector::Owner(owner(&node, Some(&address)).await?),
         ListRules::All => ListSelector::All,
     };
-    Ok(rule_rows(&node.directory, selector, Read::Fresh).await?)
+    let all = rule_rows(&node.directory, selector, Read::Fresh).await?;
+    let mut rows = Vec::with_capacity(all.len());
+    for row in all {
+        // The rules of the site belong to no domain.
+        let owner = row.account.as_deref().unwrap_or_default();
+        if node.view.has_owner(&node.directory, owner).await? {
+            rows.push(row);
+        }
+    }
+    Ok(rows)
 }
 
 pub(super) async fn subscriptions(node: CallContext, _: ListSubscriptions) -> Result<Vec<SubscriptionRow>, ApiError> {

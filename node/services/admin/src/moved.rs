@@ -6,6 +6,7 @@ use mail_model::Address;
 
 use super::CallContext;
 use super::failure::{ApiError, address, new_address};
+use super::view::View;
 
 pub(super) async fn set(node: CallContext, call: SetMoved) -> Result<Done, ApiError> {
     let address = address(&call.address)?;
@@ -26,7 +27,10 @@ pub(super) async fn set(node: CallContext, call: SetMoved) -> Result<Done, ApiEr
 
 pub(super) async fn list(node: CallContext, call: ListMoved) -> Result<Page<MovedRow>, ApiError> {
     let after = call.after.as_deref().map(address).transpose()?;
-    let page = node.directory.moved(after, Read::Fresh).await?;
+    let read = |after| node.directory.moved(after, Read::Fresh);
+    let key = |(old, _): &(Address, Address)| old.clone();
+    let is_shown = |view: &View, (old, _): &(Address, Address)| view.has_domain(old.domain());
+    let page = node.view.filtered_page(after, read, key, is_shown).await?;
     let row = |(old, new): &(Address, Address)| MovedRow {
         address: old.to_string(),
         moved_to: new.to_string(),

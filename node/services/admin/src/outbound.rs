@@ -32,7 +32,7 @@ pub(super) async fn forward(node: CallContext, call: SetForwarding) -> Result<Do
     node.directory.change(command).await?;
     tracing::info!(%account, targets = call.targets.len(), "forwarding set");
     if !added.is_empty() {
-        let by = ChangedBy::Administrator(node.caller.clone());
+        let by = ChangedBy::Administrator(node.caller.name.clone());
         report_change(&node.delivery, account, SecurityChange::Forwarding(added), by).await;
     }
     Ok(Done {})
@@ -73,7 +73,9 @@ pub(super) async fn list(node: CallContext, _: ListOutboundSettings) -> Result<V
         more = page.has_more;
         for (id, settings) in page.rows {
             after = Some(id);
-            rows.push(row(&node, id, settings).await?);
+            if node.view.has_account(directory, id).await? {
+                rows.push(row(&node, id, settings).await?);
+            }
         }
     }
     Ok(rows)

@@ -7,17 +7,18 @@ use mail_model::AccountId;
 use super::CallContext;
 use super::failure::ApiError;
 use super::limits::MATCH_ROWS_MAX;
+use super::view::View;
 
 pub(super) async fn list(node: CallContext, call: MatchAccounts) -> Result<Page<MatchRow>, ApiError> {
-    matching(&node.directory, &call).await
+    matching(&node.directory, &node.view, &call).await
 }
 
 /// Reads on past the directory's pages without a match, because an empty page would end the caller's list.
-async fn matching(directory: &Directory, call: &MatchAccounts) -> Result<Page<MatchRow>, ApiError> {
+async fn matching(directory: &Directory, view: &View, call: &MatchAccounts) -> Result<Page<MatchRow>, ApiError> {
     let row = |summary: &AccountSummary| {
         let address = summary.addresses.first()?.to_string();
         let is_match = (call.includes_lists || !summary.kind.is_list()) && matches_pattern(&call.pattern, &address);
-        is_match.then_some(MatchRow {
+        (is_match && view.has_addresses(&summary.addresses)).then_some(MatchRow {
             account: summary.account.0,
             address,
         })
@@ -64,12 +65,15 @@ mod tests {
             includes_lists: false,
             after: None,
         };
-        let page = matching(directory, &call).await.unwrap();
+        let page = matching(directory, &View::Cluster, &call).await.unwrap();
         let addresses = Vec::from_iter(page.rows.iter().map(|row| row.address.as_str()));
         assert_eq!(addresses, ["ann@demo.test", "anna@demo.test"]);
         assert!(!page.more);
 
         call.after = Some(page.rows[0].account);
-        assert_eq!(matching(directory, &call).await.unwrap().rows, page.rows[1..]);
+        assert_eq!(
+            matching(directory, &View::Cluster, &call).await.unwrap().rows,
+            page.rows[1..]
+        );
     }
 }

@@ -2,15 +2,26 @@
 
 use std::collections::BTreeMap;
 
-use admin_api::Call;
+use admin_api::mailing_lists::{ChangeMember, CreateList, GetList};
+use admin_api::{Call, CallInfo, CallKind, ListRules, RemoveRule, SetRule, Subjects};
 use bytes::Bytes;
 use cluster_config::limits::CALL_BYTES_MAX;
 use futures::future::BoxFuture;
-use mail_model::Level;
+use serde_json::Value;
 
 use crate::CallContext;
-use crate::audit::Audit;
 use crate::failure::{ApiError, from_json};
+use crate::level::ensure_level;
+
+/// The calls whose replies are only what the owner has entered. Redacted values would be stored with the next change.
+const VERBATIM_REPLIES: [&str; 6] = [
+    GetList::PATH,
+    CreateList::PATH,
+    ChangeMember::PATH,
+    SetRule::PATH,
+    RemoveRule::PATH,
+    ListRules::PATH,
+];
 
 /// The encoded reply to a successful call.
 #[derive(Debug)]
@@ -21,18 +32,40 @@ pub enum Reply {
     Binary(Vec<u8>),
 }
 
+pub(super) type Execution = Box<dyn FnOnce(CallContext) -> BoxFuture<'static, Result<Reply, ApiError>> + Send>;
+
 /// A call whose handler has not started yet.
 pub(super) struct ParsedCall {
-    pub(super) audit: Option<Audit>,
-    pub(super) execution: BoxFuture<'static, Result<Reply, ApiError>>,
+    pub(super) info: CallInfo,
+    pub(super) subjects: Subjects,
+    /// The arguments, with their secrets; null for a call that is not audited.
+    pub(super) request: Value,
+    pub(super) execution: Execution,
 }
 
-type ParseFn = dyn Fn(CallContext, Bytes) -> Result<ParsedCall, ApiError> + Send + Sync;
+/// Runs the handler of a call that `node` is authorized for. Its errors and its reply name no domain that is out of view.
+pub(super) async fn execute(node: CallContext, info: &CallInfo, execution: Execution) -> Result<Reply, ApiError> {
+    ensure_level(&node, info.level).await?;
+    let view = node.view.clone();
+    // A private reply is the account's own data, in which other domains are like other sites.
+    let is_verbatim = info.kind == CallKind::Private || VERBATIM_REPLIES.contains(&info.path);
+    match execution(node).await {
+        outcome if view.is_cluster() => outcome,
+        Ok(Reply::Json(json)) if !is_verbatim => {
+            let mut reply: Value = serde_json::from_slice(&json).map_err(ApiError::uncertain)?;
+            view.redact_json(&mut reply);
+            Ok(Reply::Json(reply.to_string().into_bytes()))
+        }
+        Ok(reply) => Ok(reply),
+        Err(error) => Err(ApiError::new(error.code(), view.redact(&error.to_string()))),
+    }
+}
 
-pub(super) struct Handler {
-    pub(super) level: Level,
+type ParseFn = dyn Fn(Bytes) -> Result<ParsedCall, ApiError> + Send + Sync;
+
+struct Handler {
     body_bytes_max: usize,
-    pub(super) parse: Box<ParseFn>,
+    parse: Box<ParseFn>,
 }
 
 /// The handlers by path.
@@ -55,47 +88,49 @@ impl Handlers {
         C: Call,
         A: Future<Output = Result<C::Reply, ApiError>> + Send + 'static,
     {
-        let parse = move |node: CallContext, body: Bytes| {
+        let parse = move |body: Bytes| {
             let call: C = from_json(&body)?;
-            let audit = Audit::begin(&node.local.journal, &node.caller, &call);
-            let execution = Box::pin(async move {
-                let reply = handler(node, call).await?;
-                serde_json::to_vec(&reply).map(Reply::Json).map_err(ApiError::uncertain)
+            let (subjects, mut request) = (call.subjects(), Value::Null);
+            if C::INFO.kind.is_audited() {
+                request = serde_json::to_value(&call).map_err(ApiError::refused)?;
+            }
+            let execution: Execution = Box::new(move |node| {
+                Box::pin(async move {
+                    let reply = handler(node, call).await?;
+                    serde_json::to_vec(&reply).map(Reply::Json).map_err(ApiError::uncertain)
+                })
             });
-            Ok(ParsedCall { audit, execution })
+            Ok(ParsedCall {
+                info: C::INFO,
+                subjects,
+                request,
+                execution,
+            })
         };
-        self.insert(C::PATH, C::LEVEL, body_bytes_max, Box::new(parse))
+        self.insert(C::PATH, body_bytes_max, Box::new(parse))
     }
 
-    /// Registers a handler that parses the body itself. Level and audit depend on the request, so the handler sees to both.
-    pub(super) fn binary_call<A>(
+    /// Registers a call that is not JSON, and whose declaration depends on the request.
+    pub(super) fn binary_call(
         self,
         path: &'static str,
-        handler: fn(CallContext, Bytes) -> A,
+        parse: fn(Bytes) -> Result<ParsedCall, ApiError>,
         body_bytes_max: usize,
-    ) -> Self
-    where
-        A: Future<Output = Result<Vec<u8>, ApiError>> + Send + 'static,
-    {
-        let parse = move |node: CallContext, body: Bytes| {
-            let execution = Box::pin(async move { handler(node, body).await.map(Reply::Binary) });
-            Ok(ParsedCall { audit: None, execution })
-        };
-        self.insert(path, Level::FIRST, body_bytes_max, Box::new(parse))
+    ) -> Self {
+        self.insert(path, body_bytes_max, Box::new(parse))
     }
 
-    fn insert(mut self, path: &'static str, level: Level, body_bytes_max: usize, parse: Box<ParseFn>) -> Self {
-        let handler = Handler {
-            level,
-            body_bytes_max,
-            parse,
-        };
+    fn insert(mut self, path: &'static str, body_bytes_max: usize, parse: Box<ParseFn>) -> Self {
+        let handler = Handler { body_bytes_max, parse };
         assert!(self.0.insert(path, handler).is_none(), "{path} has two handlers");
         self
     }
 
-    pub(super) fn get(&self, path: &str) -> Option<&Handler> {
-        self.0.get(path)
+    pub(super) fn parse(&self, path: &str, body: Bytes) -> Result<ParsedCall, ApiError> {
+        match self.0.get(path) {
+            Some(handler) => (handler.parse)(body),
+            None => Err(ApiError::not_found(format_args!("there is no call {path:?}"))),
+        }
     }
 
     pub(super) fn paths(&self) -> impl Iterator<Item = (&'static str, usize)> {

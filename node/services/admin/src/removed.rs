@@ -10,11 +10,16 @@ use mailstore::front::Freshness;
 
 use super::accounts::set_store_quota;
 use super::failure::ApiError;
-use super::{CallContext, account_items, weak_passwords};
+use super::view::View;
+use super::{CallContext, account_items, domain_limits, weak_passwords};
 
 pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<RemovedRow>, ApiError> {
     let after = call.after.map(AccountId);
-    let page = node.directory.removed_accounts(after, Read::Fresh).await?;
+    let read = |after| node.directory.removed_accounts(after, Read::Fresh);
+    let id = |row: &RemovedSummary| row.account;
+    let is_shown =
+        |view: &View, row: &RemovedSummary| view.has_addresses(&Vec::from_iter(row.record.addresses().cloned()));
+    let page = node.view.filtered_page(after, read, id, is_shown).await?;
     let retention = node.local.config.limits.removed_mail_retention();
     let retention_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
     let row = |removed: &RemovedSummary| {
@@ -67,6 +72,8 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
     } else {
         Vec::new()
     };
+    let addresses = Vec::from_iter(record.addresses().cloned());
+    let _reservation = domain_limits::reserve(&node, &[], &addresses).await?;
     let command = RestoreInDirectory { account, credentials };
     node.directory.change(command).await?;
     if kind.is_list() {

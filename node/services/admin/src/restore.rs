@@ -101,11 +101,18 @@ pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<Restor
 /// Opens the archive. Another node may be able to reach a backup destination that this node cannot.
 async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
     let destination: Address = call.place.parse().map_err(ApiError::refused)?;
+    // Anybody else could make the node read its own files, connect anywhere, or restore from an archive that they have made.
+    let is_free_to_choose = node.caller.is_certificate();
     let credential = match (&call.place_password, &destination) {
+        (Some(_), _) if !is_free_to_choose => {
+            return Err(ApiError::forbidden(
+                "another place than that of the cluster's backup needs a certificate",
+            ));
+        }
         (Some(text), _) => {
             serde_json::from_str(&text.0).map_err(|_| ApiError::refused("the credential cannot be read"))?
         }
-        (None, Address::Dir(_)) => Credential::default(),
+        (None, Address::Dir(_)) if is_free_to_choose => Credential::default(),
         (None, _) => {
             let configured = backup::configured_destination(&node.local, &node.directory).await;
             let configured = configured

@@ -159,7 +159,7 @@ pub(super) async fn delete(node: CallContext, call: DeleteScript) -> Result<Done
 async fn change(node: &CallContext, address: &str, change: ScriptChange) -> Result<Done, ApiError> {
     let (account, by) = (
         account(node, address).await?,
-        ChangedBy::Administrator(node.caller.clone()),
+        ChangedBy::Administrator(node.caller.name.clone()),
     );
     new_forwarding::change_scripts(&node.delivery, &account, by, change, None).await?;
     Ok(Done {})

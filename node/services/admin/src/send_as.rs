@@ -83,7 +83,9 @@ async fn senders(node: &CallContext) -> Result<Vec<(AccountId, String, SendAsSta
         let page = directory.send_as_states(after, Read::Fresh).await?;
         for (id, state) in page.rows {
             after = Some(id);
-            if let Some(account) = directory.account(id, Read::Fresh).await? {
+            if let Some(account) = directory.account(id, Read::Fresh).await?
+                && node.view.has_addresses(&account.addresses)
+            {
                 accounts.extend(account.primary().map(|address| (id, address.to_string(), state)));
             }
         }

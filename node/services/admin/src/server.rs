@@ -21,41 +21,43 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
-use crate::dispatch::{Actor, Dispatcher};
+use crate::caller::Caller;
+use crate::dispatch::Dispatcher;
 use crate::failure::ApiError;
 use crate::registry::Reply;
-use crate::{AdminContext, CallContext, account_items, from_nodes};
+use crate::{AdminContext, account_items, from_nodes};
 
 /// The API of this node.
 pub struct AdminApi {
     router: Router,
-    context: Arc<AdminContext>,
+    dispatcher: Dispatcher,
 }
 
 impl AdminApi {
     /// Builds the router with all admin calls, which share `context`.
     pub fn new(context: AdminContext) -> Self {
-        let context = Arc::new(context);
-        let dispatcher = Arc::new(Dispatcher::new(context.clone()));
+        let dispatcher = Dispatcher::new(Arc::new(context));
         let mut router = Router::new();
         for (path, body_bytes_max) in dispatcher.paths() {
-            let handle = move |State(dispatcher): State<Arc<Dispatcher>>,
-                               Extension(actor): Extension<Actor>,
+            let handle = move |State(dispatcher): State<Dispatcher>,
+                               Extension(caller): Extension<Caller>,
                                body: Bytes| async move {
-                response(dispatcher.dispatch(&actor, path, body).await)
+                response(dispatcher.dispatch(&caller, path, body).await)
             };
             router = router.route(path, post(handle).layer(DefaultBodyLimit::max(body_bytes_max)));
         }
-        let router = router.with_state(dispatcher);
-        Self { router, context }
+        let router = router.with_state(dispatcher.clone());
+        Self { router, dispatcher }
+    }
+
+    /// The dispatcher, for the API and the console.
+    pub fn dispatcher(&self) -> Dispatcher {
+        self.dispatcher.clone()
     }
 
     /// The worker that erases removed accounts, with all their items.
     pub fn eraser(&self) -> Eraser {
-        account_items::calls::eraser(CallContext {
-            context: self.context.clone(),
-            caller: "eraser".to_owned(),
-        })
+        account_items::calls::eraser(self.dispatcher.node.for_worker("eraser"))
     }
 
     /// Serves one port until the node stops.
@@ -72,6 +74,7 @@ impl AdminApi {
     }
 
     async fn connection(&self, stream: TcpStream, tls: Arc<ServerConfig>, ticket: Ticket) {
+        let client = stream.peer_addr().ok().map(|peer| peer.ip().to_canonical());
         let stream = ticket.guard(stream);
         let stream = match timeout(HANDSHAKE_TIMEOUT, TlsAcceptor::from(tls).accept(stream)).await {
             Ok(Ok(stream)) => stream,
@@ -83,11 +86,15 @@ impl AdminApi {
         match tls::peer_admin(chain) {
             Ok(name) => {
                 ticket.mark_authenticated();
-                let router = self.router.clone().layer(Extension(Actor { name }));
+                let caller = Caller {
+                    client,
+                    ..Caller::certificate(name)
+                };
+                let router = self.router.clone().layer(Extension(caller));
                 http::serve(stream, router).await;
             }
-            Err(_) if self.context.local.machines.is_member(chain) => {
-                http::serve(stream, from_nodes::routes(self.context.clone())).await;
+            Err(_) if self.dispatcher.node.local.machines.is_member(chain) => {
+                http::serve(stream, from_nodes::routes(self.dispatcher.node.clone())).await;
             }
             Err(error) => tracing::warn!(%error, "an administrator's connection was refused"),
         }

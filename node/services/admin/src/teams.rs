@@ -49,7 +49,7 @@ fn members(members: &TeamMembers) -> Result<Members, ApiError> {
 }
 
 /// Looks up a team. Like LDAP, it ignores the case of all letters; the directory ignores only the case of ASCII letters.
-async fn look_up(directory: &Directory, text: &str) -> Result<Option<TeamSummary>, ApiError> {
+pub(super) async fn look_up(directory: &Directory, text: &str) -> Result<Option<TeamSummary>, ApiError> {
     let name = entry_name(text)?;
     let found = directory.team(&name, Read::Fresh).await?;
     if found.is_some() || name.is_ascii() {

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use admin_api::{Trace, TraceFilter, TraceReply, TraceRow};
+use admin_api::{ClusterTrace, Trace, TraceCluster, TraceFilter, TraceReply, TraceRow};
 use cluster_directory::Read;
 use delivery::log::limits::NAME_LOOKUP_TIMEOUT;
 use delivery::log::{DeliveryRecord, LoggedOutcome, Query};
@@ -14,15 +14,35 @@ use mailstore::front::Freshness;
 use node_base::clock::now_ms;
 use tokio::time::timeout;
 
-use super::CallContext;
 use super::failure::ApiError;
+use super::view::{HIDDEN, View};
+use super::{CallContext, forward};
 
-pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, ApiError> {
+pub(super) async fn cluster(node: CallContext, TraceCluster(call): TraceCluster) -> Result<ClusterTrace, ApiError> {
+    ensure_selective(&call)?;
+    let answers = forward::call_each(&node, &call).await?;
+    let mut trace = ClusterTrace {
+        unanswered: answers.unanswered,
+        ..ClusterTrace::default()
+    };
+    for answer in answers.replies {
+        trace.add(&call, &answer.node, answer.reply);
+    }
+    Ok(trace)
+}
+
+fn ensure_selective(call: &Trace) -> Result<(), ApiError> {
     if call.text.trim().is_empty() && call.filter == TraceFilter::default() {
         return Err(ApiError::refused("name an id, a Message-ID or an address"));
     }
+    Ok(())
+}
+
+pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, ApiError> {
+    ensure_selective(&call)?;
     let recipient = call.filter.recipient.as_ref().and_then(|to| Address::new(to).ok());
     let query = Query::new(&call.text, call.limit).with_filter(call.filter);
+    let query = query.in_domains(node.view.domains().cloned());
     let (account, recipient_account) = tokio::join!(account_of(&node, query.address()), account_of(&node, recipient));
     let query = query.or_recipient_account(recipient_account.flatten());
     let search_result = node
@@ -37,7 +57,7 @@ pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, 
         records: search_result
             .records
             .into_iter()
-            .map(|record| row(record, &names))
+            .map(|record| row_in_view(&node.view, record, &names))
             .collect(),
         // If the directory did not answer, mail delivered through aliases is missing.
         is_whole: search_result.is_complete && account.is_some() && recipient_account.is_some(),
@@ -49,8 +69,10 @@ pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, 
 /// The account that has `address`, if any. The outer `None` means that the directory did not answer.
 async fn account_of(node: &CallContext, address: Option<Address>) -> Option<Option<AccountId>> {
     match address {
-        Some(address) => with_lookup_timeout(node.directory.account_of(&address, Read::Local)).await,
-        None => Some(None),
+        Some(address) if node.view.has_domain(address.domain()) => {
+            with_lookup_timeout(node.directory.account_of(&address, Read::Local)).await
+        }
+        _ => Some(None),
     }
 }
 
@@ -70,6 +92,9 @@ async fn names(node: &CallContext, records: &[DeliveryRecord]) -> Names {
         .map(|key| async move {
             let id = AccountId(key.0);
             let account = with_lookup_timeout(node.directory.account(id, Read::Local)).await??;
+            if !node.view.has_addresses(&account.addresses) {
+                return None;
+            }
             let handle = node.store.account(id, account.group);
             let mailbox = match key.1 {
                 Some(mailbox) => with_lookup_timeout(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
@@ -83,6 +108,26 @@ async fn names(node: &CallContext, records: &[DeliveryRecord]) -> Names {
 
 async fn with_lookup_timeout<T, E>(lookup: impl Future<Output = Result<T, E>>) -> Option<T> {
     timeout(NAME_LOOKUP_TIMEOUT, lookup).await.ok()?.ok()
+}
+
+/// What another domain has done with a message is not shown, not even to the administrator of its sender.
+fn row_in_view(view: &View, record: DeliveryRecord, names: &Names) -> TraceRow {
+    if view.is_cluster() {
+        return row(record, names);
+    }
+    let is_hidden = match &record.outcome {
+        LoggedOutcome::Accepted { account, mailbox, .. } => !names.contains_key(&(*account, *mailbox)),
+        LoggedOutcome::Refused { .. } | LoggedOutcome::Deferred { .. } => false,
+        LoggedOutcome::Queued { .. } | LoggedOutcome::Attempted { .. } => {
+            Address::new(&record.recipient).is_ok_and(|to| view.hides(to.domain()))
+        }
+    };
+    let mut row = row(record, names);
+    if is_hidden {
+        (row.detail, row.detail_by_name) = (HIDDEN.to_owned(), Some(HIDDEN.to_owned()));
+        (row.screened, row.filtered) = (None, None);
+    }
+    row
 }
 
 fn row(record: DeliveryRecord, names: &Names) -> TraceRow {

@@ -5,12 +5,14 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
+use admin_api::{Call, CallInfo, CallKind, ReadPersonalData, Subjects};
 use bytes::Bytes;
 use cluster_directory::{Read, Rejection, Stage};
 use mail_model::{AccountId, Level};
 use mail_transfer::protocol::{Request, decode_request, encode_reply};
 use mail_transfer::{Endpoint, Error};
 use migration::LocalEndpoint;
+use serde_json::json;
 use tokio::time::Instant;
 
 use super::CallContext;
@@ -19,6 +21,7 @@ use super::audit::record_change;
 use super::failure::ApiError;
 use super::level::ensure_level;
 use super::limits::TRANSFER_AUDIT_INTERVAL;
+use super::registry::{ParsedCall, Reply};
 
 /// When the journal last got a line for an administrator, an account, and a kind of access.
 #[derive(Default)]
@@ -41,19 +44,48 @@ impl TransferAudits {
 
 /// Records an access to an account's data in the journal, unless the same one was recorded lately.
 pub(super) fn record_access(node: &CallContext, id: AccountId, access: &'static str, address: &str) {
-    if node.transfer_audits.is_due((node.caller.clone(), id, access)) {
+    if node.transfer_audits.is_due((node.caller.name.clone(), id, access)) {
         record_change(
             &node.local.journal,
-            &node.caller,
+            &node.caller.name,
             format!("{access} address={address:?}"),
         );
     }
 }
 
-pub(super) async fn execute(node: CallContext, body: Bytes) -> Result<Vec<u8>, ApiError> {
+/// Declares a request of `mail-transfer` like a call that reads or changes the mail of one account.
+pub(super) fn declare<A>(
+    path: &'static str,
+    address: String,
+    is_change: bool,
+    handler: impl FnOnce(CallContext, String) -> A + Send + 'static,
+) -> ParsedCall
+where
+    A: Future<Output = Result<Vec<u8>, ApiError>> + Send + 'static,
+{
+    ParsedCall {
+        info: CallInfo {
+            path,
+            kind: if is_change { CallKind::Change } else { CallKind::Private },
+            level: Level::FIRST,
+            is_repeatable: !is_change,
+            ..ReadPersonalData::INFO
+        },
+        subjects: Subjects::of_account(address.clone()),
+        request: json!({ "address": address }),
+        execution: Box::new(move |node| Box::pin(async move { handler(node, address).await.map(Reply::Binary) })),
+    }
+}
+
+pub(super) fn parse(body: Bytes) -> Result<ParsedCall, ApiError> {
     let (address, request) =
         decode_request(&body).map_err(|error| ApiError::refused(format_args!("failed to parse the call: {error}")))?;
-    drop(body);
+    let is_change = request.is_change();
+    let handler = move |node, address| execute(node, address, request);
+    Ok(declare(mail_transfer::protocol::PATH, address, is_change, handler))
+}
+
+async fn execute(node: CallContext, address: String, request: Request) -> Result<Vec<u8>, ApiError> {
     let (id, account) = find(&node, &address).await?;
     // The read above was fresh, so the local one is too.
     let has_import_level = node.directory.level(Read::Local).await? >= Level::IMPORT;

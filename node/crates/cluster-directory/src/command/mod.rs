@@ -54,6 +54,7 @@ mod report_version;
 mod restore_account;
 mod retire_replicas;
 mod revoke_sessions;
+mod roles;
 mod second_factor;
 mod set_catch_all;
 mod set_credentials;
@@ -130,6 +131,7 @@ pub use report_version::ReportVersion;
 pub use restore_account::RestoreAccount;
 pub use retire_replicas::RetireReplicas;
 pub use revoke_sessions::RevokeSessions;
+pub use roles::ChangeRoles;
 pub use second_factor::{CodeAttempt, RemoveSecondFactor, SetRecoveryCodes, SetSecondFactor, TryCode};
 pub use set_catch_all::SetCatchAll;
 pub use set_credentials::SetCredentials;
@@ -341,6 +343,8 @@ pub enum DirectoryCommand {
     ChangeTeam(#[n(0)] ChangeTeam),
     #[n(141)]
     RemoveTeam(#[n(0)] RemoveTeam),
+    #[n(555)]
+    ChangeRoles(#[n(0)] ChangeRoles),
     #[n(142)]
     SetApplication(#[n(0)] SetApplication),
     #[n(143)]
@@ -486,6 +490,7 @@ impl DirectoryCommand {
             | Self::RemoveAppPasswords(_)
             | Self::RecordAppPasswordUse(_) => Level::APP_PASSWORDS,
             Self::RevokeSessions(_) => Level::ACCOUNT_ITEMS,
+            Self::ChangeRoles(_) => Level::ADMIN_ROLES,
             Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::OUTBOUND_MAIL,
             Self::SetBackupDestination(_)
             | Self::StopBackup(_)
@@ -685,6 +690,7 @@ impl DirectoryCommand {
             Self::TrackModifications(_) => TrackModifications::apply(txn, applied),
             Self::SetPosixSettings(command) => command.apply(txn),
             Self::RemoveTeam(command) => command.apply(txn),
+            Self::ChangeRoles(command) => command.apply(txn),
             Self::SetApplication(command) => command.apply(txn, applied),
             Self::RemoveApplication(command) => command.apply(txn),
             Self::SetSecondFactor(command) => command.apply(txn, applied),

@@ -9,7 +9,7 @@ use super::release_addresses::release_addresses;
 use super::{ChangeReply, existing_account, outbound, transfer};
 use crate::access;
 use crate::key;
-use crate::record::{RemovedAccount, Target};
+use crate::record::{RemovedAccount, RoleHolder, Target};
 use crate::references;
 use crate::rejection::CommandError;
 use crate::rows;
@@ -42,6 +42,7 @@ impl RemoveAccount {
         }
         outbound::delete_settings(txn, self.account)?;
         super::suspicion::delete_rows(txn, self.account)?;
+        super::roles::delete_roles(txn, &RoleHolder::Account(self.account))?;
         super::persons::delete_ssh_keys(txn, self.account)?;
         super::account_recovery::delete_row(txn, self.account)?;
         transfer::delete_transfer(txn, self.account, &record);

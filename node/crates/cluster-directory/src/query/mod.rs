@@ -17,6 +17,7 @@ mod owner;
 mod posix;
 mod referrers;
 mod resolve;
+mod roles;
 mod shares;
 mod teams;
 mod topology;
@@ -47,6 +48,7 @@ pub use owner::{Identifier, Owner};
 pub use posix::{PosixState, PosixTrial};
 pub use resolve::{Forward, Recipient, Route};
 pub(super) use resolve::{Reachability, Resolution, check_reachability};
+pub use roles::LimitedDomain;
 pub use shares::{ShareSummary, Standing};
 pub use teams::TeamSummary;
 pub(crate) use topology::topology;
@@ -252,6 +254,17 @@ pub(super) enum Request {
     /// Lists the applications after this name.
     #[n(144)]
     Applications(#[n(0)] Option<String>),
+    /// This and the next three queries exist from level 25 on.
+    #[n(555)]
+    RolesOf(#[n(0)] record::RoleHolder),
+    /// Lists the assignments after this one.
+    #[n(556)]
+    Roles(#[n(0)] Option<(record::RoleHolder, record::Role)>),
+    #[n(557)]
+    LimitedDomain(#[n(0)] Domain),
+    /// Lists the domains with limits after this one.
+    #[n(558)]
+    LimitedDomains(#[n(0)] Option<Domain>),
     /// This and the next three queries exist from level 24 on.
     #[n(430)]
     PosixState,
@@ -378,6 +391,14 @@ pub(super) enum Reply {
     Application(#[n(0)] Option<record::Application>),
     #[n(144)]
     Applications(#[n(0)] Page<record::Application>),
+    #[n(555)]
+    RolesOf(#[n(0)] Vec<record::RoleAssignment>),
+    #[n(556)]
+    Roles(#[n(0)] Page<record::RoleAssignment>),
+    #[n(557)]
+    LimitedDomain(#[n(0)] Option<LimitedDomain>),
+    #[n(558)]
+    LimitedDomains(#[n(0)] Page<LimitedDomain>),
     #[n(430)]
     PosixState(#[n(0)] PosixState),
     #[n(431)]
@@ -453,6 +474,10 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Teams(after) => Reply::Teams(teams::list(view, after.as_deref())?),
         Request::Application(name) => Reply::Application(rows::read(view, &key::application(name))?),
         Request::Applications(after) => Reply::Applications(listing::applications(view, after.as_deref())?),
+        Request::RolesOf(holder) => Reply::RolesOf(roles::of_holder(view, holder)?),
+        Request::Roles(after) => Reply::Roles(roles::list(view, after.as_ref())?),
+        Request::LimitedDomain(domain) => Reply::LimitedDomain(roles::limited_domain(view, domain)?),
+        Request::LimitedDomains(after) => Reply::LimitedDomains(roles::limited_domains(view, after.as_ref())?),
         Request::PosixState => Reply::PosixState(posix::state(view)?),
         Request::TryPosixChange(trial) => Reply::TryPosixChange(posix::try_change(view, trial)?),
         Request::TrackedSince => Reply::TrackedSince(posix::tracked_since(view)?),

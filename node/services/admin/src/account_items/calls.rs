@@ -18,7 +18,7 @@ use crate::accounts::{find, find_person};
 use crate::audit::record_change;
 use crate::failure::{ApiError, address, new_address};
 use crate::limits::ITEMS_READ_TIMEOUT;
-use crate::{CallContext, weak_passwords};
+use crate::{CallContext, domain_limits, weak_passwords};
 
 pub(crate) async fn list(node: CallContext, call: GetAccountItems) -> Result<AccountItems, ApiError> {
     let person = Person::from(find(&node, &call.address).await?);
@@ -42,6 +42,8 @@ pub(crate) async fn list(node: CallContext, call: GetAccountItems) -> Result<Acc
 
 pub(crate) async fn rename(node: CallContext, call: RenameAccount) -> Result<EventReport, ApiError> {
     let (person, event) = rename_event(&node, &call).await?;
+    let new = [new_address(&call.new_address)?];
+    let _reservation = domain_limits::reserve(&node, &person.account.addresses, &new).await?;
     apply(&node, &person, &event).await
 }
 
@@ -165,7 +167,7 @@ async fn apply(node: &CallContext, person: &Person, event: &Event) -> Result<Eve
     let mut audit = |text: &str| {
         if is_audited {
             let line = format!("account {account}: {}", serde_json::Value::from(text));
-            record_change(&node.local.journal, &node.caller, line);
+            record_change(&node.local.journal, &node.caller.name, line);
         }
     };
     let is_first = |(name, _): &(&str, _)| matches!(event, Event::Secure { .. }) && ACCESS_KINDS.contains(name);

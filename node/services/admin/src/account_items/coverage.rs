@@ -56,6 +56,7 @@ const DIRECTORY_TABLES: &[(&str, Coverage)] = &[
     ("LIST_RULES", Kind("spam_rule")),
     ("PERSONS", Kind("ssh_key")),
     ("TEAMS", Kind("team")),
+    ("ROLES", Kind("role")),
     ("OPENID_BINDINGS", Kind("openid_subject")),
     ("ACCOUNT_RECOVERIES", Kind("recovery_address")),
     ("SUSPICIONS UNCHECKED_RECIPIENTS", Kind("suspicion")),

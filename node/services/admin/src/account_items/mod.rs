@@ -18,6 +18,7 @@ mod push_subscriptions;
 mod queued_mail;
 mod recovery_address;
 mod references;
+mod roles;
 mod scheduled_mail;
 mod scripts;
 mod second_factor;
@@ -42,6 +43,7 @@ const KINDS: &[(&str, &dyn ItemKind)] = &[
     ("login", &login::Login),
     ("app_password", &app_passwords::AppPasswords),
     ("session", &sessions::Sessions),
+    ("role", &roles::Roles),
     ("push_subscription", &push_subscriptions::PushSubscriptions),
     ("ssh_key", &ssh_keys::SshKeys),
     ("second_factor", &second_factor::SecondFactor),

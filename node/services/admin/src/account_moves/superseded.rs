@@ -1,10 +1,10 @@
 //! Lists and reads superseded copies: accounts that a group keeps since a restore or recovery, while another group serves them.
 
-use admin_api::{ListSupersededCopies, SupersededCopyRow};
+use admin_api::{ListSupersededCopies, SUPERSEDED_TRANSFER_PATH, SupersededCopyRow};
 use bytes::Bytes;
 use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, GroupId, Level};
-use mail_transfer::protocol::decode_request;
+use mail_transfer::protocol::{Request, decode_request};
 use mailstore::record::MoveState;
 use mailstore::{Mailstore, StoreError};
 use migration::LocalEndpoint;
@@ -14,7 +14,8 @@ use crate::accounts::find;
 use crate::failure::ApiError;
 use crate::level::ensure_level;
 use crate::queue::mail_group;
-use crate::transfer::{answer, record_access};
+use crate::registry::ParsedCall;
+use crate::transfer::{answer, declare, record_access};
 
 pub(crate) async fn list(node: CallContext, call: ListSupersededCopies) -> Result<Vec<SupersededCopyRow>, ApiError> {
     copies_in(&node.directory, &node.store, mail_group(call.group)?).await
@@ -44,16 +45,21 @@ pub(super) async fn exists(store: &Mailstore, account: AccountId, group: GroupId
     Ok(matches!(holding.state(), Some(MoveState::Superseded { .. })))
 }
 
-/// Answers a request of an export.
-pub(crate) async fn read(node: CallContext, body: Bytes) -> Result<Vec<u8>, ApiError> {
+/// Parses a request of an export.
+pub(crate) fn parse(body: Bytes) -> Result<ParsedCall, ApiError> {
     let parsed = body
         .split_first_chunk()
         .and_then(|(group, rest)| Some((*group, decode_request(rest).ok()?)));
     let Some((group, (address, request))) = parsed.filter(|(_, (_, request))| !request.is_change()) else {
         return Err(ApiError::refused("the call is not a request that reads mail"));
     };
+    let handler = move |node, address| read(node, u32::from_be_bytes(group), address, request);
+    Ok(declare(SUPERSEDED_TRANSFER_PATH, address, false, handler))
+}
+
+async fn read(node: CallContext, group: u32, address: String, request: Request) -> Result<Vec<u8>, ApiError> {
     ensure_level(&node, Level::RETAINED_DATA_QUERIES).await?;
-    let ((id, _), group) = (find(&node, &address).await?, mail_group(u32::from_be_bytes(group))?);
+    let ((id, _), group) = (find(&node, &address).await?, mail_group(group)?);
     let topology = crate::plan::topology(&node).await?;
     if topology.groups.iter().all(|info| info.id != group) || !exists(&node.store, id, group).await? {
         return Err(ApiError::refused(format_args!(

@@ -13,8 +13,8 @@ use list_server::{Decision, HeldPost, List, ListError, OldUrl};
 use mail_model::{AccountId, GroupId};
 use mailing_list::SETTINGS;
 
-use super::CallContext;
 use super::failure::{ApiError, address, new_address};
+use super::{CallContext, domain_limits};
 
 impl From<ListError> for ApiError {
     fn from(error: ListError) -> Self {
@@ -31,6 +31,7 @@ impl From<ListError> for ApiError {
 async fn try_find(node: &CallContext, text: &str) -> Result<Option<List>, ApiError> {
     let address = address(text)?;
     if let Some(list) = Box::pin(node.lists.find(&address, Read::Fresh)).await? {
+        node.checked.confirm(list.account.id())?;
         return Ok(Some(list));
     }
     let Some(id) = node.directory.account_of(&address, Read::Local).await? else {
@@ -84,7 +85,12 @@ async fn row(list: &List) -> Result<ListRow, ApiError> {
 }
 
 pub(super) async fn list(node: CallContext, _: ListLists) -> Result<Vec<ListSummary>, ApiError> {
-    let lists = Box::pin(node.lists.all(Read::Fresh)).await?;
+    let mut lists = Vec::new();
+    for (address, list) in Box::pin(node.lists.all(Read::Fresh)).await? {
+        if node.view.has_owner(&node.directory, &address).await? {
+            lists.push((address, list));
+        }
+    }
     let summary = |(address, list): (String, Option<List>)| {
         let list = list.as_ref();
         ListSummary {
@@ -112,6 +118,7 @@ pub(super) async fn create(node: CallContext, call: CreateList) -> Result<ListRo
             "the mailing list {address} exists already: holdfast mailing-list set changes it"
         )));
     }
+    let _reservation = domain_limits::reserve(&node, &[], std::slice::from_ref(&address)).await?;
     let list = Box::pin(node.lists.create(&address, &call.settings)).await?;
     tracing::info!(account = %list.account.id(), "mailing list created");
     row(&list).await.map_err(ApiError::uncertain)

@@ -27,7 +27,11 @@ use crate::failure::ApiError;
 use crate::limits::AUDIT_ADDRESSES_PER_LINE;
 
 pub(super) async fn find(node: CallContext, call: FindMessages) -> Result<FoundMessages, ApiError> {
-    Box::pin(MailAccess::new(&node).find(&call)).await
+    let found = Box::pin(MailAccess::new(&node).find(&call)).await?;
+    for id in found.accounts.iter().filter_map(|searched| searched.account) {
+        node.checked.confirm(AccountId(id))?;
+    }
+    Ok(found)
 }
 
 pub(super) async fn check_removal(
@@ -72,7 +76,7 @@ impl MailAccess {
             mail: node.mail.clone(),
             lists: node.lists.clone(),
             journal: node.local.journal.clone(),
-            administrator: node.caller.clone(),
+            administrator: node.caller.name.clone(),
         }
     }
 

@@ -3,6 +3,7 @@
 //! Invariant: memory is bounded by one line, one block and the records that are returned; time by
 //! [`SEARCH_TIME_MAX`].
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
@@ -10,7 +11,7 @@ use std::time::Instant;
 
 use cluster_config::admin::TraceFilter;
 use jiff::civil::Date;
-use mail_model::{AccountId, Address};
+use mail_model::{AccountId, Address, Domain};
 
 use super::files::days_in;
 use super::limits::{LINE_BYTES_MAX, READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX};
@@ -25,6 +26,8 @@ pub struct Query {
     filter: TraceFilter,
     /// The account that has the filter's recipient as an address.
     recipient_account: Option<AccountId>,
+    /// If set, the sender or the recipient must be in one of these domains.
+    domains: Option<BTreeSet<Domain>>,
     limit: usize,
 }
 
@@ -51,6 +54,7 @@ impl Query {
             account: None,
             filter: TraceFilter::default(),
             recipient_account: None,
+            domains: None,
             limit: limit.min(RECORDS_FOUND_MAX),
         }
     }
@@ -82,6 +86,12 @@ impl Query {
         }
     }
 
+    /// Finds only mail from or to these domains.
+    #[must_use]
+    pub fn in_domains(self, domains: Option<BTreeSet<Domain>>) -> Self {
+        Self { domains, ..self }
+    }
+
     /// Whether the file of this day can have matching records.
     fn may_match_day(&self, day: Date) -> bool {
         let TraceFilter {
@@ -96,6 +106,14 @@ impl Query {
             && self.filter.selects_sender(&record.sender)
             && self.matches_recipient(record)
             && self.matches_text(record)
+            && self.matches_domains(record)
+    }
+
+    fn matches_domains(&self, record: &DeliveryRecord) -> bool {
+        self.domains.as_ref().is_none_or(|domains| {
+            let is_listed = |text: &str| Address::new(text).is_ok_and(|address| domains.contains(address.domain()));
+            is_listed(&record.sender) || is_listed(&record.recipient)
+        })
     }
 
     fn matches_recipient(&self, record: &DeliveryRecord) -> bool {

@@ -1,0 +1,80 @@
+//! Queries about roles and the limits of domains. Below level 25 there are none.
+
+use mail_model::{AccountId, Domain, Level};
+
+use super::{Directory, Read, Unavailable, unexpected_reply};
+use crate::query::{LimitedDomain, Reply, Request};
+use crate::record::{RoleAssignment, RoleHolder};
+
+impl Directory {
+    /// The roles of an account, with those of its teams. A removed account keeps those of its teams.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn roles_of(&self, account: AccountId, read: Read) -> Result<Vec<RoleAssignment>, Unavailable> {
+        self.roles_of_holder(RoleHolder::Account(account), read).await
+    }
+
+    /// The roles of an account or a team, with those of all teams that contain it.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn roles_of_holder(&self, holder: RoleHolder, read: Read) -> Result<Vec<RoleAssignment>, Unavailable> {
+        if self.level(read).await? < Level::ADMIN_ROLES {
+            return Ok(Vec::new());
+        }
+        match self.query(&Request::RolesOf(holder), read).await? {
+            Reply::RolesOf(roles) => Ok(roles),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// All assignments, read page by page: first those of accounts, then those of teams. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn roles(&self, read: Read) -> Result<Vec<RoleAssignment>, Unavailable> {
+        let mut roles: Vec<RoleAssignment> = Vec::new();
+        loop {
+            let after = roles.last().map(|last| (last.holder.clone(), last.role));
+            let page = match self.query(&Request::Roles(after), read).await? {
+                Reply::Roles(page) => page,
+                other => return Err(unexpected_reply(&other)),
+            };
+            roles.extend(page.rows);
+            if !page.has_more {
+                return Ok(roles);
+            }
+        }
+    }
+
+    /// The limits of a domain, if it has any. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn limited_domain(&self, domain: Domain, read: Read) -> Result<Option<LimitedDomain>, Unavailable> {
+        match self.query(&Request::LimitedDomain(domain), read).await? {
+            Reply::LimitedDomain(found) => Ok(found),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// All domains that have limits, read page by page. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn limited_domains(&self, read: Read) -> Result<Vec<LimitedDomain>, Unavailable> {
+        let mut domains: Vec<LimitedDomain> = Vec::new();
+        loop {
+            let after = domains.last().map(|last| last.domain.clone());
+            let page = match self.query(&Request::LimitedDomains(after), read).await? {
+                Reply::LimitedDomains(page) => page,
+                other => return Err(unexpected_reply(&other)),
+            };
+            domains.extend(page.rows);
+            if !page.has_more {
+                return Ok(domains);
+            }
+        }
+    }
+}

@@ -1,0 +1,296 @@
+//! Decides whether a caller may make a call, from the call's declaration and its subjects.
+//!
+//! Invariants
+//! - Nobody changes, or reads the private data of, an account or a team that has a privilege which they lack.
+//! - An account or a domain outside the caller's domains gets the answer of a missing one. That answer repeats only the request.
+//! - The check of a certificate needs no quorum, and never fails for a subject.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use admin_api::{CallInfo, FailureKind, Permission, Privileges, Scope, Subject, Subjects};
+use cluster_directory::{Directory, Read, Rejection, RoleHolder, SendAs};
+use futures::future::BoxFuture;
+use mail_model::{AccountId, Address, Domain, Grantee};
+use node_base::clock::now_ms;
+
+use crate::checked::Checked;
+use crate::failure::{ApiError, address, domain, new_address, typed_address};
+use crate::view::{View, addresses_of};
+use crate::{CallContext, privileges, teams};
+
+/// Checks the call for `node.caller`, and sets the privileges, the view and the resolved subjects of `node`. After a refusal, the
+/// subjects are those that were resolved until then.
+pub(crate) fn authorize<'a>(
+    node: &'a mut CallContext,
+    info: &'a CallInfo,
+    subjects: &'a Subjects,
+) -> BoxFuture<'a, Result<(), ApiError>> {
+    Box::pin(async move {
+        node.privileges = Arc::new(privileges::of_caller(&node.context, &node.caller).await?);
+        let scope = permitted_scope(&node.privileges, info, subjects)?;
+        if !node.caller.is_certificate() {
+            // After this read, the local ones are fresh too.
+            node.directory.level(Read::Fresh).await?;
+        }
+        node.view = Arc::new(View::of_scope(&node.directory, &scope).await?);
+        if node.view.is_cluster() && !info.kind.is_audited() {
+            node.checked = Arc::new(Checked::any_account());
+            return Ok(());
+        }
+        let mut check = Check {
+            directory: &node.directory,
+            view: &node.view,
+            privileges: info.kind.is_audited().then_some(&*node.privileges),
+            checked: Checked::default(),
+            seen: BTreeSet::new(),
+        };
+        let outcome = if node.caller.is_certificate() {
+            check.for_certificate(subjects).await;
+            Ok(())
+        } else {
+            check.subjects(subjects).await
+        };
+        node.checked = Arc::new(check.checked);
+        outcome
+    })
+}
+
+/// The part of the check that reads nothing. Returns where the call's permission applies.
+fn permitted_scope(privileges: &Privileges, info: &CallInfo, subjects: &Subjects) -> Result<Scope, ApiError> {
+    let needs = |what: String| ApiError::forbidden(format_args!("this needs {what}"));
+    let in_cluster = |permission| needs(format!("the permission {permission} in the whole cluster"));
+    let scope = match privileges.scope(info.permission) {
+        None if info.permission == Permission::Certificate => {
+            return Err(needs("an administrator's certificate".to_owned()));
+        }
+        None => return Err(needs(format!("the permission {}", info.permission))),
+        Some(Scope::Domains(_)) if subjects.needs_cluster() => return Err(in_cluster(info.permission)),
+        Some(scope) => scope.clone(),
+    };
+    for subject in subjects.as_slice() {
+        match subject {
+            Subject::Needs(permission) if privileges.scope(*permission) != Some(&Scope::Cluster) => {
+                return Err(in_cluster(*permission));
+            }
+            Subject::Everybody if !privileges.is_cluster_administrator() => {
+                return Err(needs(
+                    "the permissions of an administrator of the whole cluster".to_owned(),
+                ));
+            }
+            _ => {}
+        }
+    }
+    Ok(scope)
+}
+
+struct Check<'a> {
+    directory: &'a Directory,
+    view: &'a View,
+    /// The caller's privileges, if they must cover those of the subjects.
+    privileges: Option<&'a Privileges>,
+    checked: Checked,
+    /// The same as `checked.accounts`.
+    seen: BTreeSet<AccountId>,
+}
+
+impl Check<'_> {
+    /// Resolves the subjects only for the audit record, as far as the directory answers.
+    async fn for_certificate(&mut self, subjects: &Subjects) {
+        (self.privileges, self.checked.allows_any_account) = (None, true);
+        for subject in subjects.as_slice() {
+            if matches!(subject, Subject::Party(_) | Subject::Target(_)) {
+                continue;
+            }
+            let outcome = self.subject(subject).await;
+            if outcome.is_err_and(|error| error.kind() == FailureKind::Unavailable) {
+                return;
+            }
+        }
+    }
+
+    async fn subjects(&mut self, subjects: &Subjects) -> Result<(), ApiError> {
+        for subject in subjects.as_slice() {
+            self.subject(subject).await?;
+        }
+        if self.privileges.is_some() && subjects.as_slice().contains(&Subject::Login) {
+            for id in &self.checked.accounts {
+                self.access_to_others(*id).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses an account that opens another whole account, or sends as an address, that the caller could not touch. What is
+    /// shared with everyone, and single folders, do not count.
+    async fn access_to_others(&self, id: AccountId) -> Result<(), ApiError> {
+        let mut is_allowed = true;
+        for summary in self
+            .directory
+            .received_shares(Grantee::Account(id), Read::Local)
+            .await?
+        {
+            let share = &summary.share;
+            if summary.grantee != Grantee::Everyone && !share.is_only_for_grants() && !share.is_expired(now_ms()) {
+                is_allowed &= self.view.has_account(self.directory, summary.owner).await?;
+                is_allowed &= self.is_covered(RoleHolder::Account(summary.owner)).await?;
+            }
+        }
+        for right in self.directory.send_as_state(id, Read::Local).await?.rights {
+            is_allowed &= !self.view.hides(match &right {
+                SendAs::Address(address) => address.domain(),
+                SendAs::Domain(domain) => domain,
+            });
+        }
+        if is_allowed {
+            return Ok(());
+        }
+        Err(ApiError::forbidden(
+            "the account has access to an account that you may not change: ask an administrator",
+        ))
+    }
+
+    async fn subject(&mut self, subject: &Subject) -> Result<(), ApiError> {
+        match subject {
+            Subject::Account(text) => self.account(text, true).await,
+            Subject::Party(text) => self.account(text, false).await,
+            Subject::AccountId(id) => {
+                let account = AccountId(*id);
+                let is_in_view = self.admit(account).await?;
+                ensure(is_in_view, Rejection::NoSuchAccount { account })
+            }
+            Subject::Address(text) => self.address(text).await,
+            Subject::Target(text) => self.target(text),
+            Subject::Domain(text) => self.domain(domain(text)?),
+            Subject::Team(name) => self.team(name).await,
+            Subject::Login | Subject::Rows | Subject::Cluster | Subject::Everybody | Subject::Needs(_) => Ok(()),
+        }
+    }
+
+    async fn account(&mut self, text: &str, is_subject: bool) -> Result<(), ApiError> {
+        let Ok(address) = address(text) else {
+            return Ok(());
+        };
+        let is_in_view = match self.resolve(&address).await? {
+            _ if !self.view.has_domain(address.domain()) => false,
+            Some(id) if is_subject => self.admit(id).await?,
+            Some(id) => self.view.has_account(self.directory, id).await?,
+            None => true,
+        };
+        ensure(is_in_view, format!("no account has the address {address}"))
+    }
+
+    async fn address(&mut self, text: &str) -> Result<(), ApiError> {
+        for address in readings(text) {
+            self.domain(address.domain().clone())?;
+            // Whoever changes an alias or a tagged address of an account gets that account's mail.
+            let holder = match self.resolve(&address).await? {
+                None => self.directory.holder_of(&address, Read::Local).await?,
+                owner => owner,
+            };
+            if let Some(id) = holder
+                && !self.admit(id).await?
+            {
+                return Err(ApiError::forbidden(format_args!(
+                    "the address {address} is not available"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    fn target(&self, text: &str) -> Result<(), ApiError> {
+        for address in readings(text) {
+            ensure(
+                !self.view.hides(address.domain()),
+                format!("there is no address {address}"),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn domain(&mut self, domain: Domain) -> Result<(), ApiError> {
+        let is_in_view = self.view.has_domain(&domain);
+        ensure(is_in_view, Rejection::NoSuchDomain { domain: domain.clone() })?;
+        self.checked.domains.insert(domain);
+        Ok(())
+    }
+
+    async fn team(&self, name: &str) -> Result<(), ApiError> {
+        if self.privileges.is_none() {
+            return Ok(());
+        }
+        // A call that creates a team compares names exactly, and the others ignore the case of all letters.
+        let exact = cluster_directory::text::entry_name(name)?;
+        let found = teams::look_up(self.directory, name).await?;
+        for name in [Some(exact), found.map(|summary| summary.team.name)]
+            .into_iter()
+            .flatten()
+        {
+            self.ensure_covered(RoleHolder::Team(name), "team").await?;
+        }
+        Ok(())
+    }
+
+    /// Looks up the owner of `address`, once.
+    async fn resolve(&mut self, address: &Address) -> Result<Option<AccountId>, ApiError> {
+        if let Some(owner) = self.checked.owners.get(address) {
+            return Ok(*owner);
+        }
+        let owner = self.directory.account_of(address, Read::Local).await?;
+        self.checked.owners.insert(address.clone(), owner);
+        Ok(owner)
+    }
+
+    /// Adds an account to the subjects. Returns false if it is out of view.
+    async fn admit(&mut self, id: AccountId) -> Result<bool, ApiError> {
+        if self.seen.contains(&id) {
+            return Ok(true);
+        }
+        let addresses = addresses_of(self.directory, id).await?;
+        if !self.view.has_addresses(&addresses) {
+            return Ok(false);
+        }
+        self.seen.insert(id);
+        self.checked.accounts.push(id);
+        for address in addresses {
+            self.checked.domains.insert(address.domain().clone());
+        }
+        self.ensure_covered(RoleHolder::Account(id), "account").await?;
+        Ok(true)
+    }
+
+    async fn is_covered(&self, holder: RoleHolder) -> Result<bool, ApiError> {
+        match self.privileges {
+            Some(ours) => Ok(ours.covers(&privileges::of_holder(self.directory, holder).await?)),
+            None => Ok(true),
+        }
+    }
+
+    async fn ensure_covered(&self, holder: RoleHolder, what: &str) -> Result<(), ApiError> {
+        if self.is_covered(holder).await? {
+            return Ok(());
+        }
+        Err(ApiError::forbidden(format_args!(
+            "the {what} has a role with permissions that you lack: ask an administrator"
+        )))
+    }
+}
+
+/// The addresses that handlers may read `text` as: a stored one, a new one, or one in angle brackets. If there is none, the handler
+/// refuses the text.
+fn readings(text: &str) -> BTreeSet<Address> {
+    let typed = typed_address(text).map(|typed| typed.address);
+    [address(text), new_address(text), typed]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+fn ensure(is_in_view: bool, missing: impl std::fmt::Display) -> Result<(), ApiError> {
+    if is_in_view {
+        Ok(())
+    } else {
+        Err(ApiError::not_found(missing))
+    }
+}

@@ -1,0 +1,128 @@
+//! The limits of a domain on accounts and quota. They bind the callers whose permission does not cover the whole cluster.
+//!
+//! A node admits one account at a time. Requests that reach several nodes in the same instant can exceed the limit by one account
+//! for each further node.
+
+use std::collections::BTreeSet;
+
+use admin_api::{DomainLimitsRow, Done, ListDomainLimits, SetDomainLimits};
+use cluster_directory::{ChangeRoles, DomainLimits, LimitedDomain, Read};
+use inspect::amounts::bytes;
+use mail_model::Address;
+use tokio::sync::OwnedMutexGuard;
+
+use crate::CallContext;
+use crate::failure::{ApiError, domain};
+
+pub(crate) async fn set(node: CallContext, call: SetDomainLimits) -> Result<Done, ApiError> {
+    if call.quota_bytes_max == Some(0) {
+        return Err(ApiError::invalid(
+            "the largest quota cannot be 0: leave it out for no limit",
+        ));
+    }
+    let limits = DomainLimits {
+        accounts_max: call.accounts_max,
+        quota_bytes_max: call.quota_bytes_max,
+    };
+    let command = ChangeRoles::SetLimits(domain(&call.domain)?, limits);
+    node.directory.change(command).await?;
+    Ok(Done {})
+}
+
+pub(crate) async fn list(node: CallContext, _: ListDomainLimits) -> Result<Vec<DomainLimitsRow>, ApiError> {
+    let mut domains = node.directory.limited_domains(Read::Fresh).await?;
+    domains.retain(|limited| node.view.has_domain(&limited.domain));
+    let row = |limited: LimitedDomain| DomainLimitsRow {
+        domain: limited.domain.to_string(),
+        accounts: limited.accounts,
+        accounts_max: limited.limits.accounts_max,
+        quota_bytes_max: limited.limits.quota_bytes_max,
+    };
+    Ok(domains.into_iter().map(row).collect())
+}
+
+/// Room for one more account. Keep it until the account has its addresses.
+pub(crate) struct Reservation {
+    _turn: Option<OwnedMutexGuard<()>>,
+}
+
+/// Room for a new account, and the quota to create it with.
+pub(crate) struct Admission {
+    pub(crate) quota_bytes: Option<u64>,
+    _reservation: Reservation,
+}
+
+/// Checks both limits for a new account with one address.
+pub(crate) async fn admit(
+    node: &CallContext,
+    address: &Address,
+    quota_bytes: Option<u64>,
+) -> Result<Admission, ApiError> {
+    let addresses = std::slice::from_ref(address);
+    Ok(Admission {
+        quota_bytes: Box::pin(allowed_quota(node, addresses, quota_bytes)).await?,
+        _reservation: Box::pin(reserve(node, &[], addresses)).await?,
+    })
+}
+
+/// Refuses new addresses that would bring an account into a domain that is full. `current` are the addresses that it has.
+pub(crate) async fn reserve(node: &CallContext, current: &[Address], new: &[Address]) -> Result<Reservation, ApiError> {
+    let mut entered = new.to_vec();
+    entered.retain(|address| current.iter().all(|own| own.domain() != address.domain()));
+    if node.view.is_cluster() || entered.is_empty() {
+        return Ok(Reservation { _turn: None });
+    }
+    let turn = node.account_creation.clone().lock_owned().await;
+    let mut is_limited = false;
+    for limited in limits_of(node, &entered).await? {
+        is_limited |= limited.limits.accounts_max.is_some();
+        if let Some(limit) = limited.limits.accounts_max.filter(|limit| limited.accounts >= *limit) {
+            return Err(ApiError::forbidden(format_args!(
+                "{} has reached its limit of {limit} accounts: remove one, or ask an administrator",
+                limited.domain
+            )));
+        }
+    }
+    Ok(Reservation {
+        _turn: is_limited.then_some(turn),
+    })
+}
+
+/// The quota to store for an account with these addresses. Where the default quota is above the limit, the limit takes its place.
+pub(crate) async fn allowed_quota(
+    node: &CallContext,
+    addresses: &[Address],
+    wanted: Option<u64>,
+) -> Result<Option<u64>, ApiError> {
+    if node.view.is_cluster() {
+        return Ok(wanted);
+    }
+    let limits = limits_of(node, addresses).await?;
+    let Some(limit) = limits.iter().filter_map(|limited| limited.limits.quota_bytes_max).min() else {
+        return Ok(wanted);
+    };
+    // 0 is no quota at all.
+    let is_allowed = |quota: u64| (1..=limit).contains(&quota);
+    match wanted {
+        Some(quota) if is_allowed(quota) => Ok(wanted),
+        Some(_) => Err(ApiError::forbidden(format_args!(
+            "a quota in this domain is at most {}",
+            bytes(limit)
+        ))),
+        None => {
+            let default = node.directory.policy(Read::Local).await?.default_quota_bytes;
+            Ok((!default.is_some_and(is_allowed)).then_some(limit))
+        }
+    }
+}
+
+async fn limits_of(node: &CallContext, addresses: &[Address]) -> Result<Vec<LimitedDomain>, ApiError> {
+    let (mut domains, mut limits) = (BTreeSet::new(), Vec::new());
+    for address in addresses {
+        if domains.insert(address.domain()) {
+            let limited = node.directory.limited_domain(address.domain().clone(), Read::Fresh);
+            limits.extend(limited.await?);
+        }
+    }
+    Ok(limits)
+}

@@ -1,0 +1,80 @@
+//! Reads the roles and privileges of a caller from the directory.
+//!
+//! Invariant: nothing is cached. A role that was revoked, and the roles of a person who cannot log in, count at no later call.
+
+use std::collections::BTreeSet;
+
+use admin_api::{Permission, Privileges, Role, Scope};
+use cluster_directory::{Directory, Read, Role as StoredRole, RoleAssignment, RoleHolder};
+use mail_model::{AccountId, Domain};
+use node_base::clock::now_ms;
+
+use crate::AdminContext;
+use crate::caller::{Caller, Identity};
+use crate::failure::ApiError;
+
+/// What `caller` may do now. Only a certificate needs no quorum for the answer.
+pub(crate) async fn of_caller(context: &AdminContext, caller: &Caller) -> Result<Privileges, ApiError> {
+    let privileges = Privileges::of_roles(roles_of_caller(context, caller).await?);
+    Ok(match &caller.identity {
+        Identity::Certificate => Privileges::all(),
+        Identity::Person { .. } => privileges,
+        Identity::Token { privileges: own, .. } => privileges.intersection(own).without(Permission::Roles),
+    })
+}
+
+/// The roles that bound the privileges of `caller`.
+pub(crate) async fn roles_of_caller(context: &AdminContext, caller: &Caller) -> Result<Vec<(Role, Scope)>, ApiError> {
+    let account = match &caller.identity {
+        // Certificates cannot be revoked. Instead, the cluster file lists the administrators to refuse.
+        Identity::Certificate if context.local.config.refuses_admin(&caller.name) => {
+            return Err(ApiError::forbidden(format_args!(
+                "the certificate of administrator {} is no longer accepted, as the cluster file says (refused_admins)",
+                caller.name
+            )));
+        }
+        Identity::Certificate | Identity::Token { owner: None, .. } => {
+            return Ok(vec![(Role::Administrator, Scope::Cluster)]);
+        }
+        Identity::Person { account }
+        | Identity::Token {
+            owner: Some(account), ..
+        } => AccountId(*account),
+    };
+    let record = context.directory.account(account, Read::Fresh).await?;
+    // Whoever has set a password that must be changed knows it.
+    if !record.is_some_and(|record| record.allows_sessions(now_ms()) && !record.login_rules.must_change_password) {
+        return Ok(Vec::new());
+    }
+    // The read above was fresh, so the local one is too.
+    let assignments = context.directory.roles_of(account, Read::Local).await?;
+    Ok(assignments.iter().map(role_and_scope).collect())
+}
+
+/// What an account or a team's members may do, whether or not they can log in now.
+pub(crate) async fn of_holder(directory: &Directory, holder: RoleHolder) -> Result<Privileges, ApiError> {
+    let assignments = directory.roles_of_holder(holder, Read::Local).await?;
+    Ok(Privileges::of_roles(assignments.iter().map(role_and_scope)))
+}
+
+pub(crate) fn role_and_scope(assignment: &RoleAssignment) -> (Role, Scope) {
+    let role = match assignment.role {
+        StoredRole::Administrator => Role::Administrator,
+        StoredRole::Operator => Role::Operator,
+        StoredRole::DomainAdministrator => Role::DomainAdministrator,
+        StoredRole::HelpDesk => Role::HelpDesk,
+        StoredRole::Auditor => Role::Auditor,
+    };
+    let scope = |domains: &BTreeSet<Domain>| Scope::Domains(domains.iter().map(ToString::to_string).collect());
+    (role, assignment.domains.as_ref().map_or(Scope::Cluster, scope))
+}
+
+pub(crate) fn stored_role(role: Role) -> StoredRole {
+    match role {
+        Role::Administrator => StoredRole::Administrator,
+        Role::Operator => StoredRole::Operator,
+        Role::DomainAdministrator => StoredRole::DomainAdministrator,
+        Role::HelpDesk => StoredRole::HelpDesk,
+        Role::Auditor => StoredRole::Auditor,
+    }
+}
