@@ -195,6 +195,11 @@ calls! {
     change WithdrawAnnouncement, "announcement/withdraw" -> Done, needs Operate, level SERVICE_ADDRESSES;
     read ListAnnouncements, "announcement/list" -> Vec<AnnouncementRow>, needs ViewCluster, level SERVICE_ADDRESSES;
 
+    read ListAudit, "audit/list" -> AuditPage, needs Audit, on [rows, account(account), account_id(account_id)];
+    read GetAuditStatus, "audit/status" -> AuditStatus, needs Audit;
+    read VerifyAudit, "audit/verify" -> AuditVerification, needs Audit, at named;
+    change SetAuditRetention, "audit/retention" -> Done, needs Certificate, level AUDIT_LOG, retry safe;
+
     read GetNode, "node" -> NodeReport, needs ViewCluster, at each;
     read GetAuthority, "authority" -> Authority, needs Certificate;
 
@@ -469,6 +474,10 @@ calls! {
     read ListApplications, "ldap/application/list" -> Page<ApplicationRow>, needs ViewSettings, level LDAP;
     change SetApplication, "ldap/application/set" -> Password, needs Settings, on [everybody], level LDAP;
     change RemoveApplication, "ldap/application/remove" -> Done, needs Settings, level LDAP;
+
+    change CreateToken, "token/create" -> TokenCreated, needs Roles, on [cluster, account(account)], level ADMIN_ROLES;
+    read ListTokens, "token/list" -> Vec<TokenRow>, needs ViewSettings, level ADMIN_ROLES;
+    change RevokeToken, "token/revoke" -> Done, needs Roles, level ADMIN_ROLES;
 
     private Trace, "trace" -> TraceReply, needs Trace, on [rows], at each;
     private TraceCluster, "trace/cluster" -> ClusterTrace, needs Trace, on [rows], level ADMIN_ROLES;

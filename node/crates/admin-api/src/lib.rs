@@ -16,6 +16,7 @@ mod accounts;
 mod addresses;
 mod aliases;
 mod announcements;
+mod audit;
 mod authority;
 mod backup;
 mod calls;
@@ -64,6 +65,7 @@ mod sizes;
 mod statistics;
 mod subjects;
 mod teams;
+mod tokens;
 mod trace;
 mod upgrade;
 
@@ -79,6 +81,10 @@ pub use accounts::{AccountCreated, AccountRow, AddAccount, ListAccounts, SetAcco
 pub use addresses::{AddAddress, RemoveAddress};
 pub use aliases::{AddAlias, AliasRow, FindAlias, ListAliases, RemoveAlias, SetCatchAll};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
+pub use audit::{
+    AuditKind, AuditPage, AuditRow, AuditStatus, AuditVerification, GetAuditStatus, ListAudit, SetAuditRetention,
+    VerifyAudit,
+};
 pub use authority::{Authority, GetAuthority, NodeIdRow};
 pub use backup::{
     ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, BackupStatusReport, CreateArchive, GetBackup,
@@ -179,6 +185,7 @@ pub use teams::{
     AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, ListApplications, ListTeams, NamedMembers, RemoveApplication,
     RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamRow,
 };
+pub use tokens::{CreateToken, ListTokens, RevokeToken, SessionNode, TokenCreated, TokenRow, TokenSession};
 pub use trace::{ClusterTrace, LogStart, Trace, TraceCluster, TraceReply, TraceRow};
 pub use upgrade::{
     GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport, level_needed,
