@@ -26,6 +26,7 @@ from rig.web import ACCOUNT_PAGE, Browser, JmapClient, https_opener, totp
 
 NEW = "married@demo.test"
 LIST = "news@demo.test"
+DESK = "desk@demo.test"
 NEW_PASSWORD = "lantern gravel mitten orbit"
 ISSUER = "https://id.example.org"
 # Nothing listens there, so mail for other sites stays in the queue.
@@ -86,6 +87,10 @@ def can_log_in(demo: Demo, user: str, password: str) -> bool:
         return False
 
 
+def can_open(demo: Demo, owner: str, person: str) -> bool:
+    return can_log_in(demo, f'"{owner}*{person}"', PASSWORD)
+
+
 def give_by_tool(demo: Demo, work: Path) -> None:
     script, included = work / "rules.sieve", work / "included.sieve"
     script.write_text('require "include"; include "included";')
@@ -104,6 +109,8 @@ def give_by_tool(demo: Demo, work: Path) -> None:
         "team add lab",
         f"team member add lab {ANN} {BOB}",
         f"mailing-list add {LIST} --owner {ANN}",
+        f"shared add {DESK} --team lab --member {ANN}",
+        f"shared grant {BOB} {ANN} --folder Archive --until 2999-01-01",
         f"mailing-list member add {LIST} {ANN} {BOB}",
         f"spam-rule junk boss@example.net --for {ANN}",
         f"sieve put {ANN} included {included}",
@@ -157,6 +164,7 @@ def give_on_account_page(demo: Demo) -> str:
     browser = Browser(demo, 1)
     browser.sign_in(ACCOUNT_PAGE)
     browser.submit("New mail is forwarded", action="forward", forward_to="own@example.net", keeps_copy="on")
+    browser.submit("has access to your account now", action="delegate", delegate=CID, rights="read", send="as")
     demo.tool("policy set --password-reset on")
     browser.submit("A code is on its way", action="propose-recovery-address", recovery_address="ann@example.net")
     browser.submit("Scan this picture", action="begin-second-factor")
@@ -189,6 +197,9 @@ def give_everything(demo: Demo, work: Path, token: str, push_port: int) -> str:
     assert set(items["alias"]) == {"chair@demo.test", "head@demo.test", "both@demo.test"}, items
     assert set(items["admin_forwarding"]) == {"admin@example.net", CID, "@demo.test", "postmaster"}, items
     assert set(items["send_as"]) == {"office@demo.test", BOB}, items
+    assert items["given_share"] == {CID: "read, send as"} and set(items["received_share"]) == {DESK, BOB}, items
+    assert items["received_share"][BOB] == "folder Archive: read, until 2999-01-01", items
+    assert can_open(demo, ANN, CID)
     return app_password
 
 
@@ -223,6 +234,7 @@ def rename(demo: Demo, app_password: str) -> None:
     assert f"that is {NEW}" in demo.tool_json("account", "rename", ANN, "third@demo.test", status=REFUSED)
     assert {"address": BOB, "from": NEW} in demo.told("account send-as list")
     assert can_log_in(demo, ANN, app_password) and can_log_in(demo, NEW, app_password)
+    assert can_open(demo, NEW, CID)
     assert not kinds_with(demo.tool_json("account", "rename", ANN, NEW), "change"), "nothing is left to do"
 
 
@@ -234,6 +246,9 @@ def secure(demo: Demo, app_password: str, token: str) -> None:
     assert changed | {"ssh_key"} <= kinds_with(report, "change") and not items_of(demo, NEW)["ssh_key"], report
     assert {"second_factor", "identity", "spam_rule", "admin_forwarding"} <= kinds_with(report, "review"), report
     assert not can_log_in(demo, NEW, app_password) and not is_token_accepted(demo, token)
+    assert "received_share" in kinds_with(report, "review") and not can_open(demo, NEW, CID), report
+    demo.tool(f"shared grant {NEW} {CID} --until none")
+    assert can_open(demo, NEW, CID)
     items = items_of(demo, NEW)
     ended = {"app_password", "session", "ssh_key", "push_subscription", "own_forwarding", "suspicion"}
     ended.add("recovery_address")
@@ -249,11 +264,13 @@ def leave(demo: Demo) -> None:
     demo.tool(f"account ssh-key add {NEW} -", line=SSH_KEY)
     command = ["account", "leave", NEW, "--reply", "Please ask Bob.", "--to"]
     assert "loop" in demo.tool_json(*command, CID, status=REFUSED)
-    report = demo.tool_json(*command, BOB, "--into", "Ann")
+    report = demo.tool_json(*command, BOB, "--into", "Ann", "--hand-over", BOB)
     assert {"alias", "admin_forwarding"} <= kinds_with(report, "review"), report
     items = items_of(demo, NEW)
     assert not kinds_in(items) & {"team", "send_as", "list_role", "ssh_key"} and "lock" in items["login"], items
     assert BOB in items["admin_forwarding"] and "admin@example.net" not in items["admin_forwarding"], items
+    assert items["given_share"] == {BOB: "write"} and not items["received_share"], items
+    assert can_open(demo, NEW, BOB) and not can_open(demo, NEW, CID)
     assert not kinds_with(demo.tool_json(*command, BOB), "change"), "nothing is left to do"
     assert not kinds_with(demo.tool_json(*command[:-1]), "change"), "the handover stays without --to"
     send(demo.port(1, 25), "zoe@example.net", ANN, message("handed over"))
@@ -267,6 +284,7 @@ def leave(demo: Demo) -> None:
 def remove(demo: Demo) -> None:
     """The roles are given again, as for somebody who is removed without `account leave`."""
     demo.tool(f"team member add lab {NEW}")
+    demo.tool(f"shared grant {BOB} {NEW} --folder INBOX")
     demo.tool(f"mailing-list member add {LIST} {ANN}")
     for address in [ANN, "chair@demo.test"]:
         demo.tool(f"account send-as add {BOB} {address}")
@@ -277,6 +295,9 @@ def remove(demo: Demo) -> None:
         demo.tool_json(*command)
     report = demo.tool_json("account", "remove", NEW)
     assert {"address", "team", "list_role", "send_as", "admin_forwarding"} <= kinds_with(report, "change"), report
+    assert {"given_share", "received_share"} <= kinds_with(report, "change"), report
+    shares = demo.tool_json("shared", "show", BOB)
+    assert not shares["given"] and [row["owner"] for row in shares["received"]] == [DESK], shares
 
 
 def erase_and_recreate(demo: Demo) -> None:

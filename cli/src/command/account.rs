@@ -356,12 +356,12 @@ fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bo
 /// Fetches the accounts of people, sorted by domain and address.
 pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
     let mut accounts = fetch_all_with_lists(client).await?;
-    accounts.retain(|account| !account.details.is_list);
+    accounts.retain(|account| !account.details.is_list && !account.details.is_shared);
     Ok(accounts)
 }
 
-/// Like [`fetch_all`], with the accounts that are mailing lists.
-pub(super) async fn fetch_all_with_lists(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
+/// Like [`fetch_all`], with shared accounts and the accounts that are mailing lists.
+pub(crate) async fn fetch_all_with_lists(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
     let page = |last: Option<&AccountRow>| ListAccounts {
         after: last.map(|row| row.account),
     };
@@ -382,7 +382,8 @@ pub(super) fn address_order(address: &str) -> Option<(&str, &str)> {
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(fetch_all(client))??;
+    let mut all = global.block_on(fetch_all_with_lists(client))??;
+    all.retain(|account| !account.details.is_list);
     print_accounts(global, &all, NO_ACCOUNTS)
 }
 
@@ -437,6 +438,7 @@ fn row(account: &AccountRow) -> Vec<Cell> {
 fn state_cell(account: &AccountRow) -> Cell {
     match account.state.as_str() {
         "active" if account.details.is_list => Tone::Good.cell("list"),
+        "active" if account.details.is_shared => Tone::Good.cell("shared"),
         "active" if account.details.is_locked => Tone::Warning.cell("locked"),
         "active" if account.details.is_expired => Tone::Warning.cell("expired"),
         "active" if account.details.source_status.as_deref() == Some("blocked") => Tone::Warning.cell("blocked"),

@@ -56,7 +56,7 @@ pub(super) struct Demo {
     #[arg(long, value_name = "NUMBER", default_value_t = DEMO_ACCOUNTS,
           value_parser = RangedU64ValueParser::<u32>::new().range(0..=u64::from(DEMO_ACCOUNTS_MAX)))]
     accounts: u32,
-    /// Fill user1@demo.test with sample mail and contacts, once, unless it has mail
+    /// Fill user1@demo.test with sample mail and contacts, and share office@demo.test with user1 and user2; once, unless user1 has mail
     #[arg(long)]
     sample_mail: bool,
     /// The SMTP relay for all outgoing mail, used without authentication [default: no mail leaves]
@@ -214,7 +214,8 @@ async fn add_sample_mail(
     }
     progress.set_message("adding sample mail");
     let endpoint = RemoteEndpoint::new(client, &mail_model::Address::new(&accounts::address(1))?);
-    sample_mail::fill(client, &endpoint, demo_dir.dir()).await
+    let office = RemoteEndpoint::new(client, &mail_model::Address::new(sample_mail::OFFICE)?);
+    sample_mail::fill(client, &endpoint, &office, demo_dir.dir()).await
 }
 
 impl Demo {

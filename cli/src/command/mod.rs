@@ -48,6 +48,7 @@ mod rebalance;
 mod role;
 mod selftest;
 mod session;
+mod shared;
 mod shelf;
 mod sieve;
 mod sign_in;
@@ -167,6 +168,8 @@ enum Command {
     Alias(alias::Alias),
     #[command(subcommand)]
     Team(team::Team),
+    #[command(subcommand)]
+    Shared(shared::Shared),
     #[command(subcommand)]
     Role(role::Role),
     #[command(subcommand)]
@@ -389,6 +392,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Dkim(dkim) => dkim::run(global, dkim),
         Command::Alias(alias) => alias::run(global, alias).map(|()| ExitCode::SUCCESS),
         Command::Team(team) => team::run(global, team).map(|()| ExitCode::SUCCESS),
+        Command::Shared(command) => shared::run(global, command),
         Command::MailingList(command) => self::mailing_list::run(global, command),
         Command::Ldap(ldap) => ldap::run(global, ldap),
         Command::Role(role) => role::run(global, role).map(|()| ExitCode::SUCCESS),

@@ -104,7 +104,8 @@ fn row(NodeSession { node, row }: &NodeSession<'_>) -> Vec<Cell> {
     let fields = [
         row.address.clone(),
         format!("{node}/{}", row.number),
-        row.protocol.clone(),
+        (row.logged_in_as.as_ref())
+            .map_or_else(|| row.protocol.clone(), |other| format!("{} as {other}", row.protocol)),
         row.peer.to_string(),
         output::time(row.since_ms),
     ];

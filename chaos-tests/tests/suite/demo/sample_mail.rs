@@ -55,6 +55,11 @@ fn sample_mail_is_added_once_and_only_to_an_empty_account() {
         "{folders}"
     );
     session.log_out().expect("an orderly end");
+    let mut office =
+        Imap::log_in(demo.port(1, 143), "\"office@demo.test*user2@demo.test\"", "demo").expect("it lets in");
+    let status = office.untagged("STATUS INBOX (MESSAGES)").expect("a status");
+    assert!(status.contains("MESSAGES 3"), "{status}");
+    office.log_out().expect("an orderly end");
 
     delete_oldest(&demo);
     restart_with_sample_mail(&mut demo);

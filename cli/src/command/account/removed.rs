@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 
 use admin_api::{
-    AccountCreated, EraseAccount, FindRemoved, ListRemoved, Password, PreviewRemove, RemoveAccount, RemovedRow,
-    RestoreAccount,
+    AccountCreated, EraseAccount, EventReport, FindRemoved, ListRemoved, Password, PreviewRemove, RemoveAccount,
+    RemovedRow, RestoreAccount,
 };
 use anyhow::ensure;
 
@@ -30,18 +30,27 @@ pub(super) fn remove(
             &call_for_account(global, client, &PreviewRemove(call))?,
         );
     }
-    let report = call_for_account(global, client, &call)?;
+    print_removal(global, client, address, &call_for_account(global, client, &call)?)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+pub(in crate::command) fn print_removal(
+    global: &Global,
+    client: &AdminClient,
+    address: &str,
+    report: &EventReport,
+) -> anyhow::Result<()> {
     let days = client.config().limits.removed_mail_days;
     let text = format!("{address} is removed; holdfast account restore brings it back for {days} days");
     let (what, done) = (address, "removed");
     // The removal itself has succeeded, and cannot be repeated.
-    if !steps::print_report(global, Changed { what, done }, Some(&text), &report)? {
+    if !steps::print_report(global, Changed { what, done }, Some(&text), report)? {
         note(
             "warning: what is left of these items is deleted when the account is erased; unless holdfast upgrade finish has run, \
              check the mailing lists before you give the address to somebody else",
         );
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 pub(in crate::command) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
@@ -93,7 +102,7 @@ pub(super) fn restore(
     let removed = global.block_on(find(client, account))??;
     let call = RestoreAccount {
         account: removed.account,
-        password: match removed.is_list {
+        password: match removed.is_list || removed.is_shared {
             true => Password(String::new()),
             false => password.read(client.config(), display_name(&removed))?,
         },
@@ -102,6 +111,9 @@ pub(super) fn restore(
     let what = display_name(&removed);
     let text = match removed.is_list {
         true => format!("the mailing list {what} is restored, with its members and its archive"),
+        false if removed.is_shared => {
+            format!("{what} is restored, with its mail; holdfast shared grant gives access to it again")
+        }
         false => format!("{what} is restored, with its mail and the new password"),
     };
     let changed = Changed { what, done: "restored" };

@@ -30,6 +30,7 @@ const HEADINGS: &[(&str, &[&str])] = &[
             "alias",
             "domain",
             "team",
+            "shared",
             "role",
             "mailing-list",
             "ldap",

@@ -55,6 +55,11 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
             "role add",
             "role limit",
             "role remove",
+            "shared add",
+            "shared convert",
+            "shared grant",
+            "shared remove",
+            "shared revoke",
             "shelf drain",
             "shelf reopen",
             "shelf replace",
@@ -75,7 +80,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (&["shelf list"], "Array of `shelves`, each with its `node`."),
     (
-        &["account add", "account restore"],
+        &["account add", "account restore", "shared add"],
         "It adds the id of the `account`, and its `group`.",
     ),
     (
@@ -148,7 +153,8 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
          `quota_bytes` (0: no limit; null: that of `policy show`), `created_ms`, `name`, `given_name`, `surname`, \
          `uid`, `uuid`, `is_locked`, `end_date`, `is_expired`, `lacks_password`, `must_change_password`, \
          `last_login_ms`, `phone`, `room`, `department`, `is_hidden`, `has_second_factor`, `source_dn` and \
-         `source_status` (`active`, `blocked`, `suspended` or `removed`; null for a local account), `first_uid` (the uid in the \
+         `source_status` (`active`, `blocked`, `suspended` or `removed`; null for a local account), `is_shared` if it is, \
+         `first_uid` (the uid in the \
          DN, after a rename), and if set `ssh_keys`, `posix` (`uid_number`, `gid_number`, `home`, `shell`, `gecos`) and \
          `is_posix_removed` (no automatic number). \
          `--by-size` adds `used_bytes`, `messages`, `limit_bytes` (the quota in force; null: \
@@ -167,6 +173,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
             "account remove",
             "account rename",
             "account secure",
+            "shared remove",
         ],
         "It adds `dry_run`; the `steps`: `kind`, `effect` (`change`, `review`, `warning` or `blocker`), `text`, `error` (null \
          unless the step failed); and the `missing_kinds` that could not be read: `kind`, `error`.",
@@ -286,7 +293,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (
         &["account list --removed"],
-        "array of `account`, `addresses` that it had, `removed_ms`, `kept_until_ms` (until when it can be restored; \
+        "array of `account`, `is_shared` if it was, `addresses` that it had, `removed_ms`, `kept_until_ms` (until when it can be restored; \
          null while its mail is being erased).",
     ),
     (
@@ -368,7 +375,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["session list", "session end"],
         "Array of `node`, `number`, `account`, `address`, `protocol` (`imap`, `pop3`, `smtp`, `managesieve` or \
-         `jmap`), `peer`, `since_ms`; `end` says how many it `ended`.",
+         `jmap`), `peer`, `since_ms`, and the other account that the person has `logged_in_as`; `end` says how many it `ended`.",
     ),
     (
         &["policy show"],
@@ -423,6 +430,21 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["role limits"],
         "Array of `domain`, the number of its `accounts`, `accounts_max` and `quota_bytes_max`.",
+    ),
+    (
+        &["shared convert", "shared grant", "shared revoke"],
+        "It adds `warnings`, one sentence each.",
+    ),
+    (
+        &["shared list"],
+        "Array of `account` (its id), `address`, `name`, `state`, and `members`: each an `account`, a `team`, or \
+         `everyone`.",
+    ),
+    (
+        &["shared show"],
+        "`address`, `is_shared`; the access that it has `given` and `received`: `owner`, `grantee` (an `account`, a \
+         `team`, or `everyone`), `collection` (a `folder` or a `book`; null for the whole account), `rights` (letters of \
+         RFC 4314), `send` (`none`, `on_behalf` or `as`), `end_date`, `is_expired`; the owners that are `unavailable`.",
     ),
     (
         &["team list", "team show"],

@@ -38,7 +38,12 @@ macro_rules! sample {
     };
 }
 
-pub(super) const FOLDERS: &[(&str, Option<SpecialUse>)] = &[
+/// A folder and its special use.
+pub(super) type Folder = (&'static str, Option<SpecialUse>);
+
+pub(super) const OFFICE_FOLDERS: &[Folder] = &[("INBOX", None), ("Sent", Some(SpecialUse::Sent))];
+
+pub(super) const FOLDERS: &[Folder] = &[
     ("INBOX", None),
     ("Drafts", Some(SpecialUse::Drafts)),
     ("Sent", Some(SpecialUse::Sent)),
@@ -80,6 +85,14 @@ pub(super) const SAMPLES: &[Sample] = &[
     sample!("grating", "Projects/Spectrograph", DaysAgo(15, 11, 22), r"\Seen work"),
     sample!("grant", "Archive", DaysAgo(21, 10, 8), r"\Seen \Flagged"),
     sample!("keys", "Archive", DaysAgo(34, 13, 40), r"\Seen"),
+];
+
+/// The mail of the shared account, newest first.
+pub(super) const OFFICE_SAMPLES: &[Sample] = &[
+    sample!("office-parcel", "INBOX", MinutesAgo(25), ""),
+    sample!("office-invoice", "INBOX", MinutesAgo(140), r"\Flagged"),
+    sample!("office-tour-2", "Sent", DaysAgo(1, 14, 10), r"\Seen"),
+    sample!("office-tour-1", "INBOX", DaysAgo(1, 10, 45), r"\Seen \Answered"),
 ];
 
 pub(super) const ATTACHMENTS: &[(&str, &[u8])] = &[

@@ -1,4 +1,4 @@
-//! `holdfast demo --sample-mail`: imports sample messages and contacts into the first account, once.
+//! `holdfast demo --sample-mail`: imports sample messages and contacts into the first account, and adds a shared account, once.
 //!
 //! A file in the demo's directory records how far that has come:
 //!
@@ -16,7 +16,10 @@ use std::fs;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 
-use admin_api::{AccountSettings, CardChange, CardChangeOutcome, CardLocation, ChangeAccount, ChangeCards, ListBooks};
+use admin_api::{
+    AccountSettings, AddSharedAccount, CardChange, CardChangeOutcome, CardLocation, ChangeAccount, ChangeCards,
+    GranteeName, ListBooks,
+};
 use anyhow::{Context, bail};
 use jiff::ZonedDateTime;
 use jiff::tz::TimeZone;
@@ -32,11 +35,18 @@ use crate::command::{account, level};
 
 /// The laboratory at which the sample mail is set.
 pub(crate) const SITE_NAME: &str = "Larch Hill Optics";
+/// The shared account.
+pub(crate) const OFFICE: &str = "office@demo.test";
 const STATE_FILE: &str = "sample-mail";
 const DONE: &str = "done";
 
-/// Fills the first account, which `endpoint` stands for, unless the demo in `dir` has done so before.
-pub(crate) async fn fill(client: &AdminClient, endpoint: &dyn Endpoint, dir: &Path) -> anyhow::Result<()> {
+/// Fills the first account and [`OFFICE`], which the endpoints stand for, unless the demo in `dir` has done so before.
+pub(crate) async fn fill(
+    client: &AdminClient,
+    endpoint: &dyn Endpoint,
+    office: &dyn Endpoint,
+    dir: &Path,
+) -> anyhow::Result<()> {
     let file = dir.join(STATE_FILE);
     let start: ZonedDateTime = match fs::read_to_string(&file) {
         Ok(state) if state.trim() == DONE => return Ok(()),
@@ -56,23 +66,65 @@ pub(crate) async fn fill(client: &AdminClient, endpoint: &dyn Endpoint, dir: &Pa
         }
         Err(error) => return Err(error).with_context(|| format!("read {}", file.display())),
     };
-    let options = CopyOptions {
-        // Only with this option do new folders get their special use.
-        keeps_numbers: true,
-        ..CopyOptions::default()
-    };
-    let mut source = SampleSource::new(&start)?;
-    let report = mail_transfer::copy(&mut source, endpoint, &options, &Progress::default()).await?;
-    if let Some(missing) = report.missing.first() {
-        bail!("{missing}");
-    }
+    import(SampleSource::new(content::FOLDERS, content::SAMPLES, &start)?, endpoint).await?;
     if level::has_reached(client, Level::LDAP).await? {
         name_the_owner(client).await.context("name the account")?;
     }
     if level::has_reached(client, Level::CONTACTS).await? {
         add_contacts(client).await.context("add the contacts")?;
     }
+    if level::has_reached(client, Level::SHARING).await? {
+        Box::pin(add_office(client, office, &start))
+            .await
+            .context("add the shared account")?;
+    }
     write_state(dir, DONE)
+}
+
+async fn import(mut source: SampleSource, endpoint: &dyn Endpoint) -> anyhow::Result<()> {
+    let options = CopyOptions {
+        // Only with this option do new folders get their special use.
+        keeps_numbers: true,
+        ..CopyOptions::default()
+    };
+    let report = mail_transfer::copy(&mut source, endpoint, &options, &Progress::default()).await?;
+    if let Some(missing) = report.missing.first() {
+        bail!("{missing}");
+    }
+    Ok(())
+}
+
+/// Shares the account with the first two persons. Leaves the address alone if a person or a list has it.
+async fn add_office(client: &AdminClient, endpoint: &dyn Endpoint, start: &ZonedDateTime) -> anyhow::Result<()> {
+    let accounts = account::fetch_all_with_lists(client).await?;
+    let find = |wanted: &str| {
+        accounts
+            .iter()
+            .find(|row| row.addresses.iter().any(|own| own == wanted))
+    };
+    let existing = find(OFFICE).filter(|row| row.state != "creating");
+    if existing.is_some_and(|row| !row.details.is_shared) {
+        return Ok(());
+    }
+    if existing.is_none() {
+        let members = [address(1), address(2)]
+            .into_iter()
+            .filter(|member| find(member).is_some());
+        let call = AddSharedAccount {
+            address: OFFICE.to_owned(),
+            name: Some("Front office".to_owned()),
+            quota_bytes: None,
+            members: members.map(GranteeName::Account).collect(),
+            rights: None,
+            send: None,
+        };
+        client.call_any(&call).await?;
+    }
+    import(
+        SampleSource::new(content::OFFICE_FOLDERS, content::OFFICE_SAMPLES, start)?,
+        endpoint,
+    )
+    .await
 }
 
 async fn has_mail(endpoint: &dyn Endpoint) -> anyhow::Result<bool> {

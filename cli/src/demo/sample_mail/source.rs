@@ -10,11 +10,12 @@ use mail_transfer::Error;
 use mail_transfer::protocol::{Message, Numbers};
 use mail_transfer::source::{Catalog, Item, Selection, Source, SourceFolder};
 
-use super::content::{FOLDERS, SAMPLES};
+use super::content::{Folder, Sample};
 use super::render;
 
 pub(super) struct SampleSource {
-    /// The messages of each of [`FOLDERS`], oldest first.
+    names: &'static [Folder],
+    /// The messages of each folder, oldest first.
     folders: Vec<Vec<Message>>,
     /// What is left of the open folder.
     remaining: VecDeque<Message>,
@@ -22,16 +23,17 @@ pub(super) struct SampleSource {
 }
 
 impl SampleSource {
-    pub(super) fn new(start: &ZonedDateTime) -> anyhow::Result<Self> {
+    pub(super) fn new(names: &'static [Folder], samples: &[Sample], start: &ZonedDateTime) -> anyhow::Result<Self> {
         let messages_of = |folder: &str| -> anyhow::Result<Vec<Message>> {
-            let samples = SAMPLES.iter().rev().filter(|sample| sample.folder == folder);
+            let samples = samples.iter().rev().filter(|sample| sample.folder == folder);
             samples
                 .zip((1..).filter_map(Uid::new))
                 .map(|(sample, uid)| render::message(sample, uid, start).context(sample.name))
                 .collect()
         };
-        let folders = FOLDERS.iter().map(|(name, _)| messages_of(name));
+        let folders = names.iter().map(|(name, _)| messages_of(name));
         Ok(Self {
+            names,
             folders: folders.collect::<anyhow::Result<_>>()?,
             remaining: VecDeque::new(),
             uid_next: Uid::MIN,
@@ -42,7 +44,7 @@ impl SampleSource {
 #[async_trait]
 impl Source for SampleSource {
     async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let folders = FOLDERS.iter().map(|&(name, special_use)| SourceFolder {
+        let folders = self.names.iter().map(|&(name, special_use)| SourceFolder {
             name: name.split('/').map(str::to_owned).collect(),
             special_use,
             view: None,

@@ -100,7 +100,7 @@ pub struct RemoveSharedAccount {
 }
 
 /// Turns a person's account into a shared one, or back. Its mail, its addresses and who has access stay. Its password, app passwords,
-/// second factor, SSH keys and link to the LDAP source are deleted, and its sessions end.
+/// second factor, SSH keys, roles and link to the LDAP source are deleted, and its sessions end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConvertAccount {
     /// Any address of the account.
@@ -150,7 +150,32 @@ pub struct ShareRow {
     pub is_expired: bool,
 }
 
-/// Gives access to a whole account or to one part of it, or changes that access. An absent field keeps its value.
+impl ShareRow {
+    /// What the row gives, in a few words, such as `folder Projects: read, until 2026-03-31`.
+    #[must_use]
+    pub fn describe(&self) -> String {
+        let rights = (!self.rights.is_empty()).then(|| {
+            self.rights
+                .preset()
+                .map_or_else(|| self.rights.to_string(), str::to_owned)
+        });
+        let send = match self.send {
+            SendRight::None => None,
+            SendRight::OnBehalf => Some("send on behalf".to_owned()),
+            SendRight::As => Some("send as".to_owned()),
+        };
+        let end = if self.is_expired { "ended" } else { "until" };
+        let end = self.end_date.as_ref().map(|day| format!("{end} {day}"));
+        let words = Vec::from_iter([rights, send, end].into_iter().flatten()).join(", ");
+        match &self.collection {
+            Some(collection) => format!("{collection}: {words}"),
+            None => words,
+        }
+    }
+}
+
+/// Gives access to a whole account or to one part of it, or changes that access. An absent field keeps its value. An end date
+/// alone also resumes access that has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GrantAccess {
     /// Any address of a person or of a shared account.

@@ -27,6 +27,34 @@ async fn log_in(node: &TestNode) -> Client {
 }
 
 #[tokio::test]
+async fn filters_of_a_shared_account_need_the_right_to_manage() {
+    use base64::Engine;
+    use mail_model::{Rights, SendRight};
+    use mailstore::front::Freshness;
+    use node_testing::shares::{add_office, share_with};
+
+    let node = node_at_latest_level(1).await;
+    let office = add_office(&node.services).await;
+    let context = ManageSieveContext {
+        session: node.services.session.clone(),
+        delivery: node.services.delivery.clone(),
+    };
+    let (mut client, connection) = pair(Peer::Ip([127, 0, 0, 1].into()), None);
+    tokio::spawn(serve(connection, Arc::new(context)));
+    while !client.line().await.unwrap().starts_with("OK") {}
+    let plain = base64::engine::general_purpose::STANDARD.encode("office@demo.test\0user1\0demo");
+    for (rights, expected) in [(Rights::PRESET_WRITE, "NO "), (Rights::PRESET_MANAGE, "OK ")] {
+        share_with(&node.services, &office, "user1", rights, SendRight::As).await;
+        let reply = client.ask(&format!("AUTHENTICATE \"PLAIN\" \"{plain}\"")).await;
+        assert!(reply.starts_with(expected), "{rights}: {reply}");
+    }
+    client.run("C: PUTSCRIPT \"a\" \"keep;\"\nS: OK \"done\"").await;
+    assert!(office.scripts(Freshness::Latest).await.unwrap().contains("a"));
+    share_with(&node.services, &office, "user1", Rights::PRESET_WRITE, SendRight::As).await;
+    assert!(client.line().await.unwrap().starts_with("BYE"));
+}
+
+#[tokio::test]
 async fn rfc_5804_2_scripts_are_checked_stored_unchanged_and_managed() {
     let node = node_at_sieve_level(1).await;
     let mut client = log_in(&node).await;

@@ -1,6 +1,6 @@
 //! The life cycle of accounts. Creating an account requires an entry in the directory and mailboxes in its group. [`erase`]
 //! erases the mail of removed accounts, [`deleted`] purges the mail that owners have deleted, and [`folder_expiry`] deletes old
-//! mail in Junk and Trash. [`web_sessions`] keeps owners signed in.
+//! mail in Junk and Trash. [`web_sessions`] keeps owners signed in, and [`shares`] lets others in.
 //!
 //! The directory first assigns the id, in state Creating. The group then creates the mailboxes, and the account becomes active.
 //! After a crash in between, mail to the account is deferred, and repeating the call completes the creation.
@@ -10,6 +10,7 @@ mod erase;
 mod folder_expiry;
 pub mod limits;
 mod persons;
+pub mod shares;
 pub mod web_sessions;
 
 use auth::{Authenticator, CredentialError};

@@ -39,10 +39,16 @@ pub const WEB_SESSION_TIMEOUT: Duration = Duration::from_secs(6);
 const _: () =
     assert!(SPACE_PURGE_BYTES_MAX <= SPACE_PURGE_INTERVAL.as_secs() * membership::limits::GARBAGE_BYTES_PER_SECOND / 4);
 
+/// Timeout for reading the grants of a list of shares, and for deleting those of one share. Both can do without them.
+pub const GRANTS_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// Accounts whose grants are read concurrently.
+pub const GRANTS_READ_CONCURRENCY: usize = 32;
+
 mail_model::limits_table!("node":
     SPACE_PURGE_INTERVAL as "DROPPED_EVERY", SPACE_PURGE_PERMILLE as "DROPPED_PERMILLE",
     SPACE_PURGE_BYTES_MAX as "DROPPED_BYTES_MAX", UNDELETE_POLICY_POLL_INTERVAL as "UNDELETE_POLICY_EVERY",
     FOLDER_EXPIRY_INTERVAL, PERSON_POLL_INTERVAL, PERSON_GRACE, PERSON_RESCAN_INTERVAL, PERSON_CONCURRENCY,
     PENDING_WEB_SESSION_TTL, WEB_SESSION_TTL, PERSISTENT_WEB_SESSION_TTL, RECENT_SIGN_IN_AGE, WEB_SESSION_USE_PRECISION,
     WEB_SESSION_TIMEOUT,
+    GRANTS_TIMEOUT, GRANTS_READ_CONCURRENCY,
 );

@@ -12,7 +12,7 @@ use crate::{
     capacity, certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domain_limits,
     domains, drain, events, filter_test, groups, grow, help_desk, identities, import, index, inventory, ldap_source,
     lists, mailing_lists, messages, migrate, moved, outbound, passwords, patterns, personal_data, persons, plan,
-    policy, posix, purge, queue, removed, resize, restore, roles, scripts, send_as, sessions, shelves, shrink,
+    policy, posix, purge, queue, removed, resize, restore, roles, scripts, send_as, sessions, shares, shelves, shrink,
     special_use, statistics, team_members, teams, trace, transfer, upgrade, usage,
 };
 
@@ -80,6 +80,13 @@ pub(super) fn all() -> Handlers {
         .call(policy::set)
         .call(default_quota::apply)
         .call(policy::set_detail)
+        .call(shares::add)
+        .call(shares::list)
+        .call(shares::convert)
+        .call(shares::rows::show)
+        .call(shares::access::grant)
+        .call(shares::access::revoke)
+        .call(account_items::calls::remove_shared)
         .call(teams::list)
         .call(teams::add)
         .call(teams::change)

@@ -123,6 +123,11 @@ impl Importer {
         if stored.as_ref().is_some_and(|stored| stored.kind.is_list()) {
             return Err(super::accounts::not_a_person(&row.address));
         }
+        if stored.as_ref().is_some_and(|stored| stored.kind.is_shared()) {
+            return Err(ApiError::refused(format_args!(
+                "{address} is a shared account, not the account of a person"
+            )));
+        }
         if let Some(primary) = stored
             .as_ref()
             .and_then(|stored| stored.addresses.first())

@@ -80,6 +80,7 @@ mod scripts;
 mod send_as;
 mod server;
 mod sessions;
+mod shares;
 mod shelves;
 mod shrink;
 mod special_use;

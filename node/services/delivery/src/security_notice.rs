@@ -31,6 +31,8 @@ pub enum SecurityChange {
     AppPassword(String),
     /// Forwarding to these targets.
     Forwarding(Vec<String>),
+    /// Access to the whole account for this person or team.
+    Delegation(String),
     /// This recovery address.
     RecoveryAddress(String),
     /// A password that was set by a link to the recovery address.
@@ -132,6 +134,11 @@ impl SecurityChange {
                 format!("An app password with the name {name:?} was made for your account."),
                 "revoke the app password there",
             ),
+            Self::Delegation(grantee) => (
+                "Somebody was given access to your account",
+                format!("{grantee:?} was given access to your mail and contacts, or the right to send in your name."),
+                "revoke that access there",
+            ),
             Self::Forwarding(targets) => (
                 "Your mail is forwarded to a new address",
                 format!(
@@ -161,6 +168,7 @@ impl SecurityChange {
             }
             Self::SecondFactor
             | Self::RecoveryCodes
+            | Self::Delegation(_)
             | Self::RecoveryAddress(_)
             | Self::PasswordReset
             | Self::AppPassword(_) => DeliveryId::random().to_string(),

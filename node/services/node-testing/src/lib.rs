@@ -2,6 +2,7 @@
 
 pub mod faults;
 pub mod notices;
+pub mod shares;
 pub mod transcript;
 
 use std::sync::Arc;

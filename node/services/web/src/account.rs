@@ -22,6 +22,7 @@ mod recovery_address;
 mod rules;
 mod second_factor;
 mod sessions;
+mod sharing;
 mod sign_in;
 mod state;
 mod tab;

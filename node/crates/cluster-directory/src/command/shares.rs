@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, existing_account, openid, persons, suspicion};
-use crate::record::{AccountKind, AccountState, LoginRules, Share};
+use crate::record::{AccountKind, AccountState, LoginRules, RoleHolder, Share};
 use crate::rejection::{CommandError, Rejection, ShareRejection};
 use crate::rows::{self, Rows};
 use crate::{access, key, shares};
@@ -125,6 +125,7 @@ impl ConvertAccount {
         openid::delete_bindings(txn, account)?;
         persons::delete_ssh_keys(txn, account)?;
         suspicion::delete_rows(txn, account)?;
+        super::roles::delete_roles(txn, &RoleHolder::Account(account))?;
         super::account_recovery::delete_row(txn, account)?;
         shares::delete_received(txn, Grantee::Account(account))?;
         access::emit_access_event(txn, account);

@@ -302,6 +302,18 @@ async fn message_expunged_elsewhere_can_still_be_read_and_deleted() {
 }
 
 #[tokio::test]
+async fn pop3_never_opens_a_shared_account() {
+    use mail_model::{Rights, SendRight};
+    use node_testing::shares::{add_office, share_with};
+
+    let node = node_testing::node_at_latest_level(1).await;
+    let office = add_office(&node.services).await;
+    share_with(&node.services, &office, "user1", Rights::PRESET_MANAGE, SendRight::As).await;
+    let script = "S: +OK …\nC: USER office@demo.test*user1@demo.test\nS: +OK …\nC: PASS demo\nS: -ERR [AUTH] …";
+    connect(&node.services).run(script).await;
+}
+
+#[tokio::test]
 async fn wrong_password_is_refused_and_three_close_the_connection() {
     let node = node_with(&[]).await;
     let mut client = connect(&node.services);

@@ -14,6 +14,7 @@ mod recipients;
 mod repetition;
 mod screening;
 mod senders;
+mod shared_accounts;
 mod statistics;
 mod stream;
 mod submission;

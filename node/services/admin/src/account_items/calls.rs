@@ -4,20 +4,21 @@ use accounts::{EraseError, Eraser, ErasureCleanup};
 use admin_api::mailing_lists::RemoveList;
 use admin_api::{
     AccountItem, AccountItems, EventReport, GetAccountItems, LeaveAccount, PreviewLeave, PreviewRemove, PreviewRename,
-    PreviewSecure, RemoveAccount, RenameAccount, SecureAccount,
+    PreviewSecure, RemoveAccount, RemoveSharedAccount, RenameAccount, SecureAccount,
 };
 use async_trait::async_trait;
 use cluster_directory::RemovedSummary;
 use futures::future::join_all;
 use tokio::time::timeout;
 
-use super::kind::{Event, ItemKind, Person};
+use super::kind::{Event, ItemKind, Person, Successor};
 use super::plan::{Plan, missing_kind};
 use super::{ACCESS_KINDS, ADDRESS_KIND, kinds_of};
 use crate::accounts::{find, find_person};
 use crate::audit::record_change;
 use crate::failure::{ApiError, address, new_address};
 use crate::limits::ITEMS_READ_TIMEOUT;
+use crate::shares::access::end_of_day;
 use crate::{CallContext, domain_limits, weak_passwords};
 
 pub(crate) async fn list(node: CallContext, call: GetAccountItems) -> Result<AccountItems, ApiError> {
@@ -80,17 +81,46 @@ pub(crate) async fn preview_leave(node: CallContext, call: PreviewLeave) -> Resu
 }
 
 async fn leave_event(node: &CallContext, call: LeaveAccount) -> Result<(Person, Event), ApiError> {
-    let person = Person::from(find_person(node, &call.address).await?);
+    let person = find_with_login(node, &call.address).await?;
     let colleague = match &call.colleague {
         Some(address) => Some(Box::new(Person::from(find_person(node, address).await?))),
         None => None,
     };
+    let successor = match (&call.successor, &call.successor_end_date) {
+        (Some(address), end_date) => {
+            crate::level::ensure_level(node, mail_model::Level::SHARING).await?;
+            Some(Box::new(Successor {
+                person: Person::from(find_person(node, address).await?),
+                expires_ms: end_of_day(node, end_date.as_deref().unwrap_or_default())?,
+            }))
+        }
+        (None, Some(_)) => return Err(ApiError::refused("an end date needs a successor")),
+        (None, None) => None,
+    };
     let reply = call.reply;
-    Ok((person, Event::Leave { reply, colleague }))
+    Ok((
+        person,
+        Event::Leave {
+            reply,
+            colleague,
+            successor,
+        },
+    ))
+}
+
+/// Refuses a shared account, which can neither leave nor be stolen.
+async fn find_with_login(node: &CallContext, address: &str) -> Result<Person, ApiError> {
+    let person = Person::from(find_person(node, address).await?);
+    if person.account.kind.is_shared() {
+        return Err(ApiError::refused(format_args!(
+            "{address} is a shared account without a login: holdfast shared show {address} lists the people who use it"
+        )));
+    }
+    Ok(person)
 }
 
 pub(crate) async fn secure(node: CallContext, call: SecureAccount) -> Result<EventReport, ApiError> {
-    let person = Person::from(find_person(&node, &call.address).await?);
+    let person = find_with_login(&node, &call.address).await?;
     if let Some(password) = &call.password {
         weak_passwords::check(&node.local.config, password, &call.address).await?;
     }
@@ -102,7 +132,7 @@ pub(crate) async fn secure(node: CallContext, call: SecureAccount) -> Result<Eve
 }
 
 pub(crate) async fn preview_secure(node: CallContext, call: PreviewSecure) -> Result<EventReport, ApiError> {
-    let person = Person::from(find_person(&node, &call.0.address).await?);
+    let person = find_with_login(&node, &call.0.address).await?;
     let event = Event::Secure {
         password: None,
         must_change: call.0.must_change,
@@ -119,11 +149,27 @@ pub(crate) async fn remove_list(node: CallContext, call: RemoveList) -> Result<E
     let list = Person::from(find(&node, &call.list).await?);
     if !list.account.kind.is_list() {
         let address = list.address();
+        let what = if list.account.kind.is_shared() {
+            "a shared account"
+        } else {
+            "the account of a person"
+        };
         return Err(ApiError::refused(format_args!(
-            "{address} is the account of a person, not a mailing list"
+            "{address} is {what}, not a mailing list"
         )));
     }
     apply(&node, &list, &Event::Remove).await
+}
+
+pub(crate) async fn remove_shared(node: CallContext, call: RemoveSharedAccount) -> Result<EventReport, ApiError> {
+    let shared = Person::from(find_person(&node, &call.address).await?);
+    if !shared.account.kind.is_shared() {
+        let address = shared.address();
+        return Err(ApiError::refused(format_args!(
+            "{address} is the account of a person: holdfast shared revoke ends somebody's access to it"
+        )));
+    }
+    apply(&node, &shared, &Event::Remove).await
 }
 
 pub(crate) async fn preview_remove(node: CallContext, call: PreviewRemove) -> Result<EventReport, ApiError> {

@@ -56,6 +56,8 @@ const DIRECTORY_TABLES: &[(&str, Coverage)] = &[
     ("LIST_RULES", Kind("spam_rule")),
     ("PERSONS", Kind("ssh_key")),
     ("TEAMS", Kind("team")),
+    ("SHARES", Kind("given_share")),
+    ("RECEIVED_SHARES GRANTEE_MEMBERS", Kind("received_share")),
     ("ROLES", Kind("role")),
     ("OPENID_BINDINGS", Kind("openid_subject")),
     ("ACCOUNT_RECOVERIES", Kind("recovery_address")),

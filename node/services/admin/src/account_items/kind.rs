@@ -49,6 +49,13 @@ impl From<&RemovedSummary> for Person {
     }
 }
 
+/// Somebody who takes over the mailbox of a person who leaves.
+pub(crate) struct Successor {
+    pub(crate) person: Person,
+    /// When the access ends, in milliseconds since 1970.
+    pub(crate) expires_ms: Option<u64>,
+}
+
 /// Something that happens to a person.
 pub(crate) enum Event {
     /// `new` becomes the primary address in place of `old`, which keeps working.
@@ -59,6 +66,8 @@ pub(crate) enum Event {
         reply: Option<String>,
         /// The account that gets the new mail.
         colleague: Option<Box<Person>>,
+        /// The person who gets access to the mailbox.
+        successor: Option<Box<Successor>>,
     },
     /// The password was stolen. Nothing is deleted, and no kind has a blocker.
     Secure {

@@ -24,6 +24,7 @@ mod scripts;
 mod second_factor;
 mod send_as;
 mod sessions;
+mod shares;
 mod spam_rules;
 mod ssh_keys;
 mod suspicion;
@@ -49,6 +50,8 @@ const KINDS: &[(&str, &dyn ItemKind)] = &[
     ("second_factor", &second_factor::SecondFactor),
     ("recovery_address", &recovery_address::RecoveryAddress),
     ("openid_subject", &openid_subject::OpenidSubject),
+    ("given_share", &shares::GivenShares),
+    ("received_share", &shares::ReceivedShares),
     ("scheduled_mail", &scheduled_mail::ScheduledMail),
     ("queued_mail", &queued_mail::QueuedMail),
     ("admin_forwarding", &admin_forwarding::AdminForwarding),

@@ -2,6 +2,7 @@
 
 use axum::Form;
 use axum::extract::{FromRequest, Request};
+use mail_model::SendRight;
 use serde::Deserialize;
 
 use crate::ErrorPage;
@@ -31,7 +32,7 @@ pub(super) struct Fields {
     pub(super) ldap: Option<String>,
     /// The app password to revoke, or the account of a link.
     pub(super) id: u64,
-    /// The session, rule or deleted message that the action is about.
+    /// The session, rule, grantee or deleted message that the action is about.
     pub(super) item: String,
     /// The vacation reply.
     pub(super) is_on: Option<String>,
@@ -45,6 +46,10 @@ pub(super) struct Fields {
     /// A new rule.
     pub(super) pattern: String,
     pub(super) effect: Effect,
+    /// A delegation, which also has `last_day`.
+    pub(super) delegate: String,
+    pub(super) rights: String,
+    pub(super) send: SendRight,
     /// A search in deleted mail, which also has `subject`. Zero hours mean any time.
     pub(super) hours: u32,
     pub(super) from: String,
@@ -65,6 +70,8 @@ pub(super) enum Action {
     Forward,
     SetRule,
     RemoveRule,
+    Delegate,
+    RevokeAccess,
     FindDeleted,
     Undelete,
     BeginSecondFactor,
@@ -96,6 +103,7 @@ impl Action {
             self,
             Self::CreateAppPassword
                 | Self::Forward
+                | Self::Delegate
                 | Self::BeginSecondFactor
                 | Self::ConfirmSecondFactor
                 | Self::RemoveSecondFactor

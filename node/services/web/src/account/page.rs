@@ -6,7 +6,7 @@ use accounts::web_sessions::Duty;
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{AppendHeaders, Html, IntoResponse, Response};
-use mail_model::Level;
+use mail_model::{Level, SendRight};
 use tokio::time::timeout;
 
 use super::deleted::Found;
@@ -20,6 +20,7 @@ use super::recovery_address::RecoverySection;
 use super::rules::RuleRow;
 use super::second_factor::Setup;
 use super::sessions::SessionRow;
+use super::sharing::SharingSection;
 use super::state::session_cookie;
 use super::tab::Tab;
 use crate::branding::Branding;
@@ -49,6 +50,7 @@ struct Page {
     overview: Option<Overview>,
     filters: Option<FilterForms>,
     rules: Option<Vec<RuleRow>>,
+    sharing: Option<SharingSection>,
     /// For how many days deleted mail is kept, if it is.
     undelete_days: Option<u32>,
     found: Option<Found>,
@@ -71,6 +73,7 @@ enum Section {
     Vacation,
     Forwarding,
     Rules,
+    Sharing,
     Deleted,
     Password,
     SecondFactor,
@@ -96,6 +99,7 @@ impl Page {
         match self.tab {
             Some(Tab::Vacation | Tab::Forwarding) => self.filters.is_none(),
             Some(Tab::Senders) => self.rules.is_none(),
+            Some(Tab::Sharing) => self.sharing.is_none(),
             Some(Tab::Deleted) => self.undelete_days.is_none(),
             Some(Tab::Security) | None => false,
         }
@@ -108,6 +112,7 @@ impl Page {
             Action::Vacation => (Section::Vacation, self.filters.is_some()),
             Action::Forward => (Section::Forwarding, self.filters.is_some()),
             Action::SetRule | Action::RemoveRule => (Section::Rules, self.rules.is_some()),
+            Action::Delegate | Action::RevokeAccess => (Section::Sharing, self.sharing.is_some()),
             Action::FindDeleted | Action::Undelete => (Section::Deleted, self.undelete_days.is_some()),
             Action::ChangePassword => (Section::Password, true),
             Action::BeginSecondFactor
@@ -201,6 +206,8 @@ impl Owner {
             Action::Forward => Box::pin(self.set_forwarding(fields)).await,
             Action::SetRule => self.set_rule(fields).await,
             Action::RemoveRule => self.remove_rule(&fields.item).await,
+            Action::Delegate => Box::pin(self.delegate(fields)).await,
+            Action::RevokeAccess => Box::pin(self.revoke_access(&fields.item)).await,
             Action::Undelete => Box::pin(self.undelete(fields)).await,
             Action::ConfirmSecondFactor => Box::pin(self.confirm_second_factor(fields)).await,
             Action::RemoveSecondFactor => self.remove_second_factor().await,
@@ -234,10 +241,11 @@ impl Owner {
 
     async fn page(&self, notice: Option<Notice>, typed: Fields, found: Option<Found>) -> Page {
         let (context, account) = (&self.state.context, &self.account);
-        let (overview, filters, rules, sessions) = tokio::join!(
+        let (overview, filters, rules, sharing, sessions) = tokio::join!(
             in_time(Overview::read(context, self.user.account, account)),
             in_time(self.filter_forms(Some(&typed))),
             in_time(self.rule_rows()),
+            in_time(self.sharing_section()),
             in_time(self.session_rows()),
         );
         let recovery = in_time(self.recovery_section()).await;
@@ -262,6 +270,7 @@ impl Owner {
             overview,
             filters,
             rules,
+            sharing,
             undelete_days: Some(accounts::undelete_days(&self.policy)).filter(|days| has_undelete && *days > 0),
             found,
             password: match (

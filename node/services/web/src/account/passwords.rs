@@ -144,7 +144,7 @@ impl Owner {
         })
     }
 
-    fn end_of(&self, last_day: &str) -> Result<Option<u64>, Notice> {
+    pub(super) fn end_of(&self, last_day: &str) -> Result<Option<u64>, Notice> {
         match self.state.context.zone.end_of_day_ms(last_day) {
             _ if last_day.is_empty() => Ok(None),
             Some(end_ms) if end_ms > now_ms() => Ok(Some(end_ms)),

@@ -8,6 +8,7 @@ pub(super) enum Tab {
     Vacation,
     Forwarding,
     Senders,
+    Sharing,
     Deleted,
     Security,
 }
@@ -19,6 +20,7 @@ impl Tab {
             Self::Vacation => "vacation",
             Self::Forwarding => "forwarding",
             Self::Senders => "senders",
+            Self::Sharing => "sharing",
             Self::Deleted => "deleted",
             Self::Security => "security",
         }

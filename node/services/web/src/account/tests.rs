@@ -2,6 +2,7 @@
 
 mod password_reset;
 mod sessions;
+mod sharing;
 mod webmail;
 
 use std::net::IpAddr;

@@ -18,7 +18,7 @@ const SOURCES: &[(&str, &str, &[&str])] = &[
     (
         "cluster-directory",
         "",
-        &["front.rs", "histories.rs", "query", "testing.rs"],
+        &["front.rs", "histories.rs", "query", "share_watch.rs", "testing.rs"],
     ),
     // Commands call these two queries.
     ("cluster-directory", "query/resolve.rs", &[]),

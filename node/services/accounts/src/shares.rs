@@ -1,0 +1,154 @@
+//! Gives, lists and revokes access to a whole account, for administrators and for its owner.
+//!
+//! Invariants
+//! - Access ends with one command of the directory, whether or not the owner's group answers.
+//! - Grants of single folders and address books outlive their share, but never count again: a new share deletes them first.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use cluster_directory::{ChangeError, Directory, Read, RemoveShare, SetShare, Share, ShareSummary, Unavailable};
+use futures::{StreamExt, stream};
+use mail_model::{AccountId, Address, Grantee, Rights};
+use mailstore::front::Freshness;
+use mailstore::record::Collection;
+use mailstore::{Account, Mailstore, StoreError};
+use node_base::clock::now_ms;
+use tokio::time::{Instant, timeout, timeout_at};
+
+use crate::limits::{GRANTS_READ_CONCURRENCY, GRANTS_TIMEOUT};
+
+/// Why access was not given.
+#[derive(Debug, thiserror::Error)]
+pub enum ShareError {
+    /// The directory refuses, or cannot be reached.
+    #[error(transparent)]
+    Change(#[from] ChangeError),
+    /// The directory cannot be read. Nothing was changed.
+    #[error(transparent)]
+    Unavailable(#[from] Unavailable),
+    /// The owner's group cannot be reached. No access was given.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+/// The grant of one folder or address book.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NamedGrant {
+    /// The folder or address book.
+    pub collection: Collection,
+    /// The name of the folder, or the title of the book.
+    pub name: String,
+    /// The rights.
+    pub rights: Rights,
+}
+
+/// A share with the grants that depend on it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListedShare {
+    /// The share.
+    pub summary: ShareSummary,
+    /// The grants. `None` if the owner's group does not answer.
+    pub grants: Option<Vec<NamedGrant>>,
+}
+
+impl ListedShare {
+    /// Whether the share deserves a line beside those of its grants.
+    #[must_use]
+    pub fn has_own_line(&self) -> bool {
+        !self.summary.share.is_only_for_grants() || self.grants.is_none()
+    }
+}
+
+/// Stores `share` for `grantee`. `owner` is the owner's own handle.
+///
+/// # Errors
+/// See [`ShareError`].
+pub async fn give(directory: &Directory, owner: &Account, grantee: Grantee, share: Share) -> Result<(), ShareError> {
+    let existing = directory.share(owner.id(), grantee, Read::Fresh).await?;
+    if existing.is_none_or(|existing| existing.is_expired(now_ms())) {
+        owner.remove_grants_of(grantee).await?;
+    }
+    let command = SetShare {
+        owner: owner.id(),
+        grantee,
+        share,
+        keeps_existing: false,
+    };
+    directory.change(command).await?;
+    Ok(())
+}
+
+/// Ends all access of `grantee` to the account of `owner`.
+///
+/// # Errors
+/// When the directory refuses, or cannot be reached.
+pub async fn revoke(directory: &Directory, owner: &Account, grantee: Grantee) -> Result<(), ChangeError> {
+    let command = RemoveShare {
+        owner: owner.id(),
+        grantee,
+        keeps_rights: false,
+    };
+    directory.change(command).await?;
+    if !matches!(
+        timeout(GRANTS_TIMEOUT, owner.remove_grants_of(grantee)).await,
+        Ok(Ok(_))
+    ) {
+        tracing::debug!(account = %owner.id(), "failed to delete the grants of a revoked share, which no longer count");
+    }
+    Ok(())
+}
+
+/// Adds their grants to shares, which keep their order.
+pub async fn with_grants(directory: &Directory, store: &Mailstore, shares: Vec<ShareSummary>) -> Vec<ListedShare> {
+    let deadline = Instant::now() + GRANTS_TIMEOUT;
+    let owners = BTreeSet::from_iter(shares.iter().map(|summary| summary.owner));
+    let reads = Vec::from_iter(owners.into_iter().map(|owner| async move {
+        let found = timeout_at(deadline, Box::pin(grants_by_grantee(directory, store, owner))).await;
+        (owner, found.ok().flatten())
+    }));
+    let mut grants: BTreeMap<_, _> = stream::iter(reads)
+        .buffer_unordered(GRANTS_READ_CONCURRENCY)
+        .collect()
+        .await;
+    let listed = |summary: ShareSummary| {
+        let of_owner = grants.get_mut(&summary.owner).and_then(Option::as_mut);
+        ListedShare {
+            grants: of_owner.map(|grants| grants.remove(&summary.grantee).unwrap_or_default()),
+            summary,
+        }
+    };
+    shares.into_iter().map(listed).collect()
+}
+
+/// The primary addresses of the owners whose grants are missing.
+#[must_use]
+pub fn unavailable_owners(shares: &[ListedShare]) -> BTreeSet<&Address> {
+    let incomplete = shares.iter().filter(|listed| listed.grants.is_none());
+    incomplete.map(|listed| &listed.summary.owner_address).collect()
+}
+
+async fn grants_by_grantee(
+    directory: &Directory,
+    store: &Mailstore,
+    owner: AccountId,
+) -> Option<BTreeMap<Grantee, Vec<NamedGrant>>> {
+    let account = store.account(owner, directory.account(owner, Read::Local).await.ok()??.group);
+    let stored = account.all_stored_grants(Freshness::Latest).await.ok()?;
+    let mut found = BTreeMap::<Grantee, Vec<NamedGrant>>::new();
+    if stored.is_empty() {
+        return Some(found);
+    }
+    let mailboxes = account.list(Freshness::Seen).await.ok()?.mailboxes;
+    let books = account.contacts(Freshness::Seen).await.ok()?.books;
+    let folders = (mailboxes.into_iter()).map(|info| (Collection::from(info.id), info.name.to_string()));
+    for (collection, name) in folders.chain(books.into_iter().map(|book| (book.id.into(), book.settings.title))) {
+        for (grantee, rights) in stored.get(&collection).into_iter().flatten() {
+            found.entry(*grantee).or_default().push(NamedGrant {
+                collection,
+                name: name.clone(),
+                rights: *rights,
+            });
+        }
+    }
+    Some(found)
+}

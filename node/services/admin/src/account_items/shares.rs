@@ -1,0 +1,210 @@
+//! Who has access to an account, and the accounts that a person has access to.
+
+use accounts::shares::{ListedShare, give, revoke, unavailable_owners};
+use admin_api::{GranteeName, ShareRow};
+use async_trait::async_trait;
+use cluster_directory::{Read, SetShare, Share, ShareSummary};
+use mail_model::{Grantee, Rights, SendRight};
+use node_base::clock::now_ms;
+
+use super::kind::{Event, Item, ItemKind, Person, Step, Successor, shell_word};
+use crate::CallContext;
+use crate::failure::ApiError;
+use crate::limits::SHARE_END_BACKDATING_MS;
+use crate::shares::rows::{self, grantee_name};
+
+pub(super) struct GivenShares;
+
+#[async_trait]
+impl ItemKind for GivenShares {
+    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
+        let rows = complete_rows(node, &rows::given(node, person.id).await?)?;
+        Ok(Vec::from_iter(
+            rows.iter().map(|row| Item::new(&row.grantee, row.describe())),
+        ))
+    }
+
+    async fn plan<'a>(
+        &self,
+        node: &'a CallContext,
+        person: &'a Person,
+        event: &'a Event,
+    ) -> Result<Vec<Step<'a>>, ApiError> {
+        let shares = || node.directory.given_shares(person.id, Read::Fresh);
+        let mut steps = Vec::new();
+        match event {
+            Event::Leave { successor, .. } => {
+                let mut shares = shares().await?;
+                if let Some(successor) = successor {
+                    let position = shares
+                        .iter()
+                        .position(|it| it.grantee == Grantee::Account(successor.person.id));
+                    let before = position.map(|index| shares.remove(index).share);
+                    steps.extend(hand_over(node, person, successor, before));
+                }
+                steps.extend(shares.iter().filter_map(|summary| leave(node, person, summary)));
+            }
+            Event::Secure { .. } => steps.extend(shares().await?.iter().filter_map(|summary| secure(node, summary))),
+            Event::Remove => {
+                let text = |summary: &ShareSummary| {
+                    format!(
+                        "end the access of {}; a restore does not bring it back",
+                        grantee_name(summary)
+                    )
+                };
+                steps.extend(shares().await?.iter().map(text).map(Step::implied));
+            }
+            Event::Rename { .. } | Event::Erase => {}
+        }
+        Ok(steps)
+    }
+}
+
+/// What the person has delegated ends with them. What an administrator has given stays.
+fn leave<'a>(node: &'a CallContext, person: &Person, summary: &ShareSummary) -> Option<Step<'a>> {
+    let (name, grantee, mail) = (grantee_name(summary), summary.grantee, person.mail(node));
+    if summary.share.set_by.is_none() {
+        let text = format!("{name} keeps the access that an administrator has given");
+        return (!summary.share.is_expired(now_ms())).then(|| Step::review(text));
+    }
+    Some(Step::change(format!("end the access of {name}"), async move {
+        Ok(revoke(&node.directory, &mail, grantee).await?)
+    }))
+}
+
+fn hand_over<'a>(
+    node: &'a CallContext,
+    person: &Person,
+    successor: &Successor,
+    before: Option<Share>,
+) -> Option<Step<'a>> {
+    let (name, grantee, mail) = (
+        successor.person.address(),
+        Grantee::Account(successor.person.id),
+        person.mail(node),
+    );
+    if successor.person.id == person.id || !successor.person.account.kind.is_person() {
+        return Some(Step::blocker(format!(
+            "the mailbox can be handed over only to another person, not to {name}"
+        )));
+    }
+    if !successor.person.account.allows_sessions(now_ms()) {
+        return Some(Step::blocker(format!(
+            "{name} cannot log in, and so could not open the mailbox"
+        )));
+    }
+    let share = Share {
+        rights: Rights::PRESET_WRITE,
+        send: SendRight::None,
+        expires_ms: successor.expires_ms,
+        set_by: None,
+    };
+    let until = share
+        .expires_ms
+        .map(|end_ms| format!(" until {}", node.delivery.zone.day_ending_at(end_ms)));
+    let text = format!("hand the mailbox over to {name}{}", until.unwrap_or_default());
+    (before != Some(share)).then(|| {
+        Step::change(
+            text,
+            async move { Ok(give(&node.directory, &mail, grantee, share).await?) },
+        )
+    })
+}
+
+/// Lets a share expire that a thief may have made. An administrator can extend it again.
+fn secure<'a>(node: &'a CallContext, summary: &ShareSummary) -> Option<Step<'a>> {
+    let (name, address) = (grantee_name(summary), shell_word(&summary.owner_address));
+    if summary.share.is_expired(now_ms()) {
+        return None;
+    }
+    if summary.share.set_by.is_none() {
+        return Some(Step::review(format!(
+            "{name} has access from an administrator; holdfast shared show {address} lists any folders that were added"
+        )));
+    }
+    let argument = match &name {
+        GranteeName::Account(address) => shell_word(address),
+        GranteeName::Team(team) => format!("--team {}", shell_word(team)),
+        GranteeName::Everyone => "--everyone".to_owned(),
+    };
+    let command = SetShare {
+        owner: summary.owner,
+        grantee: summary.grantee,
+        share: Share {
+            // A node whose clock is behind must see it as expired, too.
+            expires_ms: Some(now_ms().saturating_sub(SHARE_END_BACKDATING_MS)),
+            ..summary.share
+        },
+        keeps_existing: false,
+    };
+    let text =
+        format!("suspend the access of {name}; holdfast shared grant {address} {argument} --until none resumes it");
+    Some(Step::command(text, node, command))
+}
+
+pub(super) struct ReceivedShares;
+
+#[async_trait]
+impl ItemKind for ReceivedShares {
+    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
+        if !person.account.kind.is_person() {
+            return Ok(Vec::new());
+        }
+        let item = |row: &ShareRow| match row.grantee {
+            GranteeName::Account(_) => Item::new(&row.owner, row.describe()),
+            _ => Item::new(&row.owner, format!("{}, through {}", row.describe(), row.grantee)),
+        };
+        let rows = complete_rows(node, &rows::received(node, person.id).await?)?;
+        Ok(rows.iter().map(item).collect())
+    }
+
+    async fn plan<'a>(
+        &self,
+        node: &'a CallContext,
+        person: &'a Person,
+        event: &'a Event,
+    ) -> Result<Vec<Step<'a>>, ApiError> {
+        let grantee = Grantee::Account(person.id);
+        let shares = || node.directory.received_shares(grantee, Read::Fresh);
+        let mut steps = Vec::new();
+        match event {
+            Event::Leave { .. } | Event::Remove => {
+                for summary in shares().await?.into_iter().filter(|summary| summary.grantee == grantee) {
+                    let text = format!("end the access to {}", summary.owner_address);
+                    steps.push(Step::change(text, async move {
+                        let Some(account) = node.directory.account(summary.owner, Read::Local).await? else {
+                            return Ok(());
+                        };
+                        let mail = node.store.account(summary.owner, account.group);
+                        Ok(revoke(&node.directory, &mail, grantee).await?)
+                    }));
+                }
+            }
+            Event::Secure { .. } => steps.extend(shares().await?.iter().filter_map(exposure)),
+            Event::Rename { .. } | Event::Erase => {}
+        }
+        Ok(steps)
+    }
+}
+
+/// What the thief could do in another account. What everyone may read is left out.
+fn exposure<'a>(summary: &ShareSummary) -> Option<Step<'a>> {
+    let (share, owner) = (summary.share, shell_word(&summary.owner_address));
+    if share.rights.contains(Rights::ADMINISTER) && !share.is_expired(now_ms()) {
+        return Some(Step::review(format!(
+            "the thief could change the filters of {owner} and who has access to it: see holdfast account show {owner}"
+        )));
+    }
+    let is_exposed = summary.grantee != Grantee::Everyone && !share.is_expired(now_ms());
+    is_exposed.then(|| Step::review(format!("the thief had access to {owner}, too")))
+}
+
+/// Fails if the folders of some account are missing.
+fn complete_rows(node: &CallContext, shares: &[ListedShare]) -> Result<Vec<ShareRow>, ApiError> {
+    match unavailable_owners(shares).first() {
+        Some(owner) => Err(ApiError::unavailable(format_args!(
+            "the group of {owner} does not answer"
+        ))),
+        None => Ok(shares.iter().flat_map(|listed| rows::of_share(node, listed)).collect()),
+    }
+}

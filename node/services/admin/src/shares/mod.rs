@@ -1,0 +1,149 @@
+//! Creates, lists and converts shared accounts. `access` gives and revokes access, and `rows` shows it.
+
+pub(crate) mod access;
+pub(crate) mod rows;
+
+use admin_api::{
+    AccessChanged, AccountCreated, AccountDetails, AccountSettings, AddSharedAccount, ConvertAccount, GranteeName,
+    ListSharedAccounts, Page, SharedAccountRow,
+};
+use cluster_directory::{AccountState, AccountSummary, NewAccount, Read, Share};
+use mail_model::{AccountId, Grantee, Rights, SendRight};
+use node_base::clock::now_ms;
+
+use crate::accounts::{find_person, set_store_quota};
+use crate::failure::{ApiError, new_address};
+use crate::persons::Difference;
+use crate::{CallContext, domain_limits};
+
+/// The account becomes active last, so a repeated call finds it unfinished and does the rest.
+pub(super) async fn add(node: CallContext, call: AddSharedAccount) -> Result<AccountCreated, ApiError> {
+    let (directory, address) = (&node.directory, new_address(&call.address)?);
+    let share = Share {
+        rights: call.rights.unwrap_or(Rights::PRESET_WRITE),
+        send: call.send.unwrap_or(SendRight::As),
+        ..Share::default()
+    };
+    access::ensure_useful(&share)?;
+    let mut grantees = Vec::new();
+    for member in &call.members {
+        grantees.push(access::find_grantee(&node, member).await?);
+    }
+    let settings = AccountSettings {
+        name: call.name,
+        ..AccountSettings::default()
+    };
+    let naming = Difference::between(&node.delivery.zone, &AccountDetails::default(), &settings)?;
+    let admission = domain_limits::admit(&node, &address, call.quota_bytes).await?;
+    let quota_bytes = admission.quota_bytes;
+    let command = cluster_directory::AddSharedAccount { address, quota_bytes };
+    let NewAccount { account, group, .. } = directory.add_account(command).await?;
+    if naming.person.is_some() {
+        directory.change(naming.to_command(account)).await?;
+    }
+    set_members(&node, account, &grantees, share).await?;
+    accounts::activate(directory, &node.store, account, group, quota_bytes).await?;
+    // A concurrent policy change skips accounts that are still being created.
+    if let Err(error) = set_store_quota(directory, &node.store, account).await {
+        tracing::warn!(%account, %error, "failed to apply the current quota policy to a new account");
+    }
+    tracing::info!(%account, %group, "shared account created");
+    Ok(AccountCreated {
+        account: account.0,
+        group: group.0,
+    })
+}
+
+/// Also removes the members of an interrupted attempt that this call does not name.
+async fn set_members(node: &CallContext, owner: AccountId, grantees: &[Grantee], share: Share) -> Result<(), ApiError> {
+    for earlier in node.directory.given_shares(owner, Read::Fresh).await? {
+        if !grantees.contains(&earlier.grantee) {
+            let command = cluster_directory::RemoveShare {
+                owner,
+                grantee: earlier.grantee,
+                keeps_rights: false,
+            };
+            node.directory.change(command).await?;
+        }
+    }
+    for grantee in grantees {
+        let command = cluster_directory::SetShare {
+            owner,
+            grantee: *grantee,
+            share,
+            keeps_existing: false,
+        };
+        node.directory.change(command).await?;
+    }
+    Ok(())
+}
+
+/// Reads on past the directory's pages without a shared account, because an empty page would end the caller's list.
+pub(super) async fn list(node: CallContext, call: ListSharedAccounts) -> Result<Page<SharedAccountRow>, ApiError> {
+    let (mut after, mut read, mut rows) = (call.after.map(AccountId), Read::Fresh, Vec::new());
+    loop {
+        let page = node.directory.accounts(after, read).await?;
+        (after, read) = (page.rows.last().map(|last| last.account), Read::Local);
+        for summary in page.rows {
+            if summary.kind.is_shared() && node.view.has_addresses(&summary.addresses) {
+                rows.push(row(&node, summary).await?);
+            }
+        }
+        if !rows.is_empty() || !page.has_more {
+            let more = page.has_more;
+            return Ok(Page { rows, more });
+        }
+    }
+}
+
+async fn row(node: &CallContext, summary: AccountSummary) -> Result<SharedAccountRow, ApiError> {
+    Ok(SharedAccountRow {
+        account: summary.account.0,
+        address: summary.addresses.first().map(ToString::to_string).unwrap_or_default(),
+        members: members(node, summary.account).await?,
+        name: summary.person.map(|person| person.name).filter(|name| !name.is_empty()),
+        state: summary.state.to_string(),
+    })
+}
+
+async fn members(node: &CallContext, owner: AccountId) -> Result<Vec<GranteeName>, ApiError> {
+    let shares = node.directory.given_shares(owner, Read::Local).await?;
+    let current = shares.iter().filter(|summary| !summary.share.is_expired(now_ms()));
+    Ok(current.map(rows::grantee_name).collect())
+}
+
+pub(super) async fn convert(node: CallContext, call: ConvertAccount) -> Result<AccessChanged, ApiError> {
+    let (account, record) = find_person(&node, &call.address).await?;
+    let (address, is_shared) = (&call.address, call.is_shared);
+    let command = cluster_directory::ConvertAccount { account, is_shared };
+    node.directory.change(command).await?;
+    tracing::info!(%account, is_shared, "account converted");
+    let members = Vec::from_iter(members(&node, account).await?.iter().map(ToString::to_string));
+    let mut warnings = Vec::new();
+    if record.state == AccountState::Disabled {
+        warnings.push(format!(
+            "nobody can open it until you run holdfast account enable {address}"
+        ));
+    }
+    if record.source.is_some() && is_shared {
+        warnings.push("it is no longer copied from the LDAP source: remove the person or the address there".to_owned());
+    }
+    if record.kind.is_shared() && !is_shared {
+        warnings.push(format!(
+            "nobody can log in until you run holdfast account passwd {address}"
+        ));
+    }
+    if record.kind.is_person() && is_shared {
+        warnings.push(format!(
+            "its filters, forwarding, automatic reply and teams stay: holdfast account show {address} lists them"
+        ));
+    }
+    if !members.is_empty() {
+        warnings.push(format!("these keep their access: {}", members.join(", ")));
+    } else if is_shared {
+        warnings.push(format!(
+            "nobody has access yet: holdfast shared grant {address} gives it"
+        ));
+    }
+    Ok(AccessChanged { warnings })
+}

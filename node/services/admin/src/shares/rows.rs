@@ -1,0 +1,92 @@
+//! Shows who has access to an account, and what a person has access to.
+
+use accounts::shares::{ListedShare, NamedGrant, unavailable_owners, with_grants};
+use admin_api::{CollectionName, GetShares, GranteeName, ShareRow, SharesReport};
+use cluster_directory::{Read, ShareSummary};
+use mail_model::{AccountId, Grantee, SendRight};
+use mailstore::record::Collection;
+use node_base::clock::now_ms;
+
+use crate::CallContext;
+use crate::accounts::find_person;
+use crate::failure::ApiError;
+
+pub(crate) async fn show(node: CallContext, call: GetShares) -> Result<SharesReport, ApiError> {
+    let (id, account) = find_person(&node, &call.address).await?;
+    let given = given(&node, id).await?;
+    let received = match account.kind.is_person() {
+        true => received(&node, id).await?,
+        false => Vec::new(),
+    };
+    let unavailable = &unavailable_owners(&given) | &unavailable_owners(&received);
+    Ok(SharesReport {
+        address: account.primary().map(ToString::to_string).unwrap_or_default(),
+        is_shared: account.kind.is_shared(),
+        given: given.iter().flat_map(|listed| of_share(&node, listed)).collect(),
+        received: received.iter().flat_map(|listed| of_share(&node, listed)).collect(),
+        unavailable: unavailable.into_iter().map(ToString::to_string).collect(),
+    })
+}
+
+pub(crate) async fn given(node: &CallContext, owner: AccountId) -> Result<Vec<ListedShare>, ApiError> {
+    let shares = node.directory.given_shares(owner, Read::Fresh).await?;
+    Ok(with_grants(&node.directory, &node.store, shares).await)
+}
+
+/// The folders of an account outside the caller's domains are not shown.
+pub(crate) async fn received(node: &CallContext, person: AccountId) -> Result<Vec<ListedShare>, ApiError> {
+    let (mut visible, mut others) = (Vec::new(), Vec::new());
+    for summary in node
+        .directory
+        .received_shares(Grantee::Account(person), Read::Fresh)
+        .await?
+    {
+        match node.view.has_account(&node.directory, summary.owner).await? {
+            true => visible.push(summary),
+            false => others.push(summary),
+        }
+    }
+    let mut listed = with_grants(&node.directory, &node.store, visible).await;
+    listed.extend(others.into_iter().map(|summary| ListedShare {
+        summary,
+        grants: Some(Vec::new()),
+    }));
+    Ok(listed)
+}
+
+pub(crate) fn grantee_name(summary: &ShareSummary) -> GranteeName {
+    let name = summary.grantee_name.clone();
+    match summary.grantee {
+        Grantee::Account(_) => GranteeName::Account(name),
+        Grantee::Team(_) => GranteeName::Team(name),
+        Grantee::Everyone => GranteeName::Everyone,
+    }
+}
+
+/// The row of a share, and one for each of its grants.
+pub(crate) fn of_share(node: &CallContext, listed: &ListedShare) -> Vec<ShareRow> {
+    let (summary, share) = (&listed.summary, listed.summary.share);
+    let whole = ShareRow {
+        owner: summary.owner_address.to_string(),
+        grantee: grantee_name(summary),
+        collection: None,
+        rights: share.rights,
+        send: share.send,
+        end_date: share.expires_ms.map(|end_ms| node.delivery.zone.day_ending_at(end_ms)),
+        is_expired: share.is_expired(now_ms()),
+    };
+    let part = |grant: &NamedGrant| ShareRow {
+        collection: Some(match grant.collection {
+            Collection::Mailbox(_) => CollectionName::Folder(grant.name.clone()),
+            Collection::Book(_) => CollectionName::Book(grant.name.clone()),
+        }),
+        rights: grant.rights,
+        send: SendRight::None,
+        ..whole.clone()
+    };
+    let own_line = listed.has_own_line().then(|| whole.clone());
+    own_line
+        .into_iter()
+        .chain(listed.grants.iter().flatten().map(part))
+        .collect()
+}

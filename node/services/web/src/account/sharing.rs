@@ -1,0 +1,173 @@
+//! Who has access to the owner's account, and which accounts the owner has access to.
+
+use accounts::shares::{self, ListedShare, NamedGrant, ShareError};
+use cluster_config::text::trimmed;
+use cluster_directory::{ChangeError, Read, Share, Standing};
+use delivery::security_notice::SecurityChange;
+use mail_model::{AccountId, Address, Grantee, Level, Rights, SendRight};
+use mailstore::record::Collection;
+use node_base::clock::now_ms;
+use tokio::time::timeout;
+
+use super::form::Fields;
+use super::notice::{Notice, Outcome};
+use super::owner::Owner;
+use crate::limits::ACCOUNT_CHANGE_TIMEOUT;
+
+pub(super) struct SharingSection {
+    pub(super) given: Vec<GivenRow>,
+    pub(super) received: Vec<ReceivedRow>,
+}
+
+/// One person or team with access to the account.
+pub(super) struct GivenRow {
+    /// Identifies the grantee in the form that revokes.
+    pub(super) key: String,
+    pub(super) name: String,
+    pub(super) lines: Vec<String>,
+    /// The last day, and whether it has passed.
+    pub(super) end: Option<(String, bool)>,
+}
+
+/// One other account that the owner can open.
+pub(super) struct ReceivedRow {
+    pub(super) address: String,
+    pub(super) lines: Vec<String>,
+    /// The name with which a mail client opens it as an account of its own.
+    pub(super) login_name: Option<String>,
+}
+
+fn key_of(grantee: Grantee) -> String {
+    match grantee {
+        Grantee::Account(id) => format!("account-{id}"),
+        Grantee::Team(uuid) => format!("team-{:032x}", u128::from_be_bytes(uuid)),
+        Grantee::Everyone => "everyone".to_owned(),
+    }
+}
+
+fn describe_rights(rights: Rights) -> String {
+    rights
+        .preset()
+        .map_or_else(|| format!("rights {rights}"), str::to_owned)
+}
+
+fn describe(rights: Rights, send: SendRight) -> Vec<String> {
+    let whole = (!rights.is_empty()).then(|| format!("All mail and contacts: {}", describe_rights(rights)));
+    let sending = match send {
+        SendRight::None => None,
+        SendRight::OnBehalf => Some("Send on behalf of the account".to_owned()),
+        SendRight::As => Some("Send as the account".to_owned()),
+    };
+    whole.into_iter().chain(sending).collect()
+}
+
+fn describe_grant(grant: &NamedGrant) -> String {
+    let kind = match grant.collection {
+        Collection::Mailbox(_) => "Folder",
+        Collection::Book(_) => "Address book",
+    };
+    format!("{kind} {}: {}", grant.name, describe_rights(grant.rights))
+}
+
+impl Owner {
+    /// Returns `None` if the directory does not answer, or has no shares yet.
+    pub(super) async fn sharing_section(&self) -> Option<SharingSection> {
+        self.require_level(Level::SHARING).ok()?;
+        let (context, person) = (&self.state.context, self.user.account);
+        let given = context.directory.given_shares(person, Read::Local).await.ok()?;
+        let given = shares::with_grants(&context.directory, &context.store, given).await;
+        let received = context.directory.standings(person, now_ms(), Read::Local).await.ok()?;
+        Some(SharingSection {
+            given: given.iter().filter_map(|listed| self.given_row(listed)).collect(),
+            received: received.iter().map(|standing| self.received_row(standing)).collect(),
+        })
+    }
+
+    /// Returns `None` for a share that gives nothing.
+    fn given_row(&self, ListedShare { summary, grants }: &ListedShare) -> Option<GivenRow> {
+        let (share, zone) = (summary.share, &self.state.context.zone);
+        let mut lines = describe(share.rights, share.send);
+        match grants {
+            Some(grants) => lines.extend(grants.iter().map(describe_grant)),
+            None => lines.push("Single folders cannot be shown at the moment".to_owned()),
+        }
+        (!lines.is_empty()).then(|| GivenRow {
+            key: key_of(summary.grantee),
+            name: match summary.grantee {
+                Grantee::Account(_) => summary.grantee_name.clone(),
+                Grantee::Team(_) => format!("Team {}", summary.grantee_name),
+                Grantee::Everyone => "Everyone".to_owned(),
+            },
+            lines,
+            end: (share.expires_ms).map(|end_ms| (zone.day_ending_at(end_ms), share.is_expired(now_ms()))),
+        })
+    }
+
+    fn received_row(&self, standing: &Standing) -> ReceivedRow {
+        let mut lines = describe(standing.rights, standing.send);
+        if lines.is_empty() {
+            lines.push("Single folders or address books".to_owned());
+        }
+        let is_readable = standing.rights.contains(Rights::PRESET_READ);
+        ReceivedRow {
+            address: standing.address.to_string(),
+            lines,
+            login_name: is_readable.then(|| format!("{}*{}", standing.address, self.user.address)),
+        }
+    }
+
+    /// Gives a person access to the whole account, in place of any earlier delegation to them.
+    pub(super) async fn delegate(&self, fields: &Fields) -> Outcome {
+        self.require_level(Level::SHARING)?;
+        let rights = fields.rights.parse::<Rights>();
+        let share = Share {
+            rights: rights.map_err(|_| Notice::refused("Choose what this person may do."))?,
+            send: fields.send,
+            expires_ms: self.end_of(trimmed(&fields.last_day))?,
+            set_by: Some(self.user.account),
+        };
+        if share.is_only_for_grants() {
+            return Err(Notice::refused("Allow this person to read or to send."));
+        }
+        let (id, address) = self.find_delegate(trimmed(&fields.delegate)).await?;
+        let mail = self.mail_account();
+        let giving = shares::give(&self.state.context.directory, &mail, Grantee::Account(id), share);
+        let outcome = match timeout(ACCOUNT_CHANGE_TIMEOUT, Box::pin(giving)).await {
+            Ok(Ok(())) => Some(Ok(())),
+            Ok(Err(ShareError::Change(error))) => Some(Err(error)),
+            Ok(Err(ShareError::Unavailable(_) | ShareError::Store(_))) => return Err(Notice::busy()),
+            Err(_) => None,
+        };
+        self.conclude(outcome, "access given by its owner", Some(&address))?;
+        self.report(SecurityChange::Delegation(address.clone())).await;
+        Ok(Notice::done(format!("{address} has access to your account now.")))
+    }
+
+    /// The person who has this address or alias, and their primary address.
+    async fn find_delegate(&self, text: &str) -> Result<(AccountId, String), Notice> {
+        let directory = &self.state.context.directory;
+        let unknown = || Notice::refused("No person here has this address.");
+        let address = Address::new(text).map_err(|_| unknown())?;
+        let holder = directory.holder_of(&address, Read::Local).await;
+        let id = holder.map_err(|_| Notice::busy())?.ok_or_else(unknown)?;
+        if id == self.user.account {
+            return Err(Notice::refused("This is your own address."));
+        }
+        let account = directory.account(id, Read::Local).await.map_err(|_| Notice::busy())?;
+        let person = account.filter(|account| account.kind.is_person()).ok_or_else(unknown)?;
+        Ok((id, person.primary().unwrap_or(&address).to_string()))
+    }
+
+    /// Ends all access of the grantee with this [`GivenRow::key`].
+    pub(super) async fn revoke_access(&self, key: &str) -> Outcome {
+        let (directory, mail) = (&self.state.context.directory, self.mail_account());
+        let given = directory.given_shares(self.user.account, Read::Local).await;
+        let mut given = given.map_err(|_| Notice::busy())?.into_iter();
+        let summary = given.find(|summary| key_of(summary.grantee) == key);
+        let summary = summary.ok_or_else(|| Notice::refused("This access is gone already."))?;
+        let revoking = Box::pin(shares::revoke(directory, &mail, summary.grantee));
+        let outcome: Option<Result<(), ChangeError>> = timeout(ACCOUNT_CHANGE_TIMEOUT, revoking).await.ok();
+        self.conclude(outcome, "access revoked by its owner", Some(key))?;
+        Ok(Notice::done("The access has ended."))
+    }
+}
