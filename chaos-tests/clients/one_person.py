@@ -106,6 +106,7 @@ def give_by_tool(demo: Demo, work: Path) -> None:
         f"alias add both@demo.test {ANN} {BOB}",
         f"alias add @demo.test {ANN}",
         f"policy set --postmaster {ANN}",
+        f"role add auditor {ANN}",
         "team add lab",
         f"team member add lab {ANN} {BOB}",
         f"mailing-list add {LIST} --owner {ANN}",
@@ -268,6 +269,7 @@ def leave(demo: Demo) -> None:
     assert {"alias", "admin_forwarding"} <= kinds_with(report, "review"), report
     items = items_of(demo, NEW)
     assert not kinds_in(items) & {"team", "send_as", "list_role", "ssh_key"} and "lock" in items["login"], items
+    assert not items["role"], items
     assert BOB in items["admin_forwarding"] and "admin@example.net" not in items["admin_forwarding"], items
     assert items["given_share"] == {BOB: "write"} and not items["received_share"], items
     assert can_open(demo, NEW, BOB) and not can_open(demo, NEW, CID)

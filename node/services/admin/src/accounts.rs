@@ -177,7 +177,7 @@ pub(super) async fn set_store_quota(
 pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
     let directory = &node.directory;
     let address = address(text)?;
-    let not_found = || ApiError::refused(format_args!("no account has the address {address}"));
+    let not_found = || ApiError::not_found(format_args!("no account has the address {address}"));
     let owner = if node.checked.allows_any_account {
         directory.account_of(&address, Read::Fresh).await?
     } else {
@@ -186,7 +186,7 @@ pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, A
     let Some(id) = owner else {
         // People give the help desk the address that they use, which may be an alias or have a tag.
         return Err(match Box::pin(holder_address(node, &address)).await {
-            Some(own) => ApiError::refused(format_args!("{}, but it leads to the account {own}", not_found())),
+            Some(own) => ApiError::not_found(format_args!("{}, but it leads to the account {own}", not_found())),
             None => not_found(),
         });
     };

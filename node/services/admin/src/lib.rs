@@ -87,6 +87,10 @@ mod special_use;
 mod statistics;
 mod team_members;
 mod teams;
+#[cfg(test)]
+mod testing;
+#[cfg(test)]
+mod tests;
 mod trace;
 mod transfer;
 mod upgrade;

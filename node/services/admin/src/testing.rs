@@ -1,0 +1,311 @@
+//! A dispatcher on the node in memory.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use account_move::Mover;
+use admin_api::{AddDomain, AssignRole, Call, NodeReport, NodeSettings, Role, RoleHolder, Scope};
+use cluster_config::demo::{self, DemoShape};
+use cluster_config::tls::{self, Credentials};
+use cluster_config::{
+    BootstrapGroup, BootstrapPlan, ClusterConfig, Inventory, Listener, NodePlan, ShelfPlan, SyntaxChecks,
+};
+use cluster_directory::{AddAccount, NewAccount};
+use indexer::Indexer;
+use list_server::Lists;
+use mail_model::{AccountId, Address, ClusterId, Level, NodeId, ReplicaId, ShelfId};
+use mailbox::{Index, MailLayer};
+use membership::capacity::Meter;
+use membership::cluster_reports::ClusterReports;
+use membership::context::{NodeContext, ReportFn};
+use membership::keys::OwnKey;
+use membership::machines::Machines;
+use membership::node_calls::NodeCalls;
+use membership::shelves::{ShelfContext, Shelves};
+use migration::{OldServerAccess, Verifications};
+use net::accept::Acceptor;
+use net::admission::{Admission, AdmissionLimits};
+use node_base::events::Journal;
+use node_testing::{OtherNode, TestNode, TestServices};
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
+use tempfile::TempDir;
+use tokio::net::TcpSocket;
+
+use crate::{AdminApi, AdminContext, Caller, Dispatcher, Identity, MoveAudit, PurgeJob, Startup};
+
+/// The node `n1` at the latest level, with the domain `demo.test` and no account.
+pub(crate) struct AdminNode {
+    pub(crate) dispatcher: Dispatcher,
+    pub(crate) node: TestNode,
+    /// The node `n2`, which shares the groups of `n1` and has a delivery log of its own.
+    pub(crate) second: Option<OtherNode>,
+    /// The admin ports at which nothing listens.
+    _closed_ports: Vec<TcpSocket>,
+    _dir: TempDir,
+}
+
+impl AdminNode {
+    pub(crate) async fn new() -> Self {
+        Box::pin(Self::start(1)).await
+    }
+
+    /// A cluster of three nodes: `n2` serves its admin port, and `n3` is not running.
+    pub(crate) async fn with_other_nodes() -> Self {
+        Box::pin(Self::start(3)).await
+    }
+
+    async fn start(nodes: u16) -> Self {
+        let (node, dir) = (
+            node_testing::node_at_latest_level(0).await,
+            tempfile::tempdir().unwrap(),
+        );
+        let mut ports = Vec::from_iter((0..nodes).map(|_| TcpSocket::new_v4().unwrap()));
+        let config = cluster_file(&dir, &ports);
+        issue_certificates(&config);
+        let (context, _) = admin_context(&node, &node.services, &config, 0);
+        let second = (nodes > 1).then(|| OtherNode::sharing_groups_with(&node));
+        if let Some(second) = &second {
+            let (context, credentials) = admin_context(&node, &second.services, &config, 1);
+            let tls = Arc::new(tls::admin_server_config(&credentials).unwrap());
+            let acceptor = Acceptor::tcp("admin", ports.remove(1).listen(16).unwrap(), node.stop.subscribe());
+            let admission = Admission::new(AdmissionLimits::admin());
+            tokio::spawn(Arc::new(AdminApi::new(context)).run(tls, admission, acceptor));
+        }
+        Self {
+            dispatcher: Dispatcher::new(Arc::new(context)),
+            node,
+            second,
+            _closed_ports: ports,
+            _dir: dir,
+        }
+    }
+
+    /// Makes a call with a certificate. It must succeed.
+    pub(crate) async fn call<C: Call>(&self, call: C) -> C::Reply {
+        let reply = self.dispatcher.call(&certificate(), &call).await;
+        reply.unwrap_or_else(|failure| panic!("{}: {}", C::PATH, failure.error))
+    }
+
+    pub(crate) async fn add_domain(&self, domain: &str, alias_of: Option<&str>) {
+        let (domain, alias_of) = (domain.to_owned(), alias_of.map(str::to_owned));
+        self.call(AddDomain { domain, alias_of }).await;
+    }
+
+    /// Creates an account without a password.
+    pub(crate) async fn account(&self, address: &str) -> AccountId {
+        let TestServices { directory, store, .. } = &*self.node.services;
+        let command = AddAccount {
+            address: Address::new(address).unwrap(),
+            credentials: Vec::new(),
+            quota_bytes: None,
+        };
+        let NewAccount { account, group, .. } = directory.add_account(command).await.unwrap();
+        Box::pin(accounts::activate(directory, store, account, group, None))
+            .await
+            .unwrap();
+        account
+    }
+
+    /// Creates an account with these roles, and returns its owner as a caller.
+    pub(crate) async fn person(&self, address: &str, roles: &[(Role, Scope)]) -> Caller {
+        let account = self.account(address).await.0;
+        for (role, scope) in roles.iter().cloned() {
+            let holder = RoleHolder::Account(address.to_owned());
+            self.call(AssignRole { holder, role, scope }).await;
+        }
+        Caller {
+            name: address.to_owned(),
+            identity: Identity::Person { account },
+            client: None,
+        }
+    }
+}
+
+pub(crate) fn certificate() -> Caller {
+    Caller::certificate("root".to_owned())
+}
+
+pub(crate) fn in_domain(name: &str) -> Scope {
+    Scope::Domains([name.to_owned()].into())
+}
+
+fn node_id(index: usize) -> NodeId {
+    NodeId([index as u8 + 1; 16])
+}
+
+/// Binds `ports`, and makes them the admin ports of the nodes.
+fn cluster_file(dir: &TempDir, ports: &[TcpSocket]) -> ClusterConfig {
+    let shape = DemoShape {
+        nodes: ports.len() as u16,
+        shelves: 1,
+        groups: node_testing::MAIL_GROUPS,
+        base_port: 20_000,
+    };
+    let text = demo::cluster_file(&shape).unwrap();
+    let mut config = ClusterConfig::parse(&dir.path().join("cluster.toml"), &text, SyntaxChecks::NONE).unwrap();
+    for (node, port) in config.nodes.iter_mut().zip(ports) {
+        port.bind(([127, 0, 0, 1], 0).into()).unwrap();
+        node.listeners.get_mut(&Listener::Admin).unwrap().port = port.local_addr().unwrap().port();
+    }
+    config
+}
+
+fn issue_certificates(config: &ClusterConfig) {
+    let mut params = CertificateParams::default();
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    let authority = CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap();
+    for (index, node) in config.nodes.iter().enumerate() {
+        let key = KeyPair::generate().unwrap();
+        let mut params = CertificateParams::new([tls::node_name(node_id(index))]).unwrap();
+        params.serial_number = Some(1_u64.into());
+        params
+            .distinguished_name
+            .push(rcgen::DnType::CommonName, node.name.as_str());
+        let files = [
+            ("node.pem", params.signed_by(&key, &authority).unwrap().pem()),
+            ("node.key", key.serialize_pem()),
+            (tls::AUTHORITY_FILE, authority.pem()),
+        ];
+        std::fs::create_dir_all(&node.state_dir).unwrap();
+        for (name, text) in files {
+            std::fs::write(node.state_dir.join(name), text).unwrap();
+        }
+    }
+}
+
+fn bootstrap_plan(config: &ClusterConfig) -> BootstrapPlan {
+    let node = |index: usize| NodePlan {
+        id: node_id(index),
+        name: config.nodes[index].name.to_string(),
+        shelves: vec![ShelfPlan {
+            id: ShelfId([index as u8 + 2; 16]),
+            name: "shelf1".to_owned(),
+            labels: Default::default(),
+        }],
+    };
+    let (nodes, mut next_replica) = (Vec::from_iter((0..config.nodes.len()).map(node)), ReplicaId(1));
+    let groups = BootstrapGroup::place(&nodes, node_testing::MAIL_GROUPS, 1, &mut next_replica);
+    let cluster = (ClusterId([3; 16]), &"demo".parse().unwrap());
+    BootstrapPlan::new(cluster, "sealed".to_owned(), nodes, groups, next_replica).unwrap()
+}
+
+fn node_context(node: &TestNode, config: &ClusterConfig, index: usize, credentials: &Credentials) -> NodeContext {
+    let (own, id, plan) = (&config.nodes[index], node_id(index), bootstrap_plan(config));
+    let (inventory, keys) = (Inventory::from_plan(&plan), credentials.known_keys().clone());
+    let machines = Arc::new(Machines::new(
+        id,
+        own.clone(),
+        Level::MAX_SUPPORTED,
+        &plan,
+        inventory,
+        keys,
+    ));
+    let (pool, journal) = (
+        shelf::SharedPool::new(1, 1 << 20).unwrap(),
+        Journal::open(&own.state_dir, id),
+    );
+    let shelves = Shelves::new(ShelfContext {
+        node: id,
+        node_name: own.name.to_string(),
+        pool: pool.clone(),
+        replicator: node.replicator.clone(),
+        journal: journal.clone(),
+        retire: Arc::new(|_| Box::pin(async { Ok(()) })),
+        full_percent: 99,
+        probation: Duration::ZERO,
+        copies: Vec::new().into(),
+    });
+    NodeContext {
+        plan,
+        id,
+        name: own.name.to_string(),
+        config: config.clone(),
+        started: Instant::now(),
+        names: machines.names.clone(),
+        machines,
+        shelves: Arc::new(shelves),
+        pool,
+        key: OwnKey::load(own.name.as_str(), &own.state_dir).unwrap(),
+        replicator: node.replicator.clone(),
+        journal,
+        directory_view: Default::default(),
+        nearly_full_shelves: Default::default(),
+        max_known_level: Level::MAX_SUPPORTED,
+        allowed_level: Default::default(),
+        stopping: node.stop.subscribe(),
+    }
+}
+
+fn admin_context(
+    node: &TestNode,
+    services: &TestServices,
+    config: &ClusterConfig,
+    index: usize,
+) -> (AdminContext, Credentials) {
+    let own = &config.nodes[index];
+    let credentials = Credentials::load(&own.node_certificate(), &own.authority()).unwrap();
+    let local = Arc::new(node_context(node, config, index, &credentials));
+    let (store, directory, name) = (&services.store, &services.directory, local.name.clone());
+    let calls = NodeCalls::new(&credentials, &local).unwrap();
+    let report: ReportFn = Arc::new(move || NodeReport {
+        node: name.clone(),
+        ..NodeReport::default()
+    });
+    let mover = || Mover::new(Arc::new(node.replicator.clone()), Arc::new(|_, _, _| {}));
+    let old_server = Arc::new(OldServerAccess::new(local.clone(), directory.clone()));
+    let context = AdminContext {
+        store: store.clone(),
+        directory: directory.clone(),
+        auth: services.auth.clone(),
+        access: services.session.access.clone(),
+        delivery: services.delivery.clone(),
+        lists: Lists::new(services.delivery.clone(), None),
+        mail: MailLayer {
+            zone: services.delivery.zone.clone(),
+            screening: services.screening.clone(),
+            budgets: services.budgets.clone(),
+            index: Index::default(),
+        },
+        move_audit: MoveAudit::new(mover()),
+        purge: PurgeJob::new(mover()),
+        backup: Default::default(),
+        restores: Arc::new(backup::Restores::new(
+            local.clone(),
+            calls.clone(),
+            own.state_dir.clone(),
+        )),
+        verifications: Verifications::new(old_server.clone()),
+        old_server,
+        ldap_source: None,
+        indexer: Arc::new(Indexer::new(
+            Index::default(),
+            store.clone(),
+            directory.clone(),
+            local.clone(),
+        )),
+        transfer_audits: Default::default(),
+        report: report.clone(),
+        meter: Meter {
+            reports: ClusterReports {
+                node: local.clone(),
+                local_report: report,
+                calls,
+            },
+            store: store.clone(),
+            directory: directory.clone(),
+        },
+        node_settings: NodeSettings {
+            node: local.name.clone(),
+            version: String::new(),
+            settings: Vec::new(),
+            limits: Vec::new(),
+        },
+        startup: Startup {
+            program: Default::default(),
+            config_text: String::new(),
+        },
+        restart: Arc::default(),
+        local,
+    };
+    (context, credentials)
+}

@@ -1,0 +1,57 @@
+//! Calls that a node passes on.
+
+use admin_api::{Call, FailureCode, FailureKind, GetNode, GetShelf, ListAccounts, RestartNode, Role, Scope};
+use serde_json::json;
+
+use super::log_delivery;
+use crate::forward::ForwardedCall;
+use crate::testing::{AdminNode, certificate, in_domain};
+
+#[tokio::test]
+async fn call_to_each_node_names_the_node_that_does_not_answer() {
+    let admin = AdminNode::with_other_nodes().await;
+    let operator = admin.person("op@demo.test", &[(Role::Operator, Scope::Cluster)]).await;
+    let answers = admin.dispatcher.call_each(&operator, &GetNode {}).await.unwrap();
+    let replies = Vec::from_iter(answers.replies.iter().map(|one| (&*one.node, &*one.reply.node)));
+    assert_eq!(replies, [("n1", "n1"), ("n2", "n2")], "{:?}", answers.unanswered);
+    assert_eq!(Vec::from_iter(answers.unanswered.iter().map(|one| &*one.node)), ["n3"]);
+    let shelf = GetShelf { shelf: "x".to_owned() };
+    let failure = admin.dispatcher.call_on(&operator, "n2", &shelf).await.unwrap_err();
+    assert_eq!(failure.error, "node n2 has no shelf x");
+    let failure = admin
+        .dispatcher
+        .call_on(&operator, "n3", &RestartNode {})
+        .await
+        .unwrap_err();
+    assert_eq!(failure.kind, FailureKind::Unavailable, "{}", failure.error);
+    let failure = admin.dispatcher.call_on(&operator, "n4", &shelf).await.unwrap_err();
+    assert_eq!(failure.code, FailureCode::NotFound);
+}
+
+#[tokio::test]
+async fn other_node_applies_the_domains_of_the_caller() {
+    let admin = AdminNode::with_other_nodes().await;
+    admin.add_domain("a.org", None).await;
+    let desk = admin
+        .person("desk@a.org", &[(Role::HelpDesk, in_domain("a.org"))])
+        .await;
+    let log = &admin.second.as_ref().unwrap().services.delivery.delivery_log;
+    for address in ["ann@a.org", "bob@demo.test"] {
+        log_delivery(log, ("zoe@example.net", address), admin.account(address).await, "filed").await;
+    }
+    let trace = admin
+        .send(&desk, "trace/cluster", &json!({"text": "zoe", "limit": 10}))
+        .await
+        .unwrap();
+    let recipients = trace["records"].as_array().unwrap().iter().map(|row| &row["recipient"]);
+    assert_eq!(Vec::from_iter(recipients), ["ann@a.org"], "{trace}");
+    assert_eq!(trace["unanswered"][0]["node"], "n3", "{trace}");
+}
+
+#[tokio::test]
+async fn node_cannot_pass_on_a_call_that_runs_anywhere() {
+    let admin = AdminNode::new().await;
+    let node = admin.dispatcher.node.for_caller(certificate());
+    let call = ForwardedCall::new(&node, &ListAccounts::INFO, b"{}");
+    assert_eq!(call.run(&node).await.unwrap_err().code(), FailureCode::Forbidden);
+}
