@@ -27,7 +27,7 @@ pub(crate) fn authorize<'a>(
     subjects: &'a Subjects,
 ) -> BoxFuture<'a, Result<(), ApiError>> {
     Box::pin(async move {
-        node.privileges = Arc::new(privileges::of_caller(&node.context, &node.caller).await?);
+        node.privileges = Arc::new(privileges::of_caller(node, &node.caller).await?);
         let scope = permitted_scope(&node.privileges, info, subjects)?;
         if !node.caller.is_certificate() {
             // After this read, the local ones are fresh too.

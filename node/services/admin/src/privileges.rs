@@ -9,13 +9,13 @@ use cluster_directory::{Directory, Read, Role as StoredRole, RoleAssignment, Rol
 use mail_model::{AccountId, Domain};
 use node_base::clock::now_ms;
 
-use crate::AdminContext;
+use crate::CallContext;
 use crate::caller::{Caller, Identity};
 use crate::failure::ApiError;
 
 /// What `caller` may do now. Only a certificate needs no quorum for the answer.
-pub(crate) async fn of_caller(context: &AdminContext, caller: &Caller) -> Result<Privileges, ApiError> {
-    let privileges = Privileges::of_roles(roles_of_caller(context, caller).await?);
+pub(crate) async fn of_caller(node: &CallContext, caller: &Caller) -> Result<Privileges, ApiError> {
+    let privileges = Privileges::of_roles(roles_of_caller(node, caller).await?);
     Ok(match &caller.identity {
         Identity::Certificate => Privileges::all(),
         Identity::Person { .. } => privileges,
@@ -24,10 +24,10 @@ pub(crate) async fn of_caller(context: &AdminContext, caller: &Caller) -> Result
 }
 
 /// The roles that bound the privileges of `caller`.
-pub(crate) async fn roles_of_caller(context: &AdminContext, caller: &Caller) -> Result<Vec<(Role, Scope)>, ApiError> {
+pub(crate) async fn roles_of_caller(node: &CallContext, caller: &Caller) -> Result<Vec<(Role, Scope)>, ApiError> {
     let account = match &caller.identity {
         // Certificates cannot be revoked. Instead, the cluster file lists the administrators to refuse.
-        Identity::Certificate if context.local.config.refuses_admin(&caller.name) => {
+        Identity::Certificate if node.local.config.refuses_admin(&caller.name) => {
             return Err(ApiError::forbidden(format_args!(
                 "the certificate of administrator {} is no longer accepted, as the cluster file says (refused_admins)",
                 caller.name
@@ -41,13 +41,13 @@ pub(crate) async fn roles_of_caller(context: &AdminContext, caller: &Caller) -> 
             owner: Some(account), ..
         } => AccountId(*account),
     };
-    let record = context.directory.account(account, Read::Fresh).await?;
+    let record = node.directory.account(account, Read::Fresh).await?;
     // Whoever has set a password that must be changed knows it.
     if !record.is_some_and(|record| record.allows_sessions(now_ms()) && !record.login_rules.must_change_password) {
         return Ok(Vec::new());
     }
     // The read above was fresh, so the local one is too.
-    let assignments = context.directory.roles_of(account, Read::Local).await?;
+    let assignments = node.directory.roles_of(account, Read::Local).await?;
     Ok(assignments.iter().map(role_and_scope).collect())
 }
 
