@@ -13,6 +13,7 @@ use mail_transfer::{CopyOptions, Error, FetchedScripts, Progress, Report, Script
 use super::Global;
 use super::transfer::accounts::Person;
 use super::transfer::endpoint::{RemoteEndpoint, from_call_error};
+use super::transfer::rights::{RightsImport, RightsOptions};
 use super::transfer::source::{SourceOptions, Sources};
 use super::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
 use crate::admin_client::AdminClient;
@@ -26,11 +27,16 @@ use crate::limits::IMPORT_RENEW_INTERVAL;
 ///
 /// Sieve scripts come along, from a Dovecot home directory or by ManageSieve. At the end the source is read again, and compared with
 /// the account.
+///
+/// Shared folders keep their rights, from dovecot-acl files or by GETACL. A group becomes the team of its name. A user name without a
+/// domain is looked up in the list, then in the owner's domain and as a uid. Rights here only add up: where an entry took rights from
+/// some people, the wider entry loses them for all. A further import adds the grantees that were missing, and undoes no change made here.
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast import ann@example.org ~ann --inbox /var/mail/ann\n  \
 holdfast import '*@example.org' '/srv/vmail/{{domain}}/{{user}}/Maildir' --dry-run\n  \
-holdfast import @people.txt imaps://old.example.org --master admin\n\n{ACCOUNTS_HELP}\n\n\
-Exits with status 3 if any mail is missing, or if a Sieve script that was active is not active here."))]
+holdfast import @people.txt imaps://old.example.org --master admin\n  \
+holdfast import office@example.org imaps://ann@old.example.org --public\n\n{ACCOUNTS_HELP}\n\n\
+Exits with status 3 if any mail or right is missing, or if a Sieve script that was active is not active here."))]
 pub(super) struct Import {
     /// The accounts that get the mail
     accounts: String,
@@ -40,12 +46,23 @@ pub(super) struct Import {
     jobs: Jobs,
     #[command(flatten)]
     options: SourceOptions,
+    #[command(flatten)]
+    rights: RightsOptions,
 }
 
 pub(super) fn run(global: &Global, import: &Import) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let mut people = transfer::select_accounts(global, &client, std::slice::from_ref(&import.accounts))?;
-    let sources = import.options.resolve(&import.source, &mut people)?;
+    let is_public = import.rights.public;
+    anyhow::ensure!(
+        !is_public || people.len() == 1,
+        "public folders are imported once, into one shared account"
+    );
+    let sources = import
+        .options
+        .resolve(&import.source, &mut people)?
+        .of_public_folders(is_public);
+    let rights = RightsImport::new(&client, &sources, &import.rights, &people)?;
     let options = CopyOptions {
         keeps_numbers: true,
         ..import.options.copy_options()
@@ -54,20 +71,30 @@ pub(super) fn run(global: &Global, import: &Import) -> anyhow::Result<ExitCode> 
         global,
         (Kind::Import, options.is_dry_run),
         (&people, &import.jobs),
-        async |person, progress| Box::pin(import_account(&client, &sources, person, options.clone(), progress)).await,
+        async |person, progress| {
+            rights.check_target(person).await?;
+            let importing = import_account(&client, (&sources, is_public), person, options.clone(), progress);
+            let mut report = Box::pin(importing).await?;
+            rights.run(person, &options, &mut report).await;
+            Ok(report)
+        },
     )
 }
 
 async fn import_account(
     client: &AdminClient,
-    sources: &Sources<'_>,
+    (sources, is_public): (&Sources<'_>, bool),
     person: &Person,
     mut options: CopyOptions,
     progress: &Progress,
 ) -> Result<Report, Error> {
     let (address, target) = (person.address.to_string(), RemoteEndpoint::new(client, &person.address));
+    let mut scripts = if is_public {
+        Ok(None)
+    } else {
+        sources.scripts(person).await
+    };
     // Mail that goes below a folder is somebody else's, whose filters must not run for this account.
-    let mut scripts = sources.scripts(person).await;
     if options.map.into.is_some() {
         let has_scripts = matches!(&scripts, Ok(Some(FetchedScripts::Found(found))) if !found.texts.is_empty());
         scripts = Ok(has_scripts.then(|| FetchedScripts::Skipped("--into leaves out the Sieve scripts".to_owned())));

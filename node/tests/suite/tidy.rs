@@ -98,7 +98,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ),
     ("list-server", &["accounts", "delivery", "dkim", "node-base"]),
     ("alerts", &["delivery", "membership", "node-base", "outbound"]),
-    ("migration", &["auth", "membership", "node-base"]),
+    ("migration", &["auth", "mailbox", "membership", "node-base"]),
     ("directory-sync", &["accounts", "auth", "node-base"]),
     ("ingress", &["dkim", "membership", "net", "node-base"]),
     ("backup", &["membership", "node-base"]),

@@ -8,6 +8,7 @@ use std::sync::atomic::AtomicU64;
 use admin_api::{ChangeMigration, GetMigration, MigrationRow, MigrationStep};
 use anyhow::{anyhow, bail, ensure};
 use futures::{StreamExt, stream};
+use mail_transfer::MISSING_RIGHTS;
 use serde::Serialize;
 
 use super::status::fetch_all;
@@ -36,12 +37,16 @@ struct Outcome {
 const INCOMPLETE_ERRORS: [&str; 2] = ["mail may be missing", "filters may be missing"];
 
 impl Outcome {
-    /// Whether the step has left mail or an active script behind, or has stopped for that reason.
+    /// Whether the step has left mail, rights or an active script behind, or has stopped for that reason.
     fn is_incomplete(&self) -> bool {
-        let is_switched_without = |row: &MigrationRow| row.stage == "switched" && row.missing > 0;
+        let is_switched_without = |row: &MigrationRow| row.stage == "switched" && has_left_behind(row);
         let is_stopped = |error: &String| INCOMPLETE_ERRORS.iter().any(|text| error.contains(text));
         !self.missing.is_empty() || self.migration.iter().any(is_switched_without) || self.error.iter().any(is_stopped)
     }
+}
+
+fn has_left_behind(row: &MigrationRow) -> bool {
+    row.missing > 0 || row.notes.iter().any(|note| note.starts_with(MISSING_RIGHTS))
 }
 
 pub(super) fn start(
@@ -178,7 +183,7 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
         _ => "no longer migrates".to_owned(),
     };
     // The record of what the switch has left behind ends with the migration.
-    let missing = match before.filter(|row| change.step == MigrationStep::Finish && row.missing > 0) {
+    let missing = match before.filter(|row| change.step == MigrationStep::Finish && has_left_behind(row)) {
         Some(row) => {
             let compared = super::verify::compare(client, address, row.login, &AtomicU64::new(0)).await;
             compared.map_or(row.notes, |verification| verification.missing)

@@ -4,6 +4,7 @@ pub(super) mod accounts;
 pub(super) mod endpoint;
 pub(super) mod old_server;
 mod report;
+pub(super) mod rights;
 pub(super) mod source;
 
 use std::process::ExitCode;

@@ -68,6 +68,7 @@ pub(in crate::command) enum Sources<'o> {
         user: String,
         master: Option<String>,
         password: Secret,
+        is_public: bool,
     },
 }
 
@@ -157,6 +158,7 @@ impl SourceOptions {
             user,
             master,
             password: Secret::new(password),
+            is_public: false,
         })
     }
 
@@ -176,6 +178,22 @@ fn path_of(template: &str, person: &Person) -> Option<PathBuf> {
 }
 
 impl Sources<'_> {
+    /// With `wanted`, a server gives its public folders instead of the user's own.
+    pub(in crate::command) fn of_public_folders(mut self, wanted: bool) -> Self {
+        if let Self::Imap { is_public, .. } = &mut self {
+            *is_public = wanted;
+        }
+        self
+    }
+
+    /// A person's user name on the old server, if the command gives it.
+    pub(super) fn old_name(&self, person: &Person) -> Option<String> {
+        match self {
+            Self::Imap { user, .. } => person.login(user).ok(),
+            Self::Files(..) | Self::Account(_) => person.old_name.clone(),
+        }
+    }
+
     /// The directory with a person's mail, if the source has one.
     pub(in crate::command) fn directory_of(&self, person: &Person) -> Option<PathBuf> {
         match self {
@@ -195,17 +213,9 @@ impl Sources<'_> {
             Error::Permanent(format!("{error}"))
         });
         match self {
-            Self::Files(path, files) => {
-                let missing = || Error::Permanent(format!("{} does not exist", person.fill(path).unwrap_or_default()));
-                let (path, inbox) = files.files_of(path, person).ok_or_else(missing)?;
-                let (mboxrd, labels) = (files.mboxrd, files.label.clone());
-                copy(
-                    &mut FileSource::new(path, ReadOptions { inbox, mboxrd, labels }),
-                    &target,
-                    options,
-                    progress,
-                )
-                .await
+            Self::Files(..) => {
+                let mut source = self.files(person)?.expect("the source is a path");
+                copy(&mut source, &target, options, progress).await
             }
             Self::Account(address) => {
                 let address = person.fill(address).and_then(|address| Ok(Address::new(&address)?));
@@ -230,12 +240,23 @@ impl Sources<'_> {
         Ok(found.transpose()?.map(FetchedScripts::Found))
     }
 
-    fn imap(&self, person: &Person) -> Result<Option<ImapSource>, Error> {
+    pub(super) fn files(&self, person: &Person) -> Result<Option<FileSource>, Error> {
+        let Self::Files(path, files) = self else {
+            return Ok(None);
+        };
+        let missing = || Error::Permanent(format!("{} does not exist", person.fill(path).unwrap_or_default()));
+        let (path, inbox) = files.files_of(path, person).ok_or_else(missing)?;
+        let (mboxrd, labels) = (files.mboxrd, files.label.clone());
+        Ok(Some(FileSource::new(path, ReadOptions { inbox, mboxrd, labels })))
+    }
+
+    pub(super) fn imap(&self, person: &Person) -> Result<Option<ImapSource>, Error> {
         let Self::Imap {
             server,
             user,
             master,
             password,
+            is_public,
         } = self
         else {
             return Ok(None);
@@ -247,6 +268,8 @@ impl Sources<'_> {
             (Some(master), password) => Login::Master { user, master, password },
             (None, password) => Login::Password { user, password },
         };
-        Ok(Some(ImapSource::new(server.clone(), login)))
+        Ok(Some(
+            ImapSource::new(server.clone(), login).of_public_folders(*is_public),
+        ))
     }
 }

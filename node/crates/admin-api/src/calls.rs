@@ -323,6 +323,8 @@ calls! {
     change RemoveMessages, "message/remove" -> Vec<RemovalOutcome>,
         needs Content, on [removal_targets(targets)], level MESSAGE_REMOVAL;
 
+    change ImportRights, "import/rights" -> Option<mail_model::ImportedRights>,
+        needs Content, on [account(address), cluster], retry safe;
     change SetImporting, "import/set" -> ImportPause, needs Content, on [account(address)], level IMPORT, retry safe;
     read RenewImport, "import/renew" -> Done, needs Content, on [account(address)], level IMPORT;
     change SetOldServer, "migrate/server/set" -> Done, needs Certificate, level IMPORT, retry safe;

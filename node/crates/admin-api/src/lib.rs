@@ -123,8 +123,8 @@ pub use messages::{
     RemovalTarget, RemoveMessages, SearchedAccount,
 };
 pub use migration::{
-    ChangeMigration, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
-    MigrationStep, OldServerRow, RenewImport, SetImporting, SetOldServer, VerifyMigration,
+    ChangeMigration, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ImportRights, ListMigrations,
+    MigrationRow, MigrationStep, OldServerRow, RenewImport, SetImporting, SetOldServer, VerifyMigration,
 };
 pub use nodes::{NodeReplies, NodeReply, Unanswered};
 pub use outbound::{

@@ -1,6 +1,7 @@
 //! Imports of mail, and the migration from an old server. The mail itself is not sent as JSON: the crate
 //! `mail-transfer` defines those requests.
 
+use mail_model::FolderGrants;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -29,6 +30,20 @@ pub struct ImportPause {
 pub struct RenewImport {
     /// Any address of the account.
     pub address: String,
+}
+
+/// Gives folders the grants that they had on an old server. The call can be repeated, and undoes no change that was made here.
+/// The reply is null if the cluster's level has no sharing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ImportRights {
+    /// Any address of the account.
+    pub address: String,
+    /// The folders. Others stay as they are.
+    pub folders: Vec<FolderGrants>,
+    /// Whether they are public folders, which only a shared account takes.
+    pub is_public: bool,
+    /// Whether to change nothing.
+    pub is_dry_run: bool,
 }
 
 /// Sets the server that accounts migrate from, after checking that it answers.

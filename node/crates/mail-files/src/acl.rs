@@ -5,7 +5,7 @@
 use std::io;
 use std::path::Path;
 
-use mail_model::{AclEntry, AclIdentifier, AclScope, GranteeName, NamedGrant, Rights};
+use mail_model::{AclEntry, AclGrantee, AclIdentifier, AclScope, NamedGrant, Rights};
 
 use crate::limits::ACL_FILE_BYTES_MAX;
 use crate::tree::Tree;
@@ -180,13 +180,13 @@ fn first_word(line: &str) -> Result<(String, &str), &'static str> {
 
 /// The text of a folder's file. In Dovecot an entry replaces that of everyone, so each includes those rights.
 pub(crate) fn format(grants: &[NamedGrant]) -> String {
-    let for_everyone = grants.iter().find(|grant| grant.grantee == GranteeName::Everyone);
+    let for_everyone = grants.iter().find(|grant| grant.grantee == AclGrantee::Everyone);
     let common = for_everyone.map_or(Rights::NONE, |grant| grant.rights);
     let line = |grant: &NamedGrant| {
         let word = match &grant.grantee {
-            GranteeName::Everyone => "authenticated".to_owned(),
-            GranteeName::Group(name) => format!("group={name}"),
-            GranteeName::User(name) => format!("user={name}"),
+            AclGrantee::Everyone => "authenticated".to_owned(),
+            AclGrantee::Group(name) => format!("group={name}"),
+            AclGrantee::User(name) => format!("user={name}"),
         };
         let (word, rights) = (word.replace(['\r', '\n'], " "), grant.rights | common);
         match word.contains([' ', '"', '\\']) {
@@ -259,8 +259,8 @@ mod tests {
     fn written_grants_are_read_back() {
         let grant = |grantee, rights| NamedGrant { grantee, rights };
         let text = format(&[
-            grant(GranteeName::Everyone, Rights::LOOKUP),
-            grant(GranteeName::Group("a \"b\"\nanyone".to_owned()), Rights::READ),
+            grant(AclGrantee::Everyone, Rights::LOOKUP),
+            grant(AclGrantee::Group("a \"b\"\nanyone".to_owned()), Rights::READ),
         ]);
         let expected = ["Authenticated l", r#"Group("a \"b\" anyone") lr"#];
         assert_eq!(shown(&parse(&text, AclScope::Folder).unwrap()), expected);

@@ -54,7 +54,7 @@ pub struct AclEntry {
 /// A grantee, by its name on the old server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum GranteeName {
+pub enum AclGrantee {
     /// Everybody who can log in.
     Everyone,
     /// The team of this name.
@@ -63,7 +63,7 @@ pub enum GranteeName {
     User(String),
 }
 
-impl fmt::Display for GranteeName {
+impl fmt::Display for AclGrantee {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Everyone => f.write_str("everyone"),
@@ -77,7 +77,7 @@ impl fmt::Display for GranteeName {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NamedGrant {
     /// Who has them.
-    pub grantee: GranteeName,
+    pub grantee: AclGrantee,
     /// The rights.
     pub rights: Rights,
 }

@@ -27,7 +27,7 @@ mod sasl;
 mod script_name;
 mod typed_address;
 
-pub use acl::{AclEntry, AclIdentifier, AclScope, FolderGrants, GranteeName, ImportedRights, NamedGrant};
+pub use acl::{AclEntry, AclGrantee, AclIdentifier, AclScope, FolderGrants, ImportedRights, NamedGrant};
 pub use address::{Address, Domain, InvalidAddress};
 pub use calendar::CalendarDate;
 pub use card::{CardOrigin, CardTag, ImportUndo, Splice};

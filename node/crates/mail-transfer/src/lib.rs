@@ -51,7 +51,7 @@ pub use names::{FolderMap, NamedFolder, name_folders};
 pub use notice::InactiveScript;
 pub use progress::Progress;
 pub use report::{FolderReport, Report};
-pub use rights::{Findings, read_rights};
+pub use rights::{Findings, MISSING_RIGHTS, read_rights, rights_outcome};
 pub use scripts::{FetchedScripts, ImportedScripts, ScriptStore, Scripts, import_scripts};
 pub use server::{Server, ServerSettings, TlsStream};
 pub use verify::{AbsentMessage, Comparison, Verifier};

@@ -9,14 +9,17 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{AclEntry, AclIdentifier, AclScope, FolderGrants, GranteeName, NamedGrant, Rights};
+use mail_model::{AclEntry, AclGrantee, AclIdentifier, AclScope, FolderGrants, ImportedRights, NamedGrant, Rights};
 
 use crate::error::Error;
 use crate::names::{FolderMap, name_folders};
 use crate::report::{Report, listing};
 use crate::source::{Acl, Problem, Source};
 
-type Grants = BTreeMap<GranteeName, Rights>;
+type Grants = BTreeMap<AclGrantee, Rights>;
+
+/// How the note of a migration begins that names rights which were left behind.
+pub const MISSING_RIGHTS: &str = "left behind: ";
 
 /// Reads the grants of each folder that is copied, and records what cannot be mapped. A folder whose list is unknown is left out.
 ///
@@ -53,6 +56,28 @@ pub async fn read_rights(
     let merged = merged.collect();
     findings.record_in(report);
     Ok(merged)
+}
+
+/// Joins what [`read_rights`] could not map with the answer of a node, which is `None` if the cluster has no sharing.
+#[must_use]
+pub fn rights_outcome(folders: &[FolderGrants], unmapped: Report, imported: Option<ImportedRights>) -> ImportedRights {
+    let Some(imported) = imported else {
+        let shared = folders.iter().filter(|folder| !folder.grants.is_empty());
+        let names = Vec::from_iter(shared.map(|folder| folder.folder.clone()));
+        let note = listing(
+            "shared folders whose rights need holdfast upgrade finish, and a further import",
+            &names,
+        );
+        return ImportedRights {
+            notes: Vec::from_iter(note),
+            ..ImportedRights::default()
+        };
+    };
+    ImportedRights {
+        changed: imported.changed,
+        notes: [unmapped.notes, imported.notes].concat(),
+        missing: [unmapped.missing, imported.missing].concat(),
+    }
 }
 
 /// Texts for a report, each with the folders that it is about, so that a thousand folders give one line.
@@ -110,7 +135,7 @@ fn grants_of(acl: &Acl, folder: &str, findings: &mut Findings) -> Grants {
             }
             continue;
         };
-        let remaining = |applies: fn(&GranteeName, &GranteeName) -> bool| {
+        let remaining = |applies: fn(&AclGrantee, &AclGrantee) -> bool| {
             let applies = |other: &&AclEntry| self::grantee(other).is_some_and(|other| applies(&other, &grantee));
             let others = entries.iter().filter(applies);
             others.fold(entry.rights, |rights, other| {
@@ -148,11 +173,11 @@ fn merged(entries: &[AclEntry]) -> Vec<AclEntry> {
 }
 
 /// `None` for the owner.
-fn grantee(entry: &AclEntry) -> Option<GranteeName> {
+fn grantee(entry: &AclEntry) -> Option<AclGrantee> {
     match &entry.identifier {
-        AclIdentifier::Anyone | AclIdentifier::Authenticated => Some(GranteeName::Everyone),
-        AclIdentifier::Group(name) | AclIdentifier::GroupOverride(name) => Some(GranteeName::Group(name.clone())),
-        AclIdentifier::User(name) => Some(GranteeName::User(name.clone())),
+        AclIdentifier::Anyone | AclIdentifier::Authenticated => Some(AclGrantee::Everyone),
+        AclIdentifier::Group(name) | AclIdentifier::GroupOverride(name) => Some(AclGrantee::Group(name.clone())),
+        AclIdentifier::User(name) => Some(AclGrantee::User(name.clone())),
         AclIdentifier::Owner => None,
     }
 }
@@ -183,8 +208,8 @@ fn left_by(other: &AclEntry, entry: &AclEntry, is_additive: bool) -> Rights {
 }
 
 /// Whether one person may be matched by both. `bob` and `Bob@example.org` may be one account here.
-fn may_overlap(left: &GranteeName, right: &GranteeName) -> bool {
-    let (GranteeName::User(left), GranteeName::User(right)) = (left, right) else {
+fn may_overlap(left: &AclGrantee, right: &AclGrantee) -> bool {
+    let (AclGrantee::User(left), AclGrantee::User(right)) = (left, right) else {
         return true;
     };
     let (left, right) = (left.to_lowercase(), right.to_lowercase());
@@ -193,8 +218,8 @@ fn may_overlap(left: &GranteeName, right: &GranteeName) -> bool {
 }
 
 /// Whether `outer` matches everybody whom `inner` matches.
-fn includes(outer: &GranteeName, inner: &GranteeName) -> bool {
-    *outer == GranteeName::Everyone || outer == inner
+fn includes(outer: &AclGrantee, inner: &AclGrantee) -> bool {
+    *outer == AclGrantee::Everyone || outer == inner
 }
 
 #[cfg(test)]
@@ -291,10 +316,10 @@ mod tests {
             let grants = mapped(&entries, false).0;
             // The bits say whether the person is in a, is in b, and is bob.
             for person in 0..8 {
-                let matches = |grantee: &GranteeName| match grantee {
-                    GranteeName::Everyone => true,
-                    GranteeName::Group(name) => person & (if name == "a" { 1 } else { 2 }) != 0,
-                    GranteeName::User(_) => person & 4 != 0,
+                let matches = |grantee: &AclGrantee| match grantee {
+                    AclGrantee::Everyone => true,
+                    AclGrantee::Group(name) => person & (if name == "a" { 1 } else { 2 }) != 0,
+                    AclGrantee::User(_) => person & 4 != 0,
                 };
                 let matching = Vec::from_iter(entries.iter().filter(|entry| matches(&grantee(entry).unwrap())));
                 let before = in_dovecot(&matching);

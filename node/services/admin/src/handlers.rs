@@ -62,6 +62,7 @@ pub(super) fn all() -> Handlers {
         .call(import::import)
         .call(migrate::set_importing)
         .call(migrate::renew_import)
+        .call(migrate::import_rights)
         .call(migrate::set_server)
         .call(migrate::forget_server)
         .call(migrate::get_server)

@@ -1,14 +1,15 @@
 //! The steps of imports and migrations that are recorded in the directory.
 
 use admin_api::{
-    ChangeMigration, Done, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
-    MigrationStep, OldServerRow, Page, RenewImport, SetImporting, SetOldServer, VerificationState, VerifyMigration,
+    ChangeMigration, Done, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ImportRights, ListMigrations,
+    MigrationRow, MigrationStep, OldServerRow, Page, RenewImport, SetImporting, SetOldServer, VerificationState,
+    VerifyMigration,
 };
 use cluster_directory::{
     Account, ChangeTransfer, OldServer, Read, Stage, TransferRequest, TransferStep, TransferSummary,
 };
-use mail_model::{AccountId, Level};
-use mail_transfer::Server;
+use mail_model::{AccountId, ImportedRights, Level};
+use mail_transfer::{Error, Server};
 use mailstore::front::Freshness;
 use migration::{LocalEndpoint, VerificationTarget, retry_queued_mail, server_settings};
 use tokio::task::spawn_blocking;
@@ -39,6 +40,21 @@ pub(super) async fn set_importing(node: CallContext, call: SetImporting) -> Resu
 
 pub(super) async fn renew_import(node: CallContext, call: RenewImport) -> Result<Done, ApiError> {
     change(&node, find(&node, &call.address).await?.0, TransferStep::RenewImport).await
+}
+
+pub(super) async fn import_rights(node: CallContext, call: ImportRights) -> Result<Option<ImportedRights>, ApiError> {
+    let (id, account) = find(&node, &call.address).await?;
+    if call.is_public && node.directory.has_sharing() && !account.kind.is_shared() {
+        return Err(ApiError::refused(
+            "public folders go into a shared account, which holdfast shared add creates",
+        ));
+    }
+    let mail = node.store.account(id, account.group);
+    let importing = migration::import_rights(&node.directory, &mail, &call.folders, call.is_dry_run);
+    Box::pin(importing).await.map_err(|error| match error {
+        Error::Temporary(cause) => ApiError::uncertain(cause),
+        error => ApiError::refused(error),
+    })
 }
 
 pub(super) async fn set_server(node: CallContext, call: SetOldServer) -> Result<Done, ApiError> {

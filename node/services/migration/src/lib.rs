@@ -7,6 +7,7 @@
 //! | `worker` | decides which account is copied when |
 //! | `job`, `cursors` | copies, switches or finishes one account |
 //! | `queued_mail` | makes mail that is queued for the old server follow its account |
+//! | `rights` | gives folders the grants that they had on the old server |
 //! | `verify`, `verifications` | compares an account with the old server |
 //!
 //! Must not know: mailbox files, and the protocols of mail clients.
@@ -17,6 +18,7 @@ mod job;
 pub mod limits;
 mod old_server;
 mod queued_mail;
+mod rights;
 #[cfg(test)]
 mod tests;
 mod verifications;
@@ -26,5 +28,6 @@ mod worker;
 pub use endpoint::LocalEndpoint;
 pub use old_server::{OldServerAccess, server_settings};
 pub use queued_mail::retry_queued_mail;
+pub use rights::import_rights;
 pub use verifications::{VerificationTarget, Verifications};
 pub use worker::{MigrationStatus, MigrationWorker};

@@ -85,6 +85,10 @@ impl OldServerAccess {
         Ok(())
     }
 
+    pub(crate) fn directory(&self) -> &Directory {
+        &self.directory
+    }
+
     /// The mail of `user`.
     pub(crate) async fn source(&self, user: &str) -> Result<ImapSource, Error> {
         let opened = self.open(Read::Local).await?;

@@ -17,7 +17,7 @@ use crate::limits::{
     REQUESTED_JOBS_MAX, SWITCH_ATTEMPTS_MAX, SWITCH_RETRY_DELAY, VERIFICATION_IDLE_TIMEOUT, VERIFICATION_POLL_TIMEOUT,
 };
 use crate::old_server::{OldServerAccess, temporary};
-use crate::verify::verify;
+use crate::verify::{verify, verify_rights};
 
 /// The runs, by the number that the tool has chosen for each. Cheap to clone.
 #[derive(Clone)]
@@ -110,7 +110,14 @@ impl Verifications {
         let mut attempts = 0;
         let result = loop {
             attempts += 1;
-            match verify(&mut source, &target.endpoint, target.transfer.as_ref(), progress).await {
+            let verifying = async {
+                let (endpoint, transfer) = (&target.endpoint, target.transfer.as_ref());
+                let mut verification = verify(&mut source, endpoint, transfer, progress).await?;
+                let directory = self.0.old_server.directory();
+                verify_rights(directory, &mut source, endpoint, transfer, &mut verification).await?;
+                Ok::<_, Error>(verification)
+            };
+            match Box::pin(verifying).await {
                 Err(Error::Temporary(_)) if attempts < SWITCH_ATTEMPTS_MAX => sleep(SWITCH_RETRY_DELAY).await,
                 result => break result,
             }

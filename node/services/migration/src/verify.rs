@@ -1,7 +1,7 @@
 //! Compares an account with the old server, for `finish` and for `holdfast migrate verify`.
 
 use cluster_config::admin::Verification;
-use cluster_directory::{CopyResult, Transfer};
+use cluster_directory::{CopyResult, Directory, Transfer};
 use mail_transfer::limits::REPORT_LINES_MAX;
 use mail_transfer::protocol::Folder;
 use mail_transfer::source::LiveSource;
@@ -12,6 +12,7 @@ use mail_transfer::{
 use crate::cursors::Cursors;
 use crate::endpoint::LocalEndpoint;
 use crate::old_server::temporary;
+use crate::rights::migrate_rights;
 
 /// `copy` is the record of a migration. Also returns why the old server seems to hide mail, if so: late mail may be hidden with it.
 ///
@@ -89,6 +90,29 @@ pub(crate) async fn verify(
         verification.missing.insert(0, problem);
     }
     Ok(verification)
+}
+
+/// Adds the rights that cannot be given here, and those that are yet to be given although the account is served here.
+pub(crate) async fn verify_rights(
+    directory: &Directory,
+    source: &mut dyn LiveSource,
+    endpoint: &LocalEndpoint,
+    transfer: Option<&Transfer>,
+    verification: &mut Verification,
+) -> Result<(), Error> {
+    let mut rights = Box::pin(migrate_rights(directory, &endpoint.account, source, true)).await?;
+    if rights.changed > 0 && transfer.is_none_or(|transfer| !transfer.stage.is_before_switch()) {
+        let command = if transfer.is_some() { "migrate finish" } else { "import" };
+        let text = format!(
+            "grants on folders that holdfast {command} would set: {}",
+            rights.changed
+        );
+        rights.missing.push(text);
+    }
+    verification.missing_count += rights.missing.len() as u64;
+    verification.missing.extend(rights.missing);
+    verification.notes.extend(rights.notes);
+    Ok(())
 }
 
 /// An owner who has an active script here has corrected or replaced the old one.

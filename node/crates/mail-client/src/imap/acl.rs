@@ -35,6 +35,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             Ok(())
         })
         .await?;
+        // Courier lists its administrators in every folder.
+        if self.offers("ACL2=UNION") {
+            entries.retain(|entry| !matches!(&entry.identifier, AclIdentifier::User(name) if name == "administrators"));
+        }
         Ok(entries)
     }
 

@@ -12,6 +12,7 @@ use mail_transfer::{CopyOptions, Error, FolderMap, Mirror, Progress, Report, Sam
 use super::Job;
 use crate::cursors::Cursors;
 use crate::limits::FINISH_ROUNDS_MAX;
+use crate::rights::migrate_rights;
 use crate::verify::compare_with_old_server;
 
 impl Job<'_> {
@@ -60,6 +61,14 @@ impl Job<'_> {
             copy.messages += Mirror::add_absent(self.source, self.endpoint, &comparison.absent).await?;
         }
         self.fetch_scripts_again(&copy).await?;
+        // Grantees may have got their accounts since the switch, which has named the rights that it left behind.
+        Box::pin(migrate_rights(
+            self.directory,
+            &self.endpoint.account,
+            self.source,
+            false,
+        ))
+        .await?;
         self.report(TransferReport::Finished).await
     }
 

@@ -6,10 +6,11 @@
 //! - Unless the administrator accepts missing mail, the comparison has found every message that was there when that pass began.
 
 use cluster_directory::{ChangeTransfer, Directory, Stage, Transfer, TransferReport, TransferStep};
-use mail_model::{AccountId, MailboxName};
+use mail_model::{AccountId, ImportedRights, MailboxName};
 use mail_transfer::source::SourceState;
 use mail_transfer::{
-    BackupFolder, Comparison, CopyOptions, Error, FetchedScripts, FolderMap, MirrorOutcome, Progress, Report, Verifier,
+    BackupFolder, Comparison, CopyOptions, Error, FetchedScripts, FolderMap, MISSING_RIGHTS, MirrorOutcome, Progress,
+    Report, Verifier,
 };
 use tokio::time::{sleep, timeout};
 
@@ -20,6 +21,7 @@ use crate::limits::{
     SWITCH_TIMEOUT,
 };
 use crate::old_server::temporary;
+use crate::rights::migrate_rights;
 
 /// What the passes of one switch have done.
 #[derive(Default)]
@@ -65,6 +67,7 @@ impl Job<'_> {
             ..Report::default()
         };
         let inactive = self.store_scripts(scripts, &mut summary).await?;
+        self.store_rights(&mut summary, accepts_missing).await?;
         let note = |name| format!("{name} was merged, so it still has what was deleted on the old server");
         last.report.notes.extend(last.to_merge.iter().map(note));
         for (name, (uid_validity, uid_next)) in &last.mirrored {
@@ -76,6 +79,33 @@ impl Job<'_> {
         tracing::info!(account = %self.account, "account switched from the old server");
         self.retry_queued_mail().await;
         self.tell_owner(inactive).await;
+        Ok(())
+    }
+
+    /// Runs while logins wait, so that no right changes meanwhile. Only notes are added: what counts as missing, the finish would
+    /// accept as missing mail.
+    async fn store_rights(&mut self, summary: &mut Report, accepts_missing: bool) -> Result<(), Error> {
+        let importing = Box::pin(migrate_rights(
+            self.directory,
+            &self.endpoint.account,
+            self.source,
+            false,
+        ));
+        let timed_out = |_| {
+            Err(Error::Permanent(
+                "reading the rights on folders took too long".to_owned(),
+            ))
+        };
+        let rights = match timeout(SWITCH_TIMEOUT, importing).await.unwrap_or_else(timed_out) {
+            Err(error) if accepts_missing => ImportedRights {
+                missing: vec![format!("the rights on folders ({error})")],
+                ..ImportedRights::default()
+            },
+            rights => rights?,
+        };
+        let missing = rights.missing.iter().map(|text| format!("{MISSING_RIGHTS}{text}"));
+        summary.notes.splice(..0, missing);
+        summary.notes.extend(rights.notes);
         Ok(())
     }
 
