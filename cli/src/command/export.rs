@@ -8,13 +8,14 @@ use mail_transfer::{Error, ExportFormat, Progress, Report};
 use super::Global;
 use super::transfer::accounts::{Person, ensure_distinct};
 use super::transfer::endpoint::RemoteEndpoint;
+use super::transfer::exported_rights::export_rights;
 use super::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
 use crate::admin_client::AdminClient;
 
 /// Write the mail of accounts to files that Dovecot can serve
 ///
-/// Keeps dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs, UIDLs, Sieve scripts and address books, and says what the format
-/// cannot hold. The accounts stay in use meanwhile.
+/// Keeps dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs, UIDLs, Sieve scripts, address books and the rights on
+/// folders, and says what the format cannot hold. The accounts stay in use meanwhile.
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast export ann@example.org Maildir\n  \
 holdfast export '*' 'export/{{address}}' --format mbox\n\n{ACCOUNTS_HELP}\n\n\
@@ -69,7 +70,7 @@ pub(super) fn run(global: &Global, export: &Export) -> anyhow::Result<ExitCode> 
     )
 }
 
-/// Writes the mail, the Sieve scripts and the address books of one account.
+/// Writes the mail, its rights, the Sieve scripts and the address books of one account.
 pub(super) async fn export_account(
     client: &AdminClient,
     person: &Person,
@@ -84,6 +85,7 @@ pub(super) async fn export_account(
         ExportFormat::Mbox => [".sieve", ".contacts"],
     }
     .map(|name| directory.join(name));
+    export_rights(client, person, (directory, format), &mut report).await?;
     let notes = &mut report.notes;
     notes.extend(super::sieve::files::export(client, &person.address.to_string(), &scripts).await?);
     notes.extend(super::contacts::files::export(client, person, &contacts).await?);

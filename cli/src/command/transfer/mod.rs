@@ -2,6 +2,7 @@
 
 pub(super) mod accounts;
 pub(super) mod endpoint;
+pub(super) mod exported_rights;
 pub(super) mod old_server;
 mod report;
 pub(super) mod rights;

@@ -3,6 +3,7 @@
 mod copy;
 mod mirror;
 mod queued_mail;
+mod rights;
 mod sources;
 mod switch;
 mod verify;
@@ -12,9 +13,9 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use async_trait::async_trait;
 use cluster_directory::Read;
-use mail_model::{Address, FlagSet, InternalDate, Keyword, MailboxName, ModSeq, Uid, UidValidity};
+use mail_model::{AclEntry, Address, FlagSet, InternalDate, Keyword, MailboxName, ModSeq, Uid, UidValidity};
 use mail_transfer::protocol::{Entry, Message, Numbers, Reply, Request};
-use mail_transfer::source::{AccountSource, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
+use mail_transfer::source::{AccountSource, Acl, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
 use mail_transfer::{Endpoint, Error, FetchedScripts, Scripts};
 use mailstore::front::{Freshness, NewMessage};
 use node_testing::{TestNode, node_at_import_level};
@@ -41,6 +42,8 @@ struct FakeServer {
     /// `None` if it has no ManageSieve.
     scripts: Option<Scripts>,
     before_status: Option<Accident>,
+    /// The lists of the folders that have one.
+    acls: BTreeMap<String, Vec<AclEntry>>,
 }
 
 /// A folder, how often its status is read first, and what happens before it is read again.
@@ -142,6 +145,14 @@ impl Source for FakeServer {
 
     async fn next(&mut self) -> Result<Item, Error> {
         Ok(self.open.pop_front().unwrap())
+    }
+
+    async fn acl(&mut self, index: usize) -> Result<Option<Acl>, Error> {
+        let entries = self.acls.get(self.folders.keys().nth(index).unwrap());
+        Ok(Some(Acl {
+            entries: entries.cloned().unwrap_or_default(),
+            ..Acl::default()
+        }))
     }
 }
 

@@ -20,7 +20,11 @@ pub(super) struct Migration {
 impl Migration {
     /// The old server has an empty INBOX and Archive, and 20 messages in Work. They are copied.
     pub(super) async fn start() -> Self {
-        let (node, mut server) = (node_at_sieve_level(1).await, FakeServer::default());
+        Box::pin(Self::start_on(node_at_sieve_level(1).await)).await
+    }
+
+    pub(super) async fn start_on(node: TestNode) -> Self {
+        let mut server = FakeServer::default();
         server.folder("INBOX");
         server.folder("Archive");
         (0..20).for_each(|number| server.add("Work", &format!("m{number}")));
@@ -48,7 +52,7 @@ impl Migration {
         self.node.services.directory.change(change).await.unwrap();
     }
 
-    async fn transfer(&self) -> Option<Transfer> {
+    pub(super) async fn transfer(&self) -> Option<Transfer> {
         let summary = self
             .node
             .services
