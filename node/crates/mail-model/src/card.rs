@@ -64,7 +64,7 @@ pub enum ImportUndo {
 }
 
 /// Replaces a range of bytes by a text.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, JsonSchema)]
 pub struct Splice {
     /// The offset of the first byte.
     #[n(0)]
