@@ -222,6 +222,7 @@ impl Metrics {
         describe_jmap();
         describe_carddav();
         describe_webmail();
+        describe_console();
         describe_index();
         describe_deleted();
         describe_backup();
@@ -420,6 +421,13 @@ fn describe_webmail() {
     describe_counter!(
         "holdfast_webmail_page_loads_total",
         "Requests for the page of webmail, by result: ok, sign_in or not_installed"
+    );
+}
+
+fn describe_console() {
+    describe_counter!(
+        "holdfast_console_requests_total",
+        "Requests for pages and forms of the console, by HTTP status"
     );
 }
 

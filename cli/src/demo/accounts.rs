@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use admin_api::mailing_lists::{AddMembers, CreateList, NewMember};
 use admin_api::{
-    AccountRow, AccountSettings, AddAccount, AddDomain, ChangeAccount, ChangeTeam, Password, PosixFields, PosixNumber,
-    SetPosixSettings, TeamMembers,
+    AccountRow, AccountSettings, AddAccount, AddDomain, AssignRole, ChangeAccount, ChangeTeam, Password, PosixFields,
+    PosixNumber, Role, RoleHolder, Scope, SetPosixSettings, TeamMembers,
 };
 use anyhow::bail;
 use futures::stream::{self, StreamExt};
@@ -21,6 +21,8 @@ use crate::progress::Progress;
 pub(crate) const DOMAIN: &str = "demo.test";
 /// The password of every account.
 pub(crate) const PASSWORD: &str = "demo";
+/// The roles of the first accounts of a new demo.
+const ROLES: [Role; 2] = [Role::Administrator, Role::HelpDesk];
 /// The POSIX numbers of a new demo. An account has the first one plus its own number.
 const POSIX_RANGE: (u32, u32) = (1_000_000, 1_999_999);
 
@@ -118,6 +120,16 @@ async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) ->
     }
     if existing.is_empty() && level::has_reached(client, Level::LDAP).await? {
         add_names_and_team(client).await?;
+    }
+    if existing.is_empty() && level::has_reached(client, Level::ADMIN_ROLES).await? {
+        for (number, role) in (1..=count).zip(ROLES) {
+            let call = AssignRole {
+                holder: RoleHolder::Account(address(number)),
+                role,
+                scope: Scope::Cluster,
+            };
+            client.call_with_retries(&call).await?;
+        }
     }
     // The list comes last, so that the accounts have the first numbers.
     if existing.is_empty() && count > 0 && level::has_reached(client, Level::MAILING_LISTS).await? {

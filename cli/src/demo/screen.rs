@@ -10,7 +10,7 @@ use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use inspect::problem::ProblemKind;
 use tokio::time::sleep;
 
-use super::accounts::DemoAccounts;
+use super::accounts::{DemoAccounts, address};
 use super::processes::{Nodes, Programs};
 use crate::admin_client::AdminClient;
 use crate::command::status;
@@ -80,6 +80,7 @@ pub(crate) fn example_commands(
 ) -> Vec<String> {
     let tool = format!("{} --dir {}", shell::quote(&programs.tool), shell::quote(dir));
     let mut lines = webmail_lines(config, accounts);
+    lines.extend(console_lines(config, accounts));
     lines.push(format!("{tool} status"));
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
@@ -151,6 +152,23 @@ fn webmail_lines(config: &ClusterConfig, accounts: &DemoAccounts) -> Vec<String>
             output::escaped(&user)
         ),
     ]
+}
+
+/// Where the console is, and who may use it. Like that of webmail, the URL is of the last node.
+fn console_lines(config: &ClusterConfig, accounts: &DemoAccounts) -> Vec<String> {
+    let url = config.nodes.last().and_then(|node| config.console_url(node));
+    let mut lines = Vec::from_iter(url.map(|url| format!("console: {url}")));
+    match accounts {
+        _ if lines.is_empty() => {}
+        DemoAccounts::Numbered(2..) => lines.push(format!(
+            "  {} is its administrator, {} its help desk",
+            address(1),
+            address(2)
+        )),
+        DemoAccounts::Numbered(1) => lines.push(format!("  {} is its administrator", address(1))),
+        _ => {}
+    }
+    lines
 }
 
 /// How to fetch the MTA-STS policy, if there is one.

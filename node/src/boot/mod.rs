@@ -305,7 +305,7 @@ pub async fn run(
     let admission = Admission::new(AdmissionLimits::from_config(&setup.config));
     let web = web::server(
         &wiring.web(&setup, &admission, &sessions),
-        reports,
+        (reports, admin.dispatcher()),
         (&status.acme, status.certificate.clone()),
         (&setup.node, &setup.credentials),
         mail_tls.clone(),

@@ -1,12 +1,14 @@
-//! Waits for the new cluster, and creates the domain, the first account and the postmaster alias if they are missing.
+//! Waits for the new cluster, and creates the domain, the first account, its role and the postmaster alias if they are missing.
 
-use admin_api::{AddAccount, AddAlias, AddDomain, FindAccount, GetDkim, Password};
+use admin_api::{
+    AddAccount, AddAlias, AddDomain, AssignRole, FindAccount, GetDkim, ListRoles, Password, Role, RoleHolder, Scope,
+};
 use anyhow::{anyhow, ensure};
-use mail_model::Address;
+use mail_model::{Address, Level};
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::AdminClient;
-use crate::command::{alias, domain, status};
+use crate::command::{alias, domain, level, status};
 use crate::limits::{NEW_CLUSTER_TIMEOUT, POLL_INTERVAL};
 
 pub(super) async fn create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
@@ -44,6 +46,17 @@ async fn try_create(client: &AdminClient, address: &Address, password: &Password
             address: address.clone(),
             password: password.clone(),
             quota_bytes: None,
+        };
+        client.call_any(&call).await?;
+    }
+    // A later run must not give back a role that somebody has moved to another person.
+    if level::has_reached(client, Level::ADMIN_ROLES).await?
+        && client.call_any(&ListRoles { address: None }).await?.is_empty()
+    {
+        let call = AssignRole {
+            holder: RoleHolder::Account(address.clone()),
+            role: Role::Administrator,
+            scope: Scope::Cluster,
         };
         client.call_any(&call).await?;
     }

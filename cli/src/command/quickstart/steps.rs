@@ -284,7 +284,9 @@ impl Setup<'_> {
             output::line(&format!("  - Or use webmail: {url}"))?;
         }
         if let Some(url) = config.console_url(&config.nodes[0]) {
-            output::line(&format!("  - Administer the cluster in the console: {url}"))?;
+            output::line(&format!(
+                "  - Administer the cluster in the console, which first asks you to set up a second factor: {url}"
+            ))?;
         }
         if is_restore {
             output::line(

@@ -177,6 +177,7 @@ calls! {
 
     read ListAccounts, "account/list" -> Page<AccountRow>, needs ViewAccounts, on [rows];
     read MatchAccounts, "account/match" -> Page<MatchRow>, needs ViewAccounts, on [rows];
+    read SearchAddresses, "address/search" -> Page<FoundAddress>, needs ViewAccounts, on [rows], level ADMIN_ROLES;
     change AddAccount, "account/add" -> AccountCreated, needs Accounts, on [address(address)];
     change SetAccountEnabled, "account/enable" -> Done, needs Accounts, on [account(address)], retry safe;
     change SetPassword, "account/password" -> Done, needs Accounts, on [account(address), login], retry safe;
@@ -214,6 +215,7 @@ calls! {
 
     read GetCapacity, "capacity" -> CapacityReport, needs ViewCluster, level CAPACITY;
     read GetStatistics, "statistics" -> Statistics, needs ViewCluster, level STATISTICS;
+    read GetRecordedCapacity, "capacity/recorded" -> Option<RecordedCapacity>, needs ViewCluster, level CAPACITY;
     read ListClasses, "class/list" -> Vec<ClassRow>, needs ViewCluster, level CAPACITY;
     change SetClass, "class/set" -> Done, needs Operate, level CAPACITY, retry safe;
 
@@ -251,6 +253,7 @@ calls! {
     read GetDkim, "dkim/get" -> DkimReport, needs ViewAccounts, on [rows];
     change RotateDkim, "dkim/rotate" -> (), needs Settings, level OUTBOUND_MAIL;
 
+    read GetDnsRecords, "dns/records" -> DnsReport, needs ViewAccounts, on [domain(domain)], level SERVICE_ADDRESSES;
     read GetPublicAddresses, "dns/public" -> PublicAddressReport, needs ViewCluster;
 
     read ListDomains, "domain/list" -> Page<DomainRow>, needs ViewAccounts, on [rows];
@@ -387,6 +390,8 @@ calls! {
     private ListQueue, "queue/list" -> QueuePage, needs Queue;
     read SumQueue, "queue/sum" -> Vec<QueueSum>, needs Queue;
     change ChangeQueue, "queue/change" -> QueueChanged, needs Queue, on [redirect(redirect), cluster];
+    private FindQueued, "queue/find" -> FoundQueued, needs Queue;
+    change ChangeQueues, "queue/change-all" -> QueueChanged, needs Queue;
     private ListScheduled, "queue/scheduled/list" -> QueuePage, needs Queue;
     change ChangeScheduled, "queue/scheduled/change" -> QueueChanged, needs Queue, level SCHEDULED_MAIL_HOLDS;
 
@@ -466,6 +471,7 @@ calls! {
         needs Accounts, on [account(address), grantees(grantee)], level SHARING;
 
     read ListTeams, "team/list" -> Page<TeamRow>, needs ViewAccounts, level LDAP;
+    read GetTeam, "team/show" -> TeamReport, needs ViewAccounts, level LDAP;
     change AddTeam, "team/add" -> Done, needs Accounts, on [team(name), address(addresses)], level LDAP;
     change AddTeamMembers, "team/member/add" -> Done,
         needs Accounts, on [team(0.name)], level LDAP, retry safe;

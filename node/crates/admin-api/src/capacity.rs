@@ -3,6 +3,8 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::CapacityReport;
+
 /// Measures the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GetCapacity {
@@ -38,4 +40,17 @@ pub struct ClassRow {
     pub groups: Vec<u32>,
     /// The domains whose new accounts go to those groups.
     pub domains: Vec<String>,
+}
+
+/// Gets the measurement that the cluster has recorded last, if there is one. Unlike a new one, it takes no time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct GetRecordedCapacity {}
+
+/// A recorded measurement.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct RecordedCapacity {
+    /// When it was made, in milliseconds since 1970.
+    pub measured_ms: u64,
+    /// The figures. They name no accounts.
+    pub report: CapacityReport,
 }

@@ -56,6 +56,7 @@ mod restore;
 mod roles;
 mod screening_test;
 mod scripts;
+mod search;
 mod seats;
 mod send_as;
 mod sessions;
@@ -91,7 +92,7 @@ pub use backup::{
     GetBackupStatus, ProbeArchive, RunBackup, ScheduleBackup, SetBackupDestination, StopBackup,
 };
 pub use calls::{CALLS, Call, CallInfo, CallKind, Place};
-pub use capacity::{ClassRow, GetCapacity, ListClasses, SetClass};
+pub use capacity::{ClassRow, GetCapacity, GetRecordedCapacity, ListClasses, RecordedCapacity, SetClass};
 pub use certificates::{ListCertificates, RenewCertificates};
 pub use check::{
     CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupRecoveryReport,
@@ -109,7 +110,7 @@ pub use deleted::{
     ListDeleted, Undelete,
 };
 pub use dkim::{GetDkim, RotateDkim};
-pub use dns::{GetPublicAddresses, PublicAddressReport};
+pub use dns::{DnsFinding, DnsReport, DnsSection, DnsVerdict, GetDnsRecords, GetPublicAddresses, PublicAddressReport};
 pub use domains::{AddDomain, DomainRow, ListDomains, RemoveDomain};
 pub use events::{EventRow, ListEvents, ListPendingEvents};
 pub use help_desk::{ResetPassword, SignOut, SignedOut, TemporaryPassword, UnlockAccount};
@@ -144,6 +145,7 @@ pub use persons::{
     AccountDetails, AccountSettings, ChangeAccount, CheckImport, Forwarding, ImportAccounts, ImportPlan, ImportRow,
     ListMoved, MovedRow, QuotaSetting, SetMoved,
 };
+pub use placement::{Pace, RebalanceState};
 pub use plan::{ControlRebalance, GetPlan, MoveRow, PlanReport, ProposalRow, ShareRow, StuckRow};
 pub use policy::{
     ApplyDefaultQuota, DefaultQuotaProgress, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule,
@@ -154,7 +156,10 @@ pub use posix::{
     SetPosixSettings,
 };
 pub use privileges::{Permission, Privileges, Role, Scope};
-pub use queue::{ChangeQueue, ChangeScheduled, ListQueue, ListScheduled, QueuePage, QueueSum, SumBy, SumQueue};
+pub use queue::{
+    ChangeQueue, ChangeQueues, ChangeScheduled, FindQueued, FoundQueued, ListQueue, ListScheduled, QueuePage, QueueSum,
+    SumBy, SumQueue,
+};
 pub use removed::{EraseAccount, FindRemoved, ListRemoved, PreviewRemove, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};
 pub use restore::{LabelRow, StartContactsRestore, StartRestore};
@@ -167,6 +172,7 @@ pub use scripts::{
     ActivateScript, CheckScript, DeleteScript, GetScript, ListOwnForwarding, ListScripts, OwnForwardingRow, PutScript,
     ScriptRow, ScriptsReport, SetVacation, StopOwnForwarding, VacationRow,
 };
+pub use search::{AddressKind, FoundAddress, SearchAddresses};
 pub use seats::ResizeGroups;
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, EndWebSessions, ListAccountSessions, ListSessions, SessionRow, SessionsEnded};
@@ -182,8 +188,8 @@ pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse,
 pub use statistics::{GetStatistics, Statistics, StatisticsPeriod, StatisticsPoint};
 pub use subjects::{Subject, Subjects};
 pub use teams::{
-    AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, ListApplications, ListTeams, NamedMembers, RemoveApplication,
-    RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamRow,
+    AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, GetTeam, ListApplications, ListTeams, NamedMembers,
+    RemoveApplication, RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamReport, TeamRow,
 };
 pub use tokens::{CreateToken, ListTokens, RevokeToken, SessionNode, TokenCreated, TokenRow, TokenSession};
 pub use trace::{ClusterTrace, LogStart, Trace, TraceCluster, TraceReply, TraceRow};

@@ -132,3 +132,8 @@ pub struct ShareRow {
     #[serde(default)]
     pub proposed_bytes: u64,
 }
+
+impl ShareRow {
+    /// The value of [`Self::closed`] for a drained shelf.
+    pub const DRAINED: &str = "is drained";
+}

@@ -140,3 +140,34 @@ pub struct ChangeScheduled {
     /// The selection.
     pub filter: QueueFilter,
 }
+
+/// Searches the queues of all groups. It reads them in full.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FindQueued {
+    /// The selection.
+    pub filter: QueueFilter,
+    /// A further condition: a part of the sender, of the recipient or of the Message-ID, or the id of a transaction.
+    pub text: Option<String>,
+    /// How many deliveries the reply lists, at most 1,000.
+    pub limit: usize,
+}
+
+/// The waiting mail that a search has found.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FoundQueued {
+    /// The oldest deliveries.
+    pub rows: Vec<QueueRow>,
+    /// All deliveries by the domain of their recipient, the largest sum first.
+    pub sums: Vec<QueueSum>,
+    /// The groups whose queue could not be read in time.
+    pub unread_groups: Vec<u32>,
+}
+
+/// Changes queued deliveries in all groups.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ChangeQueues {
+    /// The action.
+    pub action: QueueAction,
+    /// The selection.
+    pub filter: QueueFilter,
+}

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::PosixNumber;
+use crate::{MatchRow, Page, PosixNumber};
 
 /// The direct members of a team.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -131,4 +131,22 @@ pub struct SetApplication {
 pub struct RemoveApplication {
     /// The application.
     pub name: String,
+}
+
+/// Gets one team, with a page of the people in it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct GetTeam {
+    /// The team.
+    pub name: String,
+    /// Lists only people whose accounts have higher ids.
+    pub after: Option<u64>,
+}
+
+/// One team, with the addresses of its direct members.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TeamReport {
+    /// The team.
+    pub team: TeamRow,
+    /// The people in it, by the id of their account.
+    pub people: Page<MatchRow>,
 }

@@ -17,6 +17,7 @@ mod persons;
 mod posix;
 mod references;
 mod roles;
+mod search;
 mod shares;
 mod statistics;
 mod suspicions;

@@ -497,7 +497,7 @@ pub(super) fn rule_of(key: &[u8]) -> Option<RuleName> {
     })
 }
 
-fn address_key(table: &[u8], address: &Address) -> Vec<u8> {
+pub(super) fn address_key(table: &[u8], address: &Address) -> Vec<u8> {
     let domain = address.domain().as_str().as_bytes();
     [table, domain, SEPARATOR, address.local().as_bytes()].concat()
 }

@@ -78,6 +78,7 @@ pub use front::{ChangeError, Directory, NewAccount, Read, ResolveError, Unavaila
 pub use machine::DirectoryMachine;
 pub use posix::{NumberChange, PosixChange};
 pub use query::AccountPlace;
+pub use query::AddressSearch;
 pub use query::BackupState;
 pub use query::CertificateRecords;
 pub use query::Growth;

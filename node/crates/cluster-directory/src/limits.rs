@@ -226,6 +226,8 @@ const _: () = assert!(RECOVERY_ID_GAP as usize > REPLICAS_MAX);
 
 /// Rows of one page of a listing.
 pub const PAGE_ROWS_MAX: usize = 500;
+/// Rows in one page of a search for addresses.
+pub const SEARCH_ROWS_MAX: usize = 50;
 
 /// Bytes of keys and values after which a page of a listing ends, even if rows remain.
 pub const PAGE_BYTES_MAX: usize = 256 << 10;
@@ -347,6 +349,7 @@ mail_model::limits_table!("mailstore: directory":
     LIFETIME_SHELVES_MAX as "SHELVES_EVER_MAX", PUBLIC_ENTRIES_MAX, SEALED_KEY_BYTES_MAX,
     RELEASE_NAME_BYTES_MAX as "PROGRAM_BYTES_MAX", BOOTSTRAP_ROWS_MAX as "FOUND_ROWS_MAX",
     BOOTSTRAP_REPLICAS_MAX as "FOUND_REPLICAS_MAX", REPLICAS_MAX, RECOVERY_ID_GAP as "NUMBERS_SKIPPED", PAGE_ROWS_MAX,
+    SEARCH_ROWS_MAX,
     PAGE_BYTES_MAX, EVENTS_BATCH_MAX as "EVENTS_AT_ONCE_MAX", EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX,
     EVENT_EVIDENCE_MAX, DKIM_STEP_BYTES_MAX, DKIM_KEY_RETENTION_MS as "DKIM_KEPT_MS",
     JOURNAL_EVENTS_MAX as "EVENTS_KEPT", EVENT_DEDUP_WINDOW as "EVENTS_LOOKED_BACK",

@@ -48,7 +48,7 @@ pub(super) async fn find(node: CallContext, call: FindAlias) -> Result<Option<Al
     }
 }
 
-async fn row(node: &CallContext, summary: AliasSummary) -> Result<AliasRow, ApiError> {
+pub(super) async fn row(node: &CallContext, summary: AliasSummary) -> Result<AliasRow, ApiError> {
     let mut targets = Vec::with_capacity(summary.targets.len());
     for target in &summary.targets {
         targets.push(format_target(node, target).await?);

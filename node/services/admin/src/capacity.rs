@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use admin_api::{AccountSizeRow, CapacityReport, ClassRow, Done, GetCapacity, ListClasses, SetClass};
+use admin_api::{
+    AccountSizeRow, CapacityReport, ClassRow, Done, GetCapacity, GetRecordedCapacity, ListClasses, RecordedCapacity,
+    SetClass,
+};
 use cluster_directory::{Read, SetClass as SetClassInDirectory};
 use mail_model::{GroupId, ShelfId};
 use membership::capacity::report;
@@ -28,6 +31,20 @@ pub(super) async fn get(node: CallContext, call: GetCapacity) -> Result<Capacity
         unmeasured: measurement.unmeasured,
         ..report.await.map_err(ApiError::unavailable)?
     })
+}
+
+pub(super) async fn recorded(node: CallContext, _: GetRecordedCapacity) -> Result<Option<RecordedCapacity>, ApiError> {
+    let topology = topology(&node).await?;
+    let (growth, measured_ms) = (
+        node.directory.growth(Read::Local).await?,
+        topology.capacity.usage.measured_ms,
+    );
+    if measured_ms == 0 {
+        return Ok(None);
+    }
+    let report = spawn_blocking(move || report(&node.local, &topology, &growth));
+    let report = report.await.map_err(ApiError::unavailable)?;
+    Ok(Some(RecordedCapacity { measured_ms, report }))
 }
 
 pub(super) async fn list_classes(node: CallContext, _: ListClasses) -> Result<Vec<ClassRow>, ApiError> {

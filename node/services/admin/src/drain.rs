@@ -141,7 +141,7 @@ fn drain_alternative(voters: &[usize]) -> &'static str {
 /// Returns why a shelf accepts no replicas.
 pub(super) fn unavailable_reason(shelf: &ShelfCondition) -> Option<&'static str> {
     match shelf.free_space {
-        _ if shelf.drain.is_some() => Some("is drained"),
+        _ if shelf.drain.is_some() => Some(admin_api::ShareRow::DRAINED),
         _ if shelf.is_unavailable => Some("is down"),
         FreeSpaceClass::Enough => None,
         _ => Some("is too full"),

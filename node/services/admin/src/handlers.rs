@@ -12,8 +12,8 @@ use crate::{
     capacity, certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domain_limits,
     domains, drain, events, filter_test, groups, grow, help_desk, identities, import, index, inventory, ldap_source,
     lists, mailing_lists, messages, migrate, moved, outbound, passwords, patterns, personal_data, persons, plan,
-    policy, posix, purge, queue, removed, resize, restore, roles, scripts, send_as, sessions, shares, shelves, shrink,
-    special_use, statistics, team_members, teams, trace, transfer, upgrade, usage,
+    policy, posix, purge, queue, removed, resize, restore, roles, scripts, search, send_as, sessions, shares, shelves,
+    shrink, special_use, statistics, team_members, teams, trace, transfer, upgrade, usage,
 };
 
 pub(super) fn all() -> Handlers {
@@ -24,6 +24,7 @@ pub(super) fn all() -> Handlers {
         .call(authority::get)
         .call(accounts::list)
         .call(patterns::list)
+        .call(search::addresses)
         .call(accounts::add)
         .call(accounts::set_enabled)
         .call(account_items::calls::list)
@@ -89,6 +90,7 @@ pub(super) fn all() -> Handlers {
         .call(shares::access::revoke)
         .call(account_items::calls::remove_shared)
         .call(teams::list)
+        .call(teams::get)
         .call(teams::add)
         .call(teams::change)
         .call(teams::remove)
@@ -177,6 +179,7 @@ pub(super) fn all() -> Handlers {
         .call(index::rebuild)
         .call(resize::resize)
         .call(capacity::get)
+        .call(capacity::recorded)
         .call(statistics::get)
         .call(capacity::list_classes)
         .call(capacity::set_class)
@@ -188,6 +191,8 @@ pub(super) fn all() -> Handlers {
         .call(shrink::remove_node)
         .call(shrink::remove_shelf)
         .call(queue::sum)
+        .call(queue::all_groups::find)
+        .call(queue::all_groups::change)
         .call(deleted::list)
         .call(deleted::undelete)
         .call(deleted::forget)
@@ -224,6 +229,7 @@ pub(super) fn all() -> Handlers {
         .call(inventory::get)
         .call(drain::drain_node)
         .call(dns::public)
+        .call(dns::records)
         .call(sessions::list)
         .call(sessions::end)
         .call(sessions::end_web)

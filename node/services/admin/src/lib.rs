@@ -77,6 +77,7 @@ mod restore;
 mod roles;
 mod script_outline;
 mod scripts;
+mod search;
 mod send_as;
 mod server;
 mod sessions;

@@ -4,6 +4,14 @@ use std::time::Duration;
 
 /// Number of queued deliveries after which a page of the queue listing ends.
 pub const QUEUE_ROWS_MAX: usize = 1_000;
+/// How long a search of all queues waits for the groups.
+pub const QUEUE_SEARCH_TIMEOUT: Duration = Duration::from_secs(4);
+/// People in one page of a team.
+pub const TEAM_PEOPLE_ROWS_MAX: usize = 100;
+/// Checks of the DNS that a node runs at once. Further ones wait.
+pub const DNS_CHECK_CONCURRENCY: usize = 4;
+/// How long a check of the DNS may take, with that wait.
+pub const DNS_CHECK_TIMEOUT: Duration = Duration::from_secs(12);
 /// Queued messages after which the overview of an account stops searching the queues for its mail.
 pub const ACCOUNT_QUEUE_SEARCH_ROWS_MAX: usize = 4_096;
 /// Groups whose queues it searches concurrently.
@@ -163,6 +171,7 @@ pub const SHARE_END_BACKDATING_MS: u64 = 600_000;
 
 mail_model::limits_table!("node":
     ACCOUNT_QUEUE_SEARCH_ROWS_MAX, ACCOUNT_QUEUE_SEARCH_CONCURRENCY, ACCOUNT_WAITING_MAIL_ROWS_MAX,
+    QUEUE_SEARCH_TIMEOUT, TEAM_PEOPLE_ROWS_MAX, DNS_CHECK_CONCURRENCY, DNS_CHECK_TIMEOUT,
     SCHEDULED_MAIL_HOLD_TIMEOUT,
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",

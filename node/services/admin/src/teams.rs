@@ -2,7 +2,9 @@
 //!
 //! A call changes the team first and its addresses afterwards. Repeating an interrupted call completes it.
 
-use admin_api::{AddTeam, ChangeTeam, Done, ListTeams, Page, RemoveTeam, TeamMembers, TeamRow};
+use admin_api::{
+    AddTeam, ChangeTeam, Done, GetTeam, ListTeams, MatchRow, Page, RemoveTeam, TeamMembers, TeamReport, TeamRow,
+};
 use cluster_directory::limits::TEAM_ADDRESSES_MAX;
 use cluster_directory::text::{checked_text, entry_name};
 use cluster_directory::{
@@ -15,12 +17,20 @@ use uuid::Uuid;
 use super::CallContext;
 use super::failure::{ApiError, new_address};
 use super::level::ensure_level;
+use super::limits::TEAM_PEOPLE_ROWS_MAX;
 use super::persons::parse_uuid;
 use super::posix::number_change;
 
 pub(super) async fn list(node: CallContext, call: ListTeams) -> Result<Page<TeamRow>, ApiError> {
     let page = node.directory.teams(call.after, Read::Fresh).await?;
-    let row = |TeamSummary { team, addresses, .. }| TeamRow {
+    Ok(Page {
+        rows: page.rows.into_iter().map(row).collect(),
+        more: page.has_more,
+    })
+}
+
+fn row(TeamSummary { team, addresses, .. }: TeamSummary) -> TeamRow {
+    TeamRow {
         name: team.name,
         uuid: Uuid::from_bytes(team.uuid).to_string(),
         description: team.description,
@@ -30,11 +40,29 @@ pub(super) async fn list(node: CallContext, call: ListTeams) -> Result<Page<Team
             accounts: team.members.accounts.iter().map(|account| account.0).collect(),
             teams: team.members.teams.into_iter().collect(),
         },
+    }
+}
+
+pub(super) async fn get(node: CallContext, call: GetTeam) -> Result<TeamReport, ApiError> {
+    let team = row(find(&node.directory, &call.name).await?);
+    let mut ids = team.members.accounts.clone();
+    ids.retain(|id| call.after.is_none_or(|after| *id > after));
+    ids.sort_unstable();
+    let mut people = Page {
+        rows: Vec::new(),
+        more: false,
     };
-    Ok(Page {
-        rows: page.rows.into_iter().map(row).collect(),
-        more: page.has_more,
-    })
+    for account in ids {
+        if people.rows.len() == TEAM_PEOPLE_ROWS_MAX {
+            people.more = true;
+            break;
+        }
+        // The team may still name a removed account.
+        let record = node.directory.account(AccountId(account), Read::Local).await?;
+        let address = record.and_then(|record| record.primary().map(ToString::to_string));
+        people.rows.extend(address.map(|address| MatchRow { account, address }));
+    }
+    Ok(TeamReport { team, people })
 }
 
 fn members(members: &TeamMembers) -> Result<Members, ApiError> {

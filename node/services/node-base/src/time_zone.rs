@@ -51,6 +51,16 @@ impl ClusterZone {
         self.end_of_day_ms(&date.parse::<jiff::civil::Date>().ok()?.yesterday().ok()?.to_string())
     }
 
+    /// A time such as `2026-03-31T14:30`, or the start of a day, in milliseconds since 1970.
+    pub fn parse_ms(&self, text: &str) -> Option<u64> {
+        let time = text
+            .parse::<jiff::civil::DateTime>()
+            .ok()?
+            .to_zoned_datetime(self.0.borrow().clone())
+            .ok()?;
+        u64::try_from(time.timestamp().as_millisecond()).ok()
+    }
+
     /// The inverse of [`Self::end_of_day_ms`]. It uses the day's noon, so that a later change of the zone does not shift the date.
     pub fn day_ending_at(&self, end_ms: u64) -> String {
         self.zoned_datetime(end_ms.saturating_sub(12 * 3_600_000))

@@ -69,7 +69,10 @@ pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_
         .route(openid::CALLBACK_PATH, get(openid::finish));
     Routes {
         of_site: routes.clone().with_state(state.clone()),
-        of_console: routes.clone().with_state(state.clone()),
+        of_console: routes.clone().with_state(AccountPageState {
+            is_console: true,
+            ..state.clone()
+        }),
         of_webmail: routes.merge(webmail::routes()).with_state(AccountPageState {
             is_webmail: true,
             ..state

@@ -35,6 +35,7 @@ use self::queue::QueueSummary;
 use super::branding::Branding;
 use super::cookie::Cookie;
 use super::limits::{GROUP_QUERY_TIMEOUT, RECENT_EVENTS_MAX};
+use super::wording::capitalized;
 use super::{ErrorPage, Site, Time, render};
 
 const COOKIE: Cookie = Cookie("pass");
@@ -176,15 +177,6 @@ impl Page<'_> {
 
     fn time(&self, time_ms: &u64) -> Time {
         self.site.time(*time_ms)
-    }
-}
-
-/// Capitalizes the first word, unless it may be a name or a command.
-fn sentence(text: &str) -> String {
-    let first_word = text.split(' ').next().unwrap_or_default();
-    match first_word.bytes().all(|byte| byte.is_ascii_lowercase()) && first_word.len() > 1 && first_word != "holdfast" {
-        true => text[..1].to_ascii_uppercase() + &text[1..],
-        false => text.to_owned(),
     }
 }
 

@@ -3,6 +3,7 @@
 //! `server` implements HTTP, with the limits of `route_kind`. `service_page` is the service page, `admin` its part for administrators, and `account` the page for
 //! account owners. `lists` has the pages of mailing lists. `jmap` and `dav` have the routes of JMAP and CardDAV, and
 //! `mail_client` the login and the limits of both.
+//! `console` is administration in the browser, and `hosts` chooses the routes by host name.
 //! `webmail` serves the web client. `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
 //! `node/services/web/templates`.
 //!
@@ -17,6 +18,7 @@ mod admin;
 mod authority;
 mod branding;
 mod connection;
+mod console;
 mod context;
 mod cookie;
 mod dav;
@@ -38,6 +40,7 @@ mod settings;
 mod testing;
 mod visitor;
 mod webmail;
+mod wording;
 
 use std::sync::Arc;
 
@@ -96,7 +99,7 @@ struct Site {
 /// When the certificate of the CA cannot be read.
 pub fn server(
     context: &Arc<WebContext>,
-    reports: ClusterReports,
+    (reports, dispatcher): (ClusterReports, ::admin::Dispatcher),
     (acme, certificate): (&Acme, Arc<ServiceCertificate>),
     (node, credentials): (&NodeConfig, &Credentials),
     tls: ServerConfig,
@@ -108,7 +111,7 @@ pub fn server(
     let http_routes = redirect::routes(port.map(|port| Origin::new(names, port)));
     let http_routes = http_routes.merge(acme::routes(acme));
     let https_routes = match port {
-        Some(port) => Site::new(context, reports, certificate, node, credentials)?.routes(port),
+        Some(port) => Site::new(context, reports, certificate, node, credentials)?.routes(port, dispatcher),
         None => Router::new(),
     };
     Ok(WebServer::new(
@@ -147,7 +150,7 @@ impl Site {
         })
     }
 
-    fn routes(self, port: u16) -> Router {
+    fn routes(self, port: u16, dispatcher: ::admin::Dispatcher) -> Router {
         let style = (
             [(header::CONTENT_TYPE, "text/css")],
             concat!(
@@ -168,7 +171,9 @@ impl Site {
             .fallback(async || ErrorPage::not_found());
         // Webmail and the site share these, and with them the limits of each account.
         let shared = common.clone().merge(jmap::routes(&self.context));
-        let console = account.of_console.merge(common);
+        let needs_second_factor = service.console.needs_second_factor;
+        let console = console::routes(&self.context, dispatcher, branding.clone(), needs_second_factor);
+        let console = console.merge(account.of_console).merge(common);
         let site = Router::new()
             .route("/", get(service_page::page))
             .route("/ca.crt", get(authority::download))

@@ -134,6 +134,24 @@ pub const LIST_NOTICE_ITEMS_MAX: usize = 10;
 /// Characters in the name of an attachment.
 pub const LIST_FILE_NAME_CHARS_MAX: usize = 120;
 
+/// Rows of a table in the console.
+pub const CONSOLE_ROWS_MAX: usize = 100;
+/// Names in one cell of such a table.
+pub const CONSOLE_NAMES_MAX: usize = 5;
+/// Pages of teams that the console's search reads.
+pub const CONSOLE_TEAM_PAGES_MAX: usize = 20;
+/// From this percentage on, the console shows a mailbox or a shelf as nearly full.
+pub const CONSOLE_NEARLY_FULL_PERCENT: u64 = 90;
+/// How long the console waits for a change. The change then goes on without it.
+pub const CONSOLE_CHANGE_TIMEOUT: Duration = Duration::from_secs(12);
+/// Characters of the message that follows a change. It travels in a cookie.
+pub const CONSOLE_NOTICE_CHARS_MAX: usize = 500;
+/// How long a browser keeps that cookie.
+pub const CONSOLE_NOTICE_TTL: Duration = Duration::from_secs(30);
+/// Groups of four letters in a password that the console generates.
+pub const CONSOLE_PASSWORD_GROUPS: usize = 5;
+
+const _: () = assert!(CONSOLE_CHANGE_TIMEOUT.as_secs() < WEB_RESPONSE_TIMEOUT.as_secs());
 // The settings have two lists of senders and five texts, and a form takes up to three bytes for each of theirs.
 const _: () = assert!(
     3 * (2 * mailing_list::limits::PATTERNS_BYTES_MAX + 6 * mailing_list::limits::TEXT_BYTES_MAX)
@@ -164,7 +182,8 @@ mail_model::limits_table!("node: web":
     WEB_STREAMS_MAX, WEB_HEADER_BYTES_MAX as "WEB_HEAD_BYTES_MAX", WEB_BODY_BYTES_MAX, WEB_WINDOW_BYTES,
     WEB_HEADER_TIMEOUT as "WEB_HEAD_WITHIN", WEB_RESPONSE_TIMEOUT as "WEB_ANSWER_WITHIN",
     WEB_CONNECTION_TTL as "WEB_CONNECTION_KEPT", MEASUREMENT_INTERVAL as "MEASURED_EVERY",
-    CAPACITY_DOMAINS_SHOWN_MAX,
+    CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_ROWS_MAX, CONSOLE_NAMES_MAX, CONSOLE_TEAM_PAGES_MAX, CONSOLE_NEARLY_FULL_PERCENT,
+    CONSOLE_CHANGE_TIMEOUT, CONSOLE_NOTICE_CHARS_MAX, CONSOLE_NOTICE_TTL, CONSOLE_PASSWORD_GROUPS,
     GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE",
     HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX,
     INCIDENT_MERGE_WINDOW as "TROUBLES_JOINED_WITHIN", ANNOUNCEMENT_PIN_PERIOD as "ANNOUNCEMENT_ON_TOP_FOR",

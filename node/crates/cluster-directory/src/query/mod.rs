@@ -18,6 +18,7 @@ mod posix;
 mod referrers;
 mod resolve;
 mod roles;
+mod search;
 mod shares;
 mod teams;
 mod topology;
@@ -49,6 +50,7 @@ pub use posix::{PosixState, PosixTrial};
 pub use resolve::{Forward, Recipient, Route};
 pub(super) use resolve::{Reachability, Resolution, check_reachability};
 pub use roles::LimitedDomain;
+pub use search::AddressSearch;
 pub use shares::{ShareSummary, Standing};
 pub use teams::TeamSummary;
 pub(crate) use topology::topology;
@@ -180,9 +182,13 @@ pub(super) enum Request {
     /// Lists the states of the accounts after this one.
     #[n(351)]
     Suspicions(#[n(0)] Option<AccountId>),
-    /// This and the next query exist from level 25 on.
+    /// This and the next three queries exist from level 25 on.
     #[n(590)]
     Statistics,
+    #[n(610)]
+    SearchAccounts(#[n(0)] Box<AddressSearch>),
+    #[n(611)]
+    SearchAliases(#[n(0)] Box<AddressSearch>),
     #[n(591)]
     AccountRecovery(#[n(0)] AccountId),
     /// From level 21 on.
@@ -335,6 +341,8 @@ pub(super) enum Reply {
     Suspicion(#[n(0)] record::SuspicionState),
     #[n(351)]
     Suspicions(#[n(0)] Page<(AccountId, record::SuspicionState)>),
+    #[n(610)]
+    FoundAccounts(#[n(0)] Page<(Address, AccountId)>),
     #[n(590)]
     Statistics(#[n(0)] Vec<(u64, record::HourStatistics)>),
     #[n(591)]
@@ -450,6 +458,8 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::ReceivedShares(grantee) => Reply::Shares(shares::received(view, *grantee)?),
         Request::Suspicion(id) => Reply::Suspicion(rows::read(view, &key::suspicion(*id))?.unwrap_or_default()),
         Request::Suspicions(after) => Reply::Suspicions(listing::suspicions(view, *after)?),
+        Request::SearchAccounts(search) => Reply::FoundAccounts(search::accounts(view, search)?),
+        Request::SearchAliases(search) => Reply::Aliases(search::aliases(view, search)?),
         Request::Statistics => Reply::Statistics(listing::statistics(view)?),
         Request::AccountRecovery(id) => {
             Reply::AccountRecovery(rows::read(view, &key::account_recovery(*id))?.unwrap_or_default())

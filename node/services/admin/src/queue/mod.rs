@@ -1,6 +1,7 @@
 //! Lists, counts and changes the queued mail of a group: first local deliveries, then outbound mail, then undeliverable mail.
 //! Scheduled mail has calls of its own, so that those of older tools never touch it.
 
+pub(crate) mod all_groups;
 mod change;
 mod held;
 pub(crate) mod of_account;

@@ -34,6 +34,7 @@ use crate::render;
 struct Page {
     branding: Arc<Branding>,
     is_webmail: bool,
+    is_console: bool,
     /// The only part to show, in a frame of webmail.
     tab: Option<Tab>,
     /// Where the forms go.
@@ -258,6 +259,7 @@ impl Owner {
         Page {
             branding: self.state.branding.clone(),
             is_webmail: self.state.is_webmail,
+            is_console: self.state.is_console,
             tab: self.state.tab,
             path: (self.state.tab)
                 .map_or_else(|| "/account".to_owned(), |tab| format!("/account/frame/{}", tab.name())),

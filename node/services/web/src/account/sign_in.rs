@@ -19,7 +19,8 @@ use crate::cookie::{Cookie, SESSION_COOKIE};
 use crate::limits::SIGN_IN_RETURN_TTL;
 use crate::visitor::Visitor;
 
-/// The page of a mailing list or of webmail that has sent the browser here. As a cookie, it outlasts the code and an OpenID provider.
+/// The page of a mailing list, of webmail or of the console that has sent the browser here. As a cookie, it outlasts the code
+/// and an OpenID provider.
 const NEXT_COOKIE: Cookie = Cookie("next");
 
 #[derive(Deserialize)]
@@ -31,7 +32,7 @@ impl AccountPageState {
     /// Any other target would let a link lead from our sign-in to another site.
     fn may_lead_to(&self, path: &str) -> bool {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~@+%/?=&".contains(&byte);
-        let is_page = match self.is_webmail {
+        let is_page = match self.is_webmail || self.is_console {
             true => path.starts_with('/') && !path.starts_with("//"),
             false => path == "/lists" || path.starts_with("/lists/"),
         };
@@ -44,7 +45,7 @@ impl AccountPageState {
         let next = NEXT_COOKIE.get(&visitor.headers);
         let next = next.filter(|path| self.may_lead_to(path) && is_complete);
         let cookies = std::iter::once(session_cookie(session)).chain(next.map(|_| NEXT_COOKIE.clear()));
-        let start = if self.is_webmail && is_complete {
+        let start = if (self.is_webmail || self.is_console) && is_complete {
             "/"
         } else {
             "/account"
@@ -62,10 +63,12 @@ pub(super) async fn form(
     let identity = state.identify(&visitor).await.ok().flatten();
     let address = identity.map(|identity| identity.user.address.to_string());
     let next = query.next.filter(|path| state.may_lead_to(path));
+    let is_repeated = state.is_console && address.is_some() && next.is_some();
+    let notice = is_repeated.then(|| Notice::done("This change needs a recent sign-in. Sign in again to continue."));
     let cookie = next.map(|path| NEXT_COOKIE.set(&path, Some(SIGN_IN_RETURN_TTL)));
     (
         AppendHeaders(cookie),
-        state.sign_in_page(&address.unwrap_or_default(), None),
+        state.sign_in_page(&address.unwrap_or_default(), notice),
     )
         .into_response()
 }

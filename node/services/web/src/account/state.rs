@@ -35,6 +35,8 @@ pub(super) struct AccountPageState {
     pub(super) refuses_weak_passwords: bool,
     /// Whether the request is for one of webmail's names.
     pub(super) is_webmail: bool,
+    /// Whether it is for one of the console's names.
+    pub(super) is_console: bool,
     /// The part that a frame of webmail asks for.
     pub(super) tab: Option<Tab>,
     pub(super) undelete_permits: Arc<Semaphore>,
@@ -55,6 +57,7 @@ pub(super) struct Identity {
 pub(super) struct SignInPage {
     branding: Arc<Branding>,
     is_webmail: bool,
+    is_console: bool,
     notice: Option<Notice>,
     address: String,
     /// Whether mail clients may log in at an issuer, so that some users have no password.
@@ -90,6 +93,7 @@ impl AccountPageState {
             branding,
             refuses_weak_passwords,
             is_webmail: false,
+            is_console: false,
             tab: None,
             undelete_permits: Arc::new(Semaphore::new(UNDELETE_CONCURRENCY)),
             reset_requests: Arc::new(Mutex::new(RateLimiter::new(
@@ -108,6 +112,7 @@ impl AccountPageState {
         SignInPage {
             branding: self.branding.clone(),
             is_webmail: self.is_webmail,
+            is_console: self.is_console,
             notice,
             address: address.to_owned(),
             has_issuer: issuer.is_some(),

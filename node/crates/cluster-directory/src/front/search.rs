@@ -1,0 +1,34 @@
+//! Searches for addresses. They need [`mail_model::Level::ADMIN_ROLES`].
+
+use mail_model::{AccountId, Address};
+
+use super::{Directory, Read, Unavailable, unexpected_reply};
+use crate::query::{AddressSearch, AliasSummary, Page, Reply, Request};
+
+impl Directory {
+    /// A page of the matching accounts, each with the address under which it was found.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn search_accounts(
+        &self,
+        search: AddressSearch,
+        read: Read,
+    ) -> Result<Page<(Address, AccountId)>, Unavailable> {
+        match self.query(&Request::SearchAccounts(Box::new(search)), read).await? {
+            Reply::FoundAccounts(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A page of the matching aliases.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn search_aliases(&self, search: AddressSearch, read: Read) -> Result<Page<AliasSummary>, Unavailable> {
+        match self.query(&Request::SearchAliases(Box::new(search)), read).await? {
+            Reply::Aliases(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+}

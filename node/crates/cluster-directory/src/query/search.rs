@@ -1,0 +1,144 @@
+//! Finds accounts and aliases by a part of an address or of a name. It scans keys, and reads an account only if it matches.
+
+use std::collections::HashSet;
+use std::ops::ControlFlow::{Break, Continue};
+
+use mail_model::{AccountId, Address, Domain};
+use minicbor::{Decode, Encode};
+use replication::{KeyRange, ShelfError};
+
+use super::{AliasSummary, Page};
+use crate::key;
+use crate::limits::{PAGE_BYTES_MAX, SEARCH_ROWS_MAX};
+use crate::record::{AddressOwner, Alias, Person};
+use crate::rows::{self, Rows};
+
+/// What to search for. Results are ordered by domain, and then by local part.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct AddressSearch {
+    /// A part of an address, or of a person's name or user name. Case does not matter. Empty for all.
+    #[n(0)]
+    pub text: String,
+    /// Only aliases in these domains, and accounts that have no address in another. They must be sorted.
+    #[n(1)]
+    pub domains: Option<Vec<Domain>>,
+    /// The last address of the previous page.
+    #[n(2)]
+    pub after: Option<Address>,
+}
+
+/// Lists each account once: under its primary address, or else under the first of its addresses that matches.
+pub(super) fn accounts(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<(Address, AccountId)>, ShelfError> {
+    let text = search.text.to_lowercase();
+    let named = if text.is_empty() {
+        HashSet::new()
+    } else {
+        persons_named(rows, &text)?
+    };
+    scan(rows, key::ADDRESSES, search, |row, value, has_text| {
+        if !has_text && named.is_empty() {
+            return Ok(None);
+        }
+        let id = rows::decode::<AddressOwner>(row, value)?.account;
+        if !has_text && !named.contains(&id) {
+            return Ok(None);
+        }
+        let addresses = rows::account(rows, id)?
+            .map(|account| account.addresses)
+            .unwrap_or_default();
+        let is_in_scope = |address: &Address| {
+            search
+                .domains
+                .as_ref()
+                .is_none_or(|domains| domains.contains(address.domain()))
+        };
+        if !addresses.iter().all(is_in_scope) {
+            return Ok(None);
+        }
+        let shown = addresses
+            .into_iter()
+            .find(|address| named.contains(&id) || address.to_string().contains(&text));
+        Ok(shown
+            .filter(|address| key::address(address) == row)
+            .map(|address| (address, id)))
+    })
+}
+
+pub(super) fn aliases(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<AliasSummary>, ShelfError> {
+    scan(rows, key::ALIASES, search, |row, value, has_text| {
+        let Some(address) = has_text.then(|| key::address_of(key::ALIASES, row)).flatten() else {
+            return Ok(None);
+        };
+        let targets = rows::decode::<Alias>(row, value)?.targets;
+        Ok(Some(AliasSummary { address, targets }))
+    })
+}
+
+fn persons_named(rows: &dyn Rows, text: &str) -> Result<HashSet<AccountId>, ShelfError> {
+    let (mut found, mut failure) = (HashSet::new(), None);
+    rows.scan_rows(&KeyRange::prefix(key::PERSONS), &mut |row, value| {
+        match rows::decode::<Person>(row, value) {
+            Ok(person)
+                if [&person.name, &person.uid]
+                    .iter()
+                    .any(|name| name.to_lowercase().contains(text)) =>
+            {
+                found.extend(key::last_u64(row).map(AccountId));
+            }
+            Ok(_) => {}
+            Err(error) => failure = Some(error),
+        }
+        Continue(())
+    })?;
+    failure.map_or(Ok(found), Err)
+}
+
+/// One page of what `select` makes of the rows of `table`. It gets key, value, and whether the address contains the text.
+fn scan<T>(
+    rows: &dyn Rows,
+    table: &[u8],
+    search: &AddressSearch,
+    select: impl Fn(&[u8], &[u8], bool) -> Result<Option<T>, ShelfError>,
+) -> Result<Page<T>, ShelfError> {
+    let text = search.text.to_lowercase();
+    let prefixes = match &search.domains {
+        None => vec![table.to_vec()],
+        Some(domains) => domains.iter().map(|domain| key::domain_prefix(table, domain)).collect(),
+    };
+    let start = search
+        .after
+        .as_ref()
+        .map(|after| [key::address_key(table, after), vec![0]].concat());
+    let (mut found, mut bytes, mut has_more) = (Vec::new(), 0, false);
+    let (mut address, mut failure) = (String::new(), None);
+    for prefix in prefixes {
+        let mut range = KeyRange::prefix(&prefix);
+        range.from = range.from.max(start.clone().unwrap_or_default());
+        if has_more || range.to.as_ref().is_some_and(|end| *end <= range.from) {
+            continue;
+        }
+        rows.scan_rows(&range, &mut |row, value| {
+            let parts = std::str::from_utf8(&row[table.len()..])
+                .ok()
+                .and_then(|key| key.split_once('\0'));
+            let (domain, local) = parts.unwrap_or_default();
+            address.clear();
+            address.extend([local, "@", domain]);
+            match select(row, value, address.contains(&text)) {
+                Ok(None) => {}
+                Ok(Some(_)) if found.len() == SEARCH_ROWS_MAX || bytes >= PAGE_BYTES_MAX => has_more = true,
+                Ok(Some(item)) => {
+                    bytes += row.len() + value.len();
+                    found.push(item);
+                }
+                Err(error) => failure = Some(error),
+            }
+            if has_more || failure.is_some() {
+                Break(())
+            } else {
+                Continue(())
+            }
+        })?;
+    }
+    failure.map_or(Ok(Page { rows: found, has_more }), Err)
+}

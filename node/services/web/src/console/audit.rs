@@ -1,0 +1,102 @@
+//! Searches the audit log.
+
+use admin_api::{AuditKind, AuditRow, Call, CallInfo, ListAudit};
+
+use super::Shown;
+use super::form::{Field, Form};
+use super::view::{Cell, Page, Part, Section, Tone, abridged};
+use super::visit::Visit;
+use crate::limits::CONSOLE_ROWS_MAX;
+
+pub(super) const LISTING: CallInfo = ListAudit::INFO;
+
+const FIELDS: &[Field] = &[
+    Field::text("actor", "Who acted"),
+    Field::text("address", "On which account"),
+    Field::text("q", "Containing"),
+    Field::choice(
+        "kind",
+        "Kind",
+        &[
+            ("", "Any"),
+            ("change", "Changes"),
+            ("read", "Private data read"),
+            ("refusal", "Refusals"),
+            ("sign-in", "Sign-ins"),
+        ],
+    ),
+    Field::date("since", "Since"),
+];
+
+pub(super) async fn show(visit: Visit) -> Shown {
+    let input = &visit.input;
+    let call = ListAudit {
+        account: input.optional("address"),
+        actor: input.optional("actor"),
+        text: input.optional("q"),
+        kind: AuditKind::ALL
+            .into_iter()
+            .find(|kind| kind.name() == input.text("kind")),
+        since_ms: input.time_ms("since")?,
+        cursor: input.number("after")?,
+        limit: u32::try_from(CONSOLE_ROWS_MAX).ok(),
+        ..ListAudit::default()
+    };
+    let page = Page::new("Audit log").subtitle("Who has changed what, and who has read private data.");
+    let section = Section::plain().with(Form {
+        submit: "Search",
+        ..Form::filter("/audit", input, &[], FIELDS)
+    });
+    let log = match visit.call(&call).await {
+        Ok(log) => log,
+        // The form stays, for another try.
+        Err(fault) if visit.allows(&LISTING) => return Ok(page.status(fault.status).with(section.with(fault.note()))),
+        Err(fault) => return Err(fault),
+    };
+    let if_empty = if log.next.is_some() {
+        "Nothing so far. The search continues on the next page."
+    } else {
+        "No record matches."
+    };
+    let rows = log.rows.into_iter().map(|record| row(&visit, record));
+    let table = Part::table(&["Time", "Who", "What", "Account", "Result"], rows, if_empty);
+    let values = Vec::from_iter(FIELDS.iter().map(|field| (field.name, input.text(field.name))));
+    let next = Part::next_page("/audit", &values, log.next.map(|cursor| cursor.to_string()));
+    Ok(page.with(section.with(table).with(next)))
+}
+
+fn row(visit: &Visit, record: AuditRow) -> Vec<Cell> {
+    let result = match (record.kind, record.outcome.as_str()) {
+        (AuditKind::Gap, _) => Tone::Warning.cell("Gap"),
+        (AuditKind::Refusal, _) => Tone::Bad.cell("Not allowed"),
+        (_, "done") => Cell::short("Done"),
+        (_, "outcome-unknown") => Tone::Warning.cell("Unknown"),
+        (_, code) => Tone::Warning.cell("Failed").detail(&code.replace('-', " ")),
+    };
+    let what = match record.kind {
+        AuditKind::SignIn => Cell::from("Signed in"),
+        AuditKind::Gap => Cell::from("Records may be missing before this one"),
+        _ => Cell::from(record.call).detail(
+            record
+                .arguments
+                .as_deref()
+                .filter(|text| *text != "{}")
+                .unwrap_or_default(),
+        ),
+    };
+    let from = record
+        .client
+        .map(|client| format!(" from {client}"))
+        .unwrap_or_default();
+    let accounts = match record.account_count > record.accounts.len() {
+        true => format!("{} accounts", record.account_count),
+        false => abridged(&record.accounts),
+    };
+    vec![
+        visit.time_cell(record.time_ms),
+        Cell::from(record.actor).detail(&format!("{}{from}", record.via)),
+        what,
+        accounts.into(),
+        result,
+    ]
+}

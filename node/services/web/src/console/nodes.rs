@@ -1,0 +1,355 @@
+//! Nodes and shelves: their state, draining them, and replacing a shelf.
+
+use admin_api::{
+    DrainNode, DrainShelf, GetNode, GetPlan, GetShelf, RecheckShelf, ReplaceShelf, ScrubShelf, ShareRow, ShelfRow,
+    ShelfState, TrustShelf,
+};
+use inspect::amounts;
+use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
+
+use super::Shown;
+use super::action::{Action, AnyAction, Dialog, Extra, Risk, done};
+use super::form::{Field, Input};
+use super::view::{Button, Cell, Note, Page, Part, Section, Tone, counted, sentence};
+use super::visit::{Fault, Visit};
+
+pub(super) static ACTIONS: &[&dyn AnyAction] = &[
+    &DRAIN_NODE,
+    &UNDRAIN_NODE,
+    &DRAIN_SHELF,
+    &UNDRAIN_SHELF,
+    &REPLACE,
+    &RECHECK,
+    &SCRUB,
+    &TRUST,
+];
+
+const SHELF_PAGE: &str = "/nodes/shelf?node={node}&shelf={shelf}";
+const ACCEPT_RISK: Field = Field::check("anyway", "Drain it even if the cluster then survives fewer failures");
+
+/// The status of the cluster, from the reports of all nodes.
+pub(super) async fn status(visit: &Visit) -> Result<ClusterStatus, Fault> {
+    let nodes = visit.call_each(&GetNode {}).await?;
+    let answered = nodes.replies.into_iter().map(|node| (node.node, Ok(node.reply)));
+    let silent = nodes.unanswered.into_iter().map(|node| (node.node, Err(node.error)));
+    let mut answers = Vec::from_iter(answered.chain(silent));
+    answers.sort_by(|(one, _), (other, _)| one.cmp(other));
+    // The reports say how many groups there are.
+    Ok(ClusterStatus::from_reports(answers, 0))
+}
+
+/// The drained shelves, each as `node/shelf`.
+async fn drained_shelves(visit: &Visit) -> Result<Vec<String>, Fault> {
+    let shelves = visit.call(&GetPlan { is_dry_run: false }).await?.shelves.into_iter();
+    Ok(shelves
+        .filter(|row| row.closed.as_deref() == Some(ShareRow::DRAINED))
+        .map(|row| row.shelf)
+        .collect())
+}
+
+pub(super) async fn list(visit: Visit) -> Shown {
+    let (status, drained) = tokio::try_join!(status(&visit), drained_shelves(&visit))?;
+    let subtitle = format!("What may fail without an interruption: {}.", status.survives_now);
+    let page = Page::new("Nodes and shelves").subtitle(&subtitle);
+    Ok(status
+        .nodes
+        .iter()
+        .fold(page, |page, node| page.with(node_section(&visit, node, &drained))))
+}
+
+fn node_section(visit: &Visit, node: &NodeStatus, drained: &[String]) -> Section {
+    let prefix = format!("{}/", node.name);
+    let drained = Vec::from_iter(drained.iter().filter_map(|shelf| shelf.strip_prefix(&prefix)));
+    let is_drained = !drained.is_empty() && node.shelves.iter().all(|shelf| drained.contains(&shelf.name.as_str()));
+    let switch = visit.button(
+        if is_drained { &UNDRAIN_NODE } else { &DRAIN_NODE },
+        &[("node", &node.name)],
+    );
+    let section = Section::new(&format!("Node {}", node.name)).buttons([switch]);
+    let reason = sentence(node.reason.as_deref().unwrap_or_default());
+    let trouble = match node.state {
+        NodeState::Down => {
+            return section.with(Note::new(
+                Tone::Bad,
+                &format!("Node {} does not answer", node.name),
+                &reason,
+            ));
+        }
+        NodeState::Isolated => Some(Note::new(Tone::Bad, "The other nodes cannot reach it", &reason)),
+        NodeState::Up => node.reason.as_ref().map(|_| Note::new(Tone::Warning, &reason, "")),
+    };
+    let summary = format!(
+        "Release {}, running for {}. It has {}, and leads {}.",
+        node.version.as_deref().unwrap_or_default(),
+        amounts::duration(node.uptime_s.unwrap_or(0)),
+        counted(node.replicas, "replica"),
+        counted(node.leads, "group"),
+    );
+    let rows = node.shelves.iter().map(|shelf| {
+        let of_shelf = [("node", node.name.as_str()), ("shelf", &shelf.name)];
+        let is_drained = drained.contains(&shelf.name.as_str());
+        vec![
+            Cell::link(&shelf.name, "/nodes/shelf", &of_shelf).detail(if is_drained { "drained" } else { "" }),
+            state(shelf),
+            space(shelf),
+        ]
+    });
+    section
+        .with_all(trouble)
+        .with_all(is_drained.then(|| {
+            Note::new(
+                Tone::Warning,
+                "Drained",
+                "Its replicas move to other nodes, and it gets no new ones.",
+            )
+        }))
+        .with_all(node.needs_restart.then(|| {
+            Note::new(
+                Tone::Plain,
+                "Its cluster file has changed",
+                "It uses the change after a restart.",
+            )
+        }))
+        .with(Part::hint(&summary))
+        .with(Part::table(&["Shelf", "State", "Space"], rows, "It has no shelves."))
+}
+
+fn state(shelf: &ShelfRow) -> Cell {
+    let (tone, text) = match shelf.state {
+        ShelfState::Healthy => (Tone::Good, "Healthy"),
+        ShelfState::Starting => (Tone::Warning, "Starting"),
+        ShelfState::Suspect => (Tone::Warning, "On probation"),
+        ShelfState::Failed => (Tone::Bad, "Failed"),
+        ShelfState::Stalled => (Tone::Bad, "Hanging"),
+        ShelfState::LinkDown => (Tone::Bad, "Unreachable"),
+        ShelfState::Full => (Tone::Bad, "Full"),
+        ShelfState::Damaged => (Tone::Bad, "Damaged"),
+    };
+    tone.cell(text).detail(shelf.reason.as_deref().unwrap_or_default())
+}
+
+fn space(shelf: &ShelfRow) -> Cell {
+    let sizes = shelf.total_bytes.zip(shelf.free_bytes);
+    sizes.map_or_else(Cell::default, |(total, free)| {
+        Cell::space(total.saturating_sub(free), Some(total))
+    })
+}
+
+pub(super) async fn shelf(visit: Visit) -> Shown {
+    let (node, name) = (visit.input.text("node"), visit.input.text("shelf"));
+    let call = GetShelf { shelf: name.to_owned() };
+    let (report, drained) = tokio::try_join!(visit.call_on(node, &call), drained_shelves(&visit))?;
+    let switch = if drained.contains(&format!("{node}/{name}")) {
+        &UNDRAIN_SHELF
+    } else {
+        &DRAIN_SHELF
+    };
+    let (of_shelf, is_in_use) = ([("node", node), ("shelf", name)], report.row.state.is_in_use());
+    let facts = Part::facts(vec![
+        ("State", state(&report.row)),
+        ("Since", visit.time(report.since_ms).into()),
+        ("What that means", report.means.into()),
+        ("What happens next", report.next.into()),
+        ("What to do", report.advice.into()),
+        ("Space", space(&report.row)),
+        ("Replicas", Cell::short(report.replicas.len())),
+        (
+            "Last read in full",
+            report.row.scrubbed_ms.map(|time_ms| visit.time(time_ms)).into(),
+        ),
+    ]);
+    let evidence = (!report.evidence.is_empty())
+        .then(|| Section::new("What was observed").with(Part::Code(report.evidence.join("\n"))));
+    Ok(Page::new(&format!("Shelf {node}/{name}"))
+        .buttons([
+            visit.button(switch, &of_shelf),
+            visit.button(&SCRUB, &of_shelf).filter(|_| is_in_use),
+            visit
+                .button(&TRUST, &of_shelf)
+                .filter(|_| report.row.state == ShelfState::Suspect),
+            visit.button(&RECHECK, &of_shelf).filter(|_| !is_in_use),
+            visit
+                .button(&REPLACE, &of_shelf)
+                .filter(|_| !is_in_use)
+                .map(Button::primary),
+        ])
+        .with(Section::new("State").with(facts))
+        .with(evidence))
+}
+
+fn drain_node(input: &Input, drained: bool) -> DrainNode {
+    DrainNode {
+        node: input.string("node"),
+        drained,
+        accept_risk: input.has("anyway"),
+    }
+}
+
+fn drain_shelf(input: &Input, drained: bool) -> DrainShelf {
+    DrainShelf {
+        node: input.string("node"),
+        shelf: input.string("shelf"),
+        drained,
+        accept_risk: input.has("anyway"),
+    }
+}
+
+static DRAIN_NODE: Action<DrainNode> = Action {
+    dialog: Dialog {
+        name: "drain-node",
+        button: "Drain node",
+        title: "Drain node {node}",
+        effect: "All its replicas are copied to other nodes, so that you can take it away. Mail keeps working \
+                 meanwhile.",
+        keys: &["node"],
+        fields: &[ACCEPT_RISK],
+        risk: Risk::Loss,
+        done: "Node {node} is being drained.",
+        back: "/nodes",
+    },
+    extra: Extra::None,
+    call: |input| Ok(drain_node(input, true)),
+    outcome: done,
+};
+
+static UNDRAIN_NODE: Action<DrainNode> = Action {
+    dialog: Dialog {
+        name: "undrain-node",
+        button: "Use node again",
+        title: "Use node {node} again",
+        effect: "It gets replicas again.",
+        keys: &["node"],
+        fields: &[],
+        risk: Risk::Low,
+        done: "Node {node} is in use again.",
+        back: "/nodes",
+    },
+    extra: Extra::None,
+    call: |input| Ok(drain_node(input, false)),
+    outcome: done,
+};
+
+static DRAIN_SHELF: Action<DrainShelf> = Action {
+    dialog: Dialog {
+        name: "drain-shelf",
+        button: "Drain shelf",
+        title: "Drain {node}/{shelf}",
+        effect: "All its replicas are copied to other shelves, so that you can take the disk away. Mail keeps working \
+                 meanwhile.",
+        keys: &["node", "shelf"],
+        fields: &[ACCEPT_RISK],
+        risk: Risk::Loss,
+        done: "The shelf is being drained.",
+        back: SHELF_PAGE,
+    },
+    extra: Extra::None,
+    call: |input| Ok(drain_shelf(input, true)),
+    outcome: done,
+};
+
+static UNDRAIN_SHELF: Action<DrainShelf> = Action {
+    dialog: Dialog {
+        name: "undrain-shelf",
+        button: "Use shelf again",
+        title: "Use {node}/{shelf} again",
+        effect: "It gets replicas again.",
+        keys: &["node", "shelf"],
+        fields: &[],
+        risk: Risk::Low,
+        done: "The shelf is in use again.",
+        back: SHELF_PAGE,
+    },
+    extra: Extra::None,
+    call: |input| Ok(drain_shelf(input, false)),
+    outcome: done,
+};
+
+static REPLACE: Action<ReplaceShelf> = Action {
+    dialog: Dialog {
+        name: "replace-shelf",
+        button: "Replace shelf",
+        title: "Replace {node}/{shelf}",
+        effect: "First mount an empty disk at the shelf's directory. The node then makes a new shelf there, gives up \
+                 the old one, and copies the mail from the other replicas. A directory that is not empty is refused.",
+        keys: &["node", "shelf"],
+        fields: &[Field::check(
+            "anyway",
+            "Use the directory even if no disk of its own is mounted there",
+        )],
+        risk: Risk::Loss,
+        done: "The shelf is replaced. Its replicas are being copied.",
+        back: SHELF_PAGE,
+    },
+    extra: Extra::None,
+    call: |input| {
+        Ok(ReplaceShelf {
+            shelf: input.string("shelf"),
+            accept_risk: input.has("anyway"),
+        })
+    },
+    outcome: done,
+};
+
+static RECHECK: Action<RecheckShelf> = Action {
+    dialog: Dialog {
+        name: "recheck-shelf",
+        button: "Check again",
+        title: "Check {node}/{shelf} again",
+        effect: "The node examines the disk now, and uses it again if it is sound. Do this after you have fixed a \
+                 cable or a mount.",
+        keys: &["node", "shelf"],
+        fields: &[],
+        risk: Risk::Low,
+        done: "The shelf is being checked.",
+        back: SHELF_PAGE,
+    },
+    extra: Extra::None,
+    call: |input| {
+        Ok(RecheckShelf {
+            shelf: input.string("shelf"),
+        })
+    },
+    outcome: done,
+};
+
+static SCRUB: Action<ScrubShelf> = Action {
+    dialog: Dialog {
+        name: "scrub-shelf",
+        button: "Read in full",
+        title: "Read all of {node}/{shelf}",
+        effect: "The node reads everything on the disk in the background, and repairs any damage from other replicas.",
+        keys: &["node", "shelf"],
+        fields: &[],
+        risk: Risk::Low,
+        done: "The shelf is being read.",
+        back: SHELF_PAGE,
+    },
+    extra: Extra::None,
+    call: |input| {
+        Ok(ScrubShelf {
+            shelf: input.string("shelf"),
+        })
+    },
+    outcome: done,
+};
+
+static TRUST: Action<TrustShelf> = Action {
+    dialog: Dialog {
+        name: "trust-shelf",
+        button: "End probation",
+        title: "End the probation of {node}/{shelf}",
+        effect: "It may lead groups again at once. Do this only if you have fixed the cause.",
+        keys: &["node", "shelf"],
+        fields: &[],
+        risk: Risk::Low,
+        done: "The probation has ended.",
+        back: SHELF_PAGE,
+    },
+    extra: Extra::None,
+    call: |input| {
+        Ok(TrustShelf {
+            shelf: input.string("shelf"),
+        })
+    },
+    outcome: done,
+};

@@ -1,0 +1,130 @@
+//! The first page: the cluster's problems with their remedies, its main figures, and its history.
+
+use admin_api::{Call, FindQueued, GetNode, GetStatistics, SearchAddresses, StatisticsPeriod};
+use inspect::amounts;
+use inspect::cluster_status::{ClusterStatus, NodeState};
+use inspect::problem::{Problem, ProblemKind};
+
+use super::charts::Charts;
+use super::form::{Field, Form};
+use super::view::{Button, Cell, Note, Page, Part, Section, Tone, sentence, url};
+use super::visit::Visit;
+use super::{Shown, menu, nodes};
+use crate::wording::capitalized;
+
+pub(super) async fn show(visit: Visit) -> Shown {
+    if !visit.allows(&GetNode::INFO) {
+        return Ok(start_page(&visit));
+    }
+    let (status, history) = tokio::join!(nodes::status(&visit), history(&visit));
+    let status = status?;
+    let survives = format!("What may fail without an interruption: {}.", status.survives_now);
+    let all_well = Note::new(Tone::Good, "No problems", &survives);
+    let problems = Section::plain()
+        .with_all(status.problems.iter().map(|problem| problem_note(&visit, problem)))
+        .with_all(status.problems.is_empty().then_some(all_well));
+    let figures = Section::plain().with(figures(&visit, &status));
+    Ok(Page::new("Overview").with(problems).with(figures).with(history))
+}
+
+/// For people who look after accounts, and do not see the cluster.
+fn start_page(visit: &Visit) -> Page {
+    const FIELD: Field = Field::text("q", "Address, name or Message-ID").required();
+    let form = Form {
+        submit: "Find",
+        class: "primary",
+        ..Form::filter("/search", &visit.input, &[], &[FIELD])
+    };
+    let text = "The page of a person says why they cannot log in, and where their mail goes.";
+    let help = Section::new("Help somebody").with(Part::hint(text)).with(form);
+    let entries = menu::entries(visit.privileges(), "").into_iter().skip(1);
+    let places = Part::buttons(entries.map(|entry| Some(Button::new(entry.title, entry.path))));
+    Page::new("Overview")
+        .with(help)
+        .with(Section::new("Go to").with(places))
+}
+
+fn problem_note(visit: &Visit, problem: &Problem) -> Note {
+    use ProblemKind::*;
+    let subject = problem.subject.as_str();
+    let remedy = match (problem.kind, subject.split_once('/')) {
+        (ShelfDown | ShelfRestricted, Some((node, shelf))) => Some(Button::new(
+            "Examine the shelf",
+            &url("/nodes/shelf", &[("node", node), ("shelf", shelf)]),
+        )),
+        (NoLeader | NodeDown | NodeFault | ShelfDown | ShelfRestricted | ReplicasMissing, _) => {
+            Some(Button::new("Show the nodes", "/nodes"))
+        }
+        (ShelfFilling | Capacity | Weakened | ClassUnmet, _) => Some(Button::new("Show the capacity", "/space")),
+        (Backup, _) => Some(Button::new("Show the backup", "/backup")),
+        (RouteFailing | MailHeld, _) => visit.link(&FindQueued::INFO, "Show the queue", "/queue", &[]),
+        (AccountSuspected, _) => visit.link(&SearchAddresses::INFO, "Open the account", "/search", &[("q", subject)]),
+        _ => None,
+    };
+    let tone = if problem.kind <= ShelfDown {
+        Tone::Bad
+    } else {
+        Tone::Warning
+    };
+    Note::new(tone, &capitalized(&problem.description), &sentence(&problem.advice)).buttons([remedy])
+}
+
+fn figures(visit: &Visit, status: &ClusterStatus) -> Part {
+    let share = |good: usize, all: usize, detail: &str| {
+        let tone = if good == all { Tone::Plain } else { Tone::Bad };
+        tone.cell(&format!("{good} of {all}"))
+            .detail(detail)
+            .leading_to("/nodes", &[])
+    };
+    let nodes_up = status.nodes.iter().filter(|node| node.state == NodeState::Up).count();
+    let shelves = Vec::from_iter(status.nodes.iter().flat_map(|node| &node.shelves));
+    let in_use = shelves.iter().filter(|shelf| shelf.state.is_in_use()).count();
+    let fullest = shelves
+        .iter()
+        .filter(|shelf| shelf.used_percent.is_some())
+        .max_by_key(|shelf| shelf.used_percent);
+    let space = fullest.map_or_else(
+        || Cell::from("unknown"),
+        |shelf| {
+            let free = format!("{} free", amounts::bytes(shelf.free_bytes.unwrap_or(0)));
+            Cell::from(format!("{}% used", shelf.used_percent.unwrap_or(0))).detail(&free)
+        },
+    );
+    let backup = match status.backup_summary.as_ref().filter(|summary| summary.place.is_some()) {
+        None => Tone::Warning.cell("Off").detail("no destination is set"),
+        Some(summary) => summary.complete_ms.map_or_else(
+            || Tone::Warning.cell("Incomplete").detail("the first run has not ended"),
+            |time_ms| Cell::from(visit.format_time(time_ms, "%-d %b, %H:%M")).detail("last complete run"),
+        ),
+    };
+    Part::Tiles(vec![
+        ("Nodes", share(nodes_up, status.nodes.len(), "answer")),
+        ("Shelves", share(in_use, shelves.len(), "in use, on those nodes")),
+        ("Fullest shelf", space.leading_to("/space", &[])),
+        ("Backup", backup.leading_to("/backup", &[])),
+    ])
+}
+
+async fn history(visit: &Visit) -> Section {
+    let is_month = visit.input.text("period") == "month";
+    let (period, heading, format) = match is_month {
+        true => (StatisticsPeriod::Month, "The last 30 days", "%-d %b"),
+        false => (StatisticsPeriod::Day, "The last 24 hours", "%a %H:%M"),
+    };
+    let charts = match visit.call(&GetStatistics { period }).await {
+        Ok(statistics) => Part::Charts(Charts::new(&statistics, |time_ms| visit.format_time(time_ms, format))),
+        Err(fault) => fault.note(),
+    };
+    let choice = |text, href, is_current| {
+        Some(Button {
+            is_current,
+            ..Button::new(text, href)
+        })
+    };
+    Section::new(heading)
+        .buttons([
+            choice("Day", "/", !is_month),
+            choice("Month", "/?period=month", is_month),
+        ])
+        .with(charts)
+}

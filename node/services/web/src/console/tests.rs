@@ -1,0 +1,1 @@
+//! Tests of the console against an in-memory node.
