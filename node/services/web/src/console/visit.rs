@@ -186,8 +186,8 @@ impl Visit {
     fn turn_away(&mut self) -> Response {
         let (title, note) = if self.privileges.is_empty() {
             let text = format!(
-                "An administrator can give you one under Roles. The first role is given with the tool: holdfast role add {} \
-                 administrator",
+                "An administrator can give you one under Roles. The first role is given with the tool: holdfast role add \
+                 administrator {}",
                 self.caller.name
             );
             (
