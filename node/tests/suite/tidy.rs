@@ -120,7 +120,10 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
         &["auth", "imap-wire", "mail-session", "mailbox", "net", "node-base"],
     ),
     ("people-book", &[]),
-    ("carddav-server", &["dav-wire", "net", "node-base", "people-book"]),
+    (
+        "carddav-server",
+        &["dav-wire", "mailbox", "net", "node-base", "people-book"],
+    ),
     (
         "jmap-server",
         &["delivery", "mailbox", "net", "node-base", "people-book", "screening"],
@@ -493,6 +496,23 @@ fn module_dependencies_follow_the_layering() {
             lines_with(files.into_iter(), &names),
         );
     }
+}
+
+/// A handle that comes straight from the store has the owner's rights, whoever asks.
+#[test]
+fn protocols_open_accounts_only_through_access() {
+    let servers = ["imap-server", "jmap-server", "carddav-server"].map(|name| format!("node/services/{name}/src/"));
+    let mut findings = Vec::new();
+    for (path, text) in sources() {
+        if servers.iter().any(|dir| path.starts_with(dir)) && !path.contains("tests") {
+            let (production, _) = text.split_once("#[cfg(test)]\nmod tests").unwrap_or((&text, ""));
+            let code: String = production.split_whitespace().collect();
+            let calls = ["store.account(", "store().account(", ".acting_as(", ".store_grants("];
+            let found = calls.iter().filter(|call| code.contains(**call));
+            findings.extend(found.map(|call| format!("{path}: {call}")));
+        }
+    }
+    assert_no_findings("these files bypass `mailbox::Access`", findings);
 }
 
 #[test]

@@ -1,17 +1,19 @@
-//! An address book of the account or the site's people, and its cards. Both kinds are read in the same way.
+//! An address book of an account or the site's people, and its cards. Both kinds are read in the same way.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use dav_wire::Refusal;
-use mail_model::{BookId, CardTag};
+use mail_model::{BookId, CardTag, Rights};
+use mailstore::front::Freshness;
 use mailstore::limits::CARDS_PER_QUERY;
 use mailstore::query::CardRef;
 use mailstore::record::{BookRow, CardPlace};
 use people_book::{People, PeopleBook, PersonCard};
 
 use crate::Result;
-use crate::failure::{of_store, unavailable};
+use crate::account_books::{AccountBooks, parse_shared_name};
+use crate::failure::{not_found, of_store, unavailable};
 use crate::path::Target;
 use crate::scope::Scope;
 use crate::sync_token::SyncToken;
@@ -29,8 +31,8 @@ pub(crate) struct Book {
 }
 
 enum Content {
-    /// A book of the account, in this state.
-    Own(SyncToken),
+    /// One of these books, in this state.
+    Stored(Arc<AccountBooks>, SyncToken),
     People(Arc<People>),
 }
 
@@ -47,7 +49,13 @@ pub(crate) struct Card {
 impl Scope {
     /// The default book is the first, because macOS shows no other.
     pub(crate) async fn books(&self) -> Result<Vec<Arc<Book>>> {
-        let mut books = Vec::from_iter(self.contacts.books.iter().map(|row| self.own_book(row)));
+        let mut books = Vec::from_iter(self.own.contacts.books.iter().map(|row| Book::stored(&self.own, row)));
+        for other in self.books_of_others().await? {
+            let in_home = other.contacts.books.iter().filter(|row| other.is_in_home(row.id));
+            let shared = in_home.map(|row| Book::stored(&other, row));
+            // An import can give any name to a book of the user.
+            books.extend(shared.filter(|book| self.own.contacts.book_named(&book.name).is_none()));
+        }
         if let Some(people) = &self.service.people {
             books.push(self.people_book(people).await?);
         }
@@ -55,35 +63,36 @@ impl Scope {
     }
 
     pub(crate) async fn book(&self, name: &str) -> Result<Option<Arc<Book>>> {
-        match (self.contacts.book_named(name), &self.service.people) {
-            (Some(row), _) => Ok(Some(self.own_book(row))),
+        match (self.own.contacts.book_named(name), &self.service.people) {
+            (Some(row), _) => Ok(Some(Book::stored(&self.own, row))),
             (None, Some(people)) if name == self.people_name() => self.people_book(people).await.map(Some),
-            (None, _) => Ok(None),
+            (None, _) => {
+                let shared = self
+                    .shared_book(name)
+                    .await?
+                    .filter(|(books, id)| books.is_in_home(*id));
+                Ok(shared.and_then(|(books, id)| Some(Book::stored(&books, books.contacts.book(id)?))))
+            }
         }
+    }
+
+    /// The book of another account that has this name, even if the user has unsubscribed from it.
+    pub(crate) async fn shared_book(&self, name: &str) -> Result<Option<(Arc<AccountBooks>, BookId)>> {
+        let Some((owner, id)) = parse_shared_name(name) else {
+            return Ok(None);
+        };
+        let books = self.books_of(owner).await?;
+        Ok((books.filter(|books| books.contacts.book(id).is_some())).map(|books| (books, id)))
     }
 
     /// An import can give any name to a book. That book keeps its URL, and the people get the next free one.
     pub(crate) fn people_name(&self) -> String {
         let (mut name, mut number) = (PEOPLE_NAME.to_owned(), 1);
-        while self.contacts.book_named(&name).is_some() {
+        while self.own.contacts.book_named(&name).is_some() {
             number += 1;
             name = format!("{PEOPLE_NAME}-{number}");
         }
         name
-    }
-
-    fn own_book(&self, row: &BookRow) -> Arc<Book> {
-        Arc::new(Book {
-            name: row.settings.name.clone(),
-            title: row.settings.title.clone(),
-            description: row.settings.description.clone(),
-            dead_properties: row.settings.properties.clone().unwrap_or_default(),
-            content: Content::Own(SyncToken {
-                book: row.id,
-                state: self.contacts.head.state_of_book(row),
-                listed_until: None,
-            }),
-        })
     }
 
     async fn people_book(&self, people: &PeopleBook) -> Result<Arc<Book>> {
@@ -98,6 +107,22 @@ impl Scope {
 }
 
 impl Book {
+    fn stored(books: &Arc<AccountBooks>, row: &BookRow) -> Arc<Self> {
+        let settings = books.settings_of(row);
+        let token = SyncToken {
+            book: row.id,
+            state: books.contacts.head.state_of_book(row),
+            listed_until: None,
+        };
+        Arc::new(Self {
+            name: settings.name,
+            title: settings.title,
+            description: settings.description,
+            dead_properties: settings.properties.unwrap_or_default(),
+            content: Content::Stored(books.clone(), token),
+        })
+    }
+
     pub(crate) fn target(&self) -> Target {
         Target::Book(self.name.clone())
     }
@@ -108,8 +133,13 @@ impl Book {
 
     /// `None` for the site's people, who have no log of changes.
     pub(crate) fn sync_token(&self) -> Option<&SyncToken> {
+        self.in_store().map(|(_, token)| token)
+    }
+
+    /// The books of its account, and its state. `None` for the site's people.
+    pub(crate) fn in_store(&self) -> Option<(&Arc<AccountBooks>, &SyncToken)> {
         match &self.content {
-            Content::Own(token) => Some(token),
+            Content::Stored(books, token) => Some((books, token)),
             Content::People(_) => None,
         }
     }
@@ -117,29 +147,39 @@ impl Book {
     /// A text that changes with every card.
     pub(crate) fn version(&self) -> String {
         match &self.content {
-            Content::Own(token) => token.to_string(),
+            Content::Stored(_, token) => token.to_string(),
             Content::People(people) => people.tag.to_string(),
         }
     }
 
-    pub(crate) fn is_writable(&self) -> bool {
-        matches!(self.content, Content::Own(_))
+    pub(crate) fn is_own(&self) -> bool {
+        self.in_store().is_some_and(|(books, _)| !books.is_shared())
     }
 
-    /// The id for a change that needs `privilege`.
-    pub(crate) fn id_for(&self, scope: &Scope, privilege: &str) -> Result<BookId> {
+    /// What the store says that the user may do in it.
+    pub(crate) fn rights(&self) -> Rights {
+        (self.in_store()).map_or(Rights::PRESET_READ, |(books, token)| books.contacts.rights(token.book))
+    }
+
+    /// Its account and its id, for a change that needs `privilege`. The store decides whether the user has that.
+    pub(crate) fn to_change(&self, scope: &Scope, privilege: &str) -> Result<(Arc<AccountBooks>, BookId)> {
         let refusal =
             || Refusal::new(403, "this address book is read-only").needing(privilege, &scope.href(&self.target()));
-        self.sync_token().map(|token| token.book).ok_or_else(refusal)
+        let (books, token) = self.in_store().ok_or_else(refusal)?;
+        Ok((books.clone(), token.book))
     }
 
     /// The next cards by name. Empty at the end.
-    pub(crate) async fn cards_after(&self, scope: &Scope, name: &str, with_data: bool) -> Result<Vec<Card>> {
+    pub(crate) async fn cards_after(&self, name: &str, with_data: bool) -> Result<Vec<Card>> {
         match &self.content {
-            Content::Own(SyncToken { book, .. }) => {
+            Content::Stored(books, SyncToken { book, .. }) => {
                 let after = (!name.is_empty()).then(|| place(*book, name));
-                let page = scope.account.list_cards(Some(*book), after, with_data).await;
-                Ok(page.map_err(of_store)?.into_iter().map(Card::from).collect())
+                let page = books.account.list_cards(Some(*book), after, with_data).await;
+                let page = page.map_err(of_store)?;
+                if page.is_empty() {
+                    ensure_still_shared(books, *book).await?;
+                }
+                Ok(page.into_iter().map(Card::from).collect())
             }
             Content::People(people) => {
                 let start = people.cards.partition_point(|person| *name_of(person) <= *name);
@@ -150,17 +190,15 @@ impl Book {
     }
 
     /// The cards with the first of `names`, and at least one.
-    pub(crate) async fn cards_named(
-        &self,
-        scope: &Scope,
-        names: &[String],
-        with_data: bool,
-    ) -> Result<Vec<Option<Card>>> {
+    pub(crate) async fn cards_named(&self, names: &[String], with_data: bool) -> Result<Vec<Option<Card>>> {
         let names = &names[..names.len().min(CARDS_PER_QUERY)];
         match &self.content {
-            Content::Own(SyncToken { book, .. }) => {
+            Content::Stored(books, SyncToken { book, .. }) => {
                 let places = Vec::from_iter(names.iter().map(|name| CardRef::Place(place(*book, name))));
-                let page = scope.account.get_cards(&places, with_data).await.map_err(of_store)?;
+                let page = books.account.get_cards(&places, with_data).await.map_err(of_store)?;
+                if page.contains(&None) {
+                    ensure_still_shared(books, *book).await?;
+                }
                 Ok(page.into_iter().map(|card| card.map(Card::from)).collect())
             }
             Content::People(people) => {
@@ -170,10 +208,19 @@ impl Book {
         }
     }
 
-    pub(crate) async fn card(&self, scope: &Scope, name: &str, with_data: bool) -> Result<Option<Card>> {
-        let mut cards = self.cards_named(scope, &[name.to_owned()], with_data).await?;
+    pub(crate) async fn card(&self, name: &str, with_data: bool) -> Result<Option<Card>> {
+        let mut cards = self.cards_named(&[name.to_owned()], with_data).await?;
         Ok(cards.pop().flatten())
     }
+}
+
+/// A book seems empty once its share has ended. A response must not report its cards as deleted then.
+async fn ensure_still_shared(books: &AccountBooks, book: BookId) -> Result<()> {
+    if books.is_shared() {
+        let contacts = books.account.contacts(Freshness::Seen).await.map_err(of_store)?;
+        contacts.book(book).ok_or_else(not_found)?;
+    }
+    Ok(())
 }
 
 pub(crate) fn place(book: BookId, name: &str) -> CardPlace {

@@ -13,6 +13,10 @@ pub(crate) fn not_found() -> Refusal {
     Refusal::new(404, "there is nothing at this URL")
 }
 
+pub(crate) fn forbidden() -> Refusal {
+    Refusal::new(403, "you do not have the right to do this in this address book")
+}
+
 pub(crate) fn not_allowed() -> Refusal {
     Refusal::new(405, "this method is not allowed at this URL")
 }

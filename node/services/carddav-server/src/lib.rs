@@ -1,4 +1,5 @@
-//! CardDAV (RFC 6352): the address books of an account as WebDAV resources, and the site's people as a read-only book.
+//! CardDAV (RFC 6352): the address books of an account and those that others share with it, as WebDAV resources, and the
+//! site's people as a read-only book.
 //!
 //! `path` has the URLs, `resource` and `book` what they name, `property` and `wanted` the properties, and `method` a file for
 //! each method and report. `listing` streams every answer that lists cards.
@@ -7,11 +8,12 @@
 //! - A request sees every change that any node has acknowledged before it began.
 //! - The condition of a change is checked where the change is applied, so of two writers only one succeeds.
 //! - A card is stored and returned byte for byte. It is never converted to another version.
-//! - A URL of another account is answered like one that does not exist.
+//! - The home of another account is answered like a URL that does not exist. So is a book that the store does not show.
 //! - A list that cannot be completed ends with an error.
 //!
 //! Must not know: HTTP libraries, and how a client logs in.
 
+mod account_books;
 mod address_data;
 mod book;
 mod condition;

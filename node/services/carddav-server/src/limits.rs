@@ -12,6 +12,8 @@ pub const CARDDAV_LIST_MEMORY_BYTES: usize = 4 << 20;
 pub const CARDDAV_LIGHT_BODY_BYTES_MAX: usize = 256 << 10;
 /// Changed cards in one response to `sync-collection`. The client asks again for the rest.
 pub const CARDDAV_CHANGES_MAX: usize = 20_000;
+/// Other accounts whose address books are read at once, to list a home.
+pub const CARDDAV_OWNER_READ_CONCURRENCY: usize = 16;
 /// Conditions in the filter of a query.
 pub const CARDDAV_FILTER_TESTS_MAX: usize = 64;
 /// The text that one of them searches for.
@@ -27,5 +29,5 @@ const _: () = assert!(CARDDAV_PHOTO_BYTES_MAX * 7 / 5 + (32 << 10) < CARD_BYTES_
 
 mail_model::limits_table!("node: carddav":
     CARDDAV_CHUNK_BYTES, CARDDAV_LIST_MEMORY_BYTES, CARDDAV_LIGHT_BODY_BYTES_MAX, CARDDAV_CHANGES_MAX,
-    CARDDAV_FILTER_TESTS_MAX, CARDDAV_SEARCH_TEXT_BYTES_MAX, CARDDAV_PHOTO_BYTES_MAX,
+    CARDDAV_FILTER_TESTS_MAX, CARDDAV_SEARCH_TEXT_BYTES_MAX, CARDDAV_PHOTO_BYTES_MAX, CARDDAV_OWNER_READ_CONCURRENCY,
 );

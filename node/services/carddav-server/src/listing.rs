@@ -124,12 +124,12 @@ impl Listing {
         } = self;
         let with_data = self.wanted.needs_data() || plan.filter.is_some();
         if !plan.names.is_empty() {
-            let cards = book.cards_named(scope, plan.names.make_contiguous(), with_data).await?;
+            let cards = book.cards_named(plan.names.make_contiguous(), with_data).await?;
             for (name, card) in plan.names.drain(..cards.len()).zip(cards) {
                 rows.push_back(card.map_or_else(|| Row::Absent(scope.href(&book.target_of(&name))), Row::Card));
             }
         } else if let Some(after) = &plan.after {
-            let cards = book.cards_after(scope, after, with_data).await?;
+            let cards = book.cards_after(after, with_data).await?;
             plan.after = cards.last().map(|card| card.name.clone());
             rows.extend(cards.into_iter().map(Row::Card));
         }

@@ -69,9 +69,9 @@ async fn report(scope: Arc<Scope>, target: &Target, request: Request) -> Result 
         (Some(Report::Multiget), Some(book)) => multiget::run(scope, book, body).await,
         (Some(Report::Query), Some(book)) => query::run(scope, book, target, &body).await,
         (Some(Report::SyncCollection), Some(ref book))
-            if let (Target::Book(_), Some(current)) = (target, book.sync_token()) =>
+            if let (Target::Book(_), Some(stored)) = (target, book.in_store()) =>
         {
-            sync::run(scope, book.clone(), current, &headers, &body).await
+            sync::run(scope, book.clone(), stored, &headers, &body).await
         }
         _ => {
             Err(Refusal::new(403, "this report is not supported at this URL").violating(Name::dav("supported-report")))

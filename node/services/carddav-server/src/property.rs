@@ -1,6 +1,7 @@
 //! The live properties of resources, and their values.
 
 use dav_wire::{Name, Xml, http_date};
+use mail_model::Rights;
 use mail_model::limits::CARD_BYTES_MAX;
 
 use crate::book::{Book, Card};
@@ -101,7 +102,7 @@ impl Property {
             }),
             (Self::Reports, _) => reports(resource),
             (Self::Owner, Resource::Fixed(Target::Home)) => Value::Link(Target::Principal),
-            (Self::Owner, _) if resource.book()?.is_writable() => Value::Link(Target::Principal),
+            (Self::Owner, _) if resource.book()?.is_own() => Value::Link(Target::Principal),
             (Self::Collations, _) if resource.book().is_some() => elements(Collation::ALL, |xml, collation| {
                 xml.text(carddav("supported-collation"), collation.name());
             }),
@@ -163,18 +164,28 @@ fn types(resource: &Resource) -> &'static [Name<'static>] {
     }
 }
 
+/// The privileges in a book, with the rights that each takes. Every reader may set a title of their own, but Thunderbird takes
+/// `write-properties` to mean that cards can be changed.
+const PRIVILEGES: [(&str, Rights); 7] = [
+    ("read", Rights::NONE),
+    ("read-current-user-privilege-set", Rights::NONE),
+    ("write", Rights::WRITE.union(Rights::INSERT).union(Rights::REMOVE)),
+    ("write-properties", Rights::WRITE),
+    ("write-content", Rights::WRITE),
+    ("bind", Rights::INSERT),
+    ("unbind", Rights::REMOVE),
+];
+
 /// RFC 3744 5.4.
-fn privileges(resource: &Resource) -> impl Iterator<Item = &'static str> {
-    let changes: &[&str] = match resource {
-        Resource::Fixed(Target::Home) => &["bind", "unbind"],
-        _ if resource.book().is_some_and(|book| book.is_writable()) => {
-            &["write", "write-properties", "write-content", "bind", "unbind"]
-        }
-        _ => &[],
+fn privileges(resource: &Resource) -> impl Iterator<Item = &'static str> + use<> {
+    let rights = match resource {
+        Resource::Fixed(Target::Home) => Rights::INSERT | Rights::REMOVE,
+        _ => resource.book().map_or(Rights::NONE, |book| book.rights()),
     };
-    ["read", "read-current-user-privilege-set"]
+    let granted = PRIVILEGES
         .into_iter()
-        .chain(changes.iter().copied())
+        .filter(move |(_, needed)| rights.contains(*needed));
+    granted.map(|(name, _)| name)
 }
 
 /// RFC 3253 3.1.5.

@@ -38,7 +38,7 @@ impl Scope {
         Ok(match target {
             Target::Book(name) => self.book(name).await?.map(Resource::Book),
             Target::Card(book, name) => match self.book(book).await? {
-                Some(book) => (book.card(self, name, with_data).await?).map(|card| Resource::Card(book, card)),
+                Some(book) => (book.card(name, with_data).await?).map(|card| Resource::Card(book, card)),
                 None => None,
             },
             fixed => Some(Resource::Fixed(fixed.clone())),

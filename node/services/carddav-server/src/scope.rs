@@ -1,23 +1,31 @@
-//! What one request can reach: the address books of its account, as they were when it began.
+//! What one request can reach: the address books of its account as they were when it began, and those of other accounts as
+//! they were when it first asked for them.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 
 use cluster_directory::Read;
 use dav_wire::{Element, Refusal};
-use mail_model::SASL_TEXT_BYTES_MAX;
-use mailstore::Account;
-use mailstore::command::{ContactOperation, ContactOutcome};
-use mailstore::front::{Condition, Freshness};
-use mailstore::query::Contacts;
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::{AccountId, BookId, SASL_TEXT_BYTES_MAX};
+use mailbox::Access;
+use mailstore::command::{ContactOperation, ContactOutcome, ContactRejection};
 use mailstore::record::DataKind;
+use node_base::lock;
 
-use crate::failure::{internal_error, not_found, of_rejection, of_store, unavailable, uncertain};
-use crate::limits::CARDDAV_LIGHT_BODY_BYTES_MAX;
+use crate::account_books::AccountBooks;
+use crate::failure::{forbidden, internal_error, not_found, of_rejection, of_store, unavailable, uncertain};
+use crate::limits::{CARDDAV_LIGHT_BODY_BYTES_MAX, CARDDAV_OWNER_READ_CONCURRENCY};
 use crate::path::Target;
 use crate::{CardDav, Request, Result, User, me_card};
 
 pub(crate) struct Scope {
     pub(crate) service: CardDav,
-    pub(crate) account: Account,
-    pub(crate) contacts: Contacts,
+    access: Access,
+    /// The user's own books.
+    pub(crate) own: Arc<AccountBooks>,
+    /// The books of other accounts, once they were read.
+    others: Mutex<BTreeMap<AccountId, Arc<AccountBooks>>>,
     /// Read only for a request that can show the home.
     pub(crate) me_card: Option<String>,
     /// The primary address of the account.
@@ -25,7 +33,7 @@ pub(crate) struct Scope {
     /// The name of the account in the URL of the request. The hrefs of a response have to be below that URL.
     owner: String,
     /// Makes a change fail if a card has changed since the `If` header was checked.
-    condition: Condition,
+    requires_unchanged_cards: bool,
 }
 
 impl Scope {
@@ -40,25 +48,51 @@ impl Scope {
         if owner != address && !logs_in_as(service, user, &owner).await? {
             return Err(not_found());
         }
-        let account = service.store.account(user.account, user.group);
+        let access = Access::new(service.store.clone(), service.directory.clone());
+        let own = AccountBooks::read_own(access.own(user.account, user.group)).await;
+        let own = Arc::new(own.map_err(of_store)?);
         let scope = Self {
             service: service.clone(),
-            contacts: account.contacts(Freshness::Latest).await.map_err(of_store)?,
             me_card: match target {
-                Target::Home | Target::Homes => me_card::read(&account).await?,
+                Target::Home | Target::Homes => me_card::read(&own.account).await?,
                 _ => None,
             },
-            account,
+            access,
+            own,
+            others: Mutex::default(),
             address,
             owner,
-            condition: None,
+            requires_unchanged_cards: false,
         };
         Ok((scope, target))
     }
 
     /// Makes changes fail if any card has changed since the request began.
     pub(crate) fn require_unchanged_cards(&mut self) {
-        self.condition = Some((DataKind::Card, self.contacts.head.state(DataKind::Card)));
+        self.requires_unchanged_cards = true;
+    }
+
+    /// The books of another account. `None` if its owner shares nothing with the user.
+    pub(crate) async fn books_of(&self, owner: AccountId) -> Result<Option<Arc<AccountBooks>>> {
+        let known = lock(&self.others).get(&owner).cloned();
+        if known.is_some() {
+            return Ok(known);
+        }
+        let Some(shared) = self.access.open(&self.own.account, owner).await.map_err(of_store)? else {
+            return Ok(None);
+        };
+        let books = Arc::new(AccountBooks::read_shared(shared).await.map_err(of_store)?);
+        lock(&self.others).insert(owner, books.clone());
+        Ok(Some(books))
+    }
+
+    /// The books of all other accounts that the user can see. Fails if one cannot be read, since clients delete their copy of a
+    /// book that is not listed.
+    pub(crate) async fn books_of_others(&self) -> Result<Vec<Arc<AccountBooks>>> {
+        let owners = self.access.owners(&self.own.account).await.map_err(of_store)?;
+        let reads = stream::iter(owners).map(AccountBooks::read_shared);
+        let all = reads.buffered(CARDDAV_OWNER_READ_CONCURRENCY).map_ok(Arc::new).boxed();
+        all.try_collect().await.map_err(of_store)
     }
 
     pub(crate) fn href(&self, target: &Target) -> String {
@@ -73,12 +107,25 @@ impl Scope {
     }
 
     /// Runs an operation that takes one step. Its outcome is not a rejection.
-    pub(crate) async fn change(&self, operation: ContactOperation) -> Result<ContactOutcome> {
-        let changed = self.account.change_contacts(self.condition, vec![operation]).await;
+    pub(crate) async fn change(&self, books: &AccountBooks, operation: ContactOperation) -> Result<ContactOutcome> {
+        let state = books.contacts.head.state(DataKind::Card);
+        let condition = self.requires_unchanged_cards.then_some((DataKind::Card, state));
+        let privilege = match &operation {
+            ContactOperation::PutCard(put) => Some(("write", put.place.book)),
+            ContactOperation::DeleteCard(place, _) => Some(("unbind", place.book)),
+            _ => None,
+        };
+        let changed = books.account.change_contacts(condition, vec![operation]).await;
+        let name_of = |book: BookId| Some(books.settings_of(books.contacts.book(book)?).name);
         match changed.map_err(of_store)?.outcomes.pop().ok_or_else(uncertain)? {
+            ContactOutcome::Rejected(ContactRejection::Forbidden)
+                if let Some((privilege, book)) = privilege
+                    && let Some(name) = name_of(book) =>
+            {
+                Err(forbidden().needing(privilege, &self.href(&Target::Book(name))))
+            }
             ContactOutcome::Rejected(rejection) => Err(of_rejection(&rejection, |place| {
-                let book = self.contacts.book(place.book)?.settings.name.clone();
-                Some(self.href(&Target::Card(book, place.name.clone())))
+                Some(self.href(&Target::Card(name_of(place.book)?, place.name.clone())))
             })),
             outcome => Ok(outcome),
         }
@@ -95,7 +142,7 @@ impl Scope {
 
     /// Computes on a thread of its own, within the limits for heavy commands.
     pub(crate) async fn run_heavy<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T> {
-        let permit = self.service.budgets.heavy_commands.acquire(self.account.id()).await;
+        let permit = self.service.budgets.heavy_commands.acquire(self.own.account.id()).await;
         let done = tokio::task::spawn_blocking(move || (work(), permit).0).await;
         done.map_err(|_| internal_error())
     }

@@ -1,11 +1,13 @@
-//! COPY and MOVE of a card (RFC 4918 9.8, 9.9). A card that moves to a free place keeps its id and its origins.
+//! COPY and MOVE of a card (RFC 4918 9.8, 9.9). A card that moves to a free place of its account keeps its id and its origins.
+//! Otherwise it is stored first and deleted afterwards, so a failure may leave two cards, and never none.
 
 use dav_wire::{Method, Refusal, allows_overwrite};
+use mail_model::Rights;
 use mailstore::command::{CardCondition, ContactOperation, ContactOutcome, PutCard};
 
 use super::put::{store, writable_place};
 use crate::book::place;
-use crate::failure::{condition_failed, not_allowed, uncertain};
+use crate::failure::{condition_failed, forbidden, not_allowed, uncertain};
 use crate::path::Target;
 use crate::resource::Resource;
 use crate::scope::Scope;
@@ -24,9 +26,9 @@ pub(super) async fn run(scope: &Scope, source: &Target, request: &Request) -> Re
             "the destination is not another card in one of your address books",
         ));
     };
-    let to = writable_place(scope, to_book, to_name).await?;
-    let from = (request.method == Method::Move).then(|| book.id_for(scope, "unbind"));
-    let from = from.transpose()?.map(|book| place(book, &card.name));
+    let (books, to) = writable_place(scope, to_book, to_name).await?;
+    let from = (request.method == Method::Move).then(|| book.to_change(scope, "unbind"));
+    let from = from.transpose()?.map(|(books, id)| (books, place(id, &card.name)));
     let may_overwrite = allows_overwrite(request.headers.overwrite.as_deref())?;
     let replaced = match scope.find(destination, false).await? {
         Some(Resource::Card(_, replaced)) => Some(replaced.tag),
@@ -38,16 +40,24 @@ pub(super) async fn run(scope: &Scope, source: &Target, request: &Request) -> Re
     let (vcard, unchanged) = (card.vcard.unwrap_or_default(), CardCondition::unchanged(card.tag));
     let as_seen = replaced.map_or_else(CardCondition::absent, CardCondition::unchanged);
     let mut put = PutCard::new(to, as_seen, card.uid, vcard);
-    if from.is_some() && replaced.is_none() {
-        put.moved_from = from;
-        put.condition = unchanged;
-        store(scope, put).await?;
-        return Ok(Response::empty(201));
+    if let Some((source, from)) = &from {
+        let is_one_step = replaced.is_none() && source.account.id() == books.account.id();
+        let is_renamed = is_one_step && from.book == put.place.book;
+        // The store would reject only the deletion, when the copy is already made.
+        if !is_renamed && !book.rights().contains(Rights::REMOVE) {
+            return Err(forbidden().needing("unbind", &scope.href(&book.target())));
+        }
+        if is_one_step {
+            put.moved_from = Some(from.clone());
+            put.condition = unchanged;
+            store(scope, &books, put).await?;
+            return Ok(Response::empty(201));
+        }
     }
-    store(scope, put).await?;
-    if let Some(from) = from {
+    store(scope, &books, put).await?;
+    if let Some((source, from)) = from {
         let deletion = ContactOperation::DeleteCard(from, unchanged);
-        let deleted = scope.account.run_contact_operation(deletion).await;
+        let deleted = source.account.run_contact_operation(deletion).await;
         if !matches!(deleted, Ok(ContactOutcome::Done)) {
             return Err(uncertain());
         }

@@ -2,6 +2,8 @@
 //!
 //! Invariant: a card gains no [`CardFault`]. It may keep those that an earlier release has stored, so that clients can edit it.
 
+use std::sync::Arc;
+
 use dav_wire::Refusal;
 use mail_model::CardTag;
 use mailstore::command::{ContactOperation, ContactOutcome, PutCard};
@@ -10,6 +12,7 @@ use mailstore::query::{Card, CardRef};
 use mailstore::record::{CardPlace, CardRow};
 use vcard::{CardFault, VCard, without_controls};
 
+use crate::account_books::AccountBooks;
 use crate::address_data::ensure_vcard;
 use crate::book::place;
 use crate::failure::{invalid_card, not_allowed, of_store, uncertain};
@@ -22,13 +25,13 @@ pub(super) async fn run(scope: &Scope, target: &Target, request: Request) -> Res
     let Target::Card(book, name) = target else {
         return Err(not_allowed());
     };
-    let place = writable_place(scope, book, name).await?;
+    let (books, place) = writable_place(scope, book, name).await?;
     ensure_vcard(request.headers.content_type.as_deref())?;
     let vcard = String::from_utf8(request.body).map_err(|_| not_valid("the card is not in UTF-8"))?;
-    let uid = validate(scope, &place, &vcard).await?;
+    let uid = validate(&books, &place, &vcard).await?;
     let is_served_unchanged = without_controls(&vcard) == vcard;
     let put = PutCard::new(place, request.headers.card_condition(), uid, vcard);
-    let (tag, is_new) = store(scope, put).await?;
+    let (tag, is_new) = store(scope, &books, put).await?;
     let response = Response::empty(if is_new { 201 } else { 204 });
     // With a tag, the client need not read the card again (6.3.2.3).
     Ok(match is_served_unchanged {
@@ -37,10 +40,11 @@ pub(super) async fn run(scope: &Scope, target: &Target, request: Request) -> Res
     })
 }
 
-pub(super) async fn writable_place(scope: &Scope, book: &str, name: &str) -> Result<CardPlace> {
+pub(super) async fn writable_place(scope: &Scope, book: &str, name: &str) -> Result<(Arc<AccountBooks>, CardPlace)> {
     let book = scope.book(book).await?;
     let book = book.ok_or_else(|| Refusal::new(409, "there is no such address book"))?;
-    Ok(place(book.id_for(scope, "write")?, name))
+    let (books, id) = book.to_change(scope, "write")?;
+    Ok((books, place(id, name)))
 }
 
 fn not_valid(text: impl Into<String>) -> Refusal {
@@ -48,21 +52,21 @@ fn not_valid(text: impl Into<String>) -> Refusal {
 }
 
 /// Validates a card for `place`, and returns the UID to store it with.
-async fn validate(scope: &Scope, place: &CardPlace, vcard: &str) -> Result<String> {
+async fn validate(books: &AccountBooks, place: &CardPlace, vcard: &str) -> Result<String> {
     let parsed = VCard::parse(vcard).and_then(|card| Ok((card.uid()?, card.faults())));
     let (uid, faults) = parsed.map_err(invalid_card)?;
     // The command holds the UID a second time, so a long one could make it too large for the log.
     if uid.len() > CARD_UID_BYTES_MAX {
         return Err(not_valid(format!("the UID has more than {CARD_UID_BYTES_MAX} bytes")));
     }
-    let replaced = stored_card(scope, CardRef::Place(place.clone()), false).await?;
+    let replaced = stored_card(books, CardRef::Place(place.clone()), false).await?;
     // The client has read the UID without its control characters.
     let replaced = replaced
         .map(|card| card.row)
         .filter(|row| without_controls(&row.uid).trim() == uid);
     let uid = replaced.as_ref().map_or(uid, |row| row.uid.clone());
     if !faults.is_empty() {
-        let tolerated = stored_faults(scope, place, replaced, &uid).await?;
+        let tolerated = stored_faults(books, place, replaced, &uid).await?;
         if let Some(fault) = faults.iter().find(|fault| !tolerated.contains(fault)) {
             return Err(not_valid(fault.to_string()));
         }
@@ -70,30 +74,30 @@ async fn validate(scope: &Scope, place: &CardPlace, vcard: &str) -> Result<Strin
     Ok(uid)
 }
 
-async fn stored_card(scope: &Scope, card: CardRef, with_data: bool) -> Result<Option<Card>> {
-    let mut cards = scope.account.get_cards(&[card], with_data).await.map_err(of_store)?;
+async fn stored_card(books: &AccountBooks, card: CardRef, with_data: bool) -> Result<Option<Card>> {
+    let mut cards = books.account.get_cards(&[card], with_data).await.map_err(of_store)?;
     Ok(cards.pop().flatten())
 }
 
 /// The faults of the replaced card, or else of those with this UID in other books: clients move a card by storing it again.
 async fn stored_faults(
-    scope: &Scope,
+    books: &AccountBooks,
     place: &CardPlace,
     replaced: Option<CardRow>,
     uid: &str,
 ) -> Result<Vec<CardFault>> {
-    let has_other_cards = scope
+    let has_other_cards = books
         .contacts
         .books
         .iter()
         .any(|book| book.id != place.book && book.cards > 0);
     let rows = match replaced {
-        None if has_other_cards => scope.account.card_rows().await.map_err(of_store)?,
+        None if has_other_cards => books.account.card_rows().await.map_err(of_store)?,
         replaced => Vec::from_iter(replaced),
     };
     let mut faults = Vec::new();
     for row in rows.iter().filter(|row| row.uid == uid) {
-        let data = stored_card(scope, CardRef::Id(row.id), true)
+        let data = stored_card(books, CardRef::Id(row.id), true)
             .await?
             .and_then(|card| card.data);
         if let Some(Ok(card)) = data.map(|data| VCard::parse(&data.vcard)) {
@@ -104,8 +108,8 @@ async fn stored_faults(
 }
 
 /// Returns the tag of the card, and whether it is new.
-pub(super) async fn store(scope: &Scope, put: PutCard) -> Result<(CardTag, bool)> {
-    match scope.change(ContactOperation::PutCard(Box::new(put))).await? {
+pub(super) async fn store(scope: &Scope, books: &AccountBooks, put: PutCard) -> Result<(CardTag, bool)> {
+    match scope.change(books, ContactOperation::PutCard(Box::new(put))).await? {
         ContactOutcome::Card(_, tag, is_new) => Ok((tag, is_new)),
         _ => Err(uncertain()),
     }

@@ -1,15 +1,17 @@
 //! The methods that set properties, such as the title of a book: MKCOL (RFC 5689, RFC 6352 6.3.1) and PROPPATCH (RFC 4918 9.2).
-//! Either all instructions of a request take effect, or none.
+//! Either all instructions of a request take effect, or none. The properties of another's book are the user's own.
 
 use dav_wire::{DeadPropertyError, Element, Multistatus, Name, PropertyUpdate, Propstats, Refusal, Xml};
+use mail_model::BookId;
 use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 use mailstore::command::{BookUpdate, ContactOperation};
 use mailstore::limits::{BOOK_DESCRIPTION_BYTES_MAX, CONTACT_NAME_BYTES_MAX};
-use mailstore::record::BookSettings;
+use mailstore::record::{BookSettings, ReaderChoices};
 
+use crate::account_books::{AccountBooks, parse_shared_name};
 use crate::address_data::ADDRESS_DATA;
 use crate::book::PEOPLE_NAME;
-use crate::failure::not_found;
+use crate::failure::{not_found, of_store};
 use crate::path::Target;
 use crate::property::{BOOK_TYPES, Property};
 use crate::resource::Resource;
@@ -29,9 +31,17 @@ struct BookChange {
     stores_dead_properties: bool,
 }
 
-/// A plain MKCOL creates an address book too, since a home has no other kind of member.
+/// A plain MKCOL creates an address book too, since a home has no other kind of member. At the URL of a shared book that
+/// the user has deleted, it brings that book back.
 pub(super) async fn mkcol(scope: &Scope, target: &Target, request: Request) -> Result {
     let name = new_name(scope, target).await?;
+    if parse_shared_name(name).is_some() {
+        let (books, id) =
+            (scope.shared_book(name).await?).ok_or_else(|| misplaced("this name is reserved for shared books"))?;
+        let subscribed = (books.account).set_reader_choices(id.into(), ReaderChoices::subscription(true));
+        subscribed.await.map_err(of_store)?;
+        return Ok(Response::empty(201));
+    }
     let body = scope.read_xml(request.body).await;
     let body = body.map_err(|refusal| match refusal.status {
         400 => Refusal::new(415, refusal.text),
@@ -53,7 +63,7 @@ pub(super) async fn mkcol(scope: &Scope, target: &Target, request: Request) -> R
         ));
     }
     let settings = change.update.applied_to(change.old);
-    scope.change(ContactOperation::CreateBook(settings)).await?;
+    scope.change(&scope.own, ContactOperation::CreateBook(settings)).await?;
     Ok(Response::empty(201))
 }
 
@@ -63,15 +73,9 @@ pub(super) async fn proppatch(scope: &Scope, target: &Target, request: Request) 
     let updates = PropertyUpdate::of_proppatch(&body)?;
     let properties = match scope.resource(target, false).await? {
         Resource::Book(book) => {
-            let id = book.id_for(scope, "write-properties")?;
+            let (books, id) = book.to_change(scope, "write-properties")?;
             request.headers.check_for_collection()?;
-            let mut change = BookChange::new(scope, scope.contacts.book(id).ok_or_else(not_found)?.settings.clone());
-            change.make_room_for(&updates);
-            let (properties, is_accepted) = check_all(&updates, |update| change.add(update));
-            if is_accepted {
-                scope.change(ContactOperation::UpdateBook(id, change.update)).await?;
-            }
-            properties
+            patch_book(scope, &books, id, &updates).await?
         }
         Resource::Fixed(Target::Home) => patch_home(scope, &updates).await?,
         _ => check_all(&updates, check_read_only).0,
@@ -79,6 +83,36 @@ pub(super) async fn proppatch(scope: &Scope, target: &Target, request: Request) 
     let mut multistatus = Multistatus::default();
     multistatus.properties(&scope.href(target), properties);
     Ok(Response::xml(207, multistatus.finish(None)))
+}
+
+async fn patch_book(
+    scope: &Scope,
+    books: &AccountBooks,
+    id: BookId,
+    updates: &[PropertyUpdate<'_>],
+) -> Result<Propstats> {
+    let mut old = books.settings_of(books.contacts.book(id).ok_or_else(not_found)?);
+    if books.is_shared() {
+        // Without a title of the user's, it has the owner's again.
+        old.name.clear();
+    }
+    let mut change = BookChange::new(scope, old);
+    change.make_room_for(updates);
+    let (properties, is_accepted) = check_all(updates, |update| change.add(update));
+    if is_accepted && books.is_shared() {
+        let choices = ReaderChoices {
+            properties: Some(change.update.applied_to(change.old).properties.unwrap_or_default()),
+            title: change.update.title,
+            description: change.update.description,
+            ..ReaderChoices::default()
+        };
+        (books.account.set_reader_choices(id.into(), choices).await).map_err(of_store)?;
+    } else if is_accepted {
+        scope
+            .change(books, ContactOperation::UpdateBook(id, change.update))
+            .await?;
+    }
+    Ok(properties)
 }
 
 async fn patch_home(scope: &Scope, updates: &[PropertyUpdate<'_>]) -> Result<Propstats> {
@@ -91,14 +125,17 @@ async fn patch_home(scope: &Scope, updates: &[PropertyUpdate<'_>]) -> Result<Pro
         _ => check_read_only(update),
     });
     if let Some(href) = change.filter(|_| is_accepted) {
-        me_card::write(&scope.account, href).await?;
+        me_card::write(&scope.own.account, href).await?;
     }
     Ok(properties)
 }
 
+fn misplaced(text: &'static str) -> Refusal {
+    Refusal::new(403, text).violating(carddav("addressbook-collection-location-ok"))
+}
+
 /// The name of the book that can be created at `target`.
 async fn new_name<'t>(scope: &Scope, target: &'t Target) -> Result<&'t str> {
-    let misplaced = |text| Refusal::new(403, text).violating(carddav("addressbook-collection-location-ok"));
     match target {
         _ if scope.find(target, false).await?.is_some() => Err(Refusal::new(405, "this URL is in use")),
         Target::Book(name) if name == PEOPLE_NAME => Err(misplaced("this name is reserved for the people of the site")),
@@ -131,7 +168,7 @@ impl BookChange {
         Self {
             old,
             update: BookUpdate::default(),
-            stores_dead_properties: scope.account.supports_contact_history(),
+            stores_dead_properties: scope.own.account.supports_contact_history(),
         }
     }
 

@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use dav_wire::{Element, Name, Refusal, SyncCollection};
-use mailstore::Rejection;
 use mailstore::record::{ContactChange, LogState};
+use mailstore::{Account, Rejection};
 
+use crate::account_books::AccountBooks;
 use crate::book::Book;
 use crate::failure::of_store;
 use crate::limits::CARDDAV_CHANGES_MAX;
@@ -22,7 +23,7 @@ use crate::{Headers, Result};
 pub(super) async fn run(
     scope: Arc<Scope>,
     book: Arc<Book>,
-    current: &SyncToken,
+    (books, current): (&Arc<AccountBooks>, &SyncToken),
     headers: &Headers,
     body: &Element,
 ) -> Result {
@@ -43,11 +44,11 @@ pub(super) async fn run(
     };
     if let Some(token) = token {
         let since =
-            SyncToken::parse(&token).filter(|it| it.book == current.book && scope.contacts.head.has_had(it.state));
+            SyncToken::parse(&token).filter(|it| it.book == current.book && books.contacts.head.has_had(it.state));
         let since = since.filter(|since| since.state.position <= current.state.position);
         let since = since.ok_or_else(|| invalid_token(headers))?;
         let names_max = limit.unwrap_or(usize::MAX).min(CARDDAV_CHANGES_MAX);
-        let changes = changed_names(&scope, &since, current.state, names_max).await?;
+        let changes = changed_names(&books.account, &since, current.state, names_max).await?;
         let (names, state) = changes.ok_or_else(|| invalid_token(headers))?;
         plan.is_truncated = state != current.state;
         if plan.is_truncated && names.is_empty() {
@@ -67,7 +68,7 @@ pub(super) async fn run(
 
 /// The names that the client has to read again, and the state that this brings it to. `None` if the log does not reach back.
 async fn changed_names(
-    scope: &Scope,
+    account: &Account,
     since: &SyncToken,
     until: LogState,
     names_max: usize,
@@ -75,11 +76,7 @@ async fn changed_names(
     let (mut names, mut position) = (BTreeSet::new(), since.state.position);
     let is_listed = |name: &String| since.listed_until.as_ref().is_none_or(|last| name <= last);
     'log: while position < until.position {
-        let page = match scope
-            .account
-            .contact_changes(LogState { position, ..until }, until)
-            .await
-        {
+        let page = match account.contact_changes(LogState { position, ..until }, until).await {
             Err(error) if error.rejection() == Some(Rejection::ChangesUnknown) => return Ok(None),
             page => page.map_err(of_store)?,
         };

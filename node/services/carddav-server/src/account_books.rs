@@ -1,0 +1,71 @@
+//! The address books of one account as the user sees them, at one moment.
+//!
+//! A book of another account is a member of the user's own home, because many clients look nowhere else. Its URL has the ids of
+//! its owner and of itself, so it survives renaming.
+
+use mail_model::{AccountId, Address, BookId};
+use mailbox::SharedAccount;
+use mailstore::front::Freshness;
+use mailstore::query::Contacts;
+use mailstore::record::{BookRow, BookSettings, ReaderSettings};
+use mailstore::{Account, StoreError};
+
+pub(crate) struct AccountBooks {
+    pub(crate) account: Account,
+    pub(crate) contacts: Contacts,
+    /// For another's account: its address, and the user's subscriptions and titles.
+    shared: Option<(Address, ReaderSettings)>,
+}
+
+/// The last segment of the URL of another's book.
+fn shared_name(owner: AccountId, book: BookId) -> String {
+    format!("shared-{owner}-{book}")
+}
+
+/// The owner and the book, if `name` has the form of a shared book's.
+pub(crate) fn parse_shared_name(name: &str) -> Option<(AccountId, BookId)> {
+    let (owner, book) = name.strip_prefix("shared-")?.split_once('-')?;
+    let (owner, book) = (AccountId(owner.parse().ok()?), BookId::parse(book)?);
+    (shared_name(owner, book) == name).then_some((owner, book))
+}
+
+impl AccountBooks {
+    pub(crate) async fn read_own(account: Account) -> Result<Self, StoreError> {
+        Ok(Self {
+            contacts: account.contacts(Freshness::Latest).await?,
+            account,
+            shared: None,
+        })
+    }
+
+    /// The request has read the user's own account before, so the settings need not come from its leader.
+    pub(crate) async fn read_shared(SharedAccount { account, standing }: SharedAccount) -> Result<Self, StoreError> {
+        Ok(Self {
+            contacts: account.contacts(Freshness::Latest).await?,
+            shared: Some((standing.address, account.reader_settings(Freshness::Seen).await?)),
+            account,
+        })
+    }
+
+    pub(crate) fn is_shared(&self) -> bool {
+        self.shared.is_some()
+    }
+
+    /// Whether a book is in the user's home. The own books always are.
+    pub(crate) fn is_in_home(&self, book: BookId) -> bool {
+        (self.shared.as_ref()).is_none_or(|(_, settings)| settings.is_subscribed(book))
+    }
+
+    /// The settings of a book in the user's home. Most books are called "Contacts", so the title of another's names its owner.
+    pub(crate) fn settings_of(&self, book: &BookRow) -> BookSettings {
+        let Some((owner, settings)) = &self.shared else {
+            return book.settings.clone();
+        };
+        let defaults = BookSettings {
+            name: shared_name(self.account.id(), book.id),
+            title: format!("{} ({owner})", book.settings.title),
+            ..book.settings.clone()
+        };
+        settings.book_settings(book.id, defaults)
+    }
+}
