@@ -116,12 +116,18 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
     if global.json {
         return output::json(&report);
     }
+    let names_people = report.latest.iter().any(|card| card.deleted_by.is_some());
+    let header = ["DELETED (UTC)", "BOOK", "NAME", "ADDRESSES", "DELETED BY"];
+    let header = &header[..header.len() - usize::from(!names_people)];
     let cells = |card: &DeletedCardSummary| {
-        Vec::from([&output::time(card.deleted_ms), &card.book, &card.name, &card.addresses].map(Cell::from))
+        let time = output::time(card.deleted_ms);
+        let person = card.deleted_by.clone().unwrap_or_else(|| "the owner".to_owned());
+        let fields = [&time, &card.book, &card.name, &card.addresses, &person];
+        Vec::from_iter(fields.into_iter().take(header.len()).map(Cell::from))
     };
     output::rows(&Rows {
         kind: None,
-        header: &["DELETED (UTC)", "BOOK", "NAME", "ADDRESSES"],
+        header,
         rows: &Vec::from_iter(report.latest.iter().map(cells)),
         empty_text: &match report.undelete_days {
             _ if report.cards > 0 => String::new(),

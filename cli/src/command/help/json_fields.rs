@@ -232,7 +232,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["contacts deleted"],
         "`undelete_days` of the policy, the number of selected `cards`, and the `latest`: `deleted_ms`, `book`, \
-         `name`, `addresses` as one text.",
+         `name`, `addresses` as one text, and `deleted_by` unless the owner deleted it.",
     ),
     (
         &["contacts undelete", "contacts forget"],
@@ -332,8 +332,8 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
         &["mailbox deleted"],
         "`undelete_days` of the policy; the selected `messages` and their `bytes`; `folders`: `folder`, `is_whole` \
          (the folder itself was deleted), `messages`, `bytes`, `first_ms` and `last_ms` of deletion; the `latest` \
-         messages, as many as `--limit` says: `folder`, `deleted_ms`, `arrived_ms`, `from`, `subject`, `bytes`; left \
-         out: `drafts`, and what is `still_there`: `folder`, `messages`.",
+         messages, as many as `--limit` says: `folder`, `deleted_ms`, `arrived_ms`, `from`, `subject`, `bytes`, and \
+         `deleted_by` unless the owner deleted it; left out: `drafts`, and what is `still_there`: `folder`, `messages`.",
     ),
     (
         &["mailbox undelete", "mailbox forget"],

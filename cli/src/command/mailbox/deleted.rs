@@ -246,18 +246,22 @@ fn folder_cells(row: &DeletedFolderRow) -> Vec<Cell> {
 }
 
 fn show_messages(messages: &[DeletedRow]) -> std::io::Result<()> {
+    let names_people = messages.iter().any(|row| row.deleted_by.is_some());
+    let header = ["DELETED (UTC)", "FOLDER", "FROM", "SUBJECT", "DELETED BY"];
+    let header = &header[..header.len() - usize::from(!names_people)];
     let cells = |row: &DeletedRow| -> Vec<Cell> {
         let fields = [
             output::time(row.deleted_ms),
             row.folder.clone(),
             row.from.clone(),
             row.subject.clone(),
+            row.deleted_by.clone().unwrap_or_else(|| "the owner".to_owned()),
         ];
-        fields.map(Cell::from).into()
+        fields.into_iter().take(header.len()).map(Cell::from).collect()
     };
     output::rows(&Rows {
         kind: Some("message"),
-        header: &["DELETED (UTC)", "FOLDER", "FROM", "SUBJECT"],
+        header,
         rows: &messages.iter().map(cells).collect::<Vec<_>>(),
         empty_text: "",
     })

@@ -159,6 +159,9 @@ pub struct DeletedCardsReport {
 pub struct DeletedCardSummary {
     /// When it was deleted, in milliseconds since 1970.
     pub deleted_ms: u64,
+    /// The address of the person who deleted it, if that was not the owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deleted_by: Option<String>,
     /// The title of its book.
     pub book: String,
     /// Its name. Long text is truncated.

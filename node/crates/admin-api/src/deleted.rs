@@ -89,6 +89,9 @@ pub struct DeletedRow {
     pub folder: String,
     /// When the message was deleted, in milliseconds since 1970.
     pub deleted_ms: u64,
+    /// The address of the person who deleted it, if that was not the owner.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deleted_by: Option<String>,
     /// When the message arrived (INTERNALDATE); negative before 1970.
     pub arrived_ms: i64,
     /// The From field, decoded. Long text is truncated.

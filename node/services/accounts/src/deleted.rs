@@ -5,7 +5,7 @@
 //! - Mail expires only on a fresh read of the policy. The local copy only selects candidates.
 //! - A round that frees space purges one portion. The disks show the freed space before the next round.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -13,7 +13,7 @@ use cluster_config::admin::group_list;
 use cluster_config::limits::UNDELETE_DAYS_DEFAULT;
 use cluster_directory::{Directory, Policy, Read, Subject, Unavailable};
 use inspect::amounts::bytes;
-use mail_model::GroupId;
+use mail_model::{AccountId, GroupId};
 use mailstore::Mailstore;
 use mailstore::command::{PurgeDeleted, PurgeOutcome};
 use mailstore::limits::SWEEP_INTERVAL;
@@ -36,6 +36,23 @@ const REASON_SPACE: &str = "room";
 /// The number of days for which a policy retains deleted mail.
 pub fn undelete_days(policy: &Policy) -> u32 {
     policy.undelete_days.unwrap_or(UNDELETE_DAYS_DEFAULT)
+}
+
+/// The address of each person who has deleted something in another's account, to show it in that account's undelete.
+///
+/// # Errors
+/// When the directory cannot answer.
+pub async fn deleter_names(
+    directory: &Directory,
+    people: BTreeSet<AccountId>,
+) -> Result<BTreeMap<AccountId, String>, Unavailable> {
+    let mut names = BTreeMap::new();
+    for id in people {
+        let record = directory.account(id, Read::Local).await?;
+        let address = record.and_then(|record| record.primary().map(ToString::to_string));
+        names.insert(id, address.unwrap_or_else(|| format!("removed account {id}")));
+    }
+    Ok(names)
 }
 
 /// The worker that purges deleted mail, by age or to free space.

@@ -18,7 +18,7 @@ use cluster_directory::{ActivateAccount, AddAccount, ChangeError, Directory, New
 use mail_model::{AccountId, Address, GroupId, Secret};
 use mailstore::{Mailstore, StoreError};
 
-pub use self::deleted::{DROP_REASONS, DeletedMailWorker, undelete_days};
+pub use self::deleted::{DROP_REASONS, DeletedMailWorker, deleter_names, undelete_days};
 pub use self::erase::{EraseError, Eraser, ErasureCleanup};
 pub use self::folder_expiry::FolderExpiry;
 pub use self::persons::PersonCreator;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use ::accounts::undelete_days;
+use ::accounts::{deleter_names, undelete_days};
 use admin_api::{
     DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
     ListDeleted, RemainingCopiesRow, Undelete,
@@ -32,7 +32,7 @@ pub(super) async fn list(node: CallContext, call: ListDeleted) -> Result<Deleted
         messages: amount.messages,
         bytes: amount.bytes,
         folders: folder_rows(&selection),
-        latest: latest_rows(&account, &selection, call.limit.min(DELETED_ROWS_MAX)).await?,
+        latest: latest_rows(&node, &account, &selection, call.limit.min(DELETED_ROWS_MAX)).await?,
         left_out: excluded_mail(&selection),
     })
 }
@@ -148,6 +148,7 @@ fn folder_rows(selection: &DeletedSelection) -> Vec<DeletedFolderRow> {
 }
 
 async fn latest_rows(
+    node: &CallContext,
     account: &Account,
     selection: &DeletedSelection,
     limit: usize,
@@ -159,11 +160,14 @@ async fn latest_rows(
     all_mail.sort_by_key(|(_, mail)| mail.deleted_ms);
     let latest = &all_mail[all_mail.len().saturating_sub(limit)..];
     let bodies: Vec<_> = latest.iter().map(|(_, mail)| mail.message.body).collect();
+    let deleters = latest.iter().filter_map(|(_, mail)| mail.deleted_by).collect();
+    let deleters = deleter_names(&node.directory, deleters).await?;
     let summarize = |headline: SenderAndSubject| (one_line(&headline.from), one_line(&headline.subject));
     let rows = latest.iter().zip(account.headlines(&bodies, summarize).await?);
     let rows = rows.map(|((folder, mail), (from, subject))| DeletedRow {
         folder: folder.to_string(),
         deleted_ms: mail.deleted_ms,
+        deleted_by: mail.deleted_by.and_then(|id| deleters.get(&id).cloned()),
         arrived_ms: mail.message.arrived_s.saturating_mul(1_000),
         from,
         subject,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ::accounts::undelete_days;
+use ::accounts::{deleter_names, undelete_days};
 use admin_api::{
     DeletedCardFilter, DeletedCardSummary, DeletedCardsOutcome, DeletedCardsReport, ForgetCards, ListDeletedCards,
     UndeleteCards,
@@ -61,6 +61,8 @@ fn outcome(selected: &[Selected], cards: u64) -> DeletedCardsOutcome {
 pub(super) async fn list(node: CallContext, call: ListDeletedCards) -> Result<DeletedCardsReport, ApiError> {
     let selected = select_missing(&find_to_read(&node, &call.account).await?, &call.filter).await?;
     let cards = selected.len();
+    let deleters = selected.iter().filter_map(|card| card.row.deleted_by).collect();
+    let deleters = deleter_names(&node.directory, deleters).await?;
     let latest = selected
         .into_iter()
         .skip(cards.saturating_sub(call.limit.min(DELETED_ROWS_MAX)));
@@ -68,6 +70,7 @@ pub(super) async fn list(node: CallContext, call: ListDeletedCards) -> Result<De
         let (name, addresses) = card.summary.unwrap_or_default();
         DeletedCardSummary {
             deleted_ms: card.row.deleted_ms,
+            deleted_by: card.row.deleted_by.and_then(|id| deleters.get(&id).cloned()),
             book: card.row.book_title,
             name,
             addresses,

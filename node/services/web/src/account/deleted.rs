@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use accounts::deleter_names;
 use cluster_config::text::trimmed;
 use inspect::amounts::bytes;
 use mailstore::front::{DeletedFilter, DeletedSelection, ErrorClass, Freshness, SenderAndSubject};
@@ -29,6 +30,8 @@ pub(super) struct DeletedRow {
     pub(super) from: String,
     pub(super) subject: String,
     pub(super) deleted: String,
+    /// Who has deleted it, unless the owner has.
+    pub(super) deleted_by: Option<String>,
 }
 
 impl Owner {
@@ -41,6 +44,9 @@ impl Owner {
         latest.sort_by_key(|(_, mail)| Reverse(mail.deleted_ms));
         latest.truncate(DELETED_SHOWN_MAX);
         let bodies = Vec::from_iter(latest.iter().map(|(_, mail)| mail.message.body));
+        let deleters = latest.iter().filter_map(|(_, mail)| mail.deleted_by).collect();
+        let deleters = deleter_names(&self.state.context.directory, deleters).await;
+        let deleters = deleters.map_err(|_| Notice::busy())?;
         let shorten = |text: &str| String::from_iter(text.chars().take(DELETED_TEXT_CHARS_SHOWN_MAX));
         let summarize = |headline: SenderAndSubject| (shorten(&headline.from), shorten(&headline.subject));
         let headlines = self.mail_account().headlines(&bodies, summarize).await;
@@ -51,6 +57,7 @@ impl Owner {
             from,
             subject,
             deleted: self.state.minute(mail.deleted_ms),
+            deleted_by: mail.deleted_by.and_then(|id| deleters.get(&id).cloned()),
         });
         Ok(Found {
             messages: selection.amount().messages,
