@@ -21,6 +21,7 @@ mod objects;
 mod outbound;
 mod restore;
 mod shared_lists;
+mod sharing;
 mod special_uses;
 mod steps;
 mod undelete;

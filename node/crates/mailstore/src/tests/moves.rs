@@ -1,14 +1,17 @@
 //! What sessions and deliveries see while their account moves to another group.
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use mail_model::{FlagSet, GroupId, SystemFlags};
+use mail_model::{FlagSet, GroupId, Rights, SystemFlags};
 use replication::PIECE_BYTES;
 
 use super::deliveries::{bytes_of, recipient_in_group, retryable_delivery};
+use super::sharing::{bob_with, grant_to_bob};
 use crate::command::{ListMessage, ListStep, MoveStep, StoreMode};
 use crate::front::{
-    Accepted, Account, AccountCopy, Body, DeliveryCloser, FeedNotification, Freshness, NewMessage, StoreError,
+    Accepted, Account, AccountCopy, Body, DeliveryCloser, Expunges, FeedNotification, Freshness, NewMessage,
+    SelectMode, StoreError,
 };
 use crate::limits::{DEDUP_WINDOW_MS, MOVE_PAUSE_MS_MAX};
 use crate::record::{ListFolder, MoveCursor};
@@ -75,6 +78,25 @@ async fn clear_source(cluster: &Cluster) {
 
 fn rejection<T: std::fmt::Debug>(result: Result<T, StoreError>) -> Option<Rejection> {
     result.unwrap_err().rejection()
+}
+
+#[tokio::test(start_paused = true)]
+async fn open_folder_of_a_reader_follows_its_owner_with_its_grants() {
+    let (cluster, ann) = two_accounts(&message(1)).await;
+    let bob = cluster.mailstore().account(BOB, TWO);
+    ann.store_grants(INBOX.into(), grant_to_bob("lr")).await.unwrap();
+    let reader = ann.acting_as(&bob, Arc::new(bob_with(Rights::NONE)));
+    let mut view = reader.select(INBOX, SelectMode::ReadOnly).await.unwrap();
+    let copy = copied(&cluster).await;
+    switch(&cluster, copy).await;
+    clear_source(&cluster).await;
+    let body = cluster.body(&[TWO], &message(2)).await;
+    ann.append(INBOX, new_message(body)).await.unwrap();
+    let updates = view.sync(Freshness::Latest, Expunges::Report).await.unwrap();
+    assert_eq!(updates.exists, Some(2));
+    assert_eq!(reader.list(Freshness::Latest).await.unwrap().mailboxes.len(), 1);
+    let expunged = reader.expunge(INBOX, &[uid(1)]).await;
+    assert_eq!(rejection(expunged), Some(Rejection::Forbidden));
 }
 
 #[tokio::test(start_paused = true)]

@@ -524,6 +524,29 @@ async fn scripts_return_inactive_and_replace_none() {
 }
 
 #[tokio::test]
+async fn a_restore_brings_back_no_grant_and_inherits_none() {
+    let mut scene = Fixture::new().await;
+    let old = scene
+        .ann
+        .mailbox(name("Work/Old"), Freshness::Latest)
+        .await
+        .unwrap()
+        .info
+        .id;
+    scene.ann.move_messages(scene.work, &[uid(1)], old).await.unwrap();
+    for folder in [scene.work, old] {
+        let update = super::sharing::grant_to_bob("lr");
+        scene.ann.store_grants(folder.into(), update).await.unwrap();
+    }
+    scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
+    scene.ann.delete(name("Work/Old")).await.unwrap();
+    assert_eq!(scene.restore(&IN_PLACE).await, 1);
+    assert_eq!(scene.folders().await, "Work:2 Work/Old:1");
+    let granted = scene.ann.all_stored_grants(Freshness::Latest).await.unwrap();
+    assert_eq!(Vec::from_iter(granted.into_keys()), [scene.work.into()]);
+}
+
+#[tokio::test]
 async fn a_script_keeps_its_language_until_it_is_saved_again() {
     use mail_model::Level;
     let (old, new) = (Level::SIEVE, Level::SIEVE_EXTENSIONS);

@@ -6,6 +6,7 @@ mod people;
 mod rfc4918;
 mod rfc6352;
 mod rfc6578;
+mod sharing;
 
 use carddav_server::*;
 use dav_wire::{Element, Name};

@@ -52,6 +52,7 @@ mod level_24_push;
 mod level_24_scripts;
 mod level_25_import;
 mod level_25_recovery;
+mod level_25_rights;
 mod level_25_roles;
 mod level_25_shares;
 mod level_3;
@@ -423,6 +424,7 @@ fn every_script_has_its_log() {
         .chain(level_23_openid::SCRIPTS)
         .chain(level_25_recovery::SCRIPTS)
         .chain(level_25_shares::SCRIPTS)
+        .chain(level_25_rights::SCRIPTS)
         .chain(level_25_roles::SCRIPTS)
         .chain(level_23_source::SCRIPTS)
         .chain(level_17::SCRIPTS)
