@@ -130,6 +130,7 @@ impl<'w, 't, 'v> ContactsTxn<'w, 't, 'v> {
         match change {
             ContactChange::Book(..) => self.head.books_position = position,
             ContactChange::Card(..) => self.head.cards_position = position,
+            ContactChange::Hidden => {}
         }
         position
     }
