@@ -159,6 +159,8 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "migration",
             "net",
             "node-base",
+            // Only with the feature `testing`.
+            "node-testing",
             "screening",
         ],
     ),

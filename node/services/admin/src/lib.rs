@@ -88,8 +88,8 @@ mod special_use;
 mod statistics;
 mod team_members;
 mod teams;
-#[cfg(test)]
-mod testing;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;
 #[cfg(test)]
 mod tests;
 mod trace;

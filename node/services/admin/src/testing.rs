@@ -34,23 +34,26 @@ use tokio::net::TcpSocket;
 use crate::{AdminApi, AdminContext, Caller, Dispatcher, Identity, MoveAudit, PurgeJob, Startup};
 
 /// The node `n1` at the latest level, with the domain `demo.test` and no account.
-pub(crate) struct AdminNode {
-    pub(crate) dispatcher: Dispatcher,
-    pub(crate) node: TestNode,
+pub struct AdminNode {
+    /// Runs the calls on `n1`.
+    pub dispatcher: Dispatcher,
+    /// Its groups and services.
+    pub node: TestNode,
     /// The node `n2`, which shares the groups of `n1` and has a delivery log of its own.
-    pub(crate) second: Option<OtherNode>,
+    pub second: Option<OtherNode>,
     /// The admin ports at which nothing listens.
     _closed_ports: Vec<TcpSocket>,
     _dir: TempDir,
 }
 
 impl AdminNode {
-    pub(crate) async fn new() -> Self {
+    /// A cluster of one node.
+    pub async fn new() -> Self {
         Box::pin(Self::start(1)).await
     }
 
     /// A cluster of three nodes: `n2` serves its admin port, and `n3` is not running.
-    pub(crate) async fn with_other_nodes() -> Self {
+    pub async fn with_other_nodes() -> Self {
         Box::pin(Self::start(3)).await
     }
 
@@ -81,18 +84,19 @@ impl AdminNode {
     }
 
     /// Makes a call with a certificate. It must succeed.
-    pub(crate) async fn call<C: Call>(&self, call: C) -> C::Reply {
+    pub async fn call<C: Call>(&self, call: C) -> C::Reply {
         let reply = self.dispatcher.call(&certificate(), &call).await;
         reply.unwrap_or_else(|failure| panic!("{}: {}", C::PATH, failure.error))
     }
 
-    pub(crate) async fn add_domain(&self, domain: &str, alias_of: Option<&str>) {
+    /// Adds a domain, or a domain alias.
+    pub async fn add_domain(&self, domain: &str, alias_of: Option<&str>) {
         let (domain, alias_of) = (domain.to_owned(), alias_of.map(str::to_owned));
         self.call(AddDomain { domain, alias_of }).await;
     }
 
     /// Creates an account without a password.
-    pub(crate) async fn account(&self, address: &str) -> AccountId {
+    pub async fn account(&self, address: &str) -> AccountId {
         let TestServices { directory, store, .. } = &*self.node.services;
         let command = AddAccount {
             address: Address::new(address).unwrap(),
@@ -107,7 +111,7 @@ impl AdminNode {
     }
 
     /// Creates an account with these roles, and returns its owner as a caller.
-    pub(crate) async fn person(&self, address: &str, roles: &[(Role, Scope)]) -> Caller {
+    pub async fn person(&self, address: &str, roles: &[(Role, Scope)]) -> Caller {
         let account = self.account(address).await.0;
         for (role, scope) in roles.iter().cloned() {
             let holder = RoleHolder::Account(address.to_owned());
@@ -121,11 +125,13 @@ impl AdminNode {
     }
 }
 
-pub(crate) fn certificate() -> Caller {
+/// An administrator with a certificate.
+pub fn certificate() -> Caller {
     Caller::certificate("root".to_owned())
 }
 
-pub(crate) fn in_domain(name: &str) -> Scope {
+/// The scope of one domain.
+pub fn in_domain(name: &str) -> Scope {
     Scope::Domains([name.to_owned()].into())
 }
 
