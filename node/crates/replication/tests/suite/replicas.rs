@@ -175,7 +175,7 @@ async fn successor_reuses_bodies_left_on_its_shelf() {
         transferred_bytes < total_bytes / 10,
         "{transferred_bytes} bytes crossed the network for {total_bytes}"
     );
-    assert_eq!(rig.homes[2].count_keys(new, Column::Blob), PIECES.into());
+    assert_eq!(rig.homes[2].count_keys(new, Column::Blob), usize::from(PIECES));
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -195,7 +195,7 @@ async fn empty_replica_gets_a_snapshot_regardless_of_log_retention() {
 
     let new = ReplicaId(4);
     rig.replace_replica(ReplicaId(3), new).await;
-    assert_eq!(rig.homes[2].count_keys(new, Column::Blob), PIECES.into());
+    assert_eq!(rig.homes[2].count_keys(new, Column::Blob), usize::from(PIECES));
     assert!(rig.homes[2].count_keys(new, Column::Log) < PIECES.into());
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -233,7 +233,7 @@ async fn piece_lost_on_all_replicas_does_not_block_replication() {
     rig.purge_logs(PIECES).await;
     let new = ReplicaId(4);
     rig.replace_replica(replica, new).await;
-    assert_eq!(last.count_keys(new, Column::Blob), PIECES.into());
+    assert_eq!(last.count_keys(new, Column::Blob), usize::from(PIECES));
     assert_eq!(
         rig.damaged_pieces(2),
         [DamagedPiece {
@@ -284,7 +284,7 @@ async fn a_new_replica_does_not_fill_its_shelf_up() {
         home.replicator.set_low_space_shelves(Vec::new());
     };
     tokio::join!(rig.replace_replica(ReplicaId(3), new), make_room);
-    assert_eq!(home.count_keys(new, Column::Blob), PIECES.into());
+    assert_eq!(home.count_keys(new, Column::Blob), usize::from(PIECES));
     for home in &rig.homes {
         home.replicator.stop().await;
     }

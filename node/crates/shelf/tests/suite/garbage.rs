@@ -91,7 +91,7 @@ fn corrupt_piece_is_reported_and_its_file_deleted_after_repair() {
     let store = shelf.replica(REPLICA).expect("opens");
     store.restore_blob(DAMAGED.index, body(CORRUPT_PIECE)).expect("written");
     assert_eq!(collect(&mut collector), CollectStep::Idle);
-    assert_eq!(unreadable_pieces(&shelf), []);
+    assert!(unreadable_pieces(&shelf).is_empty());
     assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
 }
 
@@ -153,7 +153,7 @@ fn space_is_reclaimed_after_reopening_an_interrupted_round() {
         assert!(shelf.close(TIMEOUT));
         let (shelf, _) = rig.open_trusted();
         assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
-        assert_eq!(unreadable_pieces(&shelf), []);
+        assert!(unreadable_pieces(&shelf).is_empty());
         assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");
     }
 }

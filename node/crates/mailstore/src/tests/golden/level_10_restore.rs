@@ -110,5 +110,5 @@ fn restore(log: &mut Recorder) {
     while !log.expect_ok(EraseAccount { account, rows: 100 }) {}
     log.wait(TOMBSTONE_TTL_MS);
     while log.expect_ok(Sweep).has_more {}
-    assert_eq!(log.live_blobs(1), []);
+    assert!(log.live_blobs(1).is_empty());
 }

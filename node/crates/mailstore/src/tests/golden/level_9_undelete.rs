@@ -113,7 +113,7 @@ pub(super) fn undelete(log: &mut Recorder) {
     while !log.expect_ok(EraseAccount { account, rows: 7 }) {}
     log.wait(TOMBSTONE_TTL_MS);
     log.expect_ok(Sweep);
-    assert_eq!(log.live_blobs(1), []);
+    assert!(log.live_blobs(1).is_empty());
 }
 
 fn retention_limit(log: &mut Recorder) {

@@ -269,7 +269,7 @@ mod tests {
         machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
         assert_eq!(missing_blobs(&machine, last), [3]);
         machine.applied().replace(Token(3));
-        assert_eq!(missing_blobs(&machine, last), []);
+        assert!(missing_blobs(&machine, last).is_empty());
     }
 
     #[test]
