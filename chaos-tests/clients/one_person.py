@@ -88,7 +88,7 @@ def can_log_in(demo: Demo, user: str, password: str) -> bool:
 
 
 def can_open(demo: Demo, owner: str, person: str) -> bool:
-    return can_log_in(demo, f'"{owner}*{person}"', PASSWORD)
+    return can_log_in(demo, f"{owner}*{person}", PASSWORD)
 
 
 def give_by_tool(demo: Demo, work: Path) -> None:

@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 
 use admin_api::{
-    AccessChanged, AccountCreated, AddSharedAccount, CollectionName, ConvertAccount, GetShares, GrantAccess,
-    GranteeName, ListSharedAccounts, RemoveSharedAccount, RevokeAccess, ShareRow, SharedAccountRow,
+    AccessChanged, AccessRow, AccountCreated, AddSharedAccount, CollectionName, ConvertAccount, GetShares, GrantAccess,
+    GranteeName, ListSharedAccounts, RemoveSharedAccount, RevokeAccess, SharedAccountRow,
 };
 use anyhow::ensure;
 use clap::{Subcommand, ValueEnum};
@@ -290,7 +290,7 @@ fn show(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<
     if global.json {
         output::json(&report)?;
     } else {
-        let row = |share: &ShareRow| -> Vec<Cell> {
+        let row = |share: &AccessRow| -> Vec<Cell> {
             let tone = if share.is_expired { Tone::Warning } else { Tone::Good };
             vec![
                 share.owner.as_str().into(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use admin_api::{CollectionName, GetShares, GranteeName, ShareRow};
+use admin_api::{AccessRow, CollectionName, GetShares, GranteeName};
 use mail_model::{AclGrantee, MailboxName, NamedGrant, SendRight};
 use mail_transfer::source::Problem;
 use mail_transfer::{Error, ExportFormat, Report, write_maildir_acl};
@@ -30,7 +30,7 @@ pub(in crate::command) async fn export_rights(
         report.record(Problem::Missing(text.to_owned()));
     }
     let mut folders = BTreeMap::<MailboxName, Vec<NamedGrant>>::new();
-    let is_in_force = |row: &&ShareRow| !row.is_expired && (!row.rights.is_empty() || row.send != SendRight::None);
+    let is_in_force = |row: &&AccessRow| !row.is_expired && (!row.rights.is_empty() || row.send != SendRight::None);
     for row in shares.given.iter().filter(is_in_force) {
         match written_folder(row, report).filter(|_| format == ExportFormat::Maildir) {
             Some(name) => folders.entry(name).or_default().push(named_grant(row)),
@@ -49,7 +49,7 @@ pub(in crate::command) async fn export_rights(
 }
 
 /// The exported folder that a row is about. A file has no end date, so access that has one is not written.
-fn written_folder(row: &ShareRow, report: &Report) -> Option<MailboxName> {
+fn written_folder(row: &AccessRow, report: &Report) -> Option<MailboxName> {
     let Some(CollectionName::Folder(name)) = &row.collection else {
         return None;
     };
@@ -57,7 +57,7 @@ fn written_folder(row: &ShareRow, report: &Report) -> Option<MailboxName> {
     MailboxName::new(name).ok().filter(|_| is_written)
 }
 
-fn named_grant(row: &ShareRow) -> NamedGrant {
+fn named_grant(row: &AccessRow) -> NamedGrant {
     let grantee = match &row.grantee {
         GranteeName::Account(address) => AclGrantee::User(address.clone()),
         GranteeName::Team(name) => AclGrantee::Group(name.clone()),
@@ -69,8 +69,8 @@ fn named_grant(row: &ShareRow) -> NamedGrant {
     }
 }
 
-fn describe(row: &ShareRow) -> String {
-    let ShareRow { grantee, rights, .. } = row;
+fn describe(row: &AccessRow) -> String {
+    let AccessRow { grantee, rights, .. } = row;
     let what = row
         .collection
         .as_ref()

@@ -177,8 +177,8 @@ pub use seats::ResizeGroups;
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, EndWebSessions, ListAccountSessions, ListSessions, SessionRow, SessionsEnded};
 pub use shares::{
-    AccessChanged, AddSharedAccount, CollectionName, ConvertAccount, GetShares, GrantAccess, GranteeName,
-    ListSharedAccounts, RemoveSharedAccount, RevokeAccess, ShareRow, SharedAccountRow, SharesReport,
+    AccessChanged, AccessRow, AddSharedAccount, CollectionName, ConvertAccount, GetShares, GrantAccess, GranteeName,
+    ListSharedAccounts, RemoveSharedAccount, RevokeAccess, SharedAccountRow, SharesReport,
 };
 pub use shelves::{
     DrainReply, DrainShelf, GetPurge, GetShelf, ProbeRow, ProbeShelf, PurgeReport, PurgeShelves, RecheckShelf,

@@ -124,16 +124,16 @@ pub struct SharesReport {
     /// Whether it is a shared account.
     pub is_shared: bool,
     /// Who has access to it.
-    pub given: Vec<ShareRow>,
+    pub given: Vec<AccessRow>,
     /// What the person has access to, also through teams and as one of everyone.
-    pub received: Vec<ShareRow>,
+    pub received: Vec<AccessRow>,
     /// The accounts whose single folders and address books are missing from the lists, because their groups did not answer.
     pub unavailable: Vec<String>,
 }
 
 /// The access of one grantee to a whole account, or to one part of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ShareRow {
+pub struct AccessRow {
     /// The primary address of the account that is shared.
     pub owner: String,
     /// Who has access.
@@ -150,7 +150,7 @@ pub struct ShareRow {
     pub is_expired: bool,
 }
 
-impl ShareRow {
+impl AccessRow {
     /// What the row gives, in a few words, such as `folder Projects: read, until 2026-03-31`.
     #[must_use]
     pub fn describe(&self) -> String {

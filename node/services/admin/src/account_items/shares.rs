@@ -1,7 +1,7 @@
 //! Who has access to an account, and the accounts that a person has access to.
 
 use accounts::shares::{ListedShare, give, revoke, unavailable_owners};
-use admin_api::{GranteeName, ShareRow};
+use admin_api::{AccessRow, GranteeName};
 use async_trait::async_trait;
 use cluster_directory::{Read, SetShare, Share, ShareSummary};
 use mail_model::{Grantee, Rights, SendRight};
@@ -150,7 +150,7 @@ impl ItemKind for ReceivedShares {
         if !person.account.kind.is_person() {
             return Ok(Vec::new());
         }
-        let item = |row: &ShareRow| match row.grantee {
+        let item = |row: &AccessRow| match row.grantee {
             GranteeName::Account(_) => Item::new(&row.owner, row.describe()),
             _ => Item::new(&row.owner, format!("{}, through {}", row.describe(), row.grantee)),
         };
@@ -200,7 +200,7 @@ fn exposure<'a>(summary: &ShareSummary) -> Option<Step<'a>> {
 }
 
 /// Fails if the folders of some account are missing.
-fn complete_rows(node: &CallContext, shares: &[ListedShare]) -> Result<Vec<ShareRow>, ApiError> {
+fn complete_rows(node: &CallContext, shares: &[ListedShare]) -> Result<Vec<AccessRow>, ApiError> {
     match unavailable_owners(shares).first() {
         Some(owner) => Err(ApiError::unavailable(format_args!(
             "the group of {owner} does not answer"

@@ -1,7 +1,7 @@
 //! Shows who has access to an account, and what a person has access to.
 
 use accounts::shares::{ListedShare, NamedGrant, unavailable_owners, with_grants};
-use admin_api::{CollectionName, GetShares, GranteeName, ShareRow, SharesReport};
+use admin_api::{AccessRow, CollectionName, GetShares, GranteeName, SharesReport};
 use cluster_directory::{Read, ShareSummary};
 use mail_model::{AccountId, Grantee, SendRight};
 use mailstore::record::Collection;
@@ -64,9 +64,9 @@ pub(crate) fn grantee_name(summary: &ShareSummary) -> GranteeName {
 }
 
 /// The row of a share, and one for each of its grants.
-pub(crate) fn of_share(node: &CallContext, listed: &ListedShare) -> Vec<ShareRow> {
+pub(crate) fn of_share(node: &CallContext, listed: &ListedShare) -> Vec<AccessRow> {
     let (summary, share) = (&listed.summary, listed.summary.share);
-    let whole = ShareRow {
+    let whole = AccessRow {
         owner: summary.owner_address.to_string(),
         grantee: grantee_name(summary),
         collection: None,
@@ -75,7 +75,7 @@ pub(crate) fn of_share(node: &CallContext, listed: &ListedShare) -> Vec<ShareRow
         end_date: share.expires_ms.map(|end_ms| node.delivery.zone.day_ending_at(end_ms)),
         is_expired: share.is_expired(now_ms()),
     };
-    let part = |grant: &NamedGrant| ShareRow {
+    let part = |grant: &NamedGrant| AccessRow {
         collection: Some(match grant.collection {
             Collection::Mailbox(_) => CollectionName::Folder(grant.name.clone()),
             Collection::Book(_) => CollectionName::Book(grant.name.clone()),

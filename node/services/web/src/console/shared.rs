@@ -1,8 +1,8 @@
 //! Shared mailboxes, and who has access to an account.
 
 use admin_api::{
-    AccessChanged, AddSharedAccount, Call, CallInfo, CollectionName, ConvertAccount, GrantAccess, GranteeName,
-    ListSharedAccounts, RevokeAccess, ShareRow, SharesReport,
+    AccessChanged, AccessRow, AddSharedAccount, Call, CallInfo, CollectionName, ConvertAccount, GrantAccess,
+    GranteeName, ListSharedAccounts, RevokeAccess, SharesReport,
 };
 use mail_model::{Rights, SendRight};
 
@@ -116,7 +116,7 @@ pub(super) fn access(visit: &Visit, address: &str, report: Result<SharesReport, 
         .with_all(is_cut.then(|| Part::hint("There is more. holdfast shared show lists it all.")))
 }
 
-fn row(name: Cell, share: &ShareRow) -> Vec<Cell> {
+fn row(name: Cell, share: &AccessRow) -> Vec<Cell> {
     let rights = match share.rights.preset() {
         Some("read") => "Only read".to_owned(),
         Some("write") => "Read and change".to_owned(),
