@@ -12,6 +12,7 @@ import random
 import sys
 import threading
 
+import shared_books
 from address_books import BOOK, OWNER, Dav, Vdirsyncer, assert_same, changed, root_url, two_writers_give_one_412
 from cards import APPLE, AWKWARD, by_uid, card
 from desktop import evolution, thunderbird
@@ -210,6 +211,7 @@ def main(programs, seed="1", kills="8"):
         evolution_syncs_both_ways(site, work / "evolution", vdirsyncer)
         two_writers_give_one_412(site, [1, 3], RACES)
         print(f"Two writers of one card get one 412 in each of {RACES} rounds", flush=True)
+        shared_books.run(site, work)
         kills_lose_no_card(site, int(kills), random.Random(seed))
 
 

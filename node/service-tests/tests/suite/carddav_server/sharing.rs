@@ -7,7 +7,7 @@ use mailbox::{Access, GrantError};
 use mailstore::command::{GrantChange, GrantUpdate};
 use mailstore::front::Freshness;
 use mailstore::record::ReaderChoices;
-use node_testing::{Fault, with_faults};
+use node_testing::faults::{Fault, with_faults};
 
 use super::*;
 
