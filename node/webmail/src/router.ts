@@ -3,9 +3,9 @@ import { signal } from '@preact/signals';
 import type { Id } from './jmap/types';
 
 export type Route =
-  /** Without `mailboxId`, the inbox. */
-  | { view: 'mail'; mailboxId?: Id; threadId?: Id }
-  | { view: 'search'; query: string; threadId?: Id }
+  /** Without `mailboxId`, the inbox. `accountId` names a shared account, and never the user's own. */
+  | { view: 'mail'; accountId?: Id; mailboxId?: Id; threadId?: Id }
+  | { view: 'search'; accountId?: Id; query: string; threadId?: Id }
   | { view: 'scheduled' }
   | { view: 'contacts'; cardId?: Id }
   | { view: 'settings'; tab?: string };
@@ -14,13 +14,15 @@ export const route = signal<Route>({ view: 'mail' });
 
 export function parsePath(path: string): Route {
   const [view, first, second] = path.split('/').slice(1).map(decode);
+  // An id has no `~`.
+  const [, accountId, rest] = /^(?:([\w-]+)~)?(.+)$/s.exec(first ?? '') ?? [];
   switch (view) {
     case 'mail':
       return first === 'scheduled'
         ? { view: first }
-        : { view, mailboxId: first === 'inbox' ? undefined : first, threadId: second };
+        : { view, accountId, mailboxId: rest === 'inbox' ? undefined : rest, threadId: second };
     case 'search':
-      return { view, query: first?.replace(/^q=/, '') ?? '', threadId: second };
+      return { view, accountId, query: rest?.replace(/^q=/, '') ?? '', threadId: second };
     case 'contacts':
       return { view, cardId: first };
     case 'settings':
@@ -41,12 +43,15 @@ function decode(segment: string): string | undefined {
 export function pathOf(target: Route): string {
   const join = (...segments: (string | undefined)[]) =>
     segments.map((segment) => (segment === undefined ? '' : `/${encodeURIComponent(segment)}`)).join('');
+  const account = 'accountId' in target && target.accountId ? `${target.accountId}~` : '';
   switch (target.view) {
     case 'mail':
-      return (target.mailboxId ?? target.threadId) ? join('mail', target.mailboxId ?? 'inbox', target.threadId) : '/';
+      return (target.accountId ?? target.mailboxId ?? target.threadId)
+        ? join('mail', account + (target.mailboxId ?? 'inbox'), target.threadId)
+        : '/';
     case 'search':
       // The prefix keeps a query of dots from being resolved as a path.
-      return `/search/q=${encodeURIComponent(target.query)}${join(target.threadId)}`;
+      return `/search/${account}q=${encodeURIComponent(target.query)}${join(target.threadId)}`;
     case 'scheduled':
       return join('mail', 'scheduled');
     case 'contacts':

@@ -2,6 +2,7 @@
 import { onChange } from '../jmap/push';
 import { getAll } from '../jmap/request';
 import type { Id } from '../jmap/types';
+import { mailAccount } from '../store/accounts';
 import { coalesced } from '../store/coalesced';
 import { setKeyword } from '../store/email-writes';
 import { text } from '../text';
@@ -15,13 +16,23 @@ export type Reopen = (emailId: Id, options?: { notice?: string; onlyTo?: string[
 
 const messages = text.compose.sending;
 
+/** Colleagues see the mark in a shared account. The user may lack the right to set it there, which is no error. */
+export function markOriginal({ original }: Content, isSet: boolean): void {
+  if (!original) return;
+  const account = mailAccount(original.accountId);
+  const email = account.emails.get(original.id);
+  if (email && !account.may('maySetKeywords', email)) return;
+  const marking = setKeyword(account, [original.id], original.keyword, isSet);
+  run(account.isOwn ? marking : marking.catch(() => undefined));
+}
+
 export function afterSend(
   content: Content,
   order: SendOrder,
   submission: Submission | undefined,
   reopen: Reopen,
 ): void {
-  if (content.original) run(setKeyword([content.original.id], content.original.keyword, true));
+  markOriginal(content, true);
   const channel = `send ${submission?.id ?? ''}`;
   if (submission?.undoStatus !== 'pending') {
     const dismiss = showToast(messages.sent, { channel });

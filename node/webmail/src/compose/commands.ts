@@ -31,7 +31,8 @@ function isDraftBlank({ content }: Draft): boolean {
 export async function send(draft: Draft, sendAt?: Date): Promise<void> {
   const content = draft.content.value;
   const [to, cc, bcc] = [addressesIn(content, 'to'), addressesIn(content, 'cc'), addressesIn(content, 'bcc')];
-  draft.notice.value = recipientProblem(content);
+  const isSenderLost = identities().value.length > 0 && !identityById(content.identityId);
+  draft.notice.value = isSenderLost ? text.sharing.senderLost(content.from.email) : recipientProblem(content);
   if (Object.values(content.typed).some(Boolean)) draft.edit({ to, cc, bcc, typed: NOTHING_TYPED });
   if (draft.notice.value) return;
   if (content.subject.trim() === '' && !askedAboutSubject.has(draft)) {

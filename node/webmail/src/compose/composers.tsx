@@ -4,7 +4,8 @@ import { CircleAlert, X } from 'lucide-preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { connection } from '../jmap/connection';
 import { onChange } from '../jmap/push';
-import { mailboxes } from '../store/mailboxes';
+import { accountId } from '../jmap/session';
+import { mailAccount } from '../store/accounts';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { LoadingState } from '../ui/states';
@@ -23,7 +24,7 @@ const messages = text.compose;
 /** For the lifetime of the page. Push announces all types when it connects, which starts the first loads. */
 function watchPage(): void {
   onChange(['Identity'], () => run(loadIdentities()));
-  onChange(['EmailSubmission'], () => run(countScheduled()));
+  onChange(['EmailSubmission'], () => run(countScheduled()), accountId());
   effect(() => {
     if (connection.value !== 'online') return;
     for (const draft of drafts.peek()) if (draft.failure.peek()) queueMicrotask(() => void draft.advance());
@@ -46,7 +47,7 @@ function isTextKept({ key, phase, uploads }: Draft): boolean {
 export function Composers() {
   useLayoutEffect(watchPage, []);
   // Until the first response, the session may be that of the browser's previous user.
-  const isAccountConfirmed = mailboxes.value !== undefined;
+  const isAccountConfirmed = mailAccount().mailboxes.byId.value !== undefined;
   useLayoutEffect(() => {
     if (!isAccountConfirmed) return;
     addEventListener('focus', restoreDrafts);

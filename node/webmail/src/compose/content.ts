@@ -32,8 +32,8 @@ export interface Content extends Record<Field, Address[]> {
   quoteIntro?: string;
   inReplyTo: string[];
   references: string[];
-  /** The email that gets a keyword when this one is sent. */
-  original?: { id: Id; keyword: '$answered' | '$forwarded' };
+  /** The email that gets a keyword when this one is sent. Records of older releases lack its account. */
+  original?: { accountId?: Id; id: Id; keyword: '$answered' | '$forwarded' };
   attachments: Attachment[];
 }
 

@@ -10,6 +10,7 @@
 // | ended      | the browser has no record of it                     | editing by the Undo of discarding       |
 //
 // Invariants
+// - It is in the user's own account, whatever its sender, so the end of a share does not take it away.
 // - From the first edit until `ended`, the browser has a record of the draft. A reopened page goes on from there,
 //   unless the record has expired.
 // - Only the tab with the draft's lock acts on the record, and it takes one step at a time.

@@ -4,10 +4,14 @@ import { call } from '../jmap/request';
 import { accountKey, session } from '../jmap/session';
 import type { Address, GetResponse, Id } from '../jmap/types';
 import { storedSignal } from '../storage';
+import type { MailAccount } from '../store/accounts';
 import { coalesced } from '../store/coalesced';
 import { text } from '../text';
 import { UserError } from '../text/error';
 import { isSameEmail } from './addresses';
+
+/** The shared account that has the address. It is absent for the user's own addresses. */
+export const OWNER = 'holdfast.invalid:ownerAccountId';
 
 export interface Identity {
   id: Id;
@@ -18,18 +22,19 @@ export interface Identity {
   textSignature: string;
   htmlSignature: string;
   mayDelete: boolean;
+  [OWNER]?: Id | null;
 }
 
 let known: Signal<Identity[]> | undefined;
 
-/** The account's main address comes first. */
+/** The account's main address comes first, and those of shared accounts last. */
 export function identities(): Signal<Identity[]> {
   return (known ??= storedSignal<Identity[]>(accountKey('identities'), []));
 }
 
 export const loadIdentities = coalesced(async () => {
   const { list } = await call<GetResponse<Identity>>('Identity/get', { ids: null });
-  const rank = ({ email }: Identity) => (isSameEmail(email, session().username) ? 0 : 1);
+  const rank = ({ email, [OWNER]: owner }: Identity) => (owner ? 2 : isSameEmail(email, session().username) ? 0 : 1);
   identities().value = list.sort((a, b) => rank(a) - rank(b));
 });
 
@@ -38,4 +43,22 @@ export async function requireIdentities(): Promise<[Identity, ...Identity[]]> {
   const [first, ...others] = identities().value;
   if (!first) throw new UserError(text.compose.noIdentity);
   return [first, ...others];
+}
+
+/** The identities under which the user writes in an account, its main address first. Without any, the personal ones. */
+export function identitiesFor(
+  all: [Identity, ...Identity[]],
+  account: { id: Id; name: string },
+): [Identity, ...Identity[]] {
+  const rank = ({ email }: Identity) => (isSameEmail(email, account.name) ? 0 : 1);
+  const shared = all.filter((identity) => identity[OWNER] === account.id).sort((a, b) => rank(a) - rank(b));
+  const [first = all[0], ...others] = shared.length > 0 ? shared : all.filter((identity) => !identity[OWNER]);
+  return [first, ...others];
+}
+
+/** Like `requireIdentities`. It loads them again if the browser's copy is older than the right to send as `account`. */
+export async function requireIdentitiesOf(account: MailAccount): Promise<[Identity, ...Identity[]]> {
+  const isKnown = identities().value.some((identity) => identity[OWNER] === account.id);
+  if (!account.isOwn && account.maySend !== isKnown) await loadIdentities();
+  return requireIdentities();
 }

@@ -6,7 +6,7 @@ export { saveDrafts } from './dock';
 export { IdentitySettings } from './identity-settings';
 export { removeExpiredRecords } from './local-drafts';
 export { parseMailto } from './mailto';
-export { compose, composeMailto, openDraft, reply } from './open';
+export { compose, composeMailto, openDraft, reply, takeDraft } from './open';
 export type { Original } from './original';
 export { scheduledCount, ScheduledView } from './scheduled';
 export { sendMailto } from './send-mailto';

@@ -1,20 +1,31 @@
 // The ways in which a draft is opened: new, as a reply, from the server, or from the browser's storage.
 import type { Address, Id } from '../jmap/types';
 import { preferences } from '../preferences';
-import { setKeyword } from '../store/email-writes';
+import { route } from '../router';
+import { mailAccount, type MailAccount } from '../store/accounts';
+import { transferEmails } from '../store/email-transfers';
+import type { EmailState } from '../store/emails';
 import { text } from '../text';
 import { run, showToast } from '../ui/toast';
 import { distinct, isSameEmail } from './addresses';
-import { afterSend, type Reopen } from './after-send';
+import { afterSend, markOriginal, type Reopen } from './after-send';
 import { emptyContent, newBody } from './body';
 import { FIELDS, type Content } from './content';
 import { addDraft, drafts, dropDraft, expanded, opening } from './dock';
 import { Draft, type DraftEvents } from './draft';
-import { requireIdentities } from './identities';
+import { identitiesFor, requireIdentities, requireIdentitiesOf } from './identities';
 import { allRecords, isPending, lockRecord, readRecord, recordKeys } from './local-drafts';
 import { parseMailto, type Mailto } from './mailto';
-import { draftContent, findOriginal, readMessage, replyContent, type Original, type ReplyKind } from './original';
-import { isDraft, messageIdOf } from './versions';
+import {
+  draftContent,
+  findOriginal,
+  readMessage,
+  replyContent,
+  withOwnBlobs,
+  type Original,
+  type ReplyKind,
+} from './original';
+import { folderId, isDraft, messageIdOf } from './versions';
 
 /** A page that is being reloaded releases its locks within this time. */
 const LOCK_WAIT_MS = 2_000;
@@ -55,10 +66,13 @@ async function open<T>(load: () => Promise<T>, makeDraft: (loaded: T) => Draft |
   }
 }
 
+/** In a shared account, a new message has its address. */
 function openNew({ body, bcc = [], ...fields }: Partial<Mailto>): void {
   const isRich = preferences.writesRichText.value;
+  const account = mailAccount('accountId' in route.value ? route.value.accountId : undefined);
+  const load = async () => identitiesFor(await requireIdentitiesOf(account), account);
   run(
-    open(requireIdentities, ([identity]) =>
+    open(load, ([identity]) =>
       newDraft({
         ...emptyContent(identity, isRich),
         ...fields,
@@ -79,14 +93,37 @@ export function composeMailto(url: string): void {
 }
 
 export function reply(original: Original, kind: ReplyKind): void {
-  const load = () => Promise.all([readMessage(original), requireIdentities()]);
-  run(open(load, ([message, own]) => newDraft(replyContent(message, kind, own, preferences.writesRichText.value))));
+  const account = mailAccount(original.accountId);
+  const load = async () => {
+    const [message, all] = await Promise.all([readMessage(original), requireIdentitiesOf(account)]);
+    return withOwnBlobs(account, replyContent(account, message, kind, all, preferences.writesRichText.value));
+  };
+  run(
+    open(load, (content) => {
+      if (!account.maySend) showToast(text.sharing.repliesAsSelf(account.name));
+      return newDraft(content);
+    }),
+  );
 }
 
 async function readDraft(emailId: Id) {
-  const [message, own] = await Promise.all([readMessage({ emailId }), requireIdentities()]);
-  const { original, hasOther } = await findOriginal(message);
-  return { message, hasOther, content: { ...draftContent(message, own), original } };
+  const [message, own] = await Promise.all([
+    readMessage({ accountId: mailAccount().id, emailId }),
+    requireIdentities(),
+  ]);
+  const content = draftContent(message, own);
+  const { original, hasOther } = await findOriginal(
+    message,
+    own.find(({ id }) => id === content.identityId),
+  );
+  return { message, hasOther, content: { ...content, original } };
+}
+
+/** Opens a draft of a shared account in the user's own. It leaves the shared one if it may, so that it is sent only once. */
+export async function takeDraft(account: MailAccount, email: EmailState): Promise<void> {
+  const leftIds = account.may('mayRemoveItems', email) ? Object.keys(email.mailboxIds) : [];
+  const drafts = { accountId: mailAccount().id, id: await folderId('drafts') };
+  for (const { copy } of await transferEmails(account, [{ email, leftIds }], drafts)) openDraft(copy.id);
 }
 
 export function openDraft(emailId: Id): void {
@@ -131,8 +168,8 @@ export const reopenSubmitted: Reopen = async (emailId, { notice, onlyTo } = {}) 
   if (onlyTo) {
     const remains = ({ email }: Address) => onlyTo.some((other) => isSameEmail(other, email));
     for (const field of FIELDS) content[field] = content[field].filter(remains);
-  } else if (content.original && !hasOther) {
-    run(setKeyword([content.original.id], content.original.keyword, false));
+  } else if (!hasOther) {
+    markOriginal(content, false);
   }
   const here = drafts.value.find(({ savedId }) => savedId.value === emailId);
   (here ?? newDraft(content, onlyTo ? undefined : emailId)).resume(notice);

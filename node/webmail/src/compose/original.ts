@@ -1,10 +1,11 @@
 // Reads a message, and turns it into the content of a reply, a forward or a reopened draft.
+import { copyBlobs } from '../jmap/blobs';
 import { contentIdOf } from '../jmap/image-urls';
 import { JmapError } from '../jmap/errors';
-import { call, getAll } from '../jmap/request';
-import type { Address, GetResponse, Id, IdSet } from '../jmap/types';
+import { Batch, call, getAll } from '../jmap/request';
+import type { Address, GetResponse, Id, IdSet, QueryResponse } from '../jmap/types';
+import { mailAccount, type MailAccount } from '../store/accounts';
 import type { Thread } from '../store/emails';
-import { mailboxByRole } from '../store/mailboxes';
 import { text } from '../text';
 import { UserError } from '../text/error';
 import { unflowed } from '../text/flowed';
@@ -13,12 +14,12 @@ import { formatAddress } from './addresses';
 import { emptyContent, newBody } from './body';
 import { clean, htmlToText, serialize } from './clean-html';
 import { newAttachment, type Attachment, type Content } from './content';
-import type { Identity } from './identities';
+import { identitiesFor, OWNER, type Identity } from './identities';
 import { quoted, textToHtml } from './plain-text';
 import * as fields from './reply-fields';
 
 /** A stored email by its id, or an attached message by its blob. */
-export type Original = { emailId: Id } | { blobId: Id };
+export type Original = { accountId: Id } & ({ emailId: Id } | { blobId: Id });
 export type ReplyKind = 'reply' | 'replyAll' | 'forward' | 'forwardAsAttachment';
 
 interface Part {
@@ -56,13 +57,14 @@ const READ_ARGUMENTS = {
 };
 
 export async function readMessage(original: Original): Promise<Message> {
+  const args = { accountId: original.accountId, ...READ_ARGUMENTS };
   if ('emailId' in original) {
-    const { list } = await call<GetResponse<Message>>('Email/get', { ids: [original.emailId], ...READ_ARGUMENTS });
+    const { list } = await call<GetResponse<Message>>('Email/get', { ids: [original.emailId], ...args });
     if (!list[0]) throw new JmapError('notFound');
     return list[0];
   }
   type Parsed = { parsed: Record<Id, Message> | null };
-  const { parsed } = await call<Parsed>('Email/parse', { blobIds: [original.blobId], ...READ_ARGUMENTS });
+  const { parsed } = await call<Parsed>('Email/parse', { blobIds: [original.blobId], ...args });
   const message = parsed?.[original.blobId];
   if (!message) throw new UserError(text.compose.quote.unreadable);
   return message;
@@ -98,19 +100,40 @@ function bodyOf(message: Message, isRich: boolean): { body: string; attachments:
   return { body: serialize(fragment), attachments };
 }
 
+/** Mail from an address that the user may send as is still somebody else's, unless the user has sent it. */
+function identitiesOfReply(account: MailAccount, message: Message, all: [Identity, ...Identity[]]) {
+  const isSentByUser = account.isOwn && message.mailboxIds?.[account.mailboxes.byRole('sent')?.id ?? ''];
+  return isSentByUser ? all : identitiesFor(all, account);
+}
+
+/** Makes the attachments independent of the share. One that cannot be copied shows as missing. */
+export async function withOwnBlobs(account: MailAccount, content: Content): Promise<Content> {
+  if (account.isOwn) return content;
+  const copies = await copyBlobs(
+    account.id,
+    content.attachments.flatMap(({ blobId }) => blobId ?? []),
+  );
+  const attachments = content.attachments.map((it) => ({ ...it, blobId: copies.get(it.blobId ?? '') }));
+  return { ...content, attachments };
+}
+
 export function replyContent(
+  account: MailAccount,
   message: Message,
   kind: ReplyKind,
-  own: [Identity, ...Identity[]],
+  all: [Identity, ...Identity[]],
   isRich: boolean,
 ): Content {
+  const own = identitiesOfReply(account, message, all);
   const identity = fields.replyIdentity(message, own) ?? own[0];
   const isReply = kind === 'reply' || kind === 'replyAll';
   const content: Content = {
     ...emptyContent(identity, isRich),
     subject: (isReply ? fields.replySubject : fields.forwardSubject)(message.subject),
     references: fields.referencesAfter(message),
-    original: message.id ? { id: message.id, keyword: isReply ? '$answered' : '$forwarded' } : undefined,
+    original: message.id
+      ? { accountId: account.id, id: message.id, keyword: isReply ? '$answered' : '$forwarded' }
+      : undefined,
   };
   if (kind === 'forwardAsAttachment') {
     const name = `${message.subject?.replace(/[\\/:*?"<>|]/g, '_').trim() || text.compose.attachments.unnamed}.eml`;
@@ -170,20 +193,48 @@ export function draftContent(message: Message, own: [Identity, ...Identity[]]): 
   };
 }
 
+/** Where the email is that a draft answers: in the draft's thread, or else in the shared account of its sender. */
+async function findThread(draft: Message, messageId: string, sender?: Identity): Promise<[MailAccount, Id | null]> {
+  const account = mailAccount(sender?.[OWNER] ?? undefined);
+  if (!account.isOwn) {
+    const batch = new Batch(account.id);
+    const found = batch.add<QueryResponse>('Email/query', { filter: { header: ['Message-ID', messageId] }, limit: 1 });
+    const emails = batch.add<GetResponse<{ threadId: Id }>>('Email/get', {
+      '#ids': found.ref('/ids'),
+      properties: ['threadId'],
+    });
+    // The draft must open even if that account does not answer.
+    const threadId = await batch
+      .send({ retry: false })
+      .then(() => emails.result().list[0]?.threadId)
+      .catch(() => undefined);
+    if (threadId) return [account, threadId];
+  }
+  return [mailAccount(), draft.threadId];
+}
+
 /** The email that a draft answers or forwards, and whether another message in Sent does the same. */
-export async function findOriginal(draft: Message): Promise<{ original?: Content['original']; hasOther?: boolean }> {
+export async function findOriginal(
+  draft: Message,
+  sender?: Identity,
+): Promise<{ original?: Content['original']; hasOther?: boolean }> {
   const messageId = draft.inReplyTo?.[0] ?? draft.references?.at(-1);
-  if (!messageId || !draft.threadId) return {};
+  if (!messageId) return {};
+  const [{ id: accountId, mailboxes }, threadId] = await findThread(draft, messageId, sender);
+  if (!threadId) return {};
   type Member = Pick<Message, 'messageId' | 'inReplyTo' | 'references'> & { id: Id; mailboxIds: IdSet };
-  const [thread] = await getAll<Thread>('Thread', [draft.threadId]);
+  const [thread] = await getAll<Thread>('Thread', [threadId], { accountId });
   const properties = ['messageId', 'inReplyTo', 'references', 'mailboxIds'];
-  const members = await getAll<Member>('Email', thread?.emailIds ?? [], { properties });
+  const members = await getAll<Member>('Email', thread?.emailIds ?? [], { accountId, properties });
   const id = members.find((member) => member.messageId?.includes(messageId))?.id;
   const hasOther = members.some(
     ({ mailboxIds, inReplyTo, references }) =>
-      mailboxIds[mailboxByRole('sent')?.id ?? ''] &&
+      mailboxIds[mailboxes.byRole('sent')?.id ?? ''] &&
       references?.at(-1) === messageId &&
       Boolean(inReplyTo) === Boolean(draft.inReplyTo),
   );
-  return { original: id ? { id, keyword: draft.inReplyTo ? '$answered' : '$forwarded' } : undefined, hasOther };
+  return {
+    original: id ? { accountId, id, keyword: draft.inReplyTo ? '$answered' : '$forwarded' } : undefined,
+    hasOther,
+  };
 }

@@ -7,7 +7,7 @@ import { checked, JmapError } from '../jmap/errors';
 import { Batch, call, getAll, type Call, type SendOptions } from '../jmap/request';
 import { session } from '../jmap/session';
 import type { GetResponse, Id, IdSet, QueryResponse, Role, SetResponse } from '../jmap/types';
-import { mailboxByRole, requireMailbox } from '../store/mailboxes';
+import { mailAccount } from '../store/accounts';
 import { forMessage, htmlToText } from './clean-html';
 import { addressesIn, FIELDS, usedAttachments, type Attachment, type Content } from './content';
 
@@ -50,7 +50,8 @@ export function messageIdOf(key: string): string {
 }
 
 export async function folderId(role: Role): Promise<Id> {
-  return (mailboxByRole(role) ?? (await withRetries(() => requireMailbox(role)))).id;
+  const { mailboxes } = mailAccount();
+  return (mailboxes.byRole(role) ?? (await withRetries(() => mailboxes.require(role)))).id;
 }
 
 /** Creates a version, and leaves the known one. `date` is the time at which a scheduled message leaves. */
@@ -168,7 +169,7 @@ async function changeVersions(args: Record<string, unknown>): Promise<void> {
 
 /** False once somebody has sent or deleted it. */
 export function isDraft(email: EmailPlace | undefined): boolean {
-  return Boolean(email?.keywords.$draft && !email.mailboxIds[mailboxByRole('trash')?.id ?? '']);
+  return Boolean(email?.keywords.$draft && !email.mailboxIds[mailAccount().mailboxes.byRole('trash')?.id ?? '']);
 }
 
 export async function isStillDraft(id: Id): Promise<boolean> {

@@ -14,7 +14,7 @@ import { useLoad } from '../ui/use-load';
 import { addressesOf, isDistributionList, titleOf, type Card } from './card';
 import { CardDetails } from './card-details';
 import { editContact } from './editor';
-import { copyCard, destroyCard, loadCard, loadMembers, parseReference } from './store';
+import { copyCard, destroyCard, loadCard, loadMembers, loadWritableBooks, parseReference, referenceTo } from './store';
 
 const messages = text.contacts;
 
@@ -22,9 +22,11 @@ export function CardPane({ reference }: { reference: string }) {
   const { account, id } = parseReference(reference);
   const load = async () => {
     const card = await loadCard(account, id);
-    return { card, members: card ? await loadMembers(card) : [] };
+    const writable = account === accountId() || !card ? undefined : await loadWritableBooks(account);
+    const mayWrite = writable?.some((book) => card?.addressBookIds?.[book.id]) ?? true;
+    return { card, mayWrite, members: card ? await loadMembers(account, card) : [] };
   };
-  const { value, error, reload } = useLoad(load, reference, ['ContactCard']);
+  const { value, error, reload } = useLoad(load, reference, ['ContactCard', 'AddressBook'], account);
   const close = () => navigate({ view: 'contacts' });
   useShortcuts({ u: close, Escape: close });
   return (
@@ -32,7 +34,7 @@ export function CardPane({ reference }: { reference: string }) {
       <div class="bar contacts-actions">
         <IconButton icon={ArrowLeft} label={text.common.back} class="phone-only" onClick={close} />
         <h1 class="visually-hidden phone-only">{text.common.contacts}</h1>
-        {value?.card && <Actions account={account} card={value.card} members={value.members} />}
+        {value?.card && <Actions account={account} {...value} card={value.card} />}
       </div>
       {error ? (
         <ErrorState error={error} onRetry={reload} />
@@ -52,7 +54,17 @@ function recipientsOf(card: Card, members: Card[]): Address[] {
   return addressesOf(card).slice(0, isDistributionList(card) ? undefined : 1);
 }
 
-function Actions({ account, card, members }: { account: Id; card: Card; members: Card[] }) {
+function Actions({
+  account,
+  card,
+  members,
+  mayWrite,
+}: {
+  account: Id;
+  card: Card;
+  members: Card[];
+  mayWrite: boolean;
+}) {
   const to = recipientsOf(card, members);
   const copy = async () => showToast((await copyCard(account, card.id)) ? messages.copied : messages.alreadyCopied);
   return (
@@ -62,27 +74,30 @@ function Actions({ account, card, members }: { account: Id; card: Card; members:
           {to.length > 1 ? messages.writeToAll : messages.write}
         </Button>
       )}
-      {account === accountId() ? (
-        <>
-          <Button icon={Pencil} onClick={() => run(editContact(card))}>
-            {messages.edit}
-          </Button>
-          <span class="spacer" />
-          <IconButton icon={Trash2} label={messages.delete} onClick={() => run(remove(card))} />
-        </>
-      ) : (
+      {mayWrite && (
+        <Button icon={Pencil} onClick={() => run(editContact(account, card))}>
+          {messages.edit}
+        </Button>
+      )}
+      {!mayWrite && (
         <Button icon={UserPlus} onClick={() => run(copy())}>
           {messages.copy}
         </Button>
       )}
+      <span class="spacer" />
+      {mayWrite && account !== accountId() && (
+        <IconButton icon={UserPlus} label={messages.copy} onClick={() => run(copy())} />
+      )}
+      {mayWrite && <IconButton icon={Trash2} label={messages.delete} onClick={() => run(remove(account, card))} />}
     </>
   );
 }
 
-async function remove(card: Card): Promise<void> {
-  if (!(await confirm(messages.delete, messages.deleteQuestion(titleOf(card) || messages.unnamed)))) return;
-  await destroyCard(card.id);
-  if (route.value.view === 'contacts' && route.value.cardId === card.id)
+async function remove(account: Id, card: Card): Promise<void> {
+  const question = account === accountId() ? messages.deleteQuestion : messages.deleteSharedQuestion;
+  if (!(await confirm(messages.delete, question(titleOf(card) || messages.unnamed)))) return;
+  await destroyCard(account, card.id);
+  if (route.value.view === 'contacts' && route.value.cardId === referenceTo(account, card.id))
     navigate({ view: 'contacts' }, { replace: true });
   showToast(messages.deleted);
 }

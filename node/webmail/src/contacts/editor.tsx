@@ -1,5 +1,6 @@
 // The dialog that creates or edits a contact.
 import { useState } from 'preact/hooks';
+import { accountId } from '../jmap/session';
 import type { Address, Id } from '../jmap/types';
 import { navigate } from '../router';
 import { text } from '../text';
@@ -11,7 +12,16 @@ import { BookSelect } from './book-select';
 import type { Card } from './card';
 import { draftFor, draftOf, joinedName, newEntry, problemOf, type Draft } from './draft';
 import { BirthdayFields, EntryFields, PostalFields, TextField } from './editor-fields';
-import { createCard, findByAddress, hasContacts, loadBooks, updateCard, type Book } from './store';
+import {
+  createCard,
+  findByAddress,
+  hasContacts,
+  loadWritableBooks,
+  referenceTo,
+  updateCard,
+  type Book,
+  type Place,
+} from './store';
 
 const messages = text.contacts;
 
@@ -21,27 +31,34 @@ export function showOrAddContact(address: Address): void {
     if (!hasContacts()) throw new UserError(messages.unavailable);
     const card = await findByAddress(address.email);
     if (card) navigate({ view: 'contacts', cardId: card.id });
-    else if (await createContact({ address })) showToast(messages.saved);
+    else if (await createContact({ account: accountId() }, address)) showToast(messages.saved);
   };
   run(showOrAdd());
 }
 
-/** Resolves with the id of the new card, unless the user cancels. */
-export async function createContact({ address, bookId }: { address?: Address; bookId?: Id }): Promise<Id | undefined> {
-  const books = await loadBooks();
+/** Resolves with the reference of the new card, unless the user cancels. */
+export async function createContact({ account, bookId }: Place, address?: Address): Promise<string | undefined> {
+  const books = await loadWritableBooks(account);
   const before = draftOf({});
-  const save = (draft: Draft, chosenBook: Id) => createCard(chosenBook, before, draft);
+  const save = async (draft: Draft, chosenBook: Id) =>
+    referenceTo(account, await createCard(account, chosenBook, before, draft));
   const initial = address ? draftFor(address) : before;
   return openEditor(messages.create, { books, bookId: bookId ?? books[0]?.id ?? '', before, initial, save });
 }
 
-export async function editContact(card: Card): Promise<void> {
+export async function editContact(account: Id, card: Card): Promise<void> {
   const [before, bookId] = [draftOf(card), Object.keys(card.addressBookIds ?? {})[0] ?? ''];
   const save = async (draft: Draft, chosenBook: Id) => {
-    await updateCard(card.id, before, draft, chosenBook === bookId ? undefined : chosenBook);
+    await updateCard(account, card.id, before, draft, chosenBook === bookId ? undefined : chosenBook);
     return card.id;
   };
-  await openEditor(messages.editTitle, { books: await loadBooks(), bookId, before, initial: before, save });
+  await openEditor(messages.editTitle, {
+    books: await loadWritableBooks(account),
+    bookId,
+    before,
+    initial: before,
+    save,
+  });
 }
 
 interface EditorProps {

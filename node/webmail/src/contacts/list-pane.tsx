@@ -1,8 +1,9 @@
 // The pane with the search field, the choice of the address book, and one page of cards.
-import { BookUser, ChevronLeft, ChevronRight, Search, SearchX, Upload, UserPlus, X } from 'lucide-preact';
+import { BookUser, ChevronLeft, ChevronRight, Search, SearchX, Upload, UserPlus, Users, X } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { accountId } from '../jmap/session';
+import { accountId, session } from '../jmap/session';
 import { navigate } from '../router';
+import { share } from '../sharing';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { DrawerButton } from '../ui/drawer';
@@ -13,7 +14,17 @@ import { useLoad } from '../ui/use-load';
 import { CardList } from './card-list';
 import { createContact } from './editor';
 import { importContacts } from './import-dialog';
-import { loadBooks, loadPage, PAGE_SIZE, parseReference, people, type Book, type CardPage, type Place } from './store';
+import {
+  loadBooks,
+  loadPage,
+  loadSharedBooks,
+  PAGE_SIZE,
+  parseReference,
+  people,
+  type Book,
+  type CardPage,
+  type Place,
+} from './store';
 
 const messages = text.contacts;
 /** The server reads all cards for a search, so one is not started for every key. */
@@ -21,25 +32,26 @@ const SEARCH_DELAY_MS = 200;
 
 export function ListPane({ openReference }: { openReference?: string }) {
   const [query, setQuery] = useState(() => {
-    const isPerson = openReference !== undefined && parseReference(openReference).account === people()?.id;
-    const place: Place = { account: isPerson ? parseReference(openReference).account : accountId() };
+    const place: Place = { account: openReference === undefined ? accountId() : parseReference(openReference).account };
     return { place, search: '', position: 0 };
   });
   const { place, search, position } = query;
   const change = (part: Partial<typeof query>) => setQuery((old) => ({ ...old, position: 0, ...part }));
-  const books = useLoad(loadBooks, '', ['AddressBook']).value ?? [];
+  const options = usePlaces();
+  const { book } = options.list.find((option) => isSamePlace(option, place)) ?? {};
+  const target = place.account === accountId() || book?.myRights.mayWrite ? place : { account: accountId() };
   const load = async () => ({ ...(await loadPage(place, search, position)), query });
-  const { value, error, reload } = useLoad(load, JSON.stringify(query), ['ContactCard']);
+  const { value, error, reload } = useLoad(load, JSON.stringify(query), ['ContactCard'], place.account);
   // The last page stays while the next is loading, so the list does not flash as the user types.
   const last = useRef(value);
   const page = (last.current = value ?? last.current);
 
   const create = async () => {
-    const cardId = await createContact({ bookId: place.bookId });
-    if (cardId && place.account !== accountId()) change({ place: { account: accountId() } });
+    const cardId = await createContact(target);
+    if (cardId && target !== place) change({ place: target });
     if (cardId) navigate({ view: 'contacts', cardId });
   };
-  const startImport = () => run(importContacts(place.bookId));
+  const startImport = () => run(importContacts(target));
   return (
     <>
       <h1 class="visually-hidden">{text.common.contacts}</h1>
@@ -50,7 +62,14 @@ export function ListPane({ openReference }: { openReference?: string }) {
         <IconButton icon={Upload} label={messages.import.title} onClick={startImport} />
       </div>
       <div class="contacts-heading">
-        <PlaceSelect books={books} place={place} onChange={(other) => change({ place: other })} />
+        <PlaceSelect options={options} place={place} onChange={(other) => change({ place: other })} />
+        {book?.myRights.mayShare && (
+          <IconButton
+            icon={Users}
+            label={text.sharing.shareBook}
+            onClick={() => run(share({ type: 'AddressBook', accountId: place.account, id: book.id, name: book.name }))}
+          />
+        )}
         <span class="spacer" />
         {page && <Pager page={page} onMove={(other) => change({ position: other })} />}
       </div>
@@ -114,23 +133,42 @@ function SearchField({ onSearch }: { onSearch: (typed: string) => void }) {
   );
 }
 
-function PlaceSelect({ books, place, onChange }: { books: Book[]; place: Place; onChange: (place: Place) => void }) {
+/** `book` is set if the place has exactly one. */
+type Option = Place & { name: string; book?: Book };
+
+const isSamePlace = (a: Place, b: Place) => a.account === b.account && a.bookId === b.bookId;
+
+function usePlaces(): { list: Option[]; isComplete: boolean } {
   const [account, site] = [accountId(), people()];
-  const options: (Place & { name: string })[] = [
-    { account, name: messages.allBooks },
-    ...(books.length > 1 ? books.map(({ id, name }) => ({ account, bookId: id, name })) : []),
+  const books = useLoad(loadBooks, '', ['AddressBook'], account).value;
+  const shared = useLoad(loadSharedBooks, '', ['AddressBook']).value;
+  const list: Option[] = [
+    { account, name: messages.allBooks, book: books?.length === 1 ? books[0] : undefined },
+    ...(books && books.length > 1 ? books.map((book) => ({ account, bookId: book.id, name: book.name, book })) : []),
+    ...(shared ?? []).flatMap(({ account, books }) =>
+      books.map((book) => {
+        const name = text.sharing.folderOf(book.name, session().accounts[account]?.name ?? '');
+        return { account, bookId: book.id, name, book };
+      }),
+    ),
     ...(site ? [{ account: site.id, name: site.name }] : []),
   ];
-  const chosen = options.findIndex((option) => option.account === place.account && option.bookId === place.bookId);
-  // Another client may delete the chosen book.
+  return { list, isComplete: books !== undefined && shared !== undefined };
+}
+
+function PlaceSelect(props: { options: ReturnType<typeof usePlaces>; place: Place; onChange: (place: Place) => void }) {
+  const [{ list: options, isComplete }, { place }] = [props.options, props];
+  const chosen = options.findIndex((option) => isSamePlace(option, place));
+  const choose = ({ account, bookId }: Place = { account: accountId() }) => props.onChange({ account, bookId });
+  // The chosen book may be deleted, or no longer be shared. The link to a shared card names no book.
   useEffect(() => {
-    if (chosen < 0) onChange({ account });
-  }, [chosen]);
+    if (chosen < 0 && isComplete) choose(options.find(({ account }) => account === place.account));
+  }, [chosen, isComplete]);
   return (
     <select
       aria-label={messages.book}
       value={chosen}
-      onChange={(event) => onChange(options[event.currentTarget.selectedIndex] ?? { account })}
+      onChange={(event) => choose(options[event.currentTarget.selectedIndex])}
     >
       {options.map(({ name }, index) => (
         <option key={index} value={index}>

@@ -1,8 +1,8 @@
 // Reads and changes address books and their cards (RFC 9610).
 import { checked, JmapError } from '../jmap/errors';
 import { announce } from '../jmap/push';
-import { Batch, call, chunks, type Call } from '../jmap/request';
-import { accountId, CONTACTS, session } from '../jmap/session';
+import { askEach, Batch, call, chunks, type Call, type SendOptions } from '../jmap/request';
+import { accountId, CONTACTS, MAIL, session, sharedAccountIds } from '../jmap/session';
 import type { GetResponse, Id, Patch, QueryResponse, SetResponse } from '../jmap/types';
 import { SUMMARY, titleOf, type Card } from './card';
 import type { Draft } from './draft';
@@ -12,6 +12,7 @@ export interface Book {
   id: Id;
   name: string;
   isDefault: boolean;
+  myRights: { mayWrite: boolean; mayShare: boolean };
 }
 
 /** Where the list looks. Without `bookId`, in all books of the account. */
@@ -38,11 +39,12 @@ export function hasContacts(): boolean {
 /** The read-only account with the site's people, if the site has one. */
 export function people(): { id: Id; name: string } | undefined {
   const [id, account] =
-    Object.entries(session().accounts).find(([, it]) => !it.isPersonal && CONTACTS in it.accountCapabilities) ?? [];
+    Object.entries(session().accounts).find(([, { accountCapabilities: all }]) => CONTACTS in all && !(MAIL in all)) ??
+    [];
   return id && account ? { id, name: account.name } : undefined;
 }
 
-/** Names a card of either account in the URL. An id has no `~`. */
+/** Names a card of any account in the URL. An id has no `~`. */
 export function referenceTo(account: Id, id: Id): string {
   return account === accountId() ? id : `${account}~${id}`;
 }
@@ -53,9 +55,27 @@ export function parseReference(reference: string): { account: Id; id: Id } {
 }
 
 /** The default book first. */
-export async function loadBooks(): Promise<Book[]> {
-  const { list } = await call<GetResponse<Book>>('AddressBook/get', { ids: null });
-  return list.sort((a, b) => Number(b.isDefault) - Number(a.isDefault) || a.name.localeCompare(b.name));
+function sortedBooks(books: Book[]): Book[] {
+  return books.sort((a, b) => Number(b.isDefault) - Number(a.isDefault) || a.name.localeCompare(b.name));
+}
+
+export async function loadBooks(account = accountId()): Promise<Book[]> {
+  return sortedBooks((await call<GetResponse<Book>>('AddressBook/get', { accountId: account, ids: null })).list);
+}
+
+/** The books of an account into which the user can put cards. */
+export async function loadWritableBooks(account: Id): Promise<Book[]> {
+  return (await loadBooks(account)).filter(({ myRights }) => myRights.mayWrite);
+}
+
+/** The books that others share with the user, by account. */
+export async function loadSharedBooks(options?: SendOptions): Promise<{ account: Id; books: Book[] }[]> {
+  const add = (batch: Batch, account: Id) =>
+    batch.add<GetResponse<Book>>('AddressBook/get', { accountId: account, ids: null });
+  const answers = await askEach(sharedAccountIds(CONTACTS), 1, add, options);
+  return answers
+    .map(({ account, result }) => ({ account, books: sortedBooks(result.list) }))
+    .filter(({ books }) => books.length > 0);
 }
 
 export function wordsOf(typed: string): string[] {
@@ -109,15 +129,15 @@ export async function loadCard(account: Id, id: Id): Promise<Card | undefined> {
   return (await call<GetResponse<Card>>('ContactCard/get', { accountId: account, ids: [id] })).list[0];
 }
 
-/** Members that are in none of the user's books are left out. */
-export async function loadMembers(group: Card, { retry = true } = {}): Promise<Card[]> {
+/** Members that are in no book of the group's account are left out. */
+export async function loadMembers(account: Id, group: Card, { retry = true } = {}): Promise<Card[]> {
   const uids = new Set(Object.keys(group.members ?? {}).map((member) => member.replace(/^urn:uuid:/i, '')));
   const cards = [];
   for (const chunk of chunks([...uids], MEMBERS_PER_QUERY)) {
     // Clients differ in whether the uid of a card has the prefix.
     const conditions = chunk.flatMap((uid) => [{ uid }, { uid: `urn:uuid:${uid}` }]);
     const batch = new Batch();
-    const { get } = addQuery(batch, accountId(), { filter: { operator: 'OR', conditions } });
+    const { get } = addQuery(batch, account, { filter: { operator: 'OR', conditions } });
     await batch.send({ retry });
     cards.push(...get.result().list);
   }
@@ -146,28 +166,28 @@ async function createOnce(method: string, card: Patch, args: Patch = {}): Promis
   return { id, isNew: !existingId };
 }
 
-export async function createCard(bookId: Id, before: Draft, after: Draft): Promise<Id> {
+export async function createCard(account: Id, bookId: Id, before: Draft, after: Draft): Promise<Id> {
   const card = { ...patchOf({}, before, after), uid: crypto.randomUUID(), addressBookIds: { [bookId]: true } };
-  return (await createOnce('ContactCard/set', card)).id;
+  return (await createOnce('ContactCard/set', card, { accountId: account })).id;
 }
 
 /** `bookId` moves the card. */
-export async function updateCard(id: Id, before: Draft, after: Draft, bookId?: Id): Promise<void> {
-  const current = await loadCard(accountId(), id);
+export async function updateCard(account: Id, id: Id, before: Draft, after: Draft, bookId?: Id): Promise<void> {
+  const current = await loadCard(account, id);
   if (!current) throw new JmapError('notFound');
   const patch = { ...patchOf(current, before, after), ...(bookId && { addressBookIds: { [bookId]: true } }) };
   if (Object.keys(patch).length === 0) return;
-  checked(await call<SetResponse>('ContactCard/set', { update: { [id]: patch } }));
+  checked(await call<SetResponse>('ContactCard/set', { accountId: account, update: { [id]: patch } }));
   announceCards();
 }
 
-export async function destroyCard(id: Id): Promise<void> {
-  const response = await call<SetResponse>('ContactCard/set', { destroy: [id] });
+export async function destroyCard(account: Id, id: Id): Promise<void> {
+  const response = await call<SetResponse>('ContactCard/set', { accountId: account, destroy: [id] });
   if (response.notDestroyed?.[id]?.type !== 'notFound') checked(response);
   announceCards();
 }
 
-/** Copies one of the site's people into the default book. Resolves to false if the user already has the card. */
+/** Copies a card of another account into the default book. Resolves to false if the user already has the card. */
 export async function copyCard(account: Id, id: Id): Promise<boolean> {
   const [book] = await loadBooks();
   const card = { id, addressBookIds: { [book?.id ?? '']: true } };

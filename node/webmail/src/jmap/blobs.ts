@@ -1,6 +1,7 @@
 // Uploads and downloads (RFC 8620 6).
 import { checkStatus, OWN_HEADER, withRetries } from './connection';
 import { JmapError } from './errors';
+import { call, chunks } from './request';
 import { accountId, coreLimit, expand, session } from './session';
 import type { Id } from './types';
 
@@ -24,9 +25,13 @@ export function downloadUrl(blobId: Id, name: string, type: string, account = ac
 }
 
 /** The download ends after `bytesMax`. */
-export function downloadText(blobId: Id, charset = 'utf-8', bytesMax = Infinity): Promise<string> {
+export function downloadText(
+  { blobId, accountId }: { blobId: Id; accountId?: Id },
+  charset = 'utf-8',
+  bytesMax = Infinity,
+): Promise<string> {
   return withRetries(async () => {
-    const { status, bytes } = await fetch(downloadUrl(blobId, 'text', 'text/plain'), { cache: 'no-store' })
+    const { status, bytes } = await fetch(downloadUrl(blobId, 'text', 'text/plain', accountId), { cache: 'no-store' })
       .then(async (response) => ({ status: response.status, bytes: await readAtMost(response, bytesMax) }))
       .catch(() => ({ status: 0, bytes: new ArrayBuffer(0) }));
     const text = decoder(charset).decode(bytes);
@@ -53,6 +58,16 @@ function decoder(charset: string): TextDecoder {
   } catch {
     return new TextDecoder();
   }
+}
+
+/** Copies blobs of a shared account into the user's own. Returns the new ids by the old ones, without those that failed. */
+export async function copyBlobs(fromAccountId: Id, blobIds: Id[]): Promise<Map<Id, Id>> {
+  const copies = new Map<Id, Id>();
+  for (const chunk of chunks([...new Set(blobIds)], coreLimit('maxObjectsInSet'))) {
+    const { copied } = await call<{ copied: Record<Id, Id> | null }>('Blob/copy', { fromAccountId, blobIds: chunk });
+    for (const [from, to] of Object.entries(copied ?? {})) copies.set(from, to);
+  }
+  return copies;
 }
 
 /** Starts again at another node if this one dies. */

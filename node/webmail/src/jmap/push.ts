@@ -1,25 +1,33 @@
 // Tells the stores when data has changed on the server (RFC 8620 7.3).
 import { connection, delay } from './connection';
 import { call } from './request';
-import { accountId, expand, session } from './session';
+import { expand, refreshSession, session } from './session';
+import type { Id } from './types';
 
 const PING_SECONDS = 20;
 /** Without even a ping for this long, the node is taken for dead. */
 const SILENCE_MAX_MS = 2.5 * PING_SECONDS * 1000;
 const RECONNECT_DELAY_MS = 1_000;
 
-const listeners = new Set<{ types: string[]; listener: () => void }>();
+/** Without `account`, it asks about any account. */
+type IsChanged = (type: string, account?: Id) => boolean;
 
-/** Calls `listener` whenever objects of one of these types may have changed. Returns the function that ends this. */
-export function onChange(types: string[], listener: () => void): () => void {
-  const entry = { types, listener };
+const listeners = new Set<{ types: string[]; listener: () => void; account?: Id }>();
+
+/**
+ * Calls `listener` whenever objects of one of these types may have changed: in `account`, or else in any.
+ * Returns the function that ends this.
+ */
+export function onChange(types: string[], listener: () => void, account?: Id): () => void {
+  const entry = { types, listener, account };
   listeners.add(entry);
   return () => listeners.delete(entry);
 }
 
 /** Calls the listeners of the types for which `isChanged` holds. */
-export function announce(isChanged: (type: string) => boolean): void {
-  for (const { types, listener } of [...listeners]) if (types.some(isChanged)) listener();
+export function announce(isChanged: IsChanged): void {
+  for (const { types, listener, account } of [...listeners])
+    if (types.some((type) => isChanged(type, account))) listener();
 }
 
 /** Listens for as long as the page is open. */
@@ -52,7 +60,7 @@ function listenOnce(): Promise<boolean> {
       source.close();
       resolve(wasOpen);
     };
-    const notify = (isChanged: (type: string) => boolean) => {
+    const notify = (isChanged: IsChanged) => {
       clearTimeout(timer);
       timer = setTimeout(end, SILENCE_MAX_MS);
       announce(isChanged);
@@ -67,7 +75,11 @@ function listenOnce(): Promise<boolean> {
     });
     source.addEventListener('state', (event: MessageEvent<string>) => {
       const { changed } = JSON.parse(event.data) as { changed: Record<string, Record<string, string>> };
-      notify((type) => type in (changed[accountId()] ?? {}));
+      const entries = Object.entries(changed);
+      // A share has begun, or has ended. If this fails, the next response shows that the session is outdated.
+      if (entries.some(([id, states]) => !(id in session().accounts) || Object.keys(states).length === 0))
+        refreshSession().catch(() => undefined);
+      notify((type, account) => entries.some(([id, states]) => (account ?? id) === id && type in states));
     });
   });
 }

@@ -17,6 +17,8 @@ export interface SendOptions {
   retry?: boolean;
   /** Ends the retries. */
   signal?: AbortSignal;
+  /** Whether a call that fails for now leaves the others valid, as those for other accounts are. */
+  allowsPartial?: boolean;
 }
 
 export interface Call<T> {
@@ -30,10 +32,12 @@ export class Batch {
   private readonly calls: Invocation[] = [];
   private responses: Invocation[] = [];
 
-  /** `accountId` is the user's own unless `args` has one. */
+  constructor(private readonly account = accountId()) {}
+
+  /** `accountId` is that of the batch unless `args` has one. */
   add<T>(name: string, args: Arguments): Call<T> {
     const callId = String(this.calls.length);
-    this.calls.push([name, { accountId: accountId(), ...args }, callId]);
+    this.calls.push([name, { ...args, accountId: args.accountId ?? this.account }, callId]);
     return {
       ref: (path) => ({ resultOf: callId, name, path }),
       result: () => {
@@ -44,11 +48,11 @@ export class Batch {
     };
   }
 
-  send({ retry = true, signal }: SendOptions = {}): Promise<void> {
-    return retry ? withRetries(() => this.attempt(), signal) : this.attempt();
+  send({ retry = true, signal, allowsPartial = false }: SendOptions = {}): Promise<void> {
+    return retry ? withRetries(() => this.attempt(allowsPartial), signal) : this.attempt(allowsPartial);
   }
 
-  private async attempt(): Promise<void> {
+  private async attempt(allowsPartial: boolean): Promise<void> {
     const body = JSON.stringify({ using: Object.keys(session().capabilities), methodCalls: this.calls });
     let text;
     try {
@@ -62,9 +66,8 @@ export class Batch {
     const response = JSON.parse(text) as { methodResponses: Invocation[]; sessionState: string };
     if (response.sessionState !== session().state) await refreshSession();
     this.responses = response.methodResponses;
-    if (this.responses.some(([name, { type }]) => name === 'error' && TEMPORARY_ERRORS.includes(String(type)))) {
-      throw new ConnectionError();
-    }
+    const isTemporary = ([name, { type }]: Invocation) => name === 'error' && TEMPORARY_ERRORS.includes(String(type));
+    if (!allowsPartial && this.responses.some(isTemporary)) throw new ConnectionError();
   }
 }
 
@@ -74,6 +77,29 @@ export async function call<T>(name: string, args: Arguments, options?: SendOptio
   const only = batch.add<T>(name, args);
   await batch.send(options);
   return only.result();
+}
+
+/** Asks many accounts the same, with `callsEach` calls for each. A shared account that does not answer gives no result. */
+export async function askEach<T>(
+  accounts: Id[],
+  callsEach: number,
+  add: (batch: Batch, account: Id) => Call<T>,
+  options?: SendOptions,
+): Promise<{ account: Id; result: T }[]> {
+  const answers = [];
+  for (const chunk of chunks(accounts, Math.floor(coreLimit('maxCallsInRequest') / callsEach))) {
+    const batch = new Batch();
+    const calls = chunk.map((account) => ({ account, request: add(batch, account) }));
+    await batch.send({ ...options, allowsPartial: true });
+    for (const { account, request } of calls) {
+      try {
+        answers.push({ account, result: request.result() });
+      } catch (error) {
+        if (account === accountId()) throw error;
+      }
+    }
+  }
+  return answers;
 }
 
 /** A `/get` for any number of ids. Objects that are gone are left out. */

@@ -1,4 +1,5 @@
 // The JMAP session (RFC 8620 2). The browser keeps the last one, which saves a round trip at the next start.
+import { signal } from '@preact/signals';
 import { readStored, removeStored, writeStored } from '../storage';
 import { connection, fetchText, withRetries } from './connection';
 import { JmapError } from './errors';
@@ -8,22 +9,34 @@ export const CORE = 'urn:ietf:params:jmap:core';
 export const MAIL = 'urn:ietf:params:jmap:mail';
 export const SUBMISSION = 'urn:ietf:params:jmap:submission';
 export const CONTACTS = 'urn:ietf:params:jmap:contacts';
+export const PRINCIPALS = 'urn:ietf:params:jmap:principals';
+export const EXTENSIONS = 'https://holdfast.invalid/jmap/extensions';
 
 const STORAGE_KEY = 'session';
 
-let current: Session | undefined;
+const current = signal<Session | undefined>(undefined);
 let refreshing: Promise<void> | undefined;
 
+/** It makes a component follow the session, which changes with the shares. */
 export function session(): Session {
-  if (!current) throw new Error('the session is not loaded');
-  return current;
+  if (!current.value) throw new Error('the session is not loaded');
+  return current.value;
 }
 
 export function accountId(): Id {
   return session().primaryAccounts[MAIL] ?? '';
 }
 
-export function coreLimit(name: 'maxObjectsInGet' | 'maxObjectsInSet' | 'maxSizeUpload'): number {
+/** The accounts that others share with the user and that have a capability, in the order of their names. */
+export function sharedAccountIds(capability: string): Id[] {
+  // The account with the site's people is not personal either, but has no mail.
+  return Object.entries(session().accounts)
+    .filter(([, { isPersonal, accountCapabilities: all }]) => !isPersonal && MAIL in all && capability in all)
+    .sort(([, a], [, b]) => a.name.localeCompare(b.name))
+    .map(([id]) => id);
+}
+
+export function coreLimit(name: 'maxCallsInRequest' | 'maxObjectsInGet' | 'maxObjectsInSet' | 'maxSizeUpload'): number {
   return session().capabilities[CORE]?.[name] as number;
 }
 
@@ -33,8 +46,8 @@ export function accountKey(name: string): string {
 }
 
 export async function openSession(): Promise<void> {
-  current = readStored(STORAGE_KEY) as Session | undefined;
-  if (!current) await refreshSession();
+  current.value = readStored(STORAGE_KEY) as Session | undefined;
+  if (!current.value) await refreshSession();
 }
 
 /** Reads the session again. If somebody else has signed in meanwhile, the page reloads. */
@@ -52,12 +65,12 @@ async function fetchSession(): Promise<void> {
   }
   const fresh = JSON.parse(text) as Session;
   writeStored(STORAGE_KEY, fresh);
-  if (current && (current.username !== fresh.username || accountId() !== fresh.primaryAccounts[MAIL])) {
+  if (current.value && (current.value.username !== fresh.username || accountId() !== fresh.primaryAccounts[MAIL])) {
     location.assign('/');
     // No request of the old page may go on with the new account.
     return new Promise(() => undefined);
   }
-  current = fresh;
+  current.value = fresh;
 }
 
 export function forgetSession(): void {

@@ -15,7 +15,12 @@ export interface Session {
   capabilities: Record<string, Record<string, unknown>>;
   accounts: Record<
     Id,
-    { name: string; isPersonal: boolean; accountCapabilities: Record<string, Record<string, unknown>> }
+    {
+      name: string;
+      isPersonal: boolean;
+      isReadOnly: boolean;
+      accountCapabilities: Record<string, Record<string, unknown>>;
+    }
   >;
   primaryAccounts: Record<string, Id>;
 }
@@ -53,21 +58,29 @@ export interface SetResponse<T = { id: Id }> {
 
 export type Role = 'inbox' | 'drafts' | 'sent' | 'archive' | 'junk' | 'trash';
 
+export type MailboxRight =
+  | 'mayReadItems'
+  | 'mayAddItems'
+  | 'mayRemoveItems'
+  | 'maySetSeen'
+  | 'maySetKeywords'
+  | 'mayCreateChild'
+  | 'mayRename'
+  | 'mayDelete';
+
 export interface Mailbox {
   id: Id;
+  /** The store adds it. */
+  accountId: Id;
   name: string;
   parentId: Id | null;
   role: string | null;
   sortOrder: number;
   totalEmails: number;
   unreadEmails: number;
-  myRights: {
-    mayReadItems: boolean;
-    mayAddItems: boolean;
-    mayCreateChild: boolean;
-    mayRename: boolean;
-    mayDelete: boolean;
-  };
+  /** A cluster without sharing sends neither `mayShare` nor `shareWith`. */
+  myRights: Record<MailboxRight, boolean> & { mayShare?: boolean };
+  shareWith?: Record<Id, unknown> | null;
 }
 
 export interface Address {

@@ -1,6 +1,7 @@
 // The buttons for the selection or for the open conversation.
 import {
   Archive,
+  Copy,
   Ellipsis,
   Flag,
   FlagOff,
@@ -13,14 +14,15 @@ import {
   Trash2,
   type LucideIcon,
 } from 'lucide-preact';
-import { roleOf } from '../store/mailboxes';
+import { sharedAccounts } from '../store/accounts';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
 import { Menu } from '../ui/menu';
 import { run } from '../ui/toast';
-import { areAllFlagged, hasUnread, moveToChosenFolder, moveToRole, remove, setFlagged, setRead } from './actions';
+import { areAllFlagged, fileInChosenFolder, hasUnread, moveToRole, remove, setFlagged, setRead } from './actions';
 import { editLabels } from './labels';
 import type { ListState } from './list-state';
+import { may, mayMoveTo } from './rights';
 
 export interface Command {
   label: string;
@@ -31,7 +33,7 @@ export interface Command {
 
 /** What can be done with the targets of `state`, most used first. Buttons, the menu and the keys share it. */
 export function commandsOf(state: ListState): Command[] {
-  const [role, messages] = [roleOf(state.source.mailboxId), text.mail.actions];
+  const [role, messages] = [state.account.mailboxes.roleOf(state.source.mailboxId), text.mail.actions];
   const command = (label: string, icon: LucideIcon, shortcut: string, task: () => Promise<void>) => ({
     label,
     icon,
@@ -39,21 +41,25 @@ export function commandsOf(state: ListState): Command[] {
     onSelect: () => run(task()),
   });
   const [isUnread, isFlagged] = [hasUnread(state), areAllFlagged(state)];
+  const [mayRemove, mayMark] = [may(state, 'mayRemoveItems'), may(state, 'maySetKeywords')];
   return [
-    command(messages.archive, Archive, 'e', () => moveToRole(state, 'archive')),
-    command(role === 'trash' ? messages.destroy : messages.delete, Trash2, '#', () => remove(state)),
+    mayMoveTo(state, 'archive') && command(messages.archive, Archive, 'e', () => moveToRole(state, 'archive')),
+    mayRemove && command(role === 'trash' ? messages.destroy : messages.delete, Trash2, '#', () => remove(state)),
     role === 'junk'
-      ? command(messages.notJunk, Inbox, '!', () => moveToRole(state, 'inbox'))
-      : command(messages.junk, OctagonAlert, '!', () => moveToRole(state, 'junk')),
-    command(messages.move, FolderInput, 'm', () => moveToChosenFolder(state)),
-    command(isUnread ? messages.markRead : messages.markUnread, isUnread ? MailOpen : Mail, '.', () =>
-      setRead(state, isUnread),
-    ),
-    command(isFlagged ? messages.unflag : messages.flag, isFlagged ? FlagOff : Flag, 's', () =>
-      setFlagged(state, !isFlagged),
-    ),
-    command(messages.editLabels, Tag, 'l', () => editLabels(state)),
-  ];
+      ? mayMoveTo(state, 'inbox') && command(messages.notJunk, Inbox, '!', () => moveToRole(state, 'inbox'))
+      : mayMoveTo(state, 'junk') && command(messages.junk, OctagonAlert, '!', () => moveToRole(state, 'junk')),
+    mayRemove && command(messages.move, FolderInput, 'm', () => fileInChosenFolder(state, 'move')),
+    may(state, 'maySetSeen') &&
+      command(isUnread ? messages.markRead : messages.markUnread, isUnread ? MailOpen : Mail, '.', () =>
+        setRead(state, isUnread),
+      ),
+    mayMark &&
+      command(isFlagged ? messages.unflag : messages.flag, isFlagged ? FlagOff : Flag, 's', () =>
+        setFlagged(state, !isFlagged),
+      ),
+    mayMark && command(messages.editLabels, Tag, 'l', () => editLabels(state)),
+    sharedAccounts().length > 0 && command(messages.copy, Copy, 'y', () => fileInChosenFolder(state, 'copy')),
+  ].filter((offered) => offered !== false);
 }
 
 /** The commands after the first `buttons` go into a menu. */
@@ -61,7 +67,7 @@ export function ActionBar({ state, buttons }: { state: ListState; buttons: numbe
   const commands = commandsOf(state);
   const rest = commands.slice(buttons);
   // The selection may reach beyond the loaded rows, so both directions are offered.
-  if (state.selection.value.size > 1 && !hasUnread(state)) {
+  if (state.selection.value.size > 1 && !hasUnread(state) && may(state, 'maySetSeen')) {
     rest.push({
       label: text.mail.actions.markRead,
       icon: MailOpen,

@@ -1,23 +1,28 @@
 // What the user can do with conversations. All but deleting permanently can be undone.
+import { JmapError } from '../jmap/errors';
 import type { Id, Mailbox, Role } from '../jmap/types';
+import { allAccounts, fullName, mailAccount, type MailAccount } from '../store/accounts';
 import { readThreadStates, type Row } from '../store/email-reads';
+import { transferEmails, undoTransfer } from '../store/email-transfers';
 import { changeEmails, type EmailChange } from '../store/email-writes';
 import type { EmailState } from '../store/emails';
-import { mailboxByRole, mailboxName, requireMailbox, roleOf } from '../store/mailboxes';
+import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
+import { UserError } from '../text/error';
 import { confirm } from '../ui/dialog';
 import { showToast, TOAST_DURATION_MS } from '../ui/toast';
 import { pickFolder } from './folder-picker';
 import type { ListState } from './list-state';
+import { may, mayMoveTo, openTarget } from './rights';
 import { moveChanges, visibleEmails } from './scope';
 
 const messages = text.mail.actions;
 
-/** Shows how far a large change is. Returns the changes that undo it. */
-export async function changeWithProgress(changes: EmailChange[]): Promise<EmailChange[]> {
+/** Shows how far a large task is. */
+async function withProgress<T>(task: (onProgress: (done: number, all: number) => void) => Promise<T>): Promise<T> {
   let dismiss: (() => void) | undefined;
   try {
-    return await changeEmails(changes, (done, all) => {
+    return await task((done, all) => {
       dismiss = showToast(messages.progress(done, all), { durationMs: Infinity, channel: 'progress' });
     });
   } finally {
@@ -25,10 +30,15 @@ export async function changeWithProgress(changes: EmailChange[]): Promise<EmailC
   }
 }
 
+/** Returns the changes that undo these. */
+export function changeWithProgress(account: MailAccount, changes: EmailChange[]): Promise<EmailChange[]> {
+  return withProgress((onProgress) => changeEmails(account, changes, onProgress));
+}
+
 /** Offers Undo at once. Writes keep their order, so it works before the server has answered. */
-export async function offerUndo(message: string, write: Promise<EmailChange[]>): Promise<void> {
+export async function offerUndo(account: MailAccount, message: string, write: Promise<EmailChange[]>): Promise<void> {
   const undo = async () => {
-    await changeWithProgress(await write);
+    await changeWithProgress(account, await write);
     showToast(text.common.undone);
   };
   const dismiss = showToast(message, { undo, durationMs: Infinity });
@@ -40,55 +50,119 @@ export async function offerUndo(message: string, write: Promise<EmailChange[]>):
   setTimeout(dismiss, TOAST_DURATION_MS);
 }
 
-async function plan(rows: Row[], changesOf: (emails: EmailState[], row: Row) => EmailChange[]): Promise<EmailChange[]> {
-  const states = await readThreadStates(rows.map((row) => row.threadId));
+type ChangesOf = (emails: EmailState[], row: Row) => EmailChange[];
+
+async function plan(account: MailAccount, rows: Row[], changesOf: ChangesOf): Promise<EmailChange[]> {
+  const states = await readThreadStates(
+    account,
+    rows.map((row) => row.threadId),
+  );
   return rows.flatMap((row) => changesOf(states.get(row.threadId) ?? [], row));
 }
 
+async function change(account: MailAccount, rows: Row[], changesOf: ChangesOf): Promise<EmailChange[]> {
+  return changeWithProgress(account, await plan(account, rows, changesOf));
+}
+
+/** What the user may not remove is copied instead. */
 export async function move(state: ListState, target: Mailbox, rows = state.targets): Promise<void> {
-  const [{ scope }, name] = [state, mailboxName(target)];
+  await file(state, target, rows, may(state, 'mayRemoveItems', rows) ? 'move' : 'copy');
+}
+
+async function file(state: ListState, target: Mailbox, rows: Row[], kind: 'move' | 'copy'): Promise<void> {
+  const { account, scope } = state;
   if (rows.length === 0) return;
+  if (target.accountId !== account.id) return fileInOtherAccount(state, target, rows, kind);
   if (target.id === scope.mailboxId) {
-    showToast(messages.alreadyThere(name));
+    showToast(messages.alreadyThere(mailboxName(target)));
     return;
   }
-  const junkId = mailboxByRole('junk')?.id;
+  const junkId = account.mailboxes.byRole('junk')?.id;
   // Other mail clients read these keywords.
   const keywordsOf = (email: EmailState) => {
     const isJunk = target.id === junkId;
     const isRescued = junkId !== undefined && email.mailboxIds[junkId] && target.role !== 'trash';
-    return isJunk || isRescued ? { $junk: isJunk, $notjunk: !isJunk } : undefined;
+    const isAllowed = account.may('maySetKeywords', { mailboxIds: { ...email.mailboxIds, [target.id]: true } });
+    return (isJunk || isRescued) && isAllowed ? { $junk: isJunk, $notjunk: !isJunk } : undefined;
   };
-  const changesOf = (emails: EmailState[], row: Row) =>
-    moveChanges(emails, row.emailId, target.id, scope).map((change) => ({
-      ...change,
-      keywords: keywordsOf(change.email),
-    }));
-  const write = plan(rows, changesOf).then(changeWithProgress);
+  const write = change(account, rows, (emails, row) =>
+    moveChanges(emails, row.emailId, target.id, scope).map(({ email, mailboxIds }) =>
+      kind === 'move' && mayLeave(state, email)
+        ? { email, mailboxIds, keywords: keywordsOf(email) }
+        : { email, mailboxIds: { [target.id]: true } },
+    ),
+  );
   const isHidden = scope.discardedIds.includes(target.id) && !scope.includesDiscarded;
-  if (scope.mailboxId !== undefined || isHidden) state.removeRows(rows, write);
+  if (kind === 'move' && (scope.mailboxId !== undefined || isHidden)) state.removeRows(rows, write);
   state.clearSelection();
-  await offerUndo(messages.moved(rows.length, name), write);
+  await offerUndo(
+    account,
+    (kind === 'move' ? messages.moved : messages.copied)(rows.length, mailboxName(target)),
+    write,
+  );
+}
+
+/** A conversation that a search has found may reach into folders that the user can only read. */
+function mayLeave({ account, source }: ListState, email: EmailState): boolean {
+  return source.mailboxId !== undefined || account.may('mayRemoveItems', email);
+}
+
+/** Undo is offered only at the end, when the copies are known. */
+async function fileInOtherAccount(state: ListState, target: Mailbox, rows: Row[], kind: 'move' | 'copy') {
+  const [{ account, scope }, to] = [state, mailAccount(target.accountId)];
+  const transfer = async () => {
+    const changes = await plan(account, rows, (emails, row) => moveChanges(emails, row.emailId, '', scope));
+    const transfers = changes.map(({ email, mailboxIds = {} }) => ({
+      email,
+      leftIds: kind === 'move' && mayLeave(state, email) ? Object.keys(mailboxIds).filter((id) => !mailboxIds[id]) : [],
+    }));
+    return withProgress((onProgress) => transferEmails(account, transfers, target, onProgress));
+  };
+  const write = transfer();
+  if (kind === 'move') state.removeRows(rows, write);
+  state.clearSelection();
+  // It takes the place of an earlier Undo, which the user would take for that of this action.
+  const dismiss = showToast(messages.copying, { durationMs: Infinity });
+  const transferred = await write.finally(dismiss).catch((error: unknown) => {
+    const isFull = error instanceof JmapError && error.type === 'overQuota' && !to.isOwn;
+    throw isFull ? new UserError(messages.full(to.name)) : error;
+  });
+  const undo = async () => {
+    await undoTransfer(account, to, transferred);
+    showToast(text.common.undone);
+  };
+  const mayReturn = transferred.every(({ leftIds }) =>
+    leftIds.every((id) => account.mailboxes.get(id)?.myRights.mayAddItems),
+  );
+  const canUndo = mayReturn && target.myRights.mayReadItems && target.myRights.mayRemoveItems;
+  const name = to.isOwn ? text.sharing.ownFolder(mailboxName(target)) : fullName(target);
+  showToast((kind === 'move' ? messages.moved : messages.copied)(rows.length, name), {
+    undo: canUndo ? undo : undefined,
+  });
 }
 
 export async function moveToRole(state: ListState, role: Role): Promise<void> {
   const rows = state.targets;
-  await move(state, await requireMailbox(role), rows);
+  if (!mayMoveTo(state, role)) return;
+  const shared = state.account.isOwn ? undefined : openTarget(state, role);
+  await move(state, shared ?? (await mailAccount().mailboxes.require(role)), rows);
 }
 
-export async function moveToChosenFolder(state: ListState): Promise<void> {
-  const rows = state.targets;
-  const target = rows.length > 0 && (await pickFolder(messages.move, ({ myRights }) => myRights.mayAddItems));
-  if (target) await move(state, target, rows);
+export async function fileInChosenFolder(state: ListState, kind: 'move' | 'copy'): Promise<void> {
+  const [rows, accounts] = [state.targets, allAccounts(state.account)];
+  const target =
+    rows.length > 0 && (await pickFolder(messages[kind], accounts, ({ myRights }) => myRights.mayAddItems));
+  if (target) await file(state, target, rows, kind);
 }
 
 /** Moves to Trash. From there, it deletes permanently. */
 export async function remove(state: ListState): Promise<void> {
-  const [rows, { mailboxId }] = [state.targets, state.source];
-  if (!mailboxId || roleOf(mailboxId) !== 'trash') return moveToRole(state, 'trash');
-  if (rows.length === 0 || !(await confirm(messages.destroy, messages.destroyQuestion(rows.length)))) return;
-  const write = plan(rows, (emails) => emails.map((email) => ({ email, mailboxIds: { [mailboxId]: false } }))).then(
-    changeWithProgress,
+  const [rows, { account }, { mailboxId }] = [state.targets, state, state.source];
+  if (!mailboxId || account.mailboxes.roleOf(mailboxId) !== 'trash') return moveToRole(state, 'trash');
+  if (rows.length === 0 || !may(state, 'mayRemoveItems')) return;
+  if (!(await confirm(messages.destroy, messages.destroyQuestion(rows.length)))) return;
+  const write = change(account, rows, (emails) =>
+    emails.map((email) => ({ email, mailboxIds: { [mailboxId]: false } })),
   );
   state.removeRows(rows, write);
   state.clearSelection();
@@ -102,13 +176,15 @@ export async function setKeywords(
   keywords: Record<string, boolean>,
   which: 'all' | 'newest',
 ): Promise<void> {
-  const { scope } = state;
+  const [{ account, scope }, right] = [state, '$seen' in keywords ? 'maySetSeen' : 'maySetKeywords'] as const;
   const chosen = (emails: EmailState[], emailId: Id) =>
     which === 'all' ? visibleEmails(emails, scope) : emails.filter(({ id }) => id === emailId);
-  const write = plan(rows, (emails, row) => chosen(emails, row.emailId).map((email) => ({ email, keywords }))).then(
-    changeWithProgress,
+  const write = change(account, rows, (emails, row) =>
+    chosen(emails, row.emailId)
+      .filter((email) => account.may(right, email))
+      .map((email) => ({ email, keywords })),
   );
-  await (rows.length > 1 ? offerUndo(messages.changed(rows.length), write) : write);
+  await (rows.length > 1 ? offerUndo(account, messages.changed(rows.length), write) : write);
 }
 
 /** The loaded rows decide for a selection that reaches beyond them. */

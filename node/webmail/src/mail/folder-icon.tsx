@@ -6,7 +6,7 @@ import { roleOf } from '../store/mailboxes';
 const ICONS = { inbox: Inbox, drafts: FilePen, sent: Send, archive: Archive, junk: OctagonAlert, trash: Trash2 };
 
 export function FolderIcon({ mailbox }: { mailbox: Mailbox }) {
-  const role = roleOf(mailbox.id);
+  const role = roleOf(mailbox);
   const Icon = role ? ICONS[role] : Folder;
   return <Icon aria-hidden />;
 }

@@ -1,18 +1,29 @@
 // A dialog in which the user finds a folder by typing.
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Mailbox } from '../jmap/types';
-import { folders, type Folder } from '../store/mailboxes';
+import { openAccounts, type MailAccount } from '../store/accounts';
 import { text } from '../text';
 import { fold } from '../text/fold';
 import { openDialog } from '../ui/dialog';
 import { FolderIcon } from './folder-icon';
 
-export function pickFolder(title: string, isOffered: (mailbox: Mailbox) => boolean): Promise<Mailbox | undefined> {
-  const offered = folders.value.filter(({ mailbox }) => isOffered(mailbox));
-  return openDialog<Mailbox>(title, (close) => <FolderPicker offered={offered} onPick={close} />);
+type IsOffered = (mailbox: Mailbox) => boolean;
+
+/** The folders of the first account come first. Those of shared accounts join the list as they are loaded. */
+export function pickFolder(title: string, accounts: MailAccount[], isOffered: IsOffered): Promise<Mailbox | undefined> {
+  void openAccounts(accounts);
+  return openDialog<Mailbox>(title, (close) => (
+    <FolderPicker accounts={accounts} isOffered={isOffered} onPick={close} />
+  ));
 }
 
-function FolderPicker({ offered, onPick }: { offered: Folder[]; onPick: (mailbox: Mailbox) => void }) {
+function FolderPicker(props: { accounts: MailAccount[]; isOffered: IsOffered; onPick: (mailbox: Mailbox) => void }) {
+  const { accounts, isOffered, onPick } = props;
+  const offered = accounts.flatMap(({ mailboxes, isOwn, name }) =>
+    mailboxes.folders.value
+      .filter(({ mailbox }) => isOffered(mailbox))
+      .map(({ mailbox, path }) => ({ mailbox, path: isOwn ? path : `${name}/${path}` })),
+  );
   const [typed, setTyped] = useState('');
   const [active, setActive] = useState(0);
   const [id, list] = [useId(), useRef<HTMLUListElement>(null)];
@@ -48,7 +59,7 @@ function FolderPicker({ offered, onPick }: { offered: Folder[]; onPick: (mailbox
       <ul ref={list} id={id} role="listbox" aria-label={text.mail.folders}>
         {matches.map(({ mailbox, path }, index) => (
           <li
-            key={mailbox.id}
+            key={`${mailbox.accountId} ${mailbox.id}`}
             id={`${id}-${index}`}
             role="option"
             aria-selected={index === active}

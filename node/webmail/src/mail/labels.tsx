@@ -34,13 +34,13 @@ function LabelEditor({ state, rows }: { state: ListState; rows: Row[] }) {
     const label = keywordOf(form.querySelector('input')?.value ?? '');
     setRefused(!label || label.startsWith('$'));
     if (!label || label.startsWith('$')) return;
-    rememberLabels([label]);
+    rememberLabels([label], state.account.id);
     set(label, true);
     form.reset();
   };
   return (
     <>
-      {knownLabels().value.map((label) => {
+      {knownLabels(state.account.id).value.map((label) => {
         const count = labelsByRow.filter((labels) => labels.includes(label)).length;
         return (
           <label key={label} class="check">

@@ -1,9 +1,10 @@
 // The pane with the list: its heading or the bar of the selection, and the rows or what stands in for them.
-import { Inbox, ListFilter, SearchX, X } from 'lucide-preact';
+import { Inbox, ListFilter, SearchX, Users, X } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
 import { navigate } from '../router';
+import { fullName, mailAccount } from '../store/accounts';
 import { forgetLabel, labelName } from '../store/labels';
-import { mailboxes, mailboxName, roleOf } from '../store/mailboxes';
+import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { Menu, type MenuItems } from '../ui/menu';
@@ -11,6 +12,7 @@ import { EmptyState, ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { ActionBar } from './action-bar';
 import type { ListState } from './list-state';
+import { isReadOnly } from './rights';
 import { RowList } from './row-list';
 import { showsUnreadOnly, sortOrder, SORTS, type ListRoute } from './source';
 
@@ -20,13 +22,15 @@ export const FLAGGED_QUERY = 'is:flagged';
 export const labelQuery = (label: string) => `label:${label}`;
 const labelIn = (query: string) => /^label:(\S+)$/.exec(query)?.[1];
 
-export function listTitle(route: ListRoute): string {
+export function listTitle(route: ListRoute, name = fullName): string {
   if (route.view === 'search') {
     const label = labelIn(route.query);
     return route.query === FLAGGED_QUERY ? text.mail.flagged : label ? labelName(label) : text.mail.search.title;
   }
-  const mailbox = route.mailboxId && mailboxes.value?.get(route.mailboxId);
-  return mailbox ? mailboxName(mailbox) : route.mailboxId ? text.common.mail : text.mail.roles.inbox;
+  const { mailboxes } = mailAccount(route.accountId);
+  const mailbox = mailboxes.get(route.mailboxId ?? mailboxes.defaultId);
+  if (mailbox) return name(mailbox);
+  return (route.mailboxId ?? route.accountId) ? text.common.mail : text.mail.roles.inbox;
 }
 
 export function ListPane({ state, route }: { state: ListState; route: ListRoute }) {
@@ -34,6 +38,13 @@ export function ListPane({ state, route }: { state: ListState; route: ListRoute 
   return (
     <>
       <Heading state={state} route={route} />
+      {!state.account.isOwn && (
+        <p class="list-account">
+          <Users aria-hidden />
+          <bdi class="truncate">{state.account.name}</bdi>
+          {isReadOnly(state) && <span class="chip plain">{text.sharing.readOnly}</span>}
+        </p>
+      )}
       {unreadable > 0 && (
         <p class="list-notice" role="status">
           {text.mail.search.unreadable(unreadable)}
@@ -81,7 +92,7 @@ function Heading({ state, route }: { state: ListState; route: ListRoute }) {
         />
       </label>
       <h1 class={selected > 0 || isSelecting ? 'visually-hidden' : 'truncate'}>
-        <bdi>{listTitle(route)}</bdi>
+        <bdi>{listTitle(route, mailboxName)}</bdi>
       </h1>
       <span class={selected > 0 ? 'list-count truncate selected' : 'list-count truncate'} role="status">
         {isSelecting
@@ -112,18 +123,27 @@ function EmptyList({ state, route }: { state: ListState; route: ListRoute }) {
   const { mailboxId, includesDiscarded } = state.source;
   const unusedLabel = route.view === 'search' && !showsUnreadOnly.value ? labelIn(route.query) : undefined;
   useEffect(() => {
-    if (unusedLabel) forgetLabel(unusedLabel);
+    if (unusedLabel) forgetLabel(unusedLabel, state.account.id);
   }, [unusedLabel]);
   if (showsUnreadOnly.value) return <EmptyState icon={Inbox} title={messages.noUnread} />;
   if (route.view === 'search') {
-    const widen = () => navigate({ view: 'search', query: `${route.query} in:anywhere` });
+    const widen = () => navigate({ view: 'search', accountId: route.accountId, query: `${route.query} in:anywhere` });
     return (
       <EmptyState icon={SearchX} title={text.mail.search.nothing}>
         {!includesDiscarded && !mailboxId && <Button onClick={widen}>{text.mail.search.includeAll}</Button>}
       </EmptyState>
     );
   }
-  if (mailboxes.value?.has(mailboxId ?? '') === false)
+  if (state.account.mailboxes.byId.value?.has(mailboxId ?? '') === false)
     return <EmptyState icon={SearchX} title={text.mail.folder.missing} />;
-  return <EmptyState icon={Inbox} title={roleOf(mailboxId) === 'inbox' ? messages.emptyInbox : messages.empty} />;
+  return (
+    <EmptyState
+      icon={Inbox}
+      title={
+        state.account.isOwn && state.account.mailboxes.roleOf(mailboxId) === 'inbox'
+          ? messages.emptyInbox
+          : messages.empty
+      }
+    />
+  );
 }

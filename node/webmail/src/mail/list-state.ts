@@ -4,9 +4,9 @@ import { openDraft } from '../compose';
 import type { Id } from '../jmap/types';
 import { prefetchConversation } from '../message';
 import { navigate, route } from '../router';
+import { mailAccount, type MailAccount } from '../store/accounts';
 import { readResults, type Row } from '../store/email-reads';
-import { cachedEmail, threadEmails, type CachedEmail } from '../store/emails';
-import { roleOf } from '../store/mailboxes';
+import type { CachedEmail } from '../store/emails';
 import { ThreadList } from '../store/thread-list';
 import { visibleEmails, type Scope } from './scope';
 import { scopeOf, type Source } from './source';
@@ -15,6 +15,7 @@ import { scopeOf, type Source } from './source';
 export const isPhone = () => matchMedia('(max-width: 48rem)').matches;
 
 export class ListState {
+  readonly account: MailAccount;
   readonly list: ThreadList;
   /** The row that keys act on. It follows its thread when rows move. */
   readonly cursor = signal<{ index: number; threadId?: Id }>({ index: 0 });
@@ -24,7 +25,8 @@ export class ListState {
   private readonly pendingRange = signal<object | undefined>(undefined);
 
   constructor(readonly source: Source) {
-    this.list = new ThreadList(source.query);
+    this.account = mailAccount(source.accountId);
+    this.list = new ThreadList(this.account, source.query);
   }
 
   get isSelecting(): boolean {
@@ -61,7 +63,7 @@ export class ListState {
   }
 
   emailsOf(threadId: Id): CachedEmail[] {
-    return visibleEmails(threadEmails(threadId) ?? [], this.scope);
+    return visibleEmails(this.account.emails.threadEmails(threadId) ?? [], this.scope);
   }
 
   moveCursor(index: number): void {
@@ -69,12 +71,14 @@ export class ListState {
     this.cursor.value = { index: within, threadId: this.rowAt(within)?.threadId };
   }
 
-  /** Opens a row. In Drafts that means to go on writing. */
+  /** Opens a row. In the user's own Drafts that means to go on writing. */
   open(index: number): void {
     const row = this.rowAt(index);
     if (!row) return;
     this.moveCursor(index);
-    const isDraft = roleOf(this.source.mailboxId) === 'drafts' && cachedEmail(row.emailId)?.keywords.$draft;
+    const { isOwn, mailboxes, emails } = this.account;
+    const isDraft =
+      isOwn && mailboxes.roleOf(this.source.mailboxId) === 'drafts' && emails.get(row.emailId)?.keywords.$draft;
     if (isDraft) openDraft(row.emailId);
     else this.showThread(row.threadId);
   }
@@ -98,7 +102,7 @@ export class ListState {
 
   prefetch(index: number): void {
     const row = this.rowAt(index);
-    if (row) prefetchConversation(this.emailsOf(row.threadId));
+    if (row) prefetchConversation(this.account, this.emailsOf(row.threadId));
   }
 
   toggle(index: number): void {
@@ -118,7 +122,7 @@ export class ListState {
     if (rows.length < count) {
       const range = (this.pendingRange.value = {});
       try {
-        const emails = await readResults(this.list.query, start, count);
+        const emails = await readResults(this.account, this.list.query, start, count);
         if (this.pendingRange.value !== range) return;
         rows = emails.map(({ id, threadId }) => ({ emailId: id, threadId }));
       } finally {

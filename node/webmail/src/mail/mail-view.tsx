@@ -1,10 +1,13 @@
 // The view of a folder or a search: the list beside the open conversation.
+import { Lock } from 'lucide-preact';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Route } from '../router';
+import { mailAccount, type MailAccount } from '../store/accounts';
 import { text } from '../text';
+import { Link } from '../ui/button';
 import { DrawerButton } from '../ui/drawer';
 import { useShortcuts } from '../ui/shortcuts';
-import { ErrorState, LoadingState } from '../ui/states';
+import { EmptyState, ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { commandsOf } from './action-bar';
 import { remove } from './actions';
@@ -19,7 +22,7 @@ let preloaded: ListState | undefined;
 
 /** Requests the first rows of a folder, so that they are on their way while the page is rendered. */
 export function preloadList(route: Route): void {
-  const source = route.view === 'mail' && sourceOf(route);
+  const source = route.view === 'mail' && !route.accountId && sourceOf(route);
   if (source) preloaded = new ListState(source);
 }
 
@@ -31,11 +34,25 @@ function takeList(source: Source): ListState {
   return new ListState(source);
 }
 
+/** Why a route into a shared account shows no mail, if so. Until the user's folders are loaded, the session may be outdated. */
+function denialOf(account: MailAccount, route: ListRoute): string | undefined {
+  const { mailboxes } = account;
+  if (account.isOwn || !mailAccount().mailboxes.byId.value) return undefined;
+  if (!account.isAvailable) return text.sharing.accessEnded;
+  if (!mailboxes.byId.value || route.view === 'search') return undefined;
+  const mailbox = mailboxes.get(route.mailboxId ?? mailboxes.defaultId);
+  return !mailbox ? text.sharing.folderGone : mailbox.myRights.mayReadItems ? undefined : text.sharing.mayNotRead;
+}
+
 export function MailView({ route }: { route: ListRoute }) {
+  const account = mailAccount(route.accountId);
+  const denial = denialOf(account, route);
+  useLayoutEffect(() => void account.open(), [account]);
   let source: Source | undefined;
-  let error: unknown;
+  let error = account.isOwn ? undefined : account.mailboxes.error.value;
   try {
-    source = sourceOf(route);
+    // Rights decide what a shared list offers, so it waits for its folders.
+    source = denial || !(account.isOwn || account.mailboxes.byId.value) ? undefined : sourceOf(route);
   } catch (refusal) {
     error = refusal;
   }
@@ -55,12 +72,21 @@ export function MailView({ route }: { route: ListRoute }) {
       <div class="pane list-pane">
         <div class="bar">
           <DrawerButton />
-          <SearchBox query={route.view === 'search' ? route.query : undefined} />
+          <SearchBox account={account} query={route.view === 'search' ? route.query : undefined} />
         </div>
         {state ? (
           <ListPane key={key} state={state} route={route} />
+        ) : denial ? (
+          <EmptyState icon={Lock} title={denial}>
+            <Link to={{ view: 'mail' }} class="button">
+              {text.sharing.toOwnInbox}
+            </Link>
+          </EmptyState>
         ) : error ? (
-          <ErrorState error={error} />
+          <ErrorState
+            error={error}
+            onRetry={account.mailboxes.byId.value ? undefined : () => run(account.mailboxes.load())}
+          />
         ) : (
           <LoadingState />
         )}

@@ -64,7 +64,7 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
 
   const indexes = Array.from({ length: Math.max(end - start, 0) }, (_, position) => start + position);
   const emails = indexes.flatMap((index) => state.emailsOf(rows.get(index)?.threadId ?? ''));
-  useEffect(() => rememberLabels(labelsOf(emails)));
+  useEffect(() => rememberLabels(labelsOf(emails), state.account.id));
 
   const onKeyDown = (event: KeyboardEvent) => {
     const page = Math.floor(height / rowHeight);

@@ -2,9 +2,10 @@
 import { Check, Flag, Paperclip, Reply } from 'lucide-preact';
 import { session } from '../jmap/session';
 import type { Address } from '../jmap/types';
-import { cachedEmail, type CachedEmail } from '../store/emails';
+import type { MailAccount } from '../store/accounts';
+import type { CachedEmail } from '../store/emails';
 import { labelsOf } from '../store/labels';
-import { mailboxes, mailboxName, roleOf } from '../store/mailboxes';
+import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { displayName, fullDate, shortDate, withoutBidiControls } from '../text/format';
 import { run } from '../ui/toast';
@@ -12,6 +13,7 @@ import { move, setFlagged } from './actions';
 import { endDrag, startDrag } from './drag';
 import { LabelChip } from './labels';
 import type { ListState } from './list-state';
+import { may } from './rights';
 
 const messages = text.mail.list;
 const NAMES_MAX = 3;
@@ -41,18 +43,19 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
       <div {...place} class="row placeholder" role="option" aria-selected={false} aria-label={text.common.loading} />
     );
 
-  const [head, emails] = [cachedEmail(row.emailId), state.emailsOf(row.threadId)];
+  const [head, emails] = [state.account.emails.get(row.emailId), state.emailsOf(row.threadId)];
   const isSelected = state.selection.value.has(row.threadId);
   const isUnread = emails.some(({ keywords }) => !keywords.$seen && !keywords.$draft);
   const isFlagged = emails.some(({ keywords }) => keywords.$flagged);
   const subject = withoutBidiControls(head?.subject ?? '').trim() || messages.noSubject;
   const folder = state.source.mailboxId
     ? undefined
-    : mailboxes.value?.get(Object.keys(head?.mailboxIds ?? {})[0] ?? '');
+    : state.account.mailboxes.get(Object.keys(head?.mailboxIds ?? {})[0]);
+  const mayFlag = may(state, 'maySetKeywords', [row]);
 
   const onClick = (event: MouseEvent) => {
     const isOn = (selector: string) => (event.target as Element).closest(selector);
-    if (isOn('.row-flag')) run(setFlagged(state, !isFlagged, [row]));
+    if (mayFlag && isOn('.row-flag')) run(setFlagged(state, !isFlagged, [row]));
     else if (event.shiftKey) run(state.selectRange(state.cursorIndex, index));
     else if (event.ctrlKey || event.metaKey || isOn('.row-check')) state.toggle(index);
     else {
@@ -86,7 +89,7 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
       </span>
       {isUnread && <span class="visually-hidden">{messages.unread}</span>}
       <span class="row-line">
-        <bdi class="row-names truncate">{names(head, emails)}</bdi>
+        <bdi class="row-names truncate">{names(state.account, head, emails)}</bdi>
         {emails.some(({ keywords }) => keywords.$draft) && <span class="row-draft">{messages.draft}</span>}
         {emails.length > 1 && (
           <span class="row-count" role="img" aria-label={messages.messages(emails.length)}>
@@ -113,9 +116,15 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
       <span class="row-line">
         <bdi class="row-preview truncate">{head?.preview}</bdi>
         <span class="spacer" />
-        <span class="row-flag" title={isFlagged ? text.mail.actions.unflag : text.mail.actions.flag} aria-hidden>
-          <Flag />
-        </span>
+        {(mayFlag || isFlagged) && (
+          <span
+            class="row-flag"
+            title={!mayFlag ? text.mail.flagged : isFlagged ? text.mail.actions.unflag : text.mail.actions.flag}
+            aria-hidden
+          >
+            <Flag />
+          </span>
+        )}
       </span>
       {isFlagged && <span class="visually-hidden">{text.mail.flagged}</span>}
     </div>
@@ -123,15 +132,15 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
 }
 
 /** Who has written in the conversation, or whom one's own message is to. */
-function names(head: CachedEmail | undefined, emails: CachedEmail[]): string {
+function names(account: MailAccount, head: CachedEmail | undefined, emails: CachedEmail[]): string {
   const isOwn = (email: CachedEmail | undefined) =>
-    Object.keys(email?.mailboxIds ?? {}).some((id) => roleOf(id) === 'sent' || roleOf(id) === 'drafts');
+    Object.keys(email?.mailboxIds ?? {}).some((id) => ['sent', 'drafts'].includes(account.mailboxes.roleOf(id) ?? ''));
   if (isOwn(head)) return head?.to?.length ? messages.to(joinNames(head.to)) : messages.noRecipient;
   // Anybody can write the user's address into From, so only a message in Sent is from "me".
   const me = { name: messages.me, email: session().username };
   const authors = emails
     .filter(({ keywords }) => !keywords.$draft)
-    .flatMap((email) => (isOwn(email) ? [me] : (email.from ?? [])));
+    .flatMap((email) => (account.isOwn && isOwn(email) ? [me] : (email.from ?? [])));
   return joinNames(authors.length > 0 ? authors : (head?.from ?? [])) || messages.noSender;
 }
 

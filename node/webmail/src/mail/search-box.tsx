@@ -2,6 +2,7 @@
 import { Search, X } from 'lucide-preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { navigate } from '../router';
+import type { MailAccount } from '../store/accounts';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
 import { useShortcuts } from '../ui/shortcuts';
@@ -9,7 +10,9 @@ import { useShortcuts } from '../ui/shortcuts';
 const messages = text.mail.search;
 
 /** `query` is the search that the list shows. */
-export function SearchBox({ query }: { query?: string }) {
+export function SearchBox({ account, query }: { account: MailAccount; query?: string }) {
+  const accountId = account.routeId;
+  const sharedLabel = accountId && account.isAvailable ? text.sharing.searchIn(account.name) : undefined;
   const input = useRef<HTMLInputElement>(null);
   useShortcuts({
     '/': () => {
@@ -19,11 +22,11 @@ export function SearchBox({ query }: { query?: string }) {
   });
   useLayoutEffect(() => {
     if (input.current) input.current.value = query ?? '';
-  }, [query]);
+  }, [query, accountId]);
   const onSubmit = (event: Event) => {
     event.preventDefault();
     const typed = input.current?.value.trim();
-    navigate(typed ? { view: 'search', query: typed } : { view: 'mail' });
+    navigate(typed ? { view: 'search', accountId, query: typed } : { view: 'mail', accountId });
     // From here on, keys are commands again.
     input.current?.blur();
   };
@@ -33,9 +36,9 @@ export function SearchBox({ query }: { query?: string }) {
       <input
         ref={input}
         dir="auto"
-        aria-label={messages.label}
+        aria-label={sharedLabel ?? messages.label}
         aria-describedby="search-hint"
-        placeholder={messages.placeholder}
+        placeholder={sharedLabel ?? messages.placeholder}
         enterKeyHint="search"
         autocomplete="off"
         autocapitalize="none"
@@ -43,7 +46,9 @@ export function SearchBox({ query }: { query?: string }) {
           if (event.key === 'Escape') event.currentTarget.blur();
         }}
       />
-      {query !== undefined && <IconButton icon={X} label={messages.clear} onClick={() => navigate({ view: 'mail' })} />}
+      {query !== undefined && (
+        <IconButton icon={X} label={messages.clear} onClick={() => navigate({ view: 'mail', accountId })} />
+      )}
       <p id="search-hint">{messages.hint}</p>
     </form>
   );

@@ -3,8 +3,9 @@ import { signal } from '@preact/signals';
 import type { Id, Role } from '../jmap/types';
 import type { Route } from '../router';
 import { storedSignal } from '../storage';
+import { mailAccount } from '../store/accounts';
 import type { EmailQuery } from '../store/email-reads';
-import { folders, inboxId, mailboxByRole, mailboxes } from '../store/mailboxes';
+import type { Mailboxes } from '../store/mailboxes';
 import { fold } from '../text/fold';
 import type { Scope } from './scope';
 import { ANYWHERE, parseSearch, type Filter } from './search-query';
@@ -23,38 +24,44 @@ export const sortOrder = storedSignal<keyof typeof SORTS>('preference sort', 'ne
 export const showsUnreadOnly = signal(false);
 
 export interface Source {
+  accountId: Id;
   query: EmailQuery;
   /** `undefined` for a search in several folders. */
   mailboxId?: Id;
   includesDiscarded: boolean;
 }
 
-const idsOf = (...roles: Role[]) => roles.flatMap((role) => mailboxByRole(role)?.id ?? []);
+const idsOf = (mailboxes: Mailboxes, ...roles: Role[]) => roles.flatMap((role) => mailboxes.byRole(role)?.id ?? []);
 
 /** `undefined` until the folders that it needs are loaded. Throws if a search is not valid. */
 export function sourceOf(route: ListRoute): Source | undefined {
+  const { id: accountId, mailboxes } = mailAccount(route.accountId);
   if (route.view === 'mail') {
-    const mailboxId = route.mailboxId ?? inboxId();
-    return mailboxId ? { query: queryOf([{ inMailbox: mailboxId }]), mailboxId, includesDiscarded: false } : undefined;
+    const mailboxId = route.mailboxId ?? mailboxes.defaultId;
+    return mailboxId
+      ? { accountId, query: queryOf([{ inMailbox: mailboxId }]), mailboxId, includesDiscarded: false }
+      : undefined;
   }
-  if (!mailboxes.value) return undefined;
-  const { conditions, place } = parseSearch(route.query, findFolder);
-  const elsewhere = place ? [] : [{ inMailboxOtherThan: idsOf('junk', 'trash') }];
+  if (!mailboxes.byId.value) return undefined;
+  const { conditions, place } = parseSearch(route.query, (name) => findFolder(mailboxes, name));
+  const elsewhere = place ? [] : [{ inMailboxOtherThan: idsOf(mailboxes, 'junk', 'trash') }];
   const includesDiscarded = place === ANYWHERE;
   return {
+    accountId,
     query: queryOf([...conditions, ...elsewhere]),
     mailboxId: includesDiscarded ? undefined : place,
     includesDiscarded,
   };
 }
 
-export function scopeOf({ mailboxId, includesDiscarded }: Source): Scope {
-  const restored = [...(mailboxes.value?.values() ?? [])].filter(({ myRights }) => !myRights.mayCreateChild);
+export function scopeOf({ accountId, mailboxId, includesDiscarded }: Source): Scope {
+  const { mailboxes, isOwn } = mailAccount(accountId);
+  const restored = isOwn ? mailboxes.all.filter(({ myRights }) => !myRights.mayCreateChild) : [];
   return {
     mailboxId,
     includesDiscarded,
-    discardedIds: idsOf('junk', 'trash'),
-    ownIds: idsOf('sent', 'drafts'),
+    discardedIds: idsOf(mailboxes, 'junk', 'trash'),
+    ownIds: idsOf(mailboxes, 'sent', 'drafts'),
     restoredIds: restored.map(({ id }) => id),
   };
 }
@@ -69,8 +76,8 @@ function queryOf(filters: Filter[]): EmailQuery {
   };
 }
 
-function findFolder(name: string): Id | undefined {
-  const all = folders.value;
+function findFolder(mailboxes: Mailboxes, name: string): Id | undefined {
+  const all = mailboxes.folders.value;
   const folder =
     all.find(({ path }) => path.toLowerCase() === name) ??
     all.find(({ mailbox }) => mailbox.name.toLowerCase() === name || mailbox.role === name) ??

@@ -4,7 +4,6 @@ import { useEffect, useLayoutEffect } from 'preact/hooks';
 import type { Id } from '../jmap/types';
 import { Conversation } from '../message';
 import { readThread } from '../store/email-reads';
-import { threadEmails } from '../store/emails';
 import { labelsOf } from '../store/labels';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
@@ -63,15 +62,21 @@ export function ThreadPane({ state }: { state: ListState }) {
           onClick={() => state.step(1)}
         />
       </div>
-      <OpenThread key={threadId} state={state} threadId={threadId} />
+      <OpenThread key={`${state.account.id} ${threadId}`} state={state} threadId={threadId} />
     </>
   );
 }
 
 function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
+  const { account } = state;
   // The list keeps the threads of its rows up to date.
   const isListed = state.list.indexOf(threadId) !== undefined;
-  const { error, reload } = useLoad(async () => isListed || readThread(threadId), String(isListed), ['Email']);
+  const { error, reload } = useLoad(
+    async () => isListed || readThread(account, threadId),
+    String(isListed),
+    ['Email'],
+    account.id,
+  );
   const emails = state.emailsOf(threadId);
   if (emails.length > 0) {
     const labels = labelsOf(emails).map((label) => <LabelChip key={label} label={label} />);
@@ -80,10 +85,10 @@ function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
       state.clearSelection();
       return moveToRole(state, 'junk');
     };
-    return <Conversation emails={emails} labels={labels} onJunk={onJunk} />;
+    return <Conversation account={account} emails={emails} labels={labels} onJunk={onJunk} />;
   }
   if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
-  return isListed || threadEmails(threadId) ? (
+  return isListed || account.emails.threadEmails(threadId) ? (
     <EmptyState icon={MailX} title={text.mail.list.threadGone} />
   ) : (
     <LoadingState />

@@ -5,6 +5,7 @@ import { reply, type Original } from '../compose';
 import { showOrAddContact } from '../contacts';
 import { downloadText, downloadUrl } from '../jmap/blobs';
 import { session } from '../jmap/session';
+import { mailAccount } from '../store/accounts';
 import { text } from '../text';
 import { byteSize, withoutBidiControls } from '../text/format';
 import { IconButton } from '../ui/button';
@@ -22,7 +23,8 @@ const FILE_NAME_CHARACTERS_MAX = 80;
 
 /** `onJunk` moves the conversation to Junk when its sender is blocked. */
 export function MessageActions({ message, onJunk }: { message: Message; onJunk?: () => Promise<void> }) {
-  const original: Original = message.id === null ? { blobId: message.blobId } : { emailId: message.id };
+  const { id, accountId, blobId } = message;
+  const original: Original = id === null ? { accountId, blobId } : { accountId, emailId: id };
   const from = message.from?.find(({ email }) => email.includes('@'));
   const sender = from?.email.toLowerCase() === session().username ? undefined : from;
   const items: MenuItems = [
@@ -37,8 +39,8 @@ export function MessageActions({ message, onJunk }: { message: Message; onJunk?:
   ];
   if (sender) {
     items.push('separator', { label: messages.addContact, icon: UserPlus, onSelect: () => showOrAddContact(sender) });
-    // As a rule, `*@example.org` would stand for the whole domain.
-    if (message.id !== null && !/^[*.@]/.test(sender.email))
+    // As a rule, `*@example.org` would stand for the whole domain. The user's rules do not apply to a shared account.
+    if (id !== null && mailAccount(accountId).isOwn && !/^[*.@]/.test(sender.email))
       items.push({ label: messages.block, icon: Ban, onSelect: () => run(block(sender.email, onJunk)) });
   }
   return (
@@ -63,10 +65,10 @@ async function block(address: string, onJunk?: () => Promise<void>): Promise<voi
   showToast(messages.blocked(shown), { undo: undo && (() => undo().then(confirmUndo)), channel });
 }
 
-function download({ blobId, subject }: Message): void {
+function download({ accountId, blobId, subject }: Message): void {
   const title = withoutBidiControls(subject ?? '').replace(/[/\\]/g, ' ');
   const name = title.trim().slice(0, FILE_NAME_CHARACTERS_MAX) || text.common.mail;
-  const href = downloadUrl(blobId, `${name}.eml`, 'message/rfc822');
+  const href = downloadUrl(blobId, `${name}.eml`, 'message/rfc822', accountId);
   Object.assign(document.createElement('a'), { href, download: '' }).click();
 }
 
@@ -75,7 +77,7 @@ function showSource(message: Message): Promise<unknown> {
 }
 
 function Source({ message }: { message: Message }) {
-  const { value, error, reload } = useLoad(() => downloadText(message.blobId, 'utf-8', SOURCE_BYTES_MAX));
+  const { value, error, reload } = useLoad(() => downloadText(message, 'utf-8', SOURCE_BYTES_MAX));
   if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
   if (value === undefined) return <LoadingState />;
   return (

@@ -82,7 +82,7 @@ export function MessageBody({ message }: { message: Message }) {
 }
 
 function AttachedMessage({ part, onClose }: { part: Part; onClose: () => void }) {
-  const { value: message, error, reload } = useLoad(() => parseMessage(part.blobId));
+  const { value: message, error, reload } = useLoad(() => parseMessage(part));
   if (!message) return error === undefined ? <LoadingState /> : <ErrorState error={error} onRetry={reload} />;
   return (
     <>

@@ -5,7 +5,8 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { reply } from '../compose';
 import { getAll } from '../jmap/request';
 import type { Id } from '../jmap/types';
-import { storeResponse, SUMMARY_PROPERTIES, type CachedEmail } from '../store/emails';
+import type { MailAccount } from '../store/accounts';
+import { SUMMARY_PROPERTIES, type CachedEmail } from '../store/emails';
 import { text } from '../text';
 import { withoutBidiControls } from '../text/format';
 import { Button, IconButton } from '../ui/button';
@@ -21,28 +22,33 @@ import './message.css';
 const UNFOLD_STEP = 50;
 
 /** Loads what `Conversation` would show first. Called often: on hover, and for the neighbours of the cursor. */
-export function prefetchConversation(emails: CachedEmail[]): void {
-  messageCache.prefetch(initiallyExpanded(emails));
+export function prefetchConversation(account: MailAccount, emails: CachedEmail[]): void {
+  messageCache(account.id).prefetch(initiallyExpanded(emails));
 }
 
 /** `emails` is oldest first and never empty. It is mounted again for each thread. `labels` go beside the subject. */
-export function Conversation(props: { emails: CachedEmail[]; labels: ComponentChildren; onJunk: () => Promise<void> }) {
-  const { emails } = props;
+export function Conversation(props: {
+  account: MailAccount;
+  emails: CachedEmail[];
+  labels: ComponentChildren;
+  onJunk: () => Promise<void>;
+}) {
+  const { account, emails } = props;
   const { items, isExpanded, setExpanded, show } = useFolding(emails);
   const listed = items.flatMap((item) => ('email' in item ? [item.email] : []));
   const collapsed = listed.filter(({ id }) => !isExpanded(id));
-  useSummaries(listed);
+  useSummaries(account, listed);
   const scroller = useScrollTo(emails.find(isUnread)?.id);
 
   const received = emails.filter(({ keywords }) => !keywords.$draft);
   const answer = (kind: Parameters<typeof reply>[1], email = received.at(-1)) => {
-    if (email) reply({ emailId: email.id }, kind);
+    if (email) reply({ accountId: account.id, emailId: email.id }, kind);
   };
   const focused = () => {
     const id = document.activeElement?.closest<HTMLElement>('[data-email]')?.dataset.email;
     return received.find((email) => email.id === id);
   };
-  const print = () => run(Promise.all(emails.map(({ id }) => loadMessage(id))).then(printMessages));
+  const print = () => run(Promise.all(emails.map(({ id }) => loadMessage(account.id, id))).then(printMessages));
   useShortcuts({
     r: () => answer('reply', focused()),
     a: () => answer('replyAll', focused()),
@@ -73,6 +79,7 @@ export function Conversation(props: { emails: CachedEmail[]; labels: ComponentCh
           'email' in item ? (
             <MessageCard
               key={item.email.id}
+              account={account}
               email={item.email}
               isExpanded={isExpanded(item.email.id)}
               onExpand={(isOn) => setExpanded([item.email], isOn)}
@@ -140,13 +147,13 @@ function useFolding(emails: CachedEmail[]) {
 }
 
 /** The list has read the subject, the preview and the date of only one message of each thread. */
-function useSummaries(emails: CachedEmail[]): void {
+function useSummaries(account: MailAccount, emails: CachedEmail[]): void {
   const ids = emails.filter(({ receivedAt }) => receivedAt === undefined).map(({ id }) => id);
   useEffect(() => {
     if (ids.length === 0) return;
     const sentAt = performance.now();
-    const reading = getAll<CachedEmail>('Email', ids, { properties: SUMMARY_PROPERTIES });
-    run(reading.then((summaries) => storeResponse(sentAt, summaries, [])));
+    const reading = getAll<CachedEmail>('Email', ids, { accountId: account.id, properties: SUMMARY_PROPERTIES });
+    run(reading.then((summaries) => account.emails.storeResponse(sentAt, summaries, [])));
   }, [ids.join()]);
 }
 

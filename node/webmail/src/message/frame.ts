@@ -5,7 +5,6 @@
 // - A message enters only a document that has a content security policy of its own.
 import { signal } from '@preact/signals';
 import { session } from '../jmap/session';
-import type { Id } from '../jmap/types';
 import type { Message } from './message';
 
 /** `allow-same-origin` gives inline images the cookie, and lets the page fill and measure the frame. */
@@ -14,15 +13,15 @@ export const SANDBOX = 'allow-same-origin allow-popups allow-popups-to-escape-sa
 /** An empty document whose policy allows remote images. A `srcdoc` could only narrow the policy of the page. */
 const REMOTE_FRAME = '/remote-frame';
 
-/** The blobs of the messages whose remote images the user has asked for, since the page was loaded. */
-const allowed = signal<ReadonlySet<Id>>(new Set());
+/** The accounts and blobs of the messages whose remote images the user has asked for, since the page was loaded. */
+const allowed = signal<ReadonlySet<string>>(new Set());
 
-export function showsRemoteImages({ blobId }: Message): boolean {
-  return allowed.value.has(blobId);
+export function showsRemoteImages({ accountId, blobId }: Message): boolean {
+  return allowed.value.has(`${accountId} ${blobId}`);
 }
 
-export function allowRemoteImages({ blobId }: Message): void {
-  allowed.value = new Set([...allowed.value, blobId]);
+export function allowRemoteImages({ accountId, blobId }: Message): void {
+  allowed.value = new Set([...allowed.value, `${accountId} ${blobId}`]);
 }
 
 /** The attribute that gives a frame its empty document. */

@@ -14,12 +14,13 @@ const messages = text.message.invitation;
 const CALENDAR_BYTES_MAX = 500_000;
 const ATTENDEES_MAX = 20;
 
-async function load({ blobId, charset, size }: Part): Promise<Invitation | undefined> {
+async function load(part: Part): Promise<Invitation | undefined> {
+  const { charset, size } = part;
   if (size > CALENDAR_BYTES_MAX) return undefined;
   // The library is a seventh of all code, and most days bring no invitation.
   const { readInvitation } = await import('./invitation');
   // MIME's default is ASCII, but that of iCalendar is UTF-8.
-  return readInvitation(await downloadText(blobId, !charset || /^us-ascii$/i.test(charset) ? 'utf-8' : charset));
+  return readInvitation(await downloadText(part, !charset || /^us-ascii$/i.test(charset) ? 'utf-8' : charset));
 }
 
 export function InvitationCard({ part }: { part: Part }) {

@@ -1,11 +1,12 @@
 // One message of a conversation: a line, or a card that marks it as read.
 import { Paperclip, Pencil } from 'lucide-preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { openDraft } from '../compose';
+import { openDraft, takeDraft } from '../compose';
 import { route } from '../router';
+import type { MailAccount } from '../store/accounts';
 import { setKeyword } from '../store/email-writes';
 import type { CachedEmail } from '../store/emails';
-import { inboxId, mailboxes, mailboxName, roleOf } from '../store/mailboxes';
+import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { displayName, fullDate, shortDate } from '../text/format';
 import { Avatar } from '../ui/avatar';
@@ -20,6 +21,7 @@ import { Unsubscribe } from './unsubscribe';
 import { useMessage } from './use-message';
 
 interface Props {
+  account: MailAccount;
   email: CachedEmail;
   isExpanded: boolean;
   onExpand: (isOn: boolean) => void;
@@ -27,7 +29,7 @@ interface Props {
 }
 
 export function MessageCard(props: Props) {
-  const { email, isExpanded } = props;
+  const { account, email, isExpanded } = props;
   const ref = useRef<HTMLElement>(null);
   // The button that was pressed disappears.
   const toggle = () => {
@@ -36,15 +38,22 @@ export function MessageCard(props: Props) {
   };
   const hasBeenShown = useRef(false);
   const markShown = () => {
-    if (!hasBeenShown.current && !email.keywords.$draft) run(setKeyword([email.id], '$seen', true));
+    if (!hasBeenShown.current && !email.keywords.$draft && account.may('maySetSeen', email))
+      run(setKeyword(account, [email.id], '$seen', true));
     hasBeenShown.current = true;
   };
   return (
     <article ref={ref} class="message" data-email={email.id} aria-label={senderOf(email)} tabIndex={-1}>
       {isExpanded ? (
-        <ExpandedMessage email={email} onCollapse={toggle} onShown={markShown} onJunk={props.onJunk} />
+        <ExpandedMessage
+          account={account}
+          email={email}
+          onCollapse={toggle}
+          onShown={markShown}
+          onJunk={props.onJunk}
+        />
       ) : (
-        <MessageLine email={email} onExpand={toggle} />
+        <MessageLine account={account} email={email} onExpand={toggle} />
       )}
     </article>
   );
@@ -54,7 +63,7 @@ function senderOf({ from }: CachedEmail): string {
   return (from?.[0] && displayName(from[0])) || text.mail.list.noSender;
 }
 
-function MessageLine({ email, onExpand }: { email: CachedEmail; onExpand: () => void }) {
+function MessageLine({ account, email, onExpand }: { account: MailAccount; email: CachedEmail; onExpand: () => void }) {
   const { from, preview, receivedAt } = email;
   const classes = isUnread(email) ? 'message-line is-unread' : 'message-line';
   return (
@@ -62,7 +71,7 @@ function MessageLine({ email, onExpand }: { email: CachedEmail; onExpand: () => 
       <Avatar name={senderOf(email)} email={from?.[0]?.email ?? ''} />
       {isUnread(email) && <span class="visually-hidden">{text.mail.list.unread}</span>}
       <bdi class="message-name truncate">{senderOf(email)}</bdi>
-      <Place email={email} />
+      <Place account={account} email={email} />
       <bdi class="message-preview truncate">{preview}</bdi>
       {email.hasAttachment && <Paperclip role="img" aria-label={text.mail.list.hasAttachment} aria-hidden={false} />}
       {receivedAt && (
@@ -75,22 +84,23 @@ function MessageLine({ email, onExpand }: { email: CachedEmail; onExpand: () => 
 }
 
 /** Says that a message is a draft, or names its folder if that is not the one of the list. */
-function Place({ email }: { email: CachedEmail }) {
+function Place({ account: { mailboxes }, email }: { account: MailAccount; email: CachedEmail }) {
   if (email.keywords.$draft) return <span class="message-draft">{text.mail.list.draft}</span>;
-  const listedId = route.value.view === 'mail' ? (route.value.mailboxId ?? inboxId()) : undefined;
-  const mailbox = mailboxes.value?.get(Object.keys(email.mailboxIds)[0] ?? '');
+  const listedId = route.value.view === 'mail' ? (route.value.mailboxId ?? mailboxes.defaultId) : undefined;
+  const mailbox = mailboxes.get(Object.keys(email.mailboxIds)[0]);
   if (!mailbox || (listedId && email.mailboxIds[listedId])) return null;
   return <bdi class="chip plain truncate">{mailboxName(mailbox)}</bdi>;
 }
 
 function ExpandedMessage(props: {
+  account: MailAccount;
   email: CachedEmail;
   onCollapse: () => void;
   onShown: () => void;
   onJunk: () => Promise<void>;
 }) {
-  const { email } = props;
-  const { value: message, error, reload } = useMessage(email.id);
+  const { account, email } = props;
+  const { value: message, error, reload } = useMessage(account.id, email.id);
   // Nobody reads a message that arrives while the tab is in the background.
   useEffect(() => {
     const report = () => {
@@ -103,18 +113,18 @@ function ExpandedMessage(props: {
 
   if (!message) return error === undefined ? <LoadingState /> : <ErrorState error={error} onRetry={reload} />;
   const isDraft = Boolean(email.keywords.$draft);
-  const isJunk = Object.keys(email.mailboxIds).some((id) => roleOf(id) === 'junk');
+  const isJunk = Object.keys(email.mailboxIds).some((id) => account.mailboxes.roleOf(id) === 'junk');
   return (
     <>
       <MessageHeader
         message={message}
-        place={<Place email={email} />}
-        extra={!isDraft && !isJunk && <Unsubscribe message={message} />}
+        place={<Place account={account} email={email} />}
+        extra={!isDraft && !isJunk && account.maySend && <Unsubscribe message={message} />}
         onCollapse={props.onCollapse}
       >
         {isDraft ? (
-          <Button icon={Pencil} onClick={() => openDraft(email.id)}>
-            {text.message.editDraft}
+          <Button icon={Pencil} onClick={() => (account.isOwn ? openDraft(email.id) : run(takeDraft(account, email)))}>
+            {account.isOwn ? text.message.editDraft : text.sharing.takeDraft}
           </Button>
         ) : (
           <MessageActions message={message} onJunk={isJunk ? undefined : props.onJunk} />

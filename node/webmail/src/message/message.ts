@@ -5,6 +5,8 @@ import { text } from '../text';
 import { UserError } from '../text/error';
 
 export interface Part {
+  /** That of its message. */
+  accountId: Id;
   partId: string;
   blobId: Id;
   size: number;
@@ -32,6 +34,8 @@ export const ONE_CLICK_SIGNED = 'holdfast.invalid:isOneClickSigned';
 export interface Message extends Record<(typeof ADDRESS_FIELDS)[number], Address[] | null> {
   /** `null` for an attached message. */
   id: Id | null;
+  /** The account that has it. The client adds this. */
+  accountId: Id;
   blobId: Id;
   size: number;
   subject: string | null;
@@ -62,22 +66,33 @@ const ARGUMENTS = {
   maxBodyValueBytes: FIRST_BODY_BYTES_MAX,
 };
 
-/** Long bodies are truncated. Emails that are gone or damaged are left out. */
-export async function readMessages(ids: Id[], options?: SendOptions): Promise<Message[]> {
-  return (await call<GetResponse<Message>>('Email/get', { ...ARGUMENTS, ids }, options)).list;
+function inAccount(accountId: Id, message: Message): Message {
+  const tagged = (parts: Part[]) => parts.map((part) => ({ ...part, accountId }));
+  return { ...message, accountId, htmlBody: tagged(message.htmlBody), attachments: tagged(message.attachments) };
 }
 
-export async function parseMessage(blobId: Id, maxBodyValueBytes = FIRST_BODY_BYTES_MAX): Promise<Message> {
-  const args = { ...ARGUMENTS, blobIds: [blobId], maxBodyValueBytes };
-  return required((await call<{ parsed: Record<Id, Message> | null }>('Email/parse', args)).parsed?.[blobId]);
+/** Long bodies are truncated. Emails that are gone or damaged are left out. */
+export async function readMessages(accountId: Id, ids: Id[], options?: SendOptions): Promise<Message[]> {
+  const { list } = await call<GetResponse<Message>>('Email/get', { ...ARGUMENTS, accountId, ids }, options);
+  return list.map((message) => inAccount(accountId, message));
+}
+
+export async function parseMessage(
+  { accountId, blobId }: Pick<Part, 'accountId' | 'blobId'>,
+  maxBodyValueBytes = FIRST_BODY_BYTES_MAX,
+): Promise<Message> {
+  const args = { ...ARGUMENTS, accountId, blobIds: [blobId], maxBodyValueBytes };
+  const { parsed } = await call<{ parsed: Record<Id, Message> | null }>('Email/parse', args);
+  return inAccount(accountId, required(parsed?.[blobId]));
 }
 
 /** The same message with all of its text. */
 export async function readWhole(message: Message): Promise<Message> {
-  if (!Object.values(message.bodyValues).some(({ isTruncated }) => isTruncated)) return message;
-  if (message.id === null) return parseMessage(message.blobId, WHOLE_BODY_BYTES_MAX);
-  const args = { ...ARGUMENTS, maxBodyValueBytes: WHOLE_BODY_BYTES_MAX };
-  return required((await getAll<Message>('Email', [message.id], args))[0]);
+  const { id, accountId, bodyValues } = message;
+  if (!Object.values(bodyValues).some(({ isTruncated }) => isTruncated)) return message;
+  if (id === null) return parseMessage(message, WHOLE_BODY_BYTES_MAX);
+  const args = { ...ARGUMENTS, accountId, maxBodyValueBytes: WHOLE_BODY_BYTES_MAX };
+  return inAccount(accountId, required((await getAll<Message>('Email', [id], args))[0]));
 }
 
 export function required(message: Message | undefined): Message {

@@ -24,5 +24,10 @@ function inventedName(part: Part): string {
 
 /** The node serves it as a download. Only a raster image keeps its type, so that nothing else can be rendered. */
 export function partUrl(part: Part): string {
-  return downloadUrl(part.blobId, fileName(part), isRaster(part) ? part.type : 'application/octet-stream');
+  return downloadUrl(
+    part.blobId,
+    fileName(part),
+    isRaster(part) ? part.type : 'application/octet-stream',
+    part.accountId,
+  );
 }

@@ -1,22 +1,30 @@
-// Gives components the messages of the page's one cache.
+// Gives components messages from a cache. Only the account that was used last has one, so memory stays bounded.
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Id } from '../jmap/types';
 import type { Loaded } from '../ui/use-load';
 import { MessageCache } from './cache';
 import { readMessages, required, type Message } from './message';
 
-export const messageCache = new MessageCache(readMessages);
+let latest: { accountId: Id; cache: MessageCache } | undefined;
 
-export async function loadMessage(id: Id): Promise<Message> {
-  return required(await messageCache.load(id));
+export function messageCache(accountId: Id): MessageCache {
+  if (latest?.accountId !== accountId)
+    latest = { accountId, cache: new MessageCache((ids, options) => readMessages(accountId, ids, options)) };
+  return latest.cache;
 }
 
-/** Unlike with `useLoad`, a cached message is there at the first render. `id` must not change. */
-export function useMessage(id: Id): Loaded<Message> {
-  const [state, setState] = useState<{ value?: Message; error?: unknown }>(() => ({ value: messageCache.get(id) }));
+export async function loadMessage(accountId: Id, id: Id): Promise<Message> {
+  return required(await messageCache(accountId).load(id));
+}
+
+/** Unlike with `useLoad`, a cached message is there at the first render. The ids must not change. */
+export function useMessage(accountId: Id, id: Id): Loaded<Message> {
+  const [state, setState] = useState<{ value?: Message; error?: unknown }>(() => ({
+    value: messageCache(accountId).get(id),
+  }));
   const reload = () => {
     setState({});
-    loadMessage(id).then(
+    loadMessage(accountId, id).then(
       (value) => setState({ value }),
       (error: unknown) => setState({ error }),
     );

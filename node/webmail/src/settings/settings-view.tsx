@@ -10,11 +10,14 @@ import {
   Signature,
   SlidersHorizontal,
   TreePalm,
+  UserCheck,
+  Users,
   type LucideIcon,
 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { IdentitySettings } from '../compose';
 import { navigate } from '../router';
+import { AccessOverview, hasSharing } from '../sharing';
 import { text } from '../text';
 import { IconButton, Link } from '../ui/button';
 import { DrawerButton } from '../ui/drawer';
@@ -36,13 +39,16 @@ const TABS: { tab: Tab; icon: LucideIcon; page?: () => ComponentChildren }[] = [
   { tab: 'vacation', icon: TreePalm },
   { tab: 'forwarding', icon: Forward },
   { tab: 'senders', icon: Ban },
+  { tab: 'access', icon: Users, page: () => <AccessOverview /> },
+  { tab: 'sharing', icon: UserCheck },
   { tab: 'deleted', icon: ArchiveRestore },
   { tab: 'storage', icon: HardDrive, page: () => <StorageSettings /> },
   { tab: 'security', icon: ShieldCheck },
 ];
 
 export function SettingsView(props: { tab?: string }) {
-  const chosen = TABS.find(({ tab }) => tab === props.tab);
+  const tabs = TABS.filter(({ tab }) => hasSharing() || (tab !== 'access' && tab !== 'sharing'));
+  const chosen = tabs.find(({ tab }) => tab === props.tab);
   const shown = chosen ?? TABS[0];
   const panes = usePaneFocus(chosen !== undefined);
   return (
@@ -53,7 +59,7 @@ export function SettingsView(props: { tab?: string }) {
           <h1>{text.common.settings}</h1>
         </div>
         <nav class="scroller settings-tabs" aria-label={text.settings.sections}>
-          {TABS.map(({ tab, icon: Icon }) => (
+          {tabs.map(({ tab, icon: Icon }) => (
             <Link key={tab} to={{ view: 'settings', tab }} isCurrent={tab === shown?.tab}>
               <Icon aria-hidden />
               {names[tab]}

@@ -1,6 +1,7 @@
 // The tab that shows how full the account is, and where its mail is.
 import { FolderIcon } from '../mail/folder-icon';
-import { folders, mailboxName } from '../store/mailboxes';
+import { mailAccount } from '../store/accounts';
+import { mailboxName } from '../store/mailboxes';
 import { useQuota } from '../store/quota';
 import { text } from '../text';
 import { byteSize } from '../text/format';
@@ -40,7 +41,7 @@ export function StorageSettings() {
           </tr>
         </thead>
         <tbody>
-          {folders.value.map(({ mailbox, depth }) => (
+          {mailAccount().mailboxes.folders.value.map(({ mailbox, depth }) => (
             <tr key={mailbox.id}>
               <th scope="row" style={{ '--depth': depth }}>
                 <Link to={{ view: 'mail', mailboxId: mailbox.id }}>

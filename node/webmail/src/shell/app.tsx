@@ -10,7 +10,7 @@ import { listTitle } from '../mail/list-pane';
 import { MailView } from '../mail/mail-view';
 import { navigate, pathOf, route } from '../router';
 import { SettingsView } from '../settings';
-import { mailboxByRole } from '../store/mailboxes';
+import { allAccounts, mailAccount } from '../store/accounts';
 import { text } from '../text';
 import { describeError } from '../text/error';
 import { Button, IconButton } from '../ui/button';
@@ -54,8 +54,8 @@ export function App() {
 }
 
 async function goToFolder(): Promise<void> {
-  const mailbox = await pickFolder(text.mail.folder.goTo, ({ myRights }) => myRights.mayReadItems);
-  if (mailbox) navigate({ view: 'mail', mailboxId: mailbox.id });
+  const mailbox = await pickFolder(text.mail.folder.goTo, allAccounts(), ({ myRights }) => myRights.mayReadItems);
+  if (mailbox) navigate({ view: 'mail', accountId: mailAccount(mailbox.accountId).routeId, mailboxId: mailbox.id });
 }
 
 /** An error in a view leaves the sidebar and open drafts working. */
@@ -86,7 +86,7 @@ function View() {
 
 /** It names no subject, since titles end up in the browser's history. */
 function Title() {
-  const [current, unread] = [route.value, mailboxByRole('inbox')?.unreadEmails];
+  const [current, unread] = [route.value, mailAccount().mailboxes.byRole('inbox')?.unreadEmails];
   const others = { scheduled: text.mail.scheduled, contacts: text.common.contacts, settings: text.common.settings };
   const name = current.view === 'mail' || current.view === 'search' ? listTitle(current) : others[current.view];
   const title = `${unread ? `(${unread}) ` : ''}${name} – ${site.name}`;

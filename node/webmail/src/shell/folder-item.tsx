@@ -1,17 +1,22 @@
 // One folder in the sidebar: a link, its unread count, its menu, and a target for dragged conversations.
 import { computed } from '@preact/signals';
-import { ChevronRight, Ellipsis } from 'lucide-preact';
+import { ChevronRight, Ellipsis, Users } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { dropOn, isOwnDrag } from '../mail/drag';
 import { FolderIcon } from '../mail/folder-icon';
 import { route } from '../router';
-import { inboxId, mailboxName, roleOf, type Folder } from '../store/mailboxes';
+import { mailAccount } from '../store/accounts';
+import { mailboxName, roleOf, type Folder } from '../store/mailboxes';
 import { text } from '../text';
 import { IconButton, Link } from '../ui/button';
 import { Menu } from '../ui/menu';
 import { folderMenu } from './folder-menu';
 
-const currentId = computed(() => (route.value.view === 'mail' ? (route.value.mailboxId ?? inboxId()) : undefined));
+const currentKey = computed(() => {
+  if (route.value.view !== 'mail') return undefined;
+  const { id, mailboxes } = mailAccount(route.value.accountId);
+  return `${id} ${route.value.mailboxId ?? mailboxes.defaultId ?? ''}`;
+});
 
 export function FolderItem({
   folder,
@@ -24,8 +29,9 @@ export function FolderItem({
 }) {
   const { mailbox, depth, hasChildren } = folder;
   const [isDropTarget, setDropTarget] = useState(false);
-  const [name, role] = [mailboxName(mailbox), roleOf(mailbox.id)];
-  const isCurrent = currentId.value === mailbox.id;
+  const [name, role] = [mailboxName(mailbox), roleOf(mailbox)];
+  const isCurrent = currentKey.value === `${mailbox.accountId} ${mailbox.id}`;
+  const [accountId, menu] = [mailAccount(mailbox.accountId).routeId, folderMenu(folder)];
   const count = role === 'drafts' ? mailbox.totalEmails : role === 'trash' ? 0 : mailbox.unreadEmails;
   const onDragOver = (event: DragEvent) => {
     if (!isOwnDrag(event) || isCurrent || !mailbox.myRights.mayAddItems) return;
@@ -47,12 +53,15 @@ export function FolderItem({
       onDrop={onDrop}
     >
       <Link
-        to={{ view: 'mail', mailboxId: role === 'inbox' ? undefined : mailbox.id }}
+        to={{ view: 'mail', accountId, mailboxId: role === 'inbox' ? undefined : mailbox.id }}
         isCurrent={isCurrent}
         title={folder.path}
       >
         <FolderIcon mailbox={mailbox} />
         <bdi class="truncate">{name}</bdi>
+        {Object.keys(mailbox.shareWith ?? {}).length > 0 && (
+          <Users class="shared-mark" role="img" aria-hidden={false} aria-label={text.sharing.isShared} />
+        )}
         {count > 0 && (
           <span class={role === 'drafts' || role === 'junk' ? 'count' : 'count unread'}>
             {count.toLocaleString()}
@@ -69,7 +78,9 @@ export function FolderItem({
           onClick={onToggle}
         />
       )}
-      <Menu icon={Ellipsis} class="folder-menu" label={text.mail.folder.actions(name)} items={folderMenu(folder)} />
+      {menu.some(Boolean) && (
+        <Menu icon={Ellipsis} class="folder-menu" label={text.mail.folder.actions(name)} items={menu} />
+      )}
     </li>
   );
 }

@@ -1,20 +1,14 @@
 // What the user can do with a folder.
-import { CornerLeftUp, FolderInput, FolderPlus, MailOpen, Pencil, Trash2 } from 'lucide-preact';
+import { CornerLeftUp, FolderInput, FolderPlus, MailOpen, Pencil, Trash2, Users } from 'lucide-preact';
 import type { Id, Mailbox } from '../jmap/types';
 import { changeWithProgress, offerUndo } from '../mail/actions';
 import { pickFolder } from '../mail/folder-picker';
 import { navigate, route } from '../router';
 import { followRenamedFolders } from '../settings';
+import { share } from '../sharing';
+import { fullName, mailAccount, type MailAccount } from '../store/accounts';
 import { readResults } from '../store/email-reads';
-import {
-  createMailbox,
-  destroyMailbox,
-  mailboxes,
-  mailboxName,
-  roleOf,
-  updateMailbox,
-  type Folder,
-} from '../store/mailboxes';
+import { roleOf, type Folder } from '../store/mailboxes';
 import { text } from '../text';
 import { UserError } from '../text/error';
 import { confirm, prompt } from '../ui/dialog';
@@ -24,70 +18,104 @@ import { run, showToast } from '../ui/toast';
 const messages = text.mail.folder;
 
 export function folderMenu(folder: Folder): MenuItems {
-  const { mailbox } = folder;
-  const role = roleOf(mailbox.id);
-  const isOwn = !role && mailbox.myRights.mayRename;
+  const { mailbox, path } = folder;
+  const [{ id, accountId, myRights }, role] = [mailbox, roleOf(mailbox)];
+  const account = mailAccount(accountId);
+  const [mayRename, place] = [!role && myRights.mayRename, { mailboxIds: { [id]: true as const } }];
   return [
-    mailbox.unreadEmails > 0 && { label: messages.markRead, icon: MailOpen, onSelect: () => run(markAllRead(mailbox)) },
-    mailbox.myRights.mayCreateChild && {
+    mailbox.unreadEmails > 0 &&
+      account.may('maySetSeen', place) && {
+        label: messages.markRead,
+        icon: MailOpen,
+        onSelect: () => run(markAllRead(mailbox)),
+      },
+    myRights.mayCreateChild && {
       label: messages.createChild,
       icon: FolderPlus,
-      onSelect: () => run(createFolder(mailbox.id)),
+      onSelect: () => run(createFolder(account, id)),
     },
-    isOwn && { label: messages.rename, icon: Pencil, onSelect: () => run(rename(mailbox)) },
-    isOwn && { label: messages.move, icon: FolderInput, onSelect: () => run(moveFolder(mailbox)) },
-    isOwn &&
+    myRights.mayShare === true && {
+      label: text.sharing.share,
+      icon: Users,
+      onSelect: () => run(share({ type: 'Mailbox', accountId, id, name: path })),
+    },
+    mayRename && { label: messages.rename, icon: Pencil, onSelect: () => run(rename(mailbox)) },
+    mayRename && { label: messages.move, icon: FolderInput, onSelect: () => run(moveFolder(mailbox)) },
+    mayRename &&
+      account.isWhole &&
       mailbox.parentId !== null && {
         label: messages.moveToTop,
         icon: CornerLeftUp,
-        onSelect: () => run(changePath(mailbox.id, { parentId: null })),
+        onSelect: () => run(changePath(mailbox, { parentId: null })),
       },
-    isOwn && { label: messages.delete, icon: Trash2, onSelect: () => run(deleteFolder(folder)) },
+    mayRename && { label: messages.delete, icon: Trash2, onSelect: () => run(deleteFolder(folder)) },
     (role === 'trash' || role === 'junk') &&
-      mailbox.totalEmails > 0 && { label: messages.empty, icon: Trash2, onSelect: () => run(empty(mailbox)) },
+      mailbox.totalEmails > 0 &&
+      account.may('mayRemoveItems', place) && {
+        label: messages.empty,
+        icon: Trash2,
+        onSelect: () => run(empty(mailbox)),
+      },
   ];
 }
 
-export async function createFolder(parentId?: Id): Promise<void> {
+export async function createFolder(account: MailAccount, parentId?: Id): Promise<void> {
   const name = await prompt(parentId ? messages.createChild : messages.create, messages.name);
-  if (name) await createMailbox({ name, parentId });
+  if (name) await account.mailboxes.create({ name, parentId });
 }
 
 /** Filter rules name a folder by its path. */
-async function changePath(id: Id, patch: { name: string } | { parentId: Id | null }): Promise<void> {
-  await updateMailbox(id, patch);
-  await followRenamedFolders();
+async function changePath(
+  { id, accountId }: Mailbox,
+  patch: { name: string } | { parentId: Id | null },
+): Promise<void> {
+  const account = mailAccount(accountId);
+  await account.mailboxes.update(id, patch);
+  if (account.isOwn) await followRenamedFolders();
 }
 
 async function rename(mailbox: Mailbox): Promise<void> {
   const name = await prompt(messages.rename, messages.name, mailbox.name);
-  if (name) await changePath(mailbox.id, { name });
+  if (name) await changePath(mailbox, { name });
 }
 
-async function moveFolder({ id, parentId }: Mailbox): Promise<void> {
+async function moveFolder(mailbox: Mailbox): Promise<void> {
+  const [{ id, parentId }, account] = [mailbox, mailAccount(mailbox.accountId)];
   const isBelow = (other: Mailbox | undefined): boolean =>
-    other !== undefined && (other.id === id || isBelow(mailboxes.value?.get(other.parentId ?? '')));
+    other !== undefined && (other.id === id || isBelow(account.mailboxes.get(other.parentId)));
   const canBeParent = (other: Mailbox) => other.myRights.mayCreateChild && other.id !== parentId && !isBelow(other);
-  const parent = await pickFolder(messages.move, canBeParent);
-  if (parent) await changePath(id, { parentId: parent.id });
+  const parent = await pickFolder(messages.move, [account], canBeParent);
+  if (parent) await changePath(mailbox, { parentId: parent.id });
 }
 
 async function deleteFolder({ mailbox, hasChildren }: Folder): Promise<void> {
+  const account = mailAccount(mailbox.accountId);
   if (hasChildren) throw new UserError(messages.hasChildren);
-  if (!(await confirm(messages.delete, messages.deleteQuestion(mailbox.name, mailbox.totalEmails)))) return;
-  await destroyMailbox(mailbox.id, mailbox.totalEmails > 0);
-  if (route.value.view === 'mail' && route.value.mailboxId === mailbox.id) navigate({ view: 'mail' });
+  if (!(await confirm(messages.delete, messages.deleteQuestion(fullName(mailbox), mailbox.totalEmails)))) return;
+  await account.mailboxes.destroy(mailbox.id, mailbox.totalEmails > 0);
+  const current = route.value;
+  if (current.view === 'mail' && current.accountId === account.routeId && current.mailboxId === mailbox.id)
+    navigate({ view: 'mail' });
 }
 
-async function markAllRead({ id }: Mailbox): Promise<void> {
-  const emails = await readResults({ filter: { inMailbox: id, notKeyword: '$seen' } });
-  const write = changeWithProgress(emails.map((email) => ({ email, keywords: { $seen: true } })));
-  await offerUndo(messages.markedRead(emails.length), write);
+async function markAllRead({ id, accountId }: Mailbox): Promise<void> {
+  const account = mailAccount(accountId);
+  const emails = await readResults(account, { filter: { inMailbox: id, notKeyword: '$seen' } });
+  const changeable = emails.filter((email) => account.may('maySetSeen', email));
+  const write = changeWithProgress(
+    account,
+    changeable.map((email) => ({ email, keywords: { $seen: true } })),
+  );
+  await offerUndo(account, messages.markedRead(changeable.length), write);
 }
 
 async function empty(mailbox: Mailbox): Promise<void> {
-  const emails = await readResults({ filter: { inMailbox: mailbox.id } });
-  if (!(await confirm(messages.empty, messages.emptyQuestion(mailboxName(mailbox), emails.length)))) return;
-  await changeWithProgress(emails.map((email) => ({ email, mailboxIds: { [mailbox.id]: false } })));
+  const account = mailAccount(mailbox.accountId);
+  const emails = await readResults(account, { filter: { inMailbox: mailbox.id } });
+  if (!(await confirm(messages.empty, messages.emptyQuestion(fullName(mailbox), emails.length)))) return;
+  await changeWithProgress(
+    account,
+    emails.map((email) => ({ email, mailboxIds: { [mailbox.id]: false } })),
+  );
   showToast(text.mail.actions.destroyed(emails.length));
 }

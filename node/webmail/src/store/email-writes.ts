@@ -7,7 +7,8 @@ import { announce } from '../jmap/push';
 import { call, chunks } from '../jmap/request';
 import { coreLimit } from '../jmap/session';
 import type { GetResponse, Id, IdSet, Patch, SetResponse } from '../jmap/types';
-import { cachedEmail, changeLocally, STATE_PROPERTIES, type EmailState } from './emails';
+import type { MailAccount } from './accounts';
+import { STATE_PROPERTIES, type EmailState } from './emails';
 
 /** For each name, whether the email is to have it. */
 type Members = Record<string, boolean>;
@@ -21,26 +22,25 @@ export interface EmailChange {
 
 export const pendingWrites = signal(0);
 
-let queue: Promise<unknown> = Promise.resolve();
-
 /** Returns the changes that undo these. */
 export async function changeEmails(
+  account: MailAccount,
   changes: EmailChange[],
   onProgress?: (done: number, all: number) => void,
 ): Promise<EmailChange[]> {
   const effective = changes.flatMap(withoutNoOps);
   if (effective.length === 0) return [];
-  const answered = changeLocally(effective.map(stateAfter));
+  const answered = account.emails.changeLocally(effective.map(stateAfter));
   pendingWrites.value++;
-  const sending = queue.then(async () => {
+  const sending = account.writeQueue.then(async () => {
     let done = 0;
     for (const chunk of chunks(effective, coreLimit('maxObjectsInSet'))) {
       if (done > 0) onProgress?.(done, effective.length);
-      await send(chunk);
+      await send(account.id, chunk);
       done += chunk.length;
     }
   });
-  queue = sending.catch(() => undefined);
+  account.writeQueue = sending.catch(() => undefined);
   await sending
     .finally(() => {
       answered();
@@ -55,14 +55,17 @@ export async function changeEmails(
 }
 
 /** Sets or clears a keyword, also of emails that are not in the cache. */
-export async function setKeyword(ids: Id[], keyword: string, isSet: boolean): Promise<void> {
+export async function setKeyword(account: MailAccount, ids: Id[], keyword: string, isSet: boolean): Promise<void> {
   const unknown = (id: Id): EmailState => ({
     id,
     threadId: '',
     mailboxIds: {},
     keywords: isSet ? {} : { [keyword]: true },
   });
-  await changeEmails(ids.map((id) => ({ email: cachedEmail(id) ?? unknown(id), keywords: { [keyword]: isSet } })));
+  await changeEmails(
+    account,
+    ids.map((id) => ({ email: account.emails.get(id) ?? unknown(id), keywords: { [keyword]: isSet } })),
+  );
 }
 
 export function withoutNoOps({ email, mailboxIds = {}, keywords = {} }: EmailChange): Required<EmailChange>[] {
@@ -97,14 +100,18 @@ export function patchOf(change: Required<EmailChange>): Patch {
   return Object.fromEntries(entries);
 }
 
-async function send(changes: Required<EmailChange>[]): Promise<void> {
+async function send(accountId: Id, changes: Required<EmailChange>[]): Promise<void> {
   const isLeaving = (change: Required<EmailChange>) =>
     Object.keys(change.mailboxIds).length > 0 && Object.keys(stateAfter(change).mailboxIds).length === 0;
-  if (!changes.some(isLeaving)) return set(changes, []);
+  if (!changes.some(isLeaving)) return set(accountId, changes, []);
   // Another client may have taken an email out of Trash since it was cached, so the server's state decides.
   for (;;) {
     const ids = changes.map(({ email }) => email.id);
-    const { list, state } = await call<GetResponse<EmailState>>('Email/get', { ids, properties: STATE_PROPERTIES });
+    const { list, state } = await call<GetResponse<EmailState>>('Email/get', {
+      accountId,
+      ids,
+      properties: STATE_PROPERTIES,
+    });
     const current = new Map(list.map((email) => [email.id, email]));
     const fresh = changes.flatMap((change) => {
       const email = current.get(change.email.id);
@@ -112,7 +119,7 @@ async function send(changes: Required<EmailChange>[]): Promise<void> {
     });
     try {
       const updated = fresh.filter((change) => !isLeaving(change));
-      await set(updated, fresh.filter(isLeaving), state);
+      await set(accountId, updated, fresh.filter(isLeaving), state);
       return;
     } catch (error) {
       if (!(error instanceof JmapError && error.type === 'stateMismatch')) throw error;
@@ -120,10 +127,15 @@ async function send(changes: Required<EmailChange>[]): Promise<void> {
   }
 }
 
-async function set(updated: Required<EmailChange>[], destroyed: EmailChange[], ifInState?: string): Promise<void> {
+async function set(
+  accountId: Id,
+  updated: Required<EmailChange>[],
+  destroyed: EmailChange[],
+  ifInState?: string,
+): Promise<void> {
   const update = Object.fromEntries(updated.map((change) => [change.email.id, patchOf(change)]));
   const destroy = destroyed.map(({ email }) => email.id);
-  const { notUpdated, notDestroyed } = await call<SetResponse>('Email/set', { update, destroy, ifInState });
+  const { notUpdated, notDestroyed } = await call<SetResponse>('Email/set', { accountId, update, destroy, ifInState });
   // An email that another client has deleted needs no change.
   const error = Object.values({ ...notUpdated, ...notDestroyed }).find(({ type }) => type !== 'notFound');
   if (error) throw new JmapError(error.type, error.description);

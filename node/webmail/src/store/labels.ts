@@ -1,6 +1,7 @@
 // Labels are the keywords that people choose. JMAP cannot list them, so the browser remembers those that it has seen.
 import type { Signal } from '@preact/signals';
-import { accountKey } from '../jmap/session';
+import { accountId, accountKey } from '../jmap/session';
+import type { Id } from '../jmap/types';
 import { storedSignal } from '../storage';
 import { text } from '../text';
 import type { EmailState } from './emails';
@@ -9,10 +10,14 @@ const KNOWN_LABELS_MAX = 200;
 /** Keywords that mail clients set for themselves, without the `$` that says so. */
 const CLIENT_KEYWORDS = /^(junk|nonjunk|notjunk|junkrecorded|forwarded|redirected|old)$/;
 
-let known: Signal<string[]> | undefined;
+const known = new Map<Id, Signal<string[]>>();
 
-export function knownLabels(): Signal<string[]> {
-  return (known ??= storedSignal<string[]>(accountKey('labels'), []));
+/** Without `account`, those of the user's own. */
+export function knownLabels(account = accountId()): Signal<string[]> {
+  const name = account === accountId() ? 'labels' : `labels ${account}`;
+  const labels = known.get(account) ?? storedSignal<string[]>(accountKey(name), []);
+  known.set(account, labels);
+  return labels;
 }
 
 export function labelsOf(emails: EmailState[]): string[] {
@@ -22,15 +27,15 @@ export function labelsOf(emails: EmailState[]): string[] {
     .sort();
 }
 
-export function rememberLabels(labels: string[]): void {
-  const old = knownLabels().peek();
+export function rememberLabels(labels: string[], account?: Id): void {
+  const old = knownLabels(account).peek();
   const added = [...new Set(labels)].filter((label) => !old.includes(label)).slice(0, KNOWN_LABELS_MAX - old.length);
-  if (added.length > 0) knownLabels().value = [...old, ...added].sort();
+  if (added.length > 0) knownLabels(account).value = [...old, ...added].sort();
 }
 
-export function forgetLabel(label: string): void {
-  if (knownLabels().peek().includes(label))
-    knownLabels().value = knownLabels().value.filter((other) => other !== label);
+export function forgetLabel(label: string, account?: Id): void {
+  if (knownLabels(account).peek().includes(label))
+    knownLabels(account).value = knownLabels(account).value.filter((other) => other !== label);
 }
 
 export function labelName(keyword: string): string {

@@ -1,8 +1,8 @@
-// The folders of the account.
+// The folders of one account.
 import { computed, signal } from '@preact/signals';
 import { checked } from '../jmap/errors';
 import { call } from '../jmap/request';
-import { accountKey } from '../jmap/session';
+import { accountId, accountKey } from '../jmap/session';
 import type { GetResponse, Id, Mailbox, Patch, Role, SetResponse } from '../jmap/types';
 import { readStored, writeStored } from '../storage';
 import { text } from '../text';
@@ -18,59 +18,106 @@ export interface Folder {
 
 const ROLES: Role[] = ['inbox', 'drafts', 'sent', 'archive', 'junk', 'trash'];
 
-/** `undefined` until they are loaded. */
-export const mailboxes = signal<ReadonlyMap<Id, Mailbox> | undefined>(undefined);
+export class Mailboxes {
+  /** `undefined` until they are loaded. */
+  readonly byId = signal<ReadonlyMap<Id, Mailbox> | undefined>(undefined);
+  /** Why the last attempt to load them has failed. */
+  readonly error = signal<unknown>(undefined);
+  /** All folders as a tree, in the order in which they are shown. */
+  readonly folders = computed(() => treeOf(this.all));
 
-export const loadMailboxes = coalesced(async () => {
-  const { list } = await call<GetResponse<Mailbox>>('Mailbox/get', { ids: null });
-  mailboxes.value = new Map(list.map((mailbox) => [mailbox.id, mailbox]));
-  writeStored(accountKey('inbox'), mailboxByRole('inbox')?.id);
-});
+  private readonly roles = computed(() => new Map(this.all.map((mailbox) => [mailbox.role, mailbox])));
 
-const byRole = computed(
-  () => new Map([...(mailboxes.value?.values() ?? [])].map((mailbox) => [mailbox.role, mailbox])),
-);
+  constructor(private readonly account: Id) {}
 
-export function mailboxByRole(role: Role): Mailbox | undefined {
-  return byRole.value.get(role);
-}
-
-export function roleOf(id: Id | undefined): Role | undefined {
-  const role = id && mailboxes.value?.get(id)?.role;
-  return ROLES.find((known) => known === role);
-}
-
-/** Known from the last visit, so that the list need not wait for the folders. */
-export function inboxId(): Id | undefined {
-  return mailboxByRole('inbox')?.id ?? (readStored(accountKey('inbox')) as Id | undefined);
-}
-
-/** The folder with this role. If there is none, one with the usual name gets the role, or is created. */
-export async function requireMailbox(role: Role): Promise<Mailbox> {
-  if (!mailboxByRole(role)) await loadMailboxes();
-  if (!mailboxByRole(role)) {
-    const name = text.mail.roles[role];
-    const namesake = folders.value.find(({ path }) => path === name)?.mailbox;
-    await (namesake ? updateMailbox(namesake.id, { role }) : createMailbox({ name, role }));
+  private get isOwn(): boolean {
+    return this.account === accountId();
   }
-  const mailbox = mailboxByRole(role);
-  if (!mailbox) throw new Error(`there is no folder for ${role}`);
-  return mailbox;
+
+  get all(): Mailbox[] {
+    return [...(this.byId.value?.values() ?? [])];
+  }
+
+  readonly load = coalesced(async () => {
+    // A shared account that is down must not look like the loss of the connection.
+    const args = { accountId: this.account, ids: null };
+    const { list } = await call<GetResponse<Mailbox>>('Mailbox/get', args, { retry: this.isOwn }).catch(
+      (error: unknown) => {
+        throw (this.error.value = error);
+      },
+    );
+    this.error.value = undefined;
+    this.byId.value = new Map(list.map((mailbox) => [mailbox.id, { ...mailbox, accountId: this.account }]));
+    if (this.isOwn) writeStored(accountKey('inbox'), this.byRole('inbox')?.id);
+  });
+
+  get(id: Id | null | undefined): Mailbox | undefined {
+    return this.byId.value?.get(id ?? '');
+  }
+
+  byRole(role: Role): Mailbox | undefined {
+    return this.roles.value.get(role);
+  }
+
+  roleOf(id: Id | undefined): Role | undefined {
+    return roleOf(this.get(id));
+  }
+
+  /** The inbox. The user's own is known from the last visit, and a shared account may show only other folders. */
+  get defaultId(): Id | undefined {
+    const inbox = this.byRole('inbox');
+    if (inbox || this.isOwn) return inbox?.id ?? (readStored(accountKey('inbox')) as Id | undefined);
+    return this.folders.value.find(({ mailbox }) => mailbox.myRights.mayReadItems)?.mailbox.id;
+  }
+
+  /** The folder with this role. If there is none, one with the usual name gets the role, or is created. */
+  async require(role: Role): Promise<Mailbox> {
+    if (!this.byRole(role)) await this.load();
+    if (!this.byRole(role)) {
+      const name = text.mail.roles[role];
+      const namesake = this.folders.value.find(({ path }) => path === name)?.mailbox;
+      await (namesake ? this.update(namesake.id, { role }) : this.create({ name, role }));
+    }
+    const mailbox = this.byRole(role);
+    if (!mailbox) throw new Error(`there is no folder for ${role}`);
+    return mailbox;
+  }
+
+  async create(properties: { name: string; parentId?: Id; role?: Role }): Promise<void> {
+    await this.set({ create: { new: { ...properties, isSubscribed: true } } });
+  }
+
+  async update(id: Id, patch: Patch): Promise<void> {
+    await this.set({ update: { [id]: patch } });
+  }
+
+  /** Without `withEmails`, it fails if the folder has any. */
+  async destroy(id: Id, withEmails: boolean): Promise<void> {
+    await this.set({ destroy: [id], onDestroyRemoveEmails: withEmails });
+  }
+
+  private async set(args: Patch): Promise<void> {
+    // A repeated creation would fail on the name that the first one has taken.
+    const retry = !('create' in args);
+    checked(await call<SetResponse>('Mailbox/set', { accountId: this.account, ...args }, { retry }));
+    await this.load();
+  }
+}
+
+export function roleOf(mailbox: Mailbox | undefined): Role | undefined {
+  return ROLES.find((known) => known === mailbox?.role);
 }
 
 export function mailboxName(mailbox: Mailbox): string {
   return mailbox.role === 'inbox' ? text.mail.roles.inbox : mailbox.name;
 }
 
-/** All folders as a tree, in the order in which they are shown. */
-export const folders = computed(() => {
+function treeOf(mailboxes: Mailbox[]): Folder[] {
   const children = new Map<Id | null, Mailbox[]>();
   const collator = new Intl.Collator(undefined, { numeric: true });
   const rank = ({ role }: Mailbox) => (ROLES.includes(role as Role) ? ROLES.indexOf(role as Role) : ROLES.length);
-  const sorted = [...(mailboxes.value?.values() ?? [])].sort(
-    (a, b) => rank(a) - rank(b) || a.sortOrder - b.sortOrder || collator.compare(a.name, b.name),
-  );
-  for (const mailbox of sorted) {
+  mailboxes.sort((a, b) => rank(a) - rank(b) || a.sortOrder - b.sortOrder || collator.compare(a.name, b.name));
+  for (const mailbox of mailboxes) {
     const siblings = children.get(mailbox.parentId) ?? [];
     children.set(mailbox.parentId, siblings);
     siblings.push(mailbox);
@@ -84,23 +131,4 @@ export const folders = computed(() => {
       ];
     });
   return below(null, 0, '');
-});
-
-async function setMailboxes(args: Patch): Promise<void> {
-  // A repeated creation would fail on the name that the first one has taken.
-  checked(await call<SetResponse>('Mailbox/set', args, { retry: !('create' in args) }));
-  await loadMailboxes();
-}
-
-export async function createMailbox(properties: { name: string; parentId?: Id; role?: Role }): Promise<void> {
-  await setMailboxes({ create: { new: { ...properties, isSubscribed: true } } });
-}
-
-export async function updateMailbox(id: Id, patch: Patch): Promise<void> {
-  await setMailboxes({ update: { [id]: patch } });
-}
-
-/** Without `withEmails`, it fails if the folder has any. */
-export async function destroyMailbox(id: Id, withEmails: boolean): Promise<void> {
-  await setMailboxes({ destroy: [id], onDestroyRemoveEmails: withEmails });
 }

@@ -1,5 +1,6 @@
 // How full the account is (RFC 9425).
 import { call } from '../jmap/request';
+import { accountId } from '../jmap/session';
 import type { GetResponse } from '../jmap/types';
 import { useLoad } from '../ui/use-load';
 
@@ -15,5 +16,5 @@ export function useQuota() {
     const share = Math.min(quota.used / Math.max(quota.hardLimit, 1), 1);
     return { ...quota, share, isNearlyFull: share >= NEARLY_FULL_SHARE };
   };
-  return useLoad(load, '', ['Quota']);
+  return useLoad(load, '', ['Quota'], accountId());
 }

@@ -2,8 +2,8 @@
 import { batch, signal } from '@preact/signals';
 import { onChange } from '../jmap/push';
 import type { Id } from '../jmap/types';
+import type { MailAccount } from './accounts';
 import { readPage, type EmailQuery, type Page, type Row } from './email-reads';
-import { keepOnly } from './emails';
 
 /** The first request fills a large screen. */
 const FIRST_ROWS = 24;
@@ -31,9 +31,13 @@ export class ThreadList {
   /** Removals that the server has not confirmed. A response from meanwhile would bring their rows back. */
   private removals: Promise<unknown> | undefined;
   private readonly closing = new AbortController();
-  private readonly unsubscribe = onChange(['Email'], () => this.refresh());
+  private readonly unsubscribe: () => void;
 
-  constructor(readonly query: EmailQuery) {
+  constructor(
+    private readonly account: MailAccount,
+    readonly query: EmailQuery,
+  ) {
+    this.unsubscribe = onChange(['Email'], () => this.refresh(), account.id);
     void this.load();
   }
 
@@ -89,7 +93,7 @@ export class ThreadList {
         const [window, isRefresh] = [this.nextWindow(), this.isStale && this.rows.peek().has(this.shown.start)];
         if (!window || removals !== this.removals) continue;
         this.isStale = false;
-        const page = await readPage(this.query, window, { isRefresh, signal: this.closing.signal });
+        const page = await readPage(this.account, this.query, window, { isRefresh, signal: this.closing.signal });
         if (removals === this.removals) this.accept(page);
       }
     } catch (error) {
@@ -134,6 +138,6 @@ export class ThreadList {
       this.unreadable.value = unreadable;
       this.error.value = undefined;
     });
-    keepOnly(new Set([...[...rows.values()].map((row) => row.threadId), this.openThreadId ?? '']));
+    this.account.emails.keepOnly(new Set([...[...rows.values()].map((row) => row.threadId), this.openThreadId ?? '']));
   }
 }

@@ -11,6 +11,8 @@ export function describeError(error: unknown): string {
   if (error instanceof ConnectionError) return errors.connection;
   const type = error instanceof JmapError ? error.type : undefined;
   if (type === 'overQuota' || type === 'tooLarge' || type === 'notFound' || type === 'signedOut') return errors[type];
+  if (type === 'accountNotFound' || type === 'fromAccountNotFound') return errors.accountNotFound;
+  if (type === 'accountReadOnly') return errors.readOnly;
   if (type === 'signInRequired') return errors.signInRequired;
   return errors.other(error instanceof Error ? error.message : String(error));
 }

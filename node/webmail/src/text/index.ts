@@ -5,5 +5,6 @@ import { contacts } from './en/contacts';
 import { mail } from './en/mail';
 import { message } from './en/message';
 import { settings } from './en/settings';
+import { sharing } from './en/sharing';
 
-export const text = { common, compose, contacts, mail, message, settings };
+export const text = { common, compose, contacts, mail, message, settings, sharing };

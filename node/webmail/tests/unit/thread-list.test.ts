@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MAIL, CORE, openSession } from '../../src/jmap/session';
-import { cachedEmail } from '../../src/store/emails';
+import { mailAccount } from '../../src/store/accounts';
 import { ThreadList } from '../../src/store/thread-list';
 
 const SCREEN_ROWS = 15;
@@ -62,7 +62,8 @@ for (const size of [3, 60, 100_000]) {
     let seed = size;
     const random = (below: number) => (seed = (seed * 48271) % 2147483647) % Math.max(below, 1);
     server.ids = Array.from({ length: size }, (_, index) => `E${size}-${index}`);
-    const list = new ThreadList({ filter: null });
+    const cachedEmail = (id: string) => mailAccount().emails.get(id);
+    const list = new ThreadList(mailAccount(), { filter: null });
     const removed = new Set<string>();
     let start = 0;
     for (let step = 1; step <= 600; step++) {

@@ -1,7 +1,7 @@
 // The tab with the filter rules, and with what the user has to know about other scripts.
 import { Info, Plus, TriangleAlert } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { mailboxes } from '../../store/mailboxes';
+import { mailAccount } from '../../store/accounts';
 import { text } from '../../text';
 import { Button } from '../../ui/button';
 import { confirm } from '../../ui/dialog';
@@ -29,7 +29,7 @@ const messages = text.settings.filters;
 export function FilterSettings() {
   const { value: filters, error, reload } = useLoad(() => loadScripts().then(readFilters), '', ['SieveScript']);
   if (error) return <ErrorState error={error} onRetry={reload} />;
-  if (!filters || !mailboxes.value) return <LoadingState />;
+  if (!filters || !mailAccount().mailboxes.byId.value) return <LoadingState />;
   return (
     <>
       <p>{messages.intro}</p>

@@ -1,7 +1,7 @@
 // The dialog that creates or edits a rule.
 import { useId, useRef, useState } from 'preact/hooks';
 import { keywordOf, knownLabels, labelName, rememberLabels } from '../../store/labels';
-import { folders } from '../../store/mailboxes';
+import { mailAccount } from '../../store/accounts';
 import { text } from '../../text';
 import { UserError } from '../../text/error';
 import { openDialog } from '../../ui/dialog';
@@ -45,7 +45,7 @@ function RuleEditor({ original, close }: { original?: Rule; close: () => void })
     if (!original) return newRule();
     rememberLabels(original.label ? [original.label] : []);
     return {
-      ...withCurrentFolder(original, targetsOf(folders.value)),
+      ...withCurrentFolder(original, targetsOf(mailAccount().mailboxes.folders.value)),
       label: original.label && labelName(original.label),
     };
   });
@@ -140,7 +140,7 @@ function ActionFields({ rule, change }: { rule: Rule; change: (part: Partial<Rul
 }
 
 function FolderSelect({ moveTo, onChange }: { moveTo: Rule['moveTo']; onChange: (moveTo: Rule['moveTo']) => void }) {
-  const targets = targetsOf(folders.value);
+  const targets = targetsOf(mailAccount().mailboxes.folders.value);
   const options: { name: string; value: Rule['moveTo'] }[] = [
     { name: messages.stay, value: undefined },
     { name: messages.trash, value: 'trash' },

@@ -1,7 +1,7 @@
 // The rules in their order. Each change is saved at once.
 import { ArrowDown, ArrowUp, Ellipsis, Pencil, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { folders } from '../../store/mailboxes';
+import { mailAccount } from '../../store/accounts';
 import { text } from '../../text';
 import { Button } from '../../ui/button';
 import { Menu } from '../../ui/menu';
@@ -16,7 +16,7 @@ const messages = text.settings.filters;
 
 export function RuleList({ rules }: { rules: Rule[] }) {
   if (rules.length === 0) return <p class="settings-empty faint">{messages.none}</p>;
-  const targets = targetsOf(folders.value);
+  const targets = targetsOf(mailAccount().mailboxes.folders.value);
   return (
     <ol class="settings-list">
       {rules.map((rule, index) => (

@@ -29,7 +29,7 @@ export function loadScripts(): Promise<Scripts> {
 }
 
 export function loadSource(script: Script): Promise<string> {
-  return downloadText(script.blobId);
+  return downloadText(script);
 }
 
 /** The arguments of a `/set` that stores `source` in `script`, or else in a new script of this name. */

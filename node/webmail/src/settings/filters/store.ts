@@ -2,7 +2,7 @@
 //
 // Invariant: no change of the rules overwrites text that the user has edited, or ends the work of another script.
 import type { Patch } from '../../jmap/types';
-import { folders } from '../../store/mailboxes';
+import { mailAccount } from '../../store/accounts';
 import { text } from '../../text';
 import { UserError } from '../../text/error';
 import { targetsOf, withCurrentFolder } from './folders';
@@ -76,7 +76,7 @@ export function excludeScript(name: string): Promise<void> {
 export function followRenamedFolders(): Promise<void> {
   return changeScripts(async (scripts) => {
     const { own, ownState, ruleSet } = await readFilters(scripts);
-    const targets = targetsOf(folders.peek());
+    const targets = targetsOf(mailAccount().mailboxes.folders.peek());
     const source = writeScript({ ...ruleSet, rules: ruleSet.rules.map((rule) => withCurrentFolder(rule, targets)) });
     return ownState === 'generated' && source !== writeScript(ruleSet)
       ? putScript(own, SCRIPT_NAME, source)

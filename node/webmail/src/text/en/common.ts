@@ -36,6 +36,8 @@ export const common = {
     overQuota: 'Your account is full. Delete some mail, and empty the Trash.',
     tooLarge: 'This is larger than the server accepts.',
     notFound: 'This no longer exists.',
+    accountNotFound: 'This is no longer shared with you.',
+    readOnly: 'You may only read this.',
     signedOut: 'Your sign-in has ended.',
     signInRequired: 'Forwarding to a new address needs a recent sign-in. Sign in again, then try again in this tab.',
     other: (cause: string) => `That did not work: ${cause}`,

@@ -28,6 +28,7 @@ export const contacts = {
   editTitle: 'Edit contact',
   delete: 'Delete contact',
   deleteQuestion: (name: string) => `Delete “${name}” from your contacts, on all your devices?`,
+  deleteSharedQuestion: (name: string) => `Delete “${name}” for all who use this address book?`,
   deleted: 'Contact deleted',
   saved: 'Contact saved',
   copy: 'Add to my contacts',

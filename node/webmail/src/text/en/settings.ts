@@ -10,6 +10,8 @@ export const settings = {
     vacation: 'Vacation reply',
     forwarding: 'Forwarding',
     senders: 'Blocked senders',
+    access: 'Who has access',
+    sharing: 'Delegation',
     deleted: 'Deleted mail',
     storage: 'Storage',
     security: 'Security',

@@ -1,0 +1,108 @@
+// The tab of the settings that shows who has access to the user's folders and books, and what is shared with the user.
+import { BookUser, Folder, Users } from 'lucide-preact';
+import { accountId, CONTACTS, session } from '../jmap/session';
+import { mailAccount, sharedAccounts, type MailAccount } from '../store/accounts';
+import { text } from '../text';
+import { Button, Link } from '../ui/button';
+import { ErrorState, LoadingState } from '../ui/states';
+import { run } from '../ui/toast';
+import { useLoad } from '../ui/use-load';
+import { grantsOf, principalIdsOf, readShared, type Collection, type Grant } from './grants';
+import type { CollectionType } from './presets';
+import { loadPrincipals, nameOf } from './principals';
+import { share } from './share-dialog';
+
+const messages = text.sharing;
+
+interface Entry {
+  collection: Collection;
+  grants: Grant[];
+}
+
+async function loadEntries(): Promise<Entry[]> {
+  const types: CollectionType[] = CONTACTS in session().capabilities ? ['Mailbox', 'AddressBook'] : ['Mailbox'];
+  const lists = await Promise.all(types.map(async (type) => ({ type, all: await readShared(type, accountId()) })));
+  const principals = await loadPrincipals(principalIdsOf(lists.flatMap(({ all }) => all)));
+  const paths = new Map(
+    mailAccount()
+      .mailboxes.folders.peek()
+      .map(({ mailbox, path }) => [mailbox.id, path]),
+  );
+  return lists.flatMap(({ type, all }) =>
+    all
+      .map((shared) => {
+        const name = (type === 'Mailbox' && paths.get(shared.id)) || shared.name;
+        const collection = { type, accountId: accountId(), id: shared.id, name };
+        return { collection, grants: grantsOf(type, shared, principals) };
+      })
+      .filter(({ grants }) => grants.length > 0)
+      .sort((a, b) => a.collection.name.localeCompare(b.collection.name)),
+  );
+}
+
+export function AccessOverview() {
+  const { value: entries, error, reload } = useLoad(loadEntries, '', ['Mailbox', 'AddressBook'], accountId());
+  const accounts = sharedAccounts();
+  if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
+  if (!entries) return <LoadingState />;
+  return (
+    <div class="sharing-overview">
+      <h3>{messages.overview.given}</h3>
+      <p class="faint">{entries.length > 0 ? messages.overview.advice : messages.overview.nothingGiven}</p>
+      {entries.length > 0 && (
+        <ul aria-label={messages.overview.given}>
+          {entries.map((entry) => (
+            <GivenRow key={`${entry.collection.type} ${entry.collection.id}`} entry={entry} />
+          ))}
+        </ul>
+      )}
+      <p>
+        {messages.overview.wholeAccount}{' '}
+        <Link to={{ view: 'settings', tab: 'sharing' }}>{text.settings.tabs.sharing}</Link>
+      </p>
+      <h3>{messages.sharedWithMe}</h3>
+      {accounts.length === 0 ? (
+        <p class="faint">{messages.overview.nothingReceived}</p>
+      ) : (
+        <ul aria-label={messages.sharedWithMe}>
+          {accounts.map((account) => (
+            <ReceivedRow key={account.id} account={account} />
+          ))}
+        </ul>
+      )}
+    </div>
+  );
+}
+
+function GivenRow({ entry: { collection, grants } }: { entry: Entry }) {
+  const Icon = collection.type === 'Mailbox' ? Folder : BookUser;
+  return (
+    <li>
+      <Icon role="img" aria-hidden={false} aria-label={messages.kinds[collection.type]} />
+      <div>
+        <bdi class="sharing-name">{collection.name}</bdi>
+        {grants.map(({ principalId, principal, preset }) => (
+          <p key={principalId} class="faint">
+            <bdi title={principal?.email ?? undefined}>{nameOf(principal)}</bdi>:{' '}
+            {preset ? messages.presets[preset] : messages.custom}
+          </p>
+        ))}
+      </div>
+      <Button aria-label={messages.overview.changeOf(collection.name)} onClick={() => run(share(collection))}>
+        {messages.overview.change}
+      </Button>
+    </li>
+  );
+}
+
+function ReceivedRow({ account: { name, isWhole, maySend } }: { account: MailAccount }) {
+  return (
+    <li>
+      <Users aria-hidden />
+      <div>
+        <bdi class="sharing-name">{name}</bdi>
+        <p class="faint">{messages.overview.received(isWhole, maySend)}</p>
+      </div>
+    </li>
+  );
+}

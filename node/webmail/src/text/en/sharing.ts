@@ -1,0 +1,79 @@
+// Texts of shared mailboxes, of the dialog that shares a folder or an address book, and of the overview.
+import { count } from './plural';
+
+export const sharing = {
+  sharedWithMe: 'Shared with me',
+  createFolderIn: (account: string) => `New folder in ${account}`,
+  folderOf: (folder: string, account: string) => `${folder} of ${account}`,
+  ownFolder: (folder: string) => `your ${folder}`,
+  searchIn: (account: string) => `Search ${account}`,
+  readOnly: 'Read only',
+  notAnswering: 'Not available now.',
+  accessEnded: 'You no longer have access to this mailbox',
+  folderGone: 'This folder was deleted, or is no longer shared with you',
+  mayNotRead: 'You may not read this folder',
+  toOwnInbox: 'Go to your inbox',
+  takeDraft: 'Continue in your Drafts',
+  repliesAsSelf: (account: string) => `You may not send as ${account}, so this goes out under your own address.`,
+  senderLost: (address: string) => `You may no longer send as ${address}. Choose another address under From.`,
+
+  share: 'Share',
+  shareBook: 'Share this address book',
+  isShared: 'shared',
+  title: (name: string) => `Share ${name}`,
+  find: 'Name, address or team',
+  matches: 'Matches',
+  found: (number: number) =>
+    number === 0 ? 'Nobody else matches. Try the whole address.' : count(number, 'match', 'matches'),
+  shareWith: 'Share with ',
+  newAccess: 'Access to give',
+  whoHasAccess: 'Who has access',
+  nobody: 'This is not shared with anybody.',
+  accessOf: (name: string) => `Access of ${name}`,
+  revoke: (name: string) => `End the access of ${name}`,
+  revoked: (name: string) => `${name} no longer has access`,
+  granted: {
+    read: (name: string) => `${name} can now read this`,
+    write: (name: string) => `${name} can now change this`,
+    manage: (name: string) => `${name} can now manage this`,
+  },
+  presets: { read: 'Read', write: 'Write', manage: 'Manage' },
+  custom: 'Custom',
+  meanings: {
+    Mailbox: {
+      read: 'They can read the mail, and change nothing.',
+      write: 'They can also mark, add, move and delete mail, and change or delete the folder.',
+      manage: 'They can change everything, and share the folder with others.',
+    },
+    AddressBook: {
+      read: 'They can read the contacts, and change nothing.',
+      write: 'They can also add, change and delete contacts.',
+      manage: 'They can change everything, and share the book with others.',
+    },
+  },
+  scope: {
+    Mailbox:
+      'New subfolders get the same access; existing ones are shared separately. People with access to the whole account are not listed.',
+    AddressBook: 'People with access to the whole account are not listed.',
+  },
+  done: 'Done',
+  team: 'Team',
+  everyone: 'Everyone',
+  everyoneDetail: 'All who have an account here',
+  shareWithEveryone: 'Share with everyone',
+  everyoneQuestion: (name: string) => `All who have an account here will be able to read ${name}.`,
+  unknown: '(unknown)',
+  kinds: { Mailbox: 'Folder', AddressBook: 'Address book' },
+
+  overview: {
+    given: 'Your folders and address books',
+    advice: 'Others have access to these.',
+    nothingGiven: 'You share none. To share a folder, choose Share in its menu. For an address book, see Contacts.',
+    wholeAccount: 'For those who have access to your whole account, see',
+    change: 'Change',
+    changeOf: (name: string) => `Change who has access to ${name}`,
+    nothingReceived: 'Nobody shares anything with you.',
+    received: (isWhole: boolean, maySend: boolean) =>
+      `${isWhole ? 'The whole account' : 'Single folders or address books'}${maySend ? ', and you may send from its address' : ''}`,
+  },
+};
