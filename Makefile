@@ -300,6 +300,13 @@ migration-campaign.build = deps-test build
 migration-campaign.root = yes
 migration-campaign.run = python3 -B $(CLIENTS)/migration_campaign.py $(DEBUG) $(SEED) $(RUNS)
 
+SCENARIOS += import-rights
+import-rights.help = import random access control lists from Dovecot, and compare everybody's rights
+import-rights.defaults = SEED=1 FOLDERS=60
+import-rights.build = deps-test build
+import-rights.root = yes
+import-rights.run = python3 -B $(CLIENTS)/import_rights.py $(DEBUG) $(SEED) $(FOLDERS)
+
 SCENARIOS += mailman-test
 mailman-test.help = import a list from Mailman 3 and use it in Chromium; SCREENSHOTS=DIR saves pictures
 mailman-test.build = build

@@ -78,9 +78,9 @@ service pop3-login {{
 
 
 class OldServer:
-    """Needs root, and a network namespace of its own for its ports."""
+    """Needs root, and a network namespace of its own for its ports. `settings` precede the configuration."""
 
-    def __init__(self, directory, passwords):
+    def __init__(self, directory, passwords, settings=""):
         self.dir, self.numbers, self.senders = pathlib.Path(directory), itertools.count(), []
         self.defers_mail = False
         self.dovecot = None
@@ -95,7 +95,7 @@ class OldServer:
         subprocess.run(request.split(), cwd=self.dir, check=True, capture_output=True)
         (self.dir / "masters").write_text(f"{MASTER}:{{PLAIN}}{MASTER_PASSWORD}\n")
         (self.dir / "users").write_text("".join(f"{user}:{{PLAIN}}{password}\n" for user, password in passwords.items()))
-        (self.dir / "dovecot.conf").write_text(CONFIGURATION.format(dir=self.dir, **globals()))
+        (self.dir / "dovecot.conf").write_text(settings + CONFIGURATION.format(dir=self.dir, **globals()))
 
     def options(self):
         """The arguments with which the tool reaches it."""

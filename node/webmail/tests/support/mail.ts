@@ -31,9 +31,16 @@ export class Account {
 
   constructor(
     private readonly cluster: Cluster,
-    user: number,
+    private readonly user: number,
+    /** The shared account that the user's calls are for. */
+    private readonly owner?: string,
   ) {
     this.address = `user${user}@demo.test`;
+  }
+
+  /** The account with this address, as this user sees it. */
+  in(owner: string): Account {
+    return new Account(this.cluster, this.user, owner);
   }
 
   /** Delivers by LMTP. */
@@ -57,7 +64,12 @@ export class Account {
         .toString('latin1')
         .replace(/\r?\n/g, '\r\n')
         .replace(/(^|\n)\./g, '$1..');
-      for (const command of ['MAIL FROM:<ann@example.org>', `RCPT TO:<${this.address}>`, 'DATA', `${data}\r\n.`]) {
+      for (const command of [
+        'MAIL FROM:<ann@example.org>',
+        `RCPT TO:<${this.owner ?? this.address}>`,
+        'DATA',
+        `${data}\r\n.`,
+      ]) {
         await exchange(command);
       }
     }
@@ -66,7 +78,11 @@ export class Account {
 
   async call<T>(name: string, args: Record<string, unknown>): Promise<T> {
     this.session ??= JSON.parse(await this.http('/.well-known/jmap')) as Session;
-    const [using, accountId] = [Object.keys(this.session.capabilities), Object.values(this.session.primaryAccounts)[0]];
+    const { accounts, capabilities, primaryAccounts } = this.session;
+    const accountId = this.owner
+      ? Object.keys(accounts).find((id) => accounts[id]?.name === this.owner)
+      : Object.values(primaryAccounts)[0];
+    const using = Object.keys(capabilities);
     const body = await this.http(
       '/jmap/api',
       JSON.stringify({ using, methodCalls: [[name, { accountId, ...args }, '0']] }),

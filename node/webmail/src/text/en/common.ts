@@ -65,6 +65,7 @@ export const common = {
           ['#', 'Delete'],
           ['!', 'Report as Junk'],
           ['m', 'Move to a folder'],
+          ['y', 'Copy, if mail is shared with you'],
           ['l', 'Label'],
           ['s', 'Flag'],
           ['.', 'Mark read or unread'],
