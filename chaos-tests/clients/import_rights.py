@@ -140,7 +140,7 @@ def random_round(demo: Demo, old: OldServer, dice: random.Random, number: int) -
     url, *options = old.options()
     imports: list[tuple[str, str, list[str | Path]]] = [
         (BY_FILES, f"shared/{BY_FILES}/", [old.maildir(BY_FILES), *with_global, "shared/{address}/"]),
-        (BY_IMAP, f"shared/{BY_IMAP}/", [url, *options]),
+        (BY_IMAP, f"shared/{BY_IMAP}/", [url, *options, *with_global, "shared/{address}/"]),
         ("public-files@demo.test", "Public/", [old.maildir("public"), "--public", *with_global, "Public/"]),
     ]
     # GETACL does not show the default of a namespace.

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use admin_api::ImportRights;
-use anyhow::{Context, ensure};
+use anyhow::Context;
 use cluster_config::text;
 use mail_model::{AclGrantee, Address, FolderGrants, ImportedRights};
 use mail_transfer::source::Problem;
@@ -29,7 +28,7 @@ pub(in crate::command) struct RightsOptions {
     /// Leave out the rights that other people had on the folders
     #[arg(long, help_heading = HEADING)]
     no_rights: bool,
-    /// Dovecot's global file of rights, for a source of files
+    /// Dovecot's global file of rights. GETACL does not show what it gives other users in a person's folders, or takes from them
     #[arg(long, value_name = "FILE", requires = "acl_prefix", conflicts_with = "no_rights", help_heading = HEADING)]
     global_acl: Option<PathBuf>,
     /// What other users saw before the folder names, which its patterns match: 'shared/{user}/' or 'Public.'
@@ -49,7 +48,7 @@ pub(in crate::command) struct RightsImport<'i> {
     client: &'i AdminClient,
     sources: &'i Sources<'i>,
     options: &'i RightsOptions,
-    global_acl: Option<Arc<GlobalAcl>>,
+    global_acl: Option<GlobalAcl>,
     old_names: OldNames,
 }
 
@@ -61,14 +60,10 @@ impl<'i> RightsImport<'i> {
         people: &[Person],
     ) -> anyhow::Result<Self> {
         let read = |path: &PathBuf| {
-            ensure!(
-                matches!(sources, Sources::Files(..)),
-                "--global-acl is for files; a server reports those rights itself"
-            );
             let parsed = File::open(path)
                 .and_then(text::read)
                 .and_then(|text| GlobalAcl::parse(&text));
-            parsed.map(Arc::new).with_context(|| format!("read {}", path.display()))
+            parsed.with_context(|| format!("read {}", path.display()))
         };
         let logins = people.iter().filter(|_| !options.public);
         Ok(Self {
@@ -113,17 +108,17 @@ impl<'i> RightsImport<'i> {
 
     async fn import(&self, person: &Person, copy: &CopyOptions) -> Result<ImportedRights, Error> {
         let (mut unmapped, map) = (Report::default(), &copy.map);
+        let prefix = self.options.acl_prefix.as_ref().map(|prefix| person.fill(prefix));
+        let prefix = prefix
+            .transpose()
+            .map_err(|error| Error::Permanent(error.to_string()))?;
+        let global = self.global_acl.as_ref().zip(prefix.as_deref());
         let mut folders = if let Some(mut source) = self.sources.imap(person)? {
-            let folders = read_rights(&mut source, map, &mut unmapped).await?;
+            let folders = read_rights(&mut source, map, global, &mut unmapped).await?;
             source.close().await;
             folders
-        } else if let Some(source) = self.sources.files(person)? {
-            let prefix = self.options.acl_prefix.as_ref().map(|prefix| person.fill(prefix));
-            let prefix = prefix
-                .transpose()
-                .map_err(|error| Error::Permanent(error.to_string()))?;
-            let mut source = source.with_global_acl(self.global_acl.clone().zip(prefix));
-            read_rights(&mut source, map, &mut unmapped).await?
+        } else if let Some(mut source) = self.sources.files(person)? {
+            read_rights(&mut source, map, global, &mut unmapped).await?
         } else {
             Vec::new()
         };

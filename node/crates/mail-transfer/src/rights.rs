@@ -9,6 +9,7 @@
 
 use std::collections::BTreeMap;
 
+use mail_files::GlobalAcl;
 use mail_model::{AclEntry, AclGrantee, AclIdentifier, AclScope, FolderGrants, ImportedRights, NamedGrant, Rights};
 
 use crate::error::Error;
@@ -22,19 +23,21 @@ type Grants = BTreeMap<AclGrantee, Rights>;
 pub const MISSING_RIGHTS: &str = "left behind: ";
 
 /// Reads the grants of each folder that is copied, and records what cannot be mapped. A folder whose list is unknown is left out.
+/// `global` is the global file of Dovecot, with the prefix under which other users saw the folders.
 ///
 /// # Errors
 /// If the source cannot be used.
 pub async fn read_rights(
     source: &mut dyn Source,
     map: &FolderMap,
+    global: Option<(&GlobalAcl, &str)>,
     report: &mut Report,
 ) -> Result<Vec<FolderGrants>, Error> {
     let catalog = source.catalog().await?;
     let mut folders = BTreeMap::<String, Vec<Option<Grants>>>::new();
     let mut findings = Findings::default();
     for folder in name_folders(&catalog.folders, map) {
-        let acl = match source.acl(folder.index).await {
+        let mut acl = match source.acl(folder.index).await {
             Err(Error::UnreadableFolder(cause)) => {
                 findings.add(
                     true,
@@ -45,6 +48,12 @@ pub async fn read_rights(
             }
             acl => acl?,
         };
+        if let Some((acl, (global, prefix))) = acl.as_mut().zip(global) {
+            acl.entries.retain(|entry| entry.scope != AclScope::Global);
+            acl.entries
+                .extend(global.entries(prefix, &catalog.folders[folder.index].name));
+            acl.is_owners_view = false;
+        }
         let grants = acl.map(|acl| grants_of(&acl, folder.name.as_str(), &mut findings));
         folders.entry(folder.name.to_string()).or_default().push(grants);
     }
@@ -135,6 +144,11 @@ fn grants_of(acl: &Acl, folder: &str, findings: &mut Findings) -> Grants {
             }
             continue;
         };
+        if acl.is_owners_view && entry.scope == AclScope::Global {
+            let text = format!("the global rights of {grantee}, which only holdfast import --global-acl can check");
+            findings.add(true, text, folder);
+            continue;
+        }
         let remaining = |applies: fn(&AclGrantee, &AclGrantee) -> bool| {
             let applies = |other: &&AclEntry| self::grantee(other).is_some_and(|other| applies(&other, &grantee));
             let others = entries.iter().filter(applies);
@@ -250,7 +264,7 @@ mod tests {
         let acl = Acl {
             entries: entries.to_vec(),
             is_additive,
-            gap: None,
+            ..Acl::default()
         };
         let grants = grants_of(&acl, "A", &mut findings);
         findings.record_in(&mut report);
@@ -278,6 +292,22 @@ mod tests {
             entry(user("cy"), "lrw"),
         ];
         assert_eq!(shown(&own, false), "lr lrw, missing 0");
+    }
+
+    #[test]
+    fn a_global_entry_that_only_the_owner_sees_gives_no_right() {
+        let global = AclEntry {
+            scope: AclScope::Global,
+            ..entry(user("bob"), "lr")
+        };
+        let acl = Acl {
+            entries: vec![global],
+            is_owners_view: true,
+            ..Acl::default()
+        };
+        let mut findings = Findings::default();
+        assert_eq!(grants_of(&acl, "A", &mut findings), Grants::new());
+        assert_eq!(findings.0.len(), 1);
     }
 
     /// Dovecot's rule: of the matching entries, the positive and the negative ones of the highest rank count.

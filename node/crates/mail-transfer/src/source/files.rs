@@ -3,10 +3,9 @@
 use std::collections::VecDeque;
 use std::io::Read;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use async_trait::async_trait;
-use mail_files::{Folder, FolderReader, GlobalAcl, ReadOptions};
+use mail_files::{Folder, FolderReader, ReadOptions};
 use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 
@@ -20,7 +19,6 @@ use crate::report::listing;
 pub struct FileSource {
     path: PathBuf,
     options: ReadOptions,
-    global_acl: Option<(Arc<GlobalAcl>, String)>,
     folders: Vec<Folder>,
     batch: VecDeque<Item>,
     batches: Option<mpsc::Receiver<VecDeque<Item>>>,
@@ -33,17 +31,10 @@ impl FileSource {
         Self {
             path,
             options,
-            global_acl: None,
             folders: Vec::new(),
             batch: VecDeque::new(),
             batches: None,
         }
-    }
-
-    /// Adds Dovecot's global file of rights, and the prefix under which its patterns match these folders.
-    #[must_use]
-    pub fn with_global_acl(self, global_acl: Option<(Arc<GlobalAcl>, String)>) -> Self {
-        Self { global_acl, ..self }
     }
 }
 
@@ -115,14 +106,9 @@ impl Source for FileSource {
         let folder = self.folders[index].clone();
         let entries = spawn_blocking(move || folder.acl()).await?;
         let entries = entries.map_err(|error| Error::UnreadableFolder(error.to_string()))?;
-        Ok(entries.map(|mut entries| {
-            if let Some((global, prefix)) = &self.global_acl {
-                entries.extend(global.entries(prefix, &self.folders[index].name));
-            }
-            Acl {
-                entries,
-                ..Acl::default()
-            }
+        Ok(entries.map(|entries| Acl {
+            entries,
+            ..Acl::default()
         }))
     }
 }

@@ -224,6 +224,7 @@ async fn read_acl(
     let names = |entry: &AclEntry, wanted: &String| matches!(&entry.identifier, AclIdentifier::User(name) if name.eq_ignore_ascii_case(wanted));
     let mut acl = Acl {
         is_additive: client.adds_up_rights(),
+        is_owners_view: !is_public,
         ..Acl::default()
     };
     // The rights of a master login may be those of the master.

@@ -79,6 +79,8 @@ pub struct Acl {
     pub entries: Vec<AclEntry>,
     /// Whether a user has the rights of all matching entries. Otherwise Dovecot's order of precedence applies.
     pub is_additive: bool,
+    /// Whether its global entries are those for the name under which the owner sees the folder. Other users see it under another.
+    pub is_owners_view: bool,
     /// Which entries could not be read, if any.
     pub gap: Option<String>,
 }

@@ -65,7 +65,7 @@ pub(crate) async fn migrate_rights(
     is_dry_run: bool,
 ) -> Result<ImportedRights, Error> {
     let mut unmapped = Report::default();
-    let folders = read_rights(source, &FolderMap::default(), &mut unmapped).await?;
+    let folders = read_rights(source, &FolderMap::default(), None, &mut unmapped).await?;
     let imported = Box::pin(import_rights(directory, account, &folders, is_dry_run)).await?;
     Ok(mail_transfer::rights_outcome(&folders, unmapped, imported))
 }
