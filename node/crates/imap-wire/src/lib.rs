@@ -2,7 +2,7 @@
 //! threads.
 //!
 //! Also supported: LITERAL+ (RFC 7888), SASL-IR (RFC 4959), IDLE (RFC 2177), UIDPLUS (RFC 4315), NAMESPACE (RFC 2342),
-//! UNSELECT (RFC 3691), MOVE (RFC 6851), ID (RFC 2971), CHILDREN (RFC 3348), SPECIAL-USE (RFC 6154).
+//! UNSELECT (RFC 3691), MOVE (RFC 6851), ID (RFC 2971), CHILDREN (RFC 3348), SPECIAL-USE (RFC 6154), ACL (RFC 4314).
 //! ENABLE (RFC 5161) turns on IMAP4rev2, UTF8=ACCEPT (RFC 6855, RFC 9755), CONDSTORE and QRESYNC (RFC 7162).
 //! `response/capability.rs` has the whole list.
 //!
@@ -15,6 +15,7 @@
 
 pub mod command;
 pub mod limits;
+mod path;
 mod refusal;
 pub mod response;
 mod server;
@@ -23,6 +24,7 @@ mod syntax;
 mod tag;
 
 pub use command::{Append, AppendMessage, AuthResponse, Command, Numbering, Tagged};
+pub use path::{MailboxPath, SHARED_ROOT};
 pub use refusal::{Refusal, RefusalKind, Rejected};
 pub use server::{Event, ImapServer};
 pub use state::SessionState;

@@ -48,6 +48,7 @@ impl Command {
             | Self::Idle
             | Self::Enable(_)
             | Self::Quota(_)
+            | Self::Acl(_)
             | Self::Compress
             | Self::Notify(_)
             | Self::GetMetadata(_)

@@ -1,7 +1,8 @@
 //! APPEND (RFC 3501 6.3.11) and MULTIAPPEND (RFC 3502 6.3.11): parses the arguments that precede each message.
 
-use mail_model::{FlagSet, InternalDate, MailboxName};
+use mail_model::{FlagSet, InternalDate};
 
+use crate::path::MailboxPath;
 use crate::refusal::Parse;
 use crate::syntax::{Cursor, GivenName, LiteralMarker, NameUsage, read_date_time, read_flag_list, read_given_name};
 use crate::tag::Tag;
@@ -15,7 +16,7 @@ pub struct Append {
     /// The tag for the response.
     pub tag: Tag,
     /// The destination mailbox.
-    pub mailbox: MailboxName,
+    pub mailbox: MailboxPath,
     /// The client's spelling of the name, if it differs from the normalized form.
     pub spelling: Option<Box<str>>,
     /// The first message; others may follow it.

@@ -1,8 +1,7 @@
 //! COPY (RFC 3501 6.4.7) and MOVE (RFC 6851), which have the same syntax.
 
-use mail_model::MailboxName;
-
 use super::Numbering;
+use crate::path::MailboxPath;
 use crate::refusal::Parse;
 use crate::syntax::{Cursor, NameUsage, SequenceSet, read_mailbox, read_sequence_set};
 
@@ -14,7 +13,7 @@ pub struct CopyCommand {
     /// The messages to copy or move.
     pub set: SequenceSet,
     /// The destination mailbox.
-    pub mailbox: MailboxName,
+    pub mailbox: MailboxPath,
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<CopyCommand> {

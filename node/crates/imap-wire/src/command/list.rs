@@ -1,6 +1,6 @@
-//! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and the options of LIST (RFC 5258 3, RFC 5819, RFC 6154 2, RFC 9590).
+//! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and the options of LIST (RFC 5258 3, RFC 5819, RFC 6154 2, RFC 8440, RFC 9590).
 //!
-//! The reference is prepended to the pattern. With a single hierarchy, no other interpretation is useful.
+//! The reference is prepended to the pattern. All namespaces form one hierarchy, so no other interpretation is useful.
 
 use mail_model::EntryName;
 
@@ -44,6 +44,8 @@ pub struct ListOptions {
     pub status: Vec<StatusItem>,
     /// Each mailbox gets a METADATA with these entries, if there are any.
     pub metadata: Vec<EntryName>,
+    /// Each mailbox gets a MYRIGHTS.
+    pub my_rights: bool,
 }
 
 pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
@@ -110,8 +112,9 @@ fn read_return(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> 
         "SUBSCRIBED" => options.marks_subscribed = true,
         "STATUS" => options.status = cursor.space().and_then(|()| read_items(cursor))?,
         "METADATA" => options.metadata = cursor.space().and_then(|()| read_names(cursor))?,
+        "MYRIGHTS" => options.my_rights = true,
         "CHILDREN" | "SPECIAL-USE" => {}
-        _ => return Err(start.unexpected("SUBSCRIBED, STATUS, METADATA, CHILDREN or SPECIAL-USE")),
+        _ => return Err(start.unexpected("SUBSCRIBED, STATUS, METADATA, MYRIGHTS, CHILDREN or SPECIAL-USE")),
     }
     Ok(())
 }

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::MailboxName;
-
+use crate::path::MailboxPath;
 use crate::refusal::{Parse, RefusalKind};
 use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
@@ -11,7 +10,7 @@ use crate::syntax::{Cursor, NameUsage, read_mailbox};
 #[derive(Clone, Copy, Debug)]
 pub struct MailboxFacts<'a> {
     /// The name of the mailbox.
-    pub name: &'a MailboxName,
+    pub name: &'a MailboxPath,
     /// Whether mail is delivered to it.
     pub is_inbox: bool,
     /// Whether it is subscribed.
@@ -43,7 +42,7 @@ const COMMON_FILTERS: [(&str, Filter); 6] = [
 
 impl Filter {
     /// Parses a filter and its names. `extra` is the filter that only this command has.
-    pub(super) fn read(cursor: &mut Cursor<'_>, extra: (&'static str, Self)) -> Parse<(Self, Vec<MailboxName>)> {
+    pub(super) fn read(cursor: &mut Cursor<'_>, extra: (&'static str, Self)) -> Parse<(Self, Vec<MailboxPath>)> {
         let mut choices = COMMON_FILTERS.to_vec();
         choices.push(extra);
         let filter = cursor.one_of(&choices)?;
@@ -64,7 +63,7 @@ impl Filter {
 }
 
 /// Parses a mailbox name and adds it to `names`. Skips a string that is not a valid mailbox name.
-fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> {
+fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxPath>) -> Parse<()> {
     match read_mailbox(cursor, NameUsage::Existing) {
         Err(refusal) if refusal.kind == RefusalKind::No => {}
         result => names.push(result?),
@@ -74,17 +73,25 @@ fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> 
 
 /// The filters of a command, other than those for the selected mailbox, each with a value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct MailboxFilters<T>(BTreeMap<(Filter, Option<MailboxName>), T>);
+pub(super) struct MailboxFilters<T>(BTreeMap<(Filter, Option<MailboxPath>), T>);
 
 impl<T: Copy + Default> MailboxFilters<T> {
     /// Adds a filter if it is new, and calls `update` on its value for each name.
-    pub(super) fn add(&mut self, filter: Filter, names: Vec<MailboxName>, update: impl Fn(&mut T)) {
+    pub(super) fn add(&mut self, filter: Filter, names: Vec<MailboxPath>, update: impl Fn(&mut T)) {
         if !filter.has_names() {
             update(self.0.entry((filter, None)).or_default());
         }
         for name in names {
             update(self.0.entry((filter, Some(name))).or_default());
         }
+    }
+
+    /// Whether a filter may cover `level` or a mailbox below it. `level` is in the shared namespace.
+    pub(super) fn may_cover_below(&self, level: &MailboxPath) -> bool {
+        self.0.keys().any(|(filter, name)| match name {
+            Some(name) => !name.is_personal() && (level.owner().zip(name.owner())).is_none_or(|(a, b)| a == b),
+            None => *filter == Filter::Subscribed,
+        })
     }
 
     /// Returns the values of the filters that cover `mailbox`, narrowest first.
@@ -95,7 +102,7 @@ impl<T: Copy + Default> MailboxFilters<T> {
             (Filter::SubtreeOne, 2),
             (Filter::Subtree, usize::MAX),
         ] {
-            let names = std::iter::successors(Some(mailbox.name.clone()), MailboxName::parent).take(levels);
+            let names = std::iter::successors(Some(mailbox.name.clone()), MailboxPath::parent).take(levels);
             values.extend(names.filter_map(|name| self.0.get(&(filter, Some(name))).copied()));
         }
         if mailbox.is_hidden && !mailbox.is_subscribed && values.is_empty() {
@@ -104,7 +111,7 @@ impl<T: Copy + Default> MailboxFilters<T> {
         let classes = [
             mailbox.is_inbox.then_some(Filter::Inboxes),
             mailbox.is_subscribed.then_some(Filter::Subscribed),
-            Some(Filter::Personal),
+            mailbox.name.is_personal().then_some(Filter::Personal),
         ];
         let classes = classes.into_iter().flatten();
         values.extend(classes.filter_map(|filter| self.0.get(&(filter, None)).copied()));

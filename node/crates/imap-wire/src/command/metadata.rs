@@ -7,8 +7,9 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use mail_model::limits::ENTRIES_PER_MAILBOX;
-use mail_model::{EntryName, InvalidEntryName, MailboxName};
+use mail_model::{EntryName, InvalidEntryName};
 
+use crate::path::MailboxPath;
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 use crate::syntax::{Cursor, NameUsage, read_mailbox};
@@ -20,7 +21,7 @@ pub(crate) const SET_VERB: &str = "SETMETADATA";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GetMetadata {
     /// The mailbox, or `None` for server entries.
-    pub mailbox: Option<MailboxName>,
+    pub mailbox: Option<MailboxPath>,
     /// The requested entries.
     pub request: EntryRequest,
 }
@@ -40,7 +41,7 @@ pub struct EntryRequest {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SetMetadata {
     /// The mailbox, or `None` for server entries.
-    pub mailbox: Option<MailboxName>,
+    pub mailbox: Option<MailboxPath>,
     /// At least one entry. `None` removes the entry. If a name is repeated, the last value wins.
     pub entries: BTreeMap<EntryName, Option<Vec<u8>>>,
 }
@@ -85,7 +86,7 @@ pub(super) fn read_set(cursor: &mut Cursor<'_>) -> Parse<SetMetadata> {
 }
 
 /// Parses `mailbox SP`. The empty string denotes the server.
-fn read_owner(cursor: &mut Cursor<'_>) -> Parse<Option<MailboxName>> {
+fn read_owner(cursor: &mut Cursor<'_>) -> Parse<Option<MailboxPath>> {
     let mut lookahead = cursor.clone();
     let mailbox = if lookahead.astring("a mailbox name")?.is_empty() {
         *cursor = lookahead;

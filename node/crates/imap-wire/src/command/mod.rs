@@ -5,6 +5,7 @@
 //!
 //! Must not know: sessions, which mailboxes exist, time.
 
+mod acl;
 pub(crate) mod append;
 mod authenticate;
 mod copy;
@@ -33,8 +34,9 @@ mod window;
 
 use std::collections::BTreeSet;
 
-use mail_model::{MailboxName, SpecialUse};
+use mail_model::SpecialUse;
 
+pub use acl::{AclAction, AclCommand, RightsChange};
 pub use append::{Append, AppendMessage};
 pub(crate) use authenticate::read_auth_line;
 pub use authenticate::{AuthResponse, Authenticate};
@@ -60,6 +62,7 @@ pub use store::{Store, StoreAction};
 pub use thread::Thread;
 pub use window::Window;
 
+use crate::path::MailboxPath;
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::{Cursor, Encoding, GivenName, NameUsage, SequenceSet, read_given_name, read_mailbox};
 use crate::tag::Tag;
@@ -108,9 +111,9 @@ pub enum Command {
     /// RENAME
     Rename(Rename),
     /// SUBSCRIBE
-    Subscribe(MailboxName),
+    Subscribe(MailboxPath),
     /// UNSUBSCRIBE
-    Unsubscribe(MailboxName),
+    Unsubscribe(MailboxPath),
     /// LIST
     List(ListCommand),
     /// LSUB
@@ -151,6 +154,8 @@ pub enum Command {
     Thread(Thread),
     /// GETQUOTA, GETQUOTAROOT, SETQUOTA (RFC 9208)
     Quota(QuotaCommand),
+    /// SETACL, DELETEACL, GETACL, LISTRIGHTS, MYRIGHTS (RFC 4314)
+    Acl(AclCommand),
     /// COMPRESS DEFLATE (RFC 4978)
     Compress,
     /// GETMETADATA (RFC 5464)
@@ -284,6 +289,11 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
                 .map(Command::Quota)
         },
         "SETQUOTA" => |cursor| quota::read_set(cursor).map(Command::Quota),
+        "SETACL" => |cursor| acl::read(cursor, acl::read_set).map(Command::Acl),
+        "DELETEACL" => |cursor| acl::read(cursor, acl::read_delete).map(Command::Acl),
+        "GETACL" => |cursor| acl::read(cursor, |_| Ok(AclAction::Get)).map(Command::Acl),
+        "LISTRIGHTS" => |cursor| acl::read(cursor, acl::read_list_rights).map(Command::Acl),
+        "MYRIGHTS" => |cursor| acl::read(cursor, |_| Ok(AclAction::MyRights)).map(Command::Acl),
         "COMPRESS" => |cursor| cursor.one_of(&[("DEFLATE", ())]).map(|()| Command::Compress),
         "GETMETADATA" => |cursor| metadata::read_get(cursor).map(Command::GetMetadata),
         metadata::SET_VERB => |cursor| metadata::read_set(cursor).map(Command::SetMetadata),
@@ -346,6 +356,7 @@ mod tests {
             "UID FETCH 1 (PREVIEW (LAZY) UID) (CHANGEDSINCE 1 VANISHED PARTIAL -1:-2)",
             "SORT RETURN (MIN PARTIAL 1:2) (REVERSE DATE SIZE) UTF-8 MODSEQ \"/flags/a\" all 1",
             "THREAD REFS UTF-8 ALL",
+            "SETACL a b +lr",
             "ESEARCH IN (selected subtree-one (a b) mailboxes c) RETURN (MIN) CHARSET UTF-8 ALL",
             "NOTIFY SET STATUS (selected (MessageNew (UID) MessageExpunge)) (subtree (a b) NONE)",
             "GETMETADATA (DEPTH 1 MAXSIZE 2) a (/shared /private/b)",

@@ -3,6 +3,7 @@
 use super::Numbering;
 use super::mailbox_filter::{Filter, MailboxFacts, MailboxFilters};
 use super::search::{self, ReturnOptions, Search};
+use crate::path::MailboxPath;
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
@@ -21,6 +22,12 @@ impl MultiSearch {
     #[must_use]
     pub fn covers(&self, mailbox: MailboxFacts<'_>) -> bool {
         !self.sources.covering(mailbox).is_empty()
+    }
+
+    /// Whether a source option may cover mailboxes below `level`, which is the shared root or the level of an owner.
+    #[must_use]
+    pub fn may_cover_below(&self, level: &MailboxPath) -> bool {
+        self.sources.may_cover_below(level)
     }
 }
 

@@ -1,9 +1,8 @@
 //! NOTIFY (RFC 5465 3.1, 5, 6): the events that a client subscribes to, and for which mailboxes.
 
-use mail_model::MailboxName;
-
 use super::fetch::{self, FetchItem};
 use super::mailbox_filter::{Filter, MailboxFacts, MailboxFilters};
+use crate::path::MailboxPath;
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
@@ -78,6 +77,12 @@ impl Notify {
         events
     }
 
+    /// Whether an event group may cover mailboxes below `level`, which is the shared root or the level of an owner.
+    #[must_use]
+    pub fn may_cover_below(&self, level: &MailboxPath) -> bool {
+        self.groups.may_cover_below(level)
+    }
+
     /// Whether the client asks for metadata changes.
     #[must_use]
     pub fn wants_metadata(&self) -> bool {
@@ -147,7 +152,7 @@ fn read_group(cursor: &mut Cursor<'_>, notify: &mut Notify) -> Parse<Filter> {
     Ok(filter)
 }
 
-fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, parsed: ParsedGroup) -> Parse<()> {
+fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxPath>, parsed: ParsedGroup) -> Parse<()> {
     let ParsedGroup { events, items, .. } = parsed;
     if events.messages != parsed.expunges || (events.flags && !events.messages) {
         return Err(Refusal::bad(

@@ -1,7 +1,6 @@
 //! GETQUOTA, GETQUOTAROOT and SETQUOTA (RFC 9208 4.1).
 
-use mail_model::MailboxName;
-
+use crate::path::MailboxPath;
 use crate::refusal::Parse;
 use crate::syntax::Cursor;
 
@@ -11,7 +10,7 @@ pub enum QuotaCommand {
     /// GETQUOTA, with the name of a root.
     Get(String),
     /// GETQUOTAROOT
-    GetRoot(MailboxName),
+    GetRoot(MailboxPath),
     /// SETQUOTA. Clients may not set quotas, so the arguments are discarded.
     Set,
 }

@@ -1,7 +1,6 @@
 //! STATUS (RFC 3501 6.3.10).
 
-use mail_model::MailboxName;
-
+use crate::path::MailboxPath;
 use crate::refusal::Parse;
 use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
@@ -9,7 +8,7 @@ use crate::syntax::{Cursor, NameUsage, read_mailbox};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StatusCommand {
     /// The mailbox to report on.
-    pub mailbox: MailboxName,
+    pub mailbox: MailboxPath,
     /// The requested items: at least one, without duplicates.
     pub items: Vec<StatusItem>,
 }
@@ -107,7 +106,7 @@ mod tests {
         let Ok(Command::Status(status)) = read_for_test("STATUS inbox (UNSEEN messages UNSEEN)") else {
             panic!()
         };
-        assert!(status.mailbox.is_inbox());
+        assert_eq!(status.mailbox.as_str(), "INBOX");
         assert_eq!(status.items, [StatusItem::Unseen, StatusItem::Messages]);
     }
 

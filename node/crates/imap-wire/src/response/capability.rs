@@ -23,6 +23,8 @@ pub struct Capabilities {
     pub condstore: bool,
     /// Whether the account has METADATA.
     pub metadata: bool,
+    /// Whether the account can share mailboxes: ACL and LIST-MYRIGHTS.
+    pub sharing: bool,
     /// The maximum message size for APPEND.
     pub append_limit: AppendLimit,
 }
@@ -50,6 +52,9 @@ pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) 
         }
         if capabilities.metadata {
             out.put_slice(b" METADATA LIST-METADATA");
+        }
+        if capabilities.sharing {
+            out.put_slice(b" ACL RIGHTS=texk LIST-MYRIGHTS");
         }
         return;
     }
@@ -104,6 +109,7 @@ mod tests {
                 create_special_use: false,
                 condstore: false,
                 metadata: false,
+                sharing: false,
                 append_limit: AppendLimit(1),
             };
             output_of(|out| write_capability(out, &capabilities))

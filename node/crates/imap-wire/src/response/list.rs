@@ -1,10 +1,11 @@
 //! LIST and LSUB (RFC 3501 7.2.2, 7.2.3; CHILDREN, RFC 3348; SPECIAL-USE, RFC 6154).
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::{MailboxName, SEPARATOR, SpecialUse};
+use mail_model::{SEPARATOR, SpecialUse};
 
 use super::put;
 use super::string::{put_name, write_mailbox};
+use crate::path::MailboxPath;
 use crate::syntax::Encoding;
 
 /// An attribute of a name.
@@ -47,7 +48,7 @@ impl ListAttribute {
 }
 
 /// Appends a LIST.
-pub fn write_list(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxName, encoding: Encoding) {
+pub fn write_list(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxPath, encoding: Encoding) {
     write_list_with_old_name(out, attributes, name, None, encoding);
 }
 
@@ -55,7 +56,7 @@ pub fn write_list(out: &mut BytesMut, attributes: &[ListAttribute], name: &Mailb
 pub fn write_list_with_childinfo(
     out: &mut BytesMut,
     attributes: &[ListAttribute],
-    name: &MailboxName,
+    name: &MailboxPath,
     encoding: Encoding,
 ) {
     put_head(out, "LIST", attributes);
@@ -67,7 +68,7 @@ pub fn write_list_with_childinfo(
 pub fn write_list_with_old_name(
     out: &mut BytesMut,
     attributes: &[ListAttribute],
-    name: &MailboxName,
+    name: &MailboxPath,
     old_name: Option<&str>,
     encoding: Encoding,
 ) {
@@ -82,7 +83,7 @@ pub fn write_list_with_old_name(
 }
 
 /// Appends an LSUB.
-pub fn write_lsub(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxName, encoding: Encoding) {
+pub fn write_lsub(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxPath, encoding: Encoding) {
     put_head(out, "LSUB", attributes);
     write_mailbox(out, name, encoding);
     out.put_slice(b"\r\n");
@@ -112,7 +113,7 @@ mod tests {
 
     #[test]
     fn names_are_listed_with_their_attributes() {
-        let name = MailboxName::new("Sent").unwrap();
+        let name = MailboxPath::new("Sent").unwrap();
         let attributes = [
             ListAttribute::HasNoChildren,
             ListAttribute::SpecialUse(SpecialUse::Sent),
@@ -126,7 +127,7 @@ mod tests {
             "* LSUB (\\Noselect) \"/\" Sent\r\n"
         );
         assert_eq!(
-            output_of(|out| write_list(out, &[], &MailboxName::inbox(), Encoding::Ascii)),
+            output_of(|out| write_list(out, &[], &MailboxPath::new("INBOX").unwrap(), Encoding::Ascii)),
             "* LIST () \"/\" INBOX\r\n"
         );
         assert_eq!(

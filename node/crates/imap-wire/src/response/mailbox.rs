@@ -3,12 +3,13 @@
 use std::ops::RangeInclusive;
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::{FlagSet, MailboxName, SeqNum};
+use mail_model::{FlagSet, SeqNum};
 
 use super::string::write_mailbox;
 use super::{MailboxObjectId, put, put_flag_list, put_ranges};
 use crate::command::StatusItem;
 use crate::limits::VANISHED_RANGES_MAX;
+use crate::path::MailboxPath;
 use crate::syntax::Encoding;
 
 /// Appends FLAGS: the flags that messages of the mailbox can have.
@@ -57,7 +58,7 @@ pub enum StatusValue {
 }
 
 /// Appends STATUS with its items and their values.
-pub fn write_status(out: &mut BytesMut, name: &MailboxName, items: &[(StatusItem, StatusValue)], encoding: Encoding) {
+pub fn write_status(out: &mut BytesMut, name: &MailboxPath, items: &[(StatusItem, StatusValue)], encoding: Encoding) {
     out.put_slice(b"* STATUS ");
     write_mailbox(out, name, encoding);
     out.put_slice(b" (");
@@ -81,7 +82,7 @@ mod tests {
 
     #[test]
     fn mailbox_responses_have_the_expected_syntax() {
-        let name = MailboxName::new("a b").unwrap();
+        let name = MailboxPath::new("a b").unwrap();
         let items = [(StatusItem::Messages, 231), (StatusItem::UidNext, 44_292)]
             .map(|(item, number)| (item, StatusValue::Number(number)));
         let cases = [

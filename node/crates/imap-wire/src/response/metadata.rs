@@ -1,16 +1,17 @@
 //! METADATA (RFC 5464 4.4). A mailbox of `None` means server entries.
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::{EntryName, MailboxName};
+use mail_model::EntryName;
 
 use super::put;
 use super::string::{put_name, write_astring, write_nstring};
+use crate::path::MailboxPath;
 use crate::syntax::Encoding;
 
 /// Appends entries with their values; nothing if there is no entry.
 pub fn write_metadata(
     out: &mut BytesMut,
-    mailbox: Option<&MailboxName>,
+    mailbox: Option<&MailboxPath>,
     entries: &[(&EntryName, Option<Vec<u8>>)],
     encoding: Encoding,
 ) {
@@ -36,7 +37,7 @@ pub fn write_metadata(
 /// Appends the names of entries that have changed, at least one.
 pub fn write_changed_entries(
     out: &mut BytesMut,
-    mailbox: Option<&MailboxName>,
+    mailbox: Option<&MailboxPath>,
     names: &[EntryName],
     encoding: Encoding,
 ) {
@@ -48,7 +49,7 @@ pub fn write_changed_entries(
     out.put_slice(b"\r\n");
 }
 
-fn put_head(out: &mut BytesMut, mailbox: Option<&MailboxName>, encoding: Encoding) {
+fn put_head(out: &mut BytesMut, mailbox: Option<&MailboxPath>, encoding: Encoding) {
     out.put_slice(b"* METADATA ");
-    put_name(out, mailbox.map_or("", MailboxName::as_str), encoding);
+    put_name(out, mailbox.map_or("", MailboxPath::as_str), encoding);
 }

@@ -7,6 +7,7 @@
 //!
 //! Must not know: what the reply means for the session, and when it may be sent.
 
+mod acl;
 mod capability;
 mod code;
 mod fetch;
@@ -25,6 +26,7 @@ use std::ops::RangeInclusive;
 
 use bytes::{BufMut as _, BytesMut};
 
+pub use acl::{write_acl, write_list_rights, write_my_rights};
 pub use capability::{Capabilities, write_capability, write_enabled};
 pub use code::{Code, write_uid_set};
 pub use fetch::FetchReply;
@@ -36,7 +38,7 @@ pub use mail_model::MailboxObjectId;
 pub use mailbox::{StatusValue, write_exists, write_expunge, write_flags, write_recent, write_status, write_vanished};
 pub use metadata::{write_changed_entries, write_metadata};
 pub use namespace::write_namespace;
-pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};
+pub use quota::{Storage, write_quota, write_quota_root};
 pub use search::MailboxCorrelator;
 pub use search::SearchResults;
 pub use search::write_esearch;

@@ -1,11 +1,12 @@
 //! SEARCH (RFC 3501 7.2.5), ESEARCH (RFC 4731 3.1, RFC 7377 2.1, RFC 9394 3.1), SORT and THREAD (RFC 5256 4).
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::{MailboxName, ModSeq, ThreadToken, UidValidity};
+use mail_model::{ModSeq, ThreadToken, UidValidity};
 
 use super::string::{write_mailbox, write_string};
 use super::{put, put_number, put_set};
 use crate::command::{Numbering, ReturnOptions};
+use crate::path::MailboxPath;
 use crate::syntax::Encoding;
 use crate::tag::Tag;
 
@@ -22,7 +23,7 @@ pub struct SearchResults<'a> {
 #[derive(Clone, Copy, Debug)]
 pub struct MailboxCorrelator<'a> {
     /// MAILBOX
-    pub name: &'a MailboxName,
+    pub name: &'a MailboxPath,
     /// How the client expects the name.
     pub encoding: Encoding,
     /// UIDVALIDITY

@@ -1,10 +1,10 @@
 //! Strings in replies: quoted where possible, otherwise literals (RFC 3501 4.3).
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::MailboxName;
 
 use super::put;
 use crate::limits::QUOTED_BYTES_MAX;
+use crate::path::MailboxPath;
 use crate::syntax::{Encoding, encode_mutf7, is_astring_char};
 
 /// Appends `string`. NUL, which no string can carry, is dropped.
@@ -48,7 +48,7 @@ pub fn write_astring(out: &mut BytesMut, octets: &[u8]) {
 }
 
 /// Appends `mailbox`.
-pub fn write_mailbox(out: &mut BytesMut, name: &MailboxName, encoding: Encoding) {
+pub fn write_mailbox(out: &mut BytesMut, name: &MailboxPath, encoding: Encoding) {
     put_name(out, name.as_str(), encoding);
 }
 
@@ -86,7 +86,7 @@ mod tests {
 
     #[test]
     fn a_mailbox_is_written_in_modified_utf7() {
-        let name = MailboxName::new("Entw\u{fc}rfe & mehr").unwrap();
+        let name = MailboxPath::new("Entw\u{fc}rfe & mehr").unwrap();
         assert_eq!(
             output_of(|out| write_mailbox(out, &name, Encoding::Ascii)),
             "\"Entw&APw-rfe &- mehr\""
@@ -108,7 +108,7 @@ mod tests {
 
         #[test]
         fn mailbox_names_read_back(text in "\\PC{1,40}") {
-            if let Ok(name) = MailboxName::new(&text) {
+            if let Ok(name) = MailboxPath::new(&text) {
                 let mut out = BytesMut::new();
                 write_mailbox(&mut out, &name, Encoding::Ascii);
                 prop_assert_eq!(read_mailbox(&mut Cursor::new(&out), NameUsage::New), Ok(name));

@@ -99,23 +99,35 @@ impl ListPattern {
         text.chars().all(|letter| pattern_chars.next() == Some(&letter))
     }
 
+    /// Whether a name below `level` can match. If not, those names need not be read.
+    #[must_use]
+    pub fn may_match_below(&self, level: &str) -> bool {
+        let active = self.positions_after(level.chars().chain([SEPARATOR]), false);
+        (0..self.text.len()).any(|position| active.has(position))
+    }
+
     /// Whether all of `name` matches. INBOX as the first component matches case-insensitively.
     #[must_use]
     pub fn matches(&self, name: &str) -> bool {
         let is_inbox = name
             .strip_prefix(INBOX)
             .is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR));
+        self.positions_after(name.chars(), is_inbox).has(self.text.len())
+    }
+
+    /// The positions of the pattern that are reachable after `text`.
+    fn positions_after(&self, text: impl Iterator<Item = char>, is_inbox: bool) -> BitSet {
         let mut active = BitSet::with_len(self.text.len() + 1);
         active.set(0);
         self.skip_wildcards(&mut active);
-        for (index, c) in name.chars().enumerate() {
+        for (index, c) in text.enumerate() {
             let ignore_case = is_inbox && index < INBOX.len();
             active = self.step(&active, c, ignore_case);
             if active.is_empty() {
-                return false;
+                break;
             }
         }
-        active.has(self.text.len())
+        active
     }
 
     fn step(&self, active: &BitSet, c: char, ignore_case: bool) -> BitSet {
@@ -170,6 +182,13 @@ mod tests {
     fn inbox_matches_case_insensitively_only_as_first_component() {
         assert!(matches("inbox", "INBOX") && matches("iNb%", "INBOX") && matches("inbox/%", "INBOX/a"));
         assert!(!matches("a/inbox", "a/INBOX") && !matches("inboxes", "INBOXES") && !matches("inbox/A", "INBOX/a"));
+    }
+
+    #[test]
+    fn only_some_patterns_reach_below_a_level() {
+        let reaches = |pattern| ListPattern::new(pattern).unwrap().may_match_below("#a");
+        assert!(["*", "%/%", "#a/b", "*b"].into_iter().all(reaches));
+        assert!(!["%", "#a", "#a/", "INBOX/*", "#b/*"].into_iter().any(reaches));
     }
 
     #[test]

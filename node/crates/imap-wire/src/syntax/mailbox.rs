@@ -1,9 +1,10 @@
 //! Mailbox names as arguments (RFC 3501 5.1, DESIGN M6).
 
-use mail_model::{InvalidName, MailboxName, SEPARATOR};
+use mail_model::{InvalidName, SEPARATOR};
 
 use super::cursor::Cursor;
 use super::mutf7::decode_mutf7;
+use crate::path::MailboxPath;
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 
@@ -39,14 +40,14 @@ pub(crate) enum NameUsage {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GivenName {
     /// The normalized name.
-    pub name: MailboxName,
+    pub name: MailboxPath,
     /// The client's text, if it differs from the normalized name; used for OLDNAME (RFC 9051 6.3.9.7). The text has no control
     /// characters.
     pub spelling: Option<Box<str>>,
 }
 
 /// `mailbox`
-pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, usage: NameUsage) -> Parse<MailboxName> {
+pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, usage: NameUsage) -> Parse<MailboxPath> {
     read_given_name(cursor, usage).map(|given| given.name)
 }
 
@@ -61,7 +62,7 @@ pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, usage: NameUsage) -> Pars
         .encoding
         .decode(&wire)
         .map_err(|error| Refusal::no(code.clone(), error))?;
-    let name = MailboxName::new(&text).map_err(|error: InvalidName| Refusal::no(code, error.to_string()))?;
+    let name = MailboxPath::new(&text).map_err(|error: InvalidName| Refusal::no(code, error.to_string()))?;
     let is_normal = text.strip_suffix(SEPARATOR).unwrap_or(&text) == name.as_str();
     let spelling = (!is_normal).then(|| text.into());
     Ok(GivenName { name, spelling })

@@ -9,6 +9,7 @@ mod flags;
 mod list_pattern;
 mod mailbox;
 mod mutf7;
+mod rights;
 mod sequence_set;
 
 pub(crate) use cursor::{Cursor, LiteralMarker, literal_marker};
@@ -18,6 +19,7 @@ pub use list_pattern::ListPattern;
 pub use mailbox::{Encoding, GivenName};
 pub(crate) use mailbox::{NameUsage, read_given_name, read_mailbox};
 pub use mutf7::{InvalidMutf7, decode_mutf7, encode_mutf7};
+pub(crate) use rights::{read_rights, rights_letters};
 pub use sequence_set::SequenceSet;
 pub(crate) use sequence_set::{read_numbers, read_sequence_set};
 

@@ -6,10 +6,11 @@ use imap_wire::command::{
 };
 use imap_wire::limits::AppendLimit;
 use imap_wire::response::{self, Capabilities, Code, FetchReply, ListAttribute, SearchResults, Status, StatusValue};
-use imap_wire::{AppendMessage, Command, Event, ImapServer, Numbering, SequenceSet, SessionState, Tag, Tagged};
+use imap_wire::{
+    AppendMessage, Command, Event, ImapServer, MailboxPath, Numbering, SequenceSet, SessionState, Tag, Tagged,
+};
 use mail_model::{
-    FlagSet, InternalDate, LoginExchange, LoginStep, MailboxName, SeqNum, SpecialUse, SystemFlags, Uid, UidValidity,
-    read_plain,
+    FlagSet, InternalDate, LoginExchange, LoginStep, SeqNum, SpecialUse, SystemFlags, Uid, UidValidity, read_plain,
 };
 
 const HEADER: &str = "Subject: x\r\n\r\n";
@@ -197,6 +198,7 @@ impl Session {
                     create_special_use: false,
                     condstore: false,
                     metadata: false,
+                    sharing: false,
                     append_limit: AppendLimit(APPEND_MAX),
                 };
                 response::write_capability(&mut self.out, &capabilities);
@@ -216,7 +218,7 @@ impl Session {
             Command::Fetch(fetch) => self.on_fetch(&fetch),
             Command::Store(store) => self.on_store(&store),
             Command::Enable(enable) => response::write_enabled(&mut self.out, enable),
-            Command::Namespace => response::write_namespace(&mut self.out),
+            Command::Namespace => response::write_namespace(&mut self.out, false),
             Command::Id(pairs) => response::write_id(&mut self.out, &[("fields", &pairs.0.len().to_string())]),
             Command::Expunge => response::write_expunge(&mut self.out, SeqNum::MIN),
             Command::UidExpunge(set) => {
@@ -293,7 +295,7 @@ impl Session {
     fn on_list(
         &mut self,
         target: &ListTarget,
-        write: fn(&mut BytesMut, &[ListAttribute], &MailboxName, imap_wire::Encoding),
+        write: fn(&mut BytesMut, &[ListAttribute], &MailboxPath, imap_wire::Encoding),
     ) {
         let ListTarget::Matching(patterns) = target else {
             return response::write_separator(&mut self.out, "LIST");
@@ -309,7 +311,7 @@ impl Session {
             write(
                 &mut self.out,
                 &attributes,
-                &MailboxName::new(name).unwrap(),
+                &MailboxPath::new(name).unwrap(),
                 self.machine.encoding(),
             );
         }
