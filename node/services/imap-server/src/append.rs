@@ -2,16 +2,14 @@
 //! the mail store as they arrive.
 //!
 //! Invariants
-//! - A missing mailbox or a full quota is rejected before the client sends the message.
+//! - A missing mailbox, a missing right or a full quota is rejected before the client sends the message.
 //! - The command is atomic: all messages are in the mailbox when OK is sent, or none is.
 //! - A message has a deadline and a minimum rate. The messages after the first share one deadline.
 //! - A failure during a message is reported at its end, because the client cannot be interrupted. The remaining bytes are
 //!   discarded.
 
 use imap_wire::response::Code;
-use imap_wire::{Append, AppendMessage, Tag};
-use mail_model::MailboxName;
-use mailstore::Rejection;
+use imap_wire::{Append, AppendMessage, MailboxPath, Tag};
 use mailstore::front::Freshness;
 use mailstore::record::Amount;
 use net::budget::Client;
@@ -31,7 +29,7 @@ impl Session {
             spelling,
             message,
         } = append;
-        let mut outcome = self.prepare_append(mailbox.clone(), message).await;
+        let mut outcome = self.prepare_append(&mailbox, message).await;
         if let Ok(append_state) = &mut outcome {
             append_state.spelling = spelling.map(|spelling| (mailbox, spelling));
         }
@@ -71,15 +69,11 @@ impl Session {
 
     async fn prepare_append(
         &mut self,
-        mailbox: MailboxName,
+        path: &MailboxPath,
         message: AppendMessage,
     ) -> Result<Box<AppendState>, Failure> {
-        let account = self.account()?.clone();
-        let mailbox = account.mailbox(mailbox, Freshness::Latest).await;
-        let info = mailbox.map_err(Failure::from_target_error)?.info;
-        if info.no_select {
-            return Err(Failure::from_target_error(Rejection::NotSelectable.into()));
-        }
+        let target = self.find_target(path).await?;
+        let (account, info) = (&target.account, &target.info);
         let quota = account.quota(Freshness::Seen).await?;
         let announced = Amount {
             messages: 1,
@@ -92,14 +86,13 @@ impl Session {
             .mail
             .budgets
             .uploads
-            .begin(Client::Account(account.id()), APPEND_TIMEOUT);
+            .begin(Client::Account(account.own_account().id()), APPEND_TIMEOUT);
         let upload = upload.map_err(|limit| self.limit_failure(limit, UPLOAD_BUDGET_EXHAUSTED))?;
         Ok(Box::new(AppendState {
             zone: self.context.mail.zone.clone(),
-            mailbox: info.id,
+            target,
             spelling: None,
             quota,
-            initial_message_count: info.messages,
             announced,
             current: CurrentMessage::new(&appending, message, &self.context.mail.zone),
             pending_append: appending,
@@ -135,7 +128,7 @@ impl Session {
     pub(super) async fn append_end(&mut self) -> CommandResult {
         match std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
             InProgress::Append(mut append_state) => {
-                let (mailbox, spelling) = (append_state.mailbox, append_state.spelling.take());
+                let (mailbox, spelling) = (append_state.target.key(), append_state.spelling.take());
                 let view = self.selected.as_mut().map(|selected| &mut selected.view);
                 let outcome = append_state.finish(view).await;
                 if let Some(selected) = &mut self.selected {

@@ -22,6 +22,7 @@ impl Session {
             create_special_use: self.account().is_ok_and(mailstore::Account::supports_account_rules),
             condstore: self.offers_condstore(),
             metadata: self.offers_metadata(),
+            sharing: self.offers_sharing(),
             append_limit: AppendLimit(self.context.session.settings.message_bytes_max),
         }
     }

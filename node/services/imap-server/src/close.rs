@@ -1,5 +1,6 @@
 //! CLOSE (RFC 3501, section 6.4.2), which expunges silently, and UNSELECT (RFC 3691), which does not expunge.
 
+use mailstore::Rejection;
 use mailstore::front::{Expunges, Freshness};
 
 use super::error::Failure;
@@ -15,7 +16,10 @@ impl Session {
             let updates = selected.sync(Freshness::Latest, Expunges::HoldBack).await?;
             let view = &selected.view;
             let uids = deleted_uids(selected, None);
-            if let Err(error) = view.account().expunge(view.mailbox(), &uids).await {
+            // A client without the right to expunge closes the mailbox all the same (RFC 4314, section 4).
+            if let Err(error) = view.account().expunge(view.mailbox(), &uids).await
+                && error.rejection() != Some(Rejection::Forbidden)
+            {
                 selected
                     .send(&mut self.channel, &updates, UpdateMode::NO_EXPUNGES)
                     .await?;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use cluster_directory::Directory;
 use mail_session::SessionContext;
-use mailbox::MailLayer;
+use mailbox::{Access, MailLayer};
 use mailstore::Mailstore;
 
 /// The configuration and services that IMAP sessions use.
@@ -17,4 +17,11 @@ pub struct ImapContext {
     pub directory: Directory,
     /// Searches, sorts, copies and moves messages.
     pub mail: MailLayer,
+}
+
+impl ImapContext {
+    /// Opens accounts for the person who has logged in.
+    pub(crate) fn access(&self) -> Access {
+        Access::new(self.store.clone(), self.directory.clone())
+    }
 }

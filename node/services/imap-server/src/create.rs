@@ -13,19 +13,19 @@ use super::session::Session;
 impl Session {
     pub(super) async fn create(
         &mut self,
-        GivenName { name, spelling }: GivenName,
+        GivenName { name: path, spelling }: GivenName,
         uses: BTreeSet<SpecialUse>,
     ) -> CommandResult {
-        let account = self.account()?;
+        let (account, name) = self.resolve_new(&path).await?;
         let id = if uses.is_empty() {
-            account.create(name.clone()).await?
+            account.create(name).await?
         } else if account.supports_account_rules() {
-            account.create_with_uses(name.clone(), uses).await?
+            account.create_with_uses(name, uses).await?
         } else {
             return Err(Failure::no(Code::UseAttr, "this needs an upgrade of the server"));
         };
         let id = MailboxObjectId(account.id(), id);
-        self.report_normalized_name(&name, spelling.as_deref()).await;
+        self.report_normalized_name(&path, spelling.as_deref()).await;
         Ok(Done::with_code(DoneCode::MailboxId(id), "created"))
     }
 }

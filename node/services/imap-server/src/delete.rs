@@ -3,25 +3,24 @@
 use imap_wire::GivenName;
 use mailstore::front::Freshness;
 
+use super::handle::MailboxKey;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn delete(&mut self, GivenName { name, spelling }: GivenName) -> CommandResult {
-        let account = self.account()?;
-        let is_selected = match &self.selected {
+    pub(super) async fn delete(&mut self, GivenName { name: path, spelling }: GivenName) -> CommandResult {
+        let (account, name) = self.resolve(&path).await?;
+        let mut is_selected = false;
+        if self.selected.is_some() {
             // Compare by id, because another session may have renamed the mailbox.
-            Some(selected) => {
-                let target = account.mailbox(name.clone(), Freshness::Latest).await?;
-                target.info.id == selected.view.mailbox()
-            }
-            None => false,
-        };
-        account.delete(name.clone()).await?;
+            let target = account.find_mailbox(name.clone(), Freshness::Latest).await?;
+            is_selected = self.is_selected(MailboxKey::new(&account, target.info.id));
+        }
+        account.delete(name).await?;
         if is_selected {
             self.deselect();
         }
-        self.report_normalized_name(&name, spelling.as_deref()).await;
+        self.report_normalized_name(&path, spelling.as_deref()).await;
         Ok(Done::new("deleted"))
     }
 }

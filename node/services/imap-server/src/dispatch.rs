@@ -21,7 +21,6 @@ use super::limits::READ_BYTES_IDLE;
 use super::outcome::{CommandResult, Done};
 use super::selected::{ChangeTracking, UpdateMode};
 use super::session::{InProgress, Session};
-use super::subscription::NotifyState;
 
 /// The reason why a session woke up.
 enum WakeReason {
@@ -106,7 +105,10 @@ impl Session {
             bytes_max = READ_BYTES_IDLE;
         }
         let wake = self.wake_condition();
-        let watch = self.notify_state.as_deref_mut().and_then(NotifyState::watch);
+        let watch = self
+            .notify_state
+            .as_mut()
+            .and_then(|state| state.watches.as_deref_mut());
         let selected = self.selected.as_deref_mut();
         let keep_alive = async {
             match keep_alive_at {
@@ -204,6 +206,12 @@ impl Session {
     /// Runs a command. Returns `None` if its reply is sent after a later event.
     async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
         self.enable_tracking_for(&command)?;
+        // These can be answered from the view and the index, without a request that the store would refuse.
+        if (matches!(command, Command::Fetch(_)) || command.search().is_some())
+            && let Some(selected) = &mut self.selected
+        {
+            selected.verify_access().await?;
+        }
         let done = match command {
             Command::Authenticate(command) => return self.authenticate(tag, command).await,
             Command::Idle => return self.idle(tag).await.map(|()| None),
@@ -232,6 +240,7 @@ impl Session {
             Command::Sort(command) => Box::pin(self.sort(tag, command)).await,
             Command::Thread(command) => Box::pin(self.thread(command)).await,
             Command::Quota(command) => self.quota(command).await,
+            Command::Acl(command) => Box::pin(self.acl(command)).await,
             Command::GetMetadata(command) => self.get_metadata(command).await,
             Command::SetMetadata(command) => self.set_metadata(command).await,
             Command::Notify(command) => Box::pin(self.notify(*command)).await,
@@ -267,8 +276,7 @@ impl Session {
         let Some(selected) = &self.selected else {
             return Ok(());
         };
-        let validity = selected.view.selected().info.uid_validity;
-        let added_uids = done.map_or(&[][..], |done| done.code.uids_added_to(validity));
+        let added_uids = done.map_or(&[][..], |done| done.uids_added_to(selected.key()));
         let reported = self.report_selected(Freshness::Seen, update_mode, added_uids).await;
         reported.or_else(Failure::ignore_unless_fatal)
     }

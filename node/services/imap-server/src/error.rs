@@ -11,6 +11,7 @@
 
 use std::borrow::Cow;
 
+use cluster_directory::Unavailable;
 use imap_wire::response::{Code, Status};
 use mail_session::channel::{Disconnected, Halt};
 use mailstore::front::ErrorClass;
@@ -48,6 +49,11 @@ impl End {
     );
     /// RFC 2180, section 3.3.
     pub(super) const DELETED: Self = Self::Bye(None, Cow::Borrowed("the selected mailbox was deleted"));
+    /// The same for a mailbox of another account, which looks deleted once its reader has lost the right to read it.
+    pub(super) const NO_ACCESS: Self = Self::Bye(
+        None,
+        Cow::Borrowed("the selected mailbox was deleted, or is no longer shared"),
+    );
 }
 
 impl Failure {
@@ -142,7 +148,8 @@ fn user_code(error: &StoreError) -> Code<'static> {
         Rejection::OverQuota => Code::OverQuota,
         Rejection::UnfitForUse | Rejection::UseByName => Code::UseAttr,
         Rejection::TooManyEntries => Code::MetadataTooMany,
-        Rejection::Limit(_) | Rejection::MetadataFull => Code::Limit,
+        Rejection::Limit(_) | Rejection::MetadataFull | Rejection::TooManyGrants => Code::Limit,
+        Rejection::Forbidden => Code::NoPerm,
         _ => Code::Cannot,
     }
 }
@@ -150,6 +157,12 @@ fn user_code(error: &StoreError) -> Code<'static> {
 impl From<StoreError> for Failure {
     fn from(error: StoreError) -> Self {
         Self::Store(error)
+    }
+}
+
+impl From<Unavailable> for Failure {
+    fn from(error: Unavailable) -> Self {
+        StoreError::Unavailable(error.to_string()).into()
     }
 }
 
@@ -206,6 +219,7 @@ mod tests {
             (Rejection::InboxStays.into(), Code::Cannot),
             (Rejection::HasChildren.into(), Code::HasChildren),
             (Rejection::OverQuota.into(), Code::OverQuota),
+            (Rejection::Forbidden.into(), Code::NoPerm),
             (Rejection::Limit(LimitKind::Messages).into(), Code::Limit),
             (Rejection::UploadGone.into(), Code::Unavailable),
             (Rejection::Malformed.into(), Code::ServerBug),

@@ -1,7 +1,7 @@
 //! The messages of an APPEND while they stream into the mail store.
 
-use imap_wire::AppendMessage;
-use mail_model::{FlagSet, Footprint, InternalDate, MailboxId, MailboxName, Uid};
+use imap_wire::{AppendMessage, MailboxPath};
+use mail_model::{FlagSet, Footprint, InternalDate, Uid};
 use mailstore::StoreError;
 use mailstore::front::{BodyWriter, MailboxView, NewMessage, PendingAppend};
 use mailstore::query::Quota;
@@ -11,22 +11,22 @@ use node_base::time_zone::ClusterZone;
 use tokio::time::Instant;
 
 use super::error::Failure;
+use super::handle::MailboxHandle;
 use super::limits::MULTIAPPEND_TIMEOUT;
 use super::outcome::{CommandResult, Done, DoneCode};
 
 /// The state of an APPEND in progress.
 pub(super) struct AppendState {
-    pub(super) mailbox: MailboxId,
+    /// The mailbox as it was before the first message.
+    pub(super) target: MailboxHandle,
     /// The normalized name of the mailbox and the client's spelling of it, if they differ.
-    pub(super) spelling: Option<(MailboxName, Box<str>)>,
+    pub(super) spelling: Option<(MailboxPath, Box<str>)>,
     /// The time zone for messages that are appended without a date.
     pub(super) zone: ClusterZone,
     /// The messages that have arrived completely.
     pub(super) pending_append: PendingAppend,
     /// The account's quota before the first message.
     pub(super) quota: Quota,
-    /// The mailbox's message count before the first message.
-    pub(super) initial_message_count: u32,
     /// Count and size of all announced messages.
     pub(super) announced: Amount,
     pub(super) current: CurrentMessage,
@@ -69,7 +69,7 @@ impl AppendState {
         self.announced.messages += 1;
         self.announced.bytes = self.announced.bytes.saturating_add(message.size);
         self.pending_append
-            .check_capacity(self.quota, self.initial_message_count, self.announced)
+            .check_capacity(self.quota, self.target.info.messages, self.announced)
             .await?;
         let next = CurrentMessage::new(&self.pending_append, message, &self.zone);
         let finished = std::mem::replace(&mut self.current, next).finish().await?;
@@ -97,7 +97,8 @@ impl AppendState {
         let appended = appended.map_err(Failure::from_target_error)?;
         let numbers = appended.uids.first.get()..=appended.uids.last.get();
         let uids = numbers.filter_map(Uid::new).collect();
-        Ok(Done::with_code(
+        Ok(Done::added_to(
+            &self.target,
             DoneCode::AppendUid(appended.uid_validity, uids),
             "appended",
         ))

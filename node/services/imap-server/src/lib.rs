@@ -6,11 +6,13 @@
 //!   uncertain outcome ends in BYE without a tagged reply (DESIGN P6).
 //! - Sequence numbers change exactly when the client is notified. EXPUNGE is never sent during FETCH, STORE and SEARCH, nor
 //!   between commands (RFC 3501, section 7.4.1) unless NOTIFY asks for it.
+//! - The mail store checks all rights. A session only chooses the handle (`resolve.rs`), and shows what the store reports.
 //! - Messages are streamed: only a few pieces are in memory, whatever the size.
 //! - Only the session's own task waits for its client, and always with a timeout.
 //!
 //! Must not know: the grammar of commands, consensus, databases.
 
+mod acl;
 mod append;
 mod authenticate;
 mod capability;
@@ -27,6 +29,8 @@ mod enable;
 mod error;
 mod expunge;
 mod fetch;
+mod handle;
+mod hierarchy;
 mod id;
 mod idle;
 mod incoming;
@@ -42,9 +46,11 @@ mod noop;
 mod notify;
 mod octets;
 mod outcome;
+mod prefix;
 mod progress;
 mod quota;
 mod rename;
+mod resolve;
 mod rev2;
 mod search;
 mod select;

@@ -33,6 +33,12 @@ pub const IDLE_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// Maximum number of new messages for which NOTIFY sends FETCH items at once. With more, the client gets NOTIFICATIONOVERFLOW.
 pub const NOTIFIED_MESSAGES_MAX: usize = 10_000;
 
+/// Other accounts that one NOTIFY may cover. Each costs the session a feed and a list. With more, the client gets
+/// NOTIFICATIONOVERFLOW.
+pub const NOTIFIED_OWNERS_MAX: usize = 200;
+/// Other accounts whose mailboxes one command lists concurrently.
+pub const OWNER_CONCURRENCY: usize = 32;
+
 /// How long a TLS handshake may take.
 pub const TLS_HANDSHAKE_TIMEOUT: Duration = common::START_TLS_TIMEOUT;
 
@@ -95,4 +101,5 @@ mail_model::limits_table!("node: imap":
     FILTERED_BUFFER_BYTES_MAX as "FILTERED_BYTES_KEPT", ZERO_COPY_BYTES_MIN as "SENT_IN_PLACE_BYTES",
     NAMES_PER_YIELD as "NAMES_PER_TURN", APPEND_TIMEOUT as "APPEND_WITHIN", MULTIAPPEND_TIMEOUT as "MULTIAPPEND_WITHIN",
     BINARY_BUFFER_BYTES_MAX as "BINARY_BYTES_KEPT", BINARY_STEP_BYTES, BINARY_CHECKPOINT_BYTES, NOTIFIED_MESSAGES_MAX,
+    NOTIFIED_OWNERS_MAX, OWNER_CONCURRENCY,
 );

@@ -1,36 +1,41 @@
 //! LIST (RFC 3501, section 6.3.8; CHILDREN, RFC 3348; SPECIAL-USE, RFC 6154; LIST-EXTENDED, RFC 5258; LIST-STATUS, RFC 5819;
-//! LIST-METADATA, RFC 9590).
+//! LIST-MYRIGHTS, RFC 8440; LIST-METADATA, RFC 9590).
 //! Levels of the hierarchy that hold no messages are mailboxes here too, with `\Noselect`, so that each name that `%` can match
 //! is in the list. A pattern finds hidden restored mailboxes only if it spells out their first level (incident i14).
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::BTreeMap;
 
 use bytes::BytesMut;
 use imap_wire::command::{EntryRequest, ListCommand, ListOptions, ListTarget};
 use imap_wire::response::{
-    ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_separator,
+    ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_my_rights, write_separator,
 };
-use imap_wire::{Encoding, ListPattern};
-use mail_model::MailboxName;
-use mailstore::Rejection;
-use mailstore::front::Freshness;
-use mailstore::query::{Listing, MailboxInfo, MailboxList};
+use imap_wire::{Encoding, ListPattern, MailboxPath};
+use mail_model::Rights;
+use mailstore::query::{Listing, MailboxInfo};
+use mailstore::{Account, Rejection};
 use tokio::task::yield_now;
 
 use super::error::Failure;
+use super::hierarchy::{AccountList, Hierarchy, is_needed_for};
 use super::limits::NAMES_PER_YIELD;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
-/// One name in the response.
-#[derive(Default)]
-struct ListEntry<'a> {
-    /// `None` if the mailbox does not exist: a subscription outlives its mailbox.
-    info: Option<&'a MailboxInfo>,
+/// Why a name is in the response.
+#[derive(Clone, Copy, Default)]
+struct Match {
     /// The name itself meets the selection options.
     is_selected: bool,
     /// A descendant meets the selection options.
     has_childinfo: bool,
+}
+
+impl Match {
+    const SELECTED: Self = Self {
+        is_selected: true,
+        has_childinfo: false,
+    };
 }
 
 impl Session {
@@ -39,116 +44,127 @@ impl Session {
             write_separator(&mut self.channel.out, "LIST");
             return Ok(Done::new("that is all"));
         };
-        let entries = EntryRequest {
-            names: options.metadata.clone(),
-            ..EntryRequest::default()
-        };
-        if !entries.names.is_empty() {
+        if !options.metadata.is_empty() {
             self.check_metadata()?;
         }
-        let mailbox_list = self.account()?.list(Freshness::Latest).await?;
+        if options.my_rights {
+            self.check_sharing()?;
+        }
+        let is_wanted = |level: &MailboxPath| !options.only_special && is_needed_for(&patterns, level);
+        let hierarchy = self.hierarchy(&is_wanted).await?;
         let listed = if options.only_subscribed {
-            matching_subscriptions(&mailbox_list, &patterns, &options).await
+            matching_subscriptions(&hierarchy, &patterns, &options).await
         } else {
-            matching_mailboxes(&mailbox_list, &patterns, &options).await
+            matching_mailboxes(&hierarchy, &patterns, &options).await
         };
-        let subscriptions = mailbox_list.subscriptions.iter().filter(|_| options.marks_subscribed);
-        let subscribed: HashSet<&str> = subscriptions.map(String::as_str).collect();
-        for (name, listed) in listed {
-            let mut attributes = listed.info.map_or_else(
-                || vec![ListAttribute::NonExistent],
-                |info| attributes(&mailbox_list, info),
-            );
-            attributes.extend(subscribed.contains(name.as_str()).then_some(ListAttribute::Subscribed));
-            let write = if listed.has_childinfo {
+        for (path, reason) in listed {
+            let (mut listing, found) = (hierarchy.listing(&path), hierarchy.find(&path));
+            // A mailbox without STATUS has to be marked (RFC 5819, section 2).
+            let is_unreadable = found.is_some_and(|(_, info)| !info.rights().contains(Rights::READ));
+            listing.no_select |= is_unreadable && !options.status.is_empty();
+            let mut attributes = attributes(&listing);
+            attributes.extend((options.marks_subscribed && listing.is_subscribed).then_some(ListAttribute::Subscribed));
+            let write = if reason.has_childinfo {
                 write_list_with_childinfo
             } else {
                 write_list
             };
-            write(&mut self.channel.out, &attributes, &name, self.machine.encoding());
-            let has_status = |info: &&MailboxInfo| !options.status.is_empty() && listed.is_selected && !info.no_select;
-            if let Some(info) = listed.info.filter(has_status) {
-                self.channel.check()?;
-                match self.report_status(&name, info, &options.status).await {
-                    // The mailbox was deleted meanwhile (RFC 5819, section 2).
-                    Err(Failure::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
-                    reported => reported?,
-                }
-            }
-            if let Some(info) = listed.info.filter(|_| listed.is_selected && !entries.names.is_empty()) {
-                self.channel.check()?;
-                self.report_entries(Some((&name, info.id)), &entries, &[]).await?;
+            write(&mut self.channel.out, &attributes, &path, self.machine.encoding());
+            if let Some(mailbox) = found.filter(|_| reason.is_selected) {
+                self.report_returned_data(&path, mailbox, &options, !listing.no_select)
+                    .await?;
             }
             self.channel.flush_if_full().await?;
         }
         Ok(Done::new("that is all"))
     }
+
+    /// Sends what the return options ask for about one mailbox.
+    async fn report_returned_data(
+        &mut self,
+        path: &MailboxPath,
+        (account, info): (&Account, &MailboxInfo),
+        options: &ListOptions,
+        is_selectable: bool,
+    ) -> Result<(), Failure> {
+        if is_selectable && !options.status.is_empty() {
+            self.channel.check()?;
+            match self.report_status(path, (account, info), &options.status).await {
+                // The mailbox was deleted meanwhile (RFC 5819, section 2).
+                Err(Failure::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
+                reported => reported?,
+            }
+        }
+        if options.my_rights {
+            write_my_rights(&mut self.channel.out, path, info.rights(), self.machine.encoding());
+        }
+        if !options.metadata.is_empty() {
+            self.channel.check()?;
+            let entries = EntryRequest {
+                names: options.metadata.clone(),
+                ..EntryRequest::default()
+            };
+            self.report_entries(account, Some((path, info)), &entries, &[]).await?;
+        }
+        Ok(())
+    }
 }
 
-async fn matching_mailboxes<'a>(
-    mailbox_list: &'a MailboxList,
+async fn matching_mailboxes(
+    hierarchy: &Hierarchy,
     patterns: &[ListPattern],
     options: &ListOptions,
-) -> Vec<(MailboxName, ListEntry<'a>)> {
+) -> Vec<(MailboxPath, Match)> {
     let mut matcher = Matcher {
         patterns,
         match_count: 0,
     };
     let mut listed = Vec::new();
-    for info in &mailbox_list.mailboxes {
-        if has_wanted_use(mailbox_list, Some(info), options)
-            && matcher
-                .matches_from(mailbox_list.hidden_top(&info.name), &info.name)
-                .await
-            && let Ok(name) = MailboxName::new(&info.name)
-        {
-            let (info, meets_selection, has_childinfo) = (Some(info), true, false);
-            listed.push((
-                name,
-                ListEntry {
-                    info,
-                    is_selected: meets_selection,
-                    has_childinfo,
-                },
-            ));
+    for AccountList { prefix, list, .. } in &hierarchy.0 {
+        for info in &list.mailboxes {
+            let hidden_top = list.hidden_top(&info.name).map(|top| prefix.text(top));
+            if (!options.only_special || list.uses_of(info).next().is_some())
+                && matcher
+                    .matches_from(hidden_top.as_deref(), &prefix.text(&info.name))
+                    .await
+                && let Some(path) = prefix.path(&info.name)
+            {
+                listed.push((path, Match::SELECTED));
+            }
         }
     }
+    for level in hierarchy.levels() {
+        if matcher.matches(level.as_str()).await {
+            listed.push((level, Match::SELECTED));
+        }
+    }
+    // Some clients need a parent before its children.
+    let personal = listed.partition_point(|(path, _)| path.is_personal());
+    listed[personal..].sort_by(|a, b| a.0.cmp(&b.0));
     listed
 }
 
 /// Lists subscribed names. With RECURSIVEMATCH, a matching parent is listed for subscribed descendants that no pattern matches
 /// (RFC 5258, section 3.5).
-async fn matching_subscriptions<'a>(
-    mailbox_list: &'a MailboxList,
+async fn matching_subscriptions(
+    hierarchy: &Hierarchy,
     patterns: &[ListPattern],
     options: &ListOptions,
-) -> Vec<(MailboxName, ListEntry<'a>)> {
-    let by_name: HashMap<&str, &MailboxInfo> = mailbox_list
-        .mailboxes
-        .iter()
-        .map(|info| (info.name.as_str(), info))
-        .collect();
-    let info_of = |name: &MailboxName| by_name.get(name.as_str()).copied();
-    let names = mailbox_list
-        .subscriptions
-        .iter()
-        .filter_map(|name| MailboxName::new(name).ok());
-    let subscribed: Vec<_> = names
-        .filter(|name| has_wanted_use(mailbox_list, info_of(name), options))
-        .collect();
-    let ancestors =
-        |name: &MailboxName| std::iter::successors(name.parent().filter(|_| options.recursive), MailboxName::parent);
+) -> Vec<(MailboxPath, Match)> {
+    let mut subscribed = hierarchy.subscriptions();
+    subscribed.retain(|path| !options.only_special || !hierarchy.listing(path).uses.is_empty());
+    let ancestors = |path: &MailboxPath| path.ancestors().take_while(|_| options.recursive);
     let mut matcher = Matcher {
         patterns,
         match_count: 0,
     };
-    let mut listed: BTreeMap<MailboxName, ListEntry<'_>> = BTreeMap::new();
-    for name in &subscribed {
-        if matcher.matches(name.as_str()).await {
-            listed.entry(name.clone()).or_default().is_selected = true;
+    let mut listed: BTreeMap<MailboxPath, Match> = BTreeMap::new();
+    for path in &subscribed {
+        if matcher.matches(path.as_str()).await {
+            listed.entry(path.clone()).or_default().is_selected = true;
             continue;
         }
-        for parent in ancestors(name) {
+        for parent in Vec::from_iter(ancestors(path)) {
             if matcher.matches(parent.as_str()).await {
                 listed.entry(parent).or_default();
             }
@@ -157,12 +173,7 @@ async fn matching_subscriptions<'a>(
     for parent in subscribed.iter().flat_map(ancestors) {
         listed.entry(parent).and_modify(|listed| listed.has_childinfo = true);
     }
-    listed.iter_mut().for_each(|(name, listed)| listed.info = info_of(name));
     listed.into_iter().collect()
-}
-
-fn has_wanted_use(mailbox_list: &MailboxList, info: Option<&MailboxInfo>, options: &ListOptions) -> bool {
-    !options.only_special || info.is_some_and(|info| mailbox_list.uses_of(info).next().is_some())
 }
 
 /// Matches names against patterns, and yields periodically.
@@ -191,13 +202,8 @@ impl Matcher<'_> {
     }
 }
 
-/// The LIST and LSUB attributes of a mailbox in `mailbox_list`.
-pub(super) fn attributes(mailbox_list: &MailboxList, info: &MailboxInfo) -> Vec<ListAttribute> {
-    attributes_of(&mailbox_list.listing(&info.name))
-}
-
 /// The attributes of a listing, without `\Subscribed`, which LIST returns only on request.
-fn attributes_of(listing: &Listing) -> Vec<ListAttribute> {
+pub(super) fn attributes(listing: &Listing) -> Vec<ListAttribute> {
     if !listing.exists {
         return vec![ListAttribute::NonExistent];
     }
@@ -215,11 +221,11 @@ fn attributes_of(listing: &Listing) -> Vec<ListAttribute> {
 pub(super) fn write_listing(
     out: &mut BytesMut,
     listing: &Listing,
-    name: &MailboxName,
+    name: &MailboxPath,
     old_name: Option<&str>,
     encoding: Encoding,
 ) {
-    let mut attributes = attributes_of(listing);
+    let mut attributes = attributes(listing);
     attributes.extend(listing.is_subscribed.then_some(ListAttribute::Subscribed));
     write_list_with_old_name(out, &attributes, name, old_name, encoding);
 }

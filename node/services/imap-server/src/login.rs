@@ -52,7 +52,12 @@ impl Session {
             self.upstream = Some(Box::new(session));
             return Ok(Done::with_code(DoneCode::ProxiedCapability(names), "logged in"));
         }
-        self.account = Some(self.context.store.account(user.account, user.group));
+        let access = self.context.access();
+        let own = access.own(user.account, user.group);
+        self.account = Some(match user.shared {
+            Some(login) => access.open_standing(&own, login.standing).account,
+            None => own,
+        });
         self.machine.set_state(SessionState::Authenticated);
         Ok(Done::with_code(DoneCode::Capability(self.capabilities()), "logged in"))
     }

@@ -1,18 +1,20 @@
-//! GETMETADATA and SETMETADATA (RFC 5464). Accounts share nothing, so each one has its own `/shared` entries.
+//! GETMETADATA and SETMETADATA (RFC 5464). Each account has its own server entries, also below `/shared`.
 //!
 //! | an entry that is not stored | of | value | SETMETADATA |
 //! |---|---|---|---|
 //! | `/shared/admin` | the server | the postmaster of the account's domain | refused |
 //! | `/shared/comment` | the server | NIL | refused |
-//! | `/private/specialuse` | a mailbox | its special uses (RFC 6154, section 4) | chooses them |
+//! | `/private/specialuse` | a personal mailbox | its special uses (RFC 6154, section 4) | chooses them |
 
 use std::collections::{BTreeSet, HashSet};
 
 use cluster_directory::Read;
+use imap_wire::MailboxPath;
 use imap_wire::command::{EntryRequest, GetMetadata, SetMetadata};
 use imap_wire::response::{Code, write_metadata};
-use mail_model::{EntryName, MailboxId, MailboxName, SpecialUse};
+use mail_model::{EntryName, SpecialUse};
 use mailstore::front::Freshness;
+use mailstore::query::MailboxInfo;
 use mailstore::record::EntryValue;
 use mailstore::{Account, StoreError};
 
@@ -46,23 +48,38 @@ impl Session {
         };
         let uses = uses.map(|value| read_uses(&value.unwrap_or_default())).transpose()?;
         let entries = entries.into_iter().map(|(name, value)| (name, value.map(EntryValue)));
-        self.account()?.set_metadata(mailbox, entries.collect(), uses).await?;
+        let entries = entries.collect();
+        let (account, mailbox) = match &mailbox {
+            Some(path) => self.resolve(path).await.map(|(account, name)| (account, Some(name)))?,
+            None => (self.account()?.clone(), None),
+        };
+        account.set_metadata(mailbox, entries, uses).await?;
         Ok(Done::new("stored"))
     }
 
     pub(super) async fn get_metadata(&mut self, GetMetadata { mailbox, request }: GetMetadata) -> CommandResult {
         self.check_metadata()?;
-        let account = self.account()?;
         // Either read brings this node up to date, so the later reads see all acknowledged changes (DESIGN D6).
-        let owner = match &mailbox {
-            Some(name) => Some((name, account.mailbox(name.clone(), Freshness::Latest).await?.info.id)),
-            None => account.quota(Freshness::Latest).await.map(|_| None)?,
+        let (account, info) = match &mailbox {
+            Some(path) => self
+                .find_mailbox(path)
+                .await
+                .map(|found| (found.account, Some(found.info)))?,
+            None => {
+                self.account()?.quota(Freshness::Latest).await?;
+                (self.account()?.clone(), None)
+            }
         };
+        let owner = mailbox.as_ref().zip(info.as_ref());
         let stored = match request.depth {
             0 => Vec::new(),
-            _ => account.entry_names(owner.map(|(_, id)| id), Freshness::Seen).await?,
+            _ => {
+                account
+                    .entry_names(info.as_ref().map(|info| info.id), Freshness::Seen)
+                    .await?
+            }
         };
-        Ok(match self.report_entries(owner, &request, &stored).await? {
+        Ok(match self.report_entries(&account, owner, &request, &stored).await? {
             Some(octets) => Done::with_code(DoneCode::LongEntries(octets), "that is all"),
             None => Done::new("that is all"),
         })
@@ -72,22 +89,23 @@ impl Session {
     /// omitted value.
     pub(super) async fn report_entries(
         &mut self,
-        owner: Option<(&MailboxName, MailboxId)>,
+        account: &Account,
+        owner: Option<(&MailboxPath, &MailboxInfo)>,
         request: &EntryRequest,
         stored: &[EntryName],
     ) -> Result<Option<usize>, Failure> {
-        let (mailbox, id) = owner.unzip();
+        let (mailbox, id) = owner.map(|(path, info)| (path, info.id)).unzip();
         let computed = mailbox.map_or_else(EntryName::admin, |_| EntryName::special_use());
         let names = expand_names(request, stored.iter().chain([&computed]));
         let (mut remaining, mut largest_omitted) = (names.as_slice(), None);
         while !remaining.is_empty() {
-            let values = self.account()?.entry_values(id, remaining).await?;
+            let values = account.entry_values(id, remaining).await?;
             let page;
             (page, remaining) = remaining.split_at(values.len().clamp(1, remaining.len()));
             let mut entries = Vec::new();
             for (name, value) in page.iter().zip(values) {
                 let value = match *name == computed {
-                    true => computed_value(self.account()?, &self.context.directory, mailbox).await?,
+                    true => computed_value(account, &self.context.directory, mailbox).await?,
                     false => value.map(|value| value.0),
                 };
                 let octets = value.as_ref().map(Vec::len);
@@ -126,9 +144,12 @@ fn expand_names<'a>(request: &EntryRequest, candidates: impl Iterator<Item = &'a
 async fn computed_value(
     account: &Account,
     directory: &cluster_directory::Directory,
-    mailbox: Option<&MailboxName>,
+    mailbox: Option<&MailboxPath>,
 ) -> Result<Option<Vec<u8>>, StoreError> {
-    if let Some(name) = mailbox {
+    if let Some(path) = mailbox {
+        let Some(name) = path.name().filter(|_| path.is_personal()) else {
+            return Ok(None);
+        };
         let uses = account.listing(name).await?.uses;
         let names: Vec<_> = uses.into_iter().map(SpecialUse::attribute).collect();
         return Ok((!names.is_empty()).then(|| names.join(" ").into_bytes()));

@@ -7,7 +7,8 @@ use super::session::Session;
 
 impl Session {
     pub(super) fn namespace(&mut self) -> CommandResult {
-        write_namespace(&mut self.channel.out);
+        let has_others = self.has_shared_namespace();
+        write_namespace(&mut self.channel.out, has_others);
         Ok(Done::new("that is all"))
     }
 }

@@ -1,11 +1,12 @@
 //! The result of a successful command: the contents of its tagged OK.
 
 use imap_wire::response::{Capabilities, Code, MailboxObjectId};
-use mail_model::{ModSeq, Uid, UidValidity};
+use mail_model::{ModSeq, Rights, Uid, UidValidity};
 use mailstore::UidSet;
 use mailstore::command::Copied;
 
 use super::error::Failure;
+use super::handle::{MailboxHandle, MailboxKey};
 
 /// The result of a command.
 pub(super) type CommandResult = Result<Done, Failure>;
@@ -15,6 +16,8 @@ pub(super) type CommandResult = Result<Done, Failure>;
 pub(super) struct Done {
     pub(super) code: DoneCode,
     pub(super) text: &'static str,
+    /// The mailbox whose new messages the code names.
+    target: Option<MailboxKey>,
 }
 
 /// A response code that owns its data.
@@ -46,27 +49,37 @@ pub(super) struct CopyUid {
 impl Done {
     /// An OK without a code.
     pub(super) const fn new(text: &'static str) -> Self {
-        let code = DoneCode::None;
-        Self { code, text }
+        Self::with_code(DoneCode::None, text)
     }
 
     /// An OK with a code.
     pub(super) const fn with_code(code: DoneCode, text: &'static str) -> Self {
-        Self { code, text }
+        let target = None;
+        Self { code, text, target }
+    }
+
+    /// The OK of a command that has added messages to `target`. Only a client that may read it learns their UIDs (RFC 4315,
+    /// section 3).
+    pub(super) fn added_to(target: &MailboxHandle, code: DoneCode, text: &'static str) -> Self {
+        if !target.info.rights().contains(Rights::READ) {
+            return Self::new(text);
+        }
+        let target = Some(target.key());
+        Self { code, text, target }
+    }
+
+    /// Returns the UIDs that the command added to `mailbox`, ascending.
+    pub(super) fn uids_added_to(&self, mailbox: MailboxKey) -> &[Uid] {
+        match &self.code {
+            _ if self.target != Some(mailbox) => &[],
+            DoneCode::AppendUid(_, uids) => uids,
+            DoneCode::CopyUid(copy) => &copy.target,
+            _ => &[],
+        }
     }
 }
 
 impl DoneCode {
-    /// Returns the UIDs that the command added to the mailbox with this UIDVALIDITY, ascending. Only imported mailboxes may
-    /// share a UIDVALIDITY.
-    pub(super) fn uids_added_to(&self, mailbox: UidValidity) -> &[Uid] {
-        match self {
-            Self::AppendUid(validity, uids) if *validity == mailbox => uids,
-            Self::CopyUid(copy) if copy.validity == mailbox => &copy.target,
-            _ => &[],
-        }
-    }
-
     /// Converts the code to the wire type.
     pub(super) fn code(&self) -> Option<Code<'_>> {
         Some(match self {

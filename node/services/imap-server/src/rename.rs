@@ -2,16 +2,24 @@
 //! place.
 
 use imap_wire::command::Rename;
+use imap_wire::response::Code;
 
+use super::error::Failure;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
     pub(super) async fn rename(&mut self, Rename { from, to }: Rename) -> CommandResult {
-        self.account()?.rename(from.name.clone(), to.name.clone()).await?;
+        let (account, old_name) = self.resolve(&from.name).await?;
+        let (target_account, new_name) = self.resolve_new(&to.name).await?;
+        if account.id() != target_account.id() {
+            let text = "a mailbox stays in its account: create the new one, and move the messages";
+            return Err(Failure::no(Code::Cannot, text));
+        }
+        account.rename(old_name, new_name).await?;
         if let Some(selected) = &mut self.selected {
             // Renaming INBOX has emptied it.
-            selected.mark_changed(selected.view.mailbox());
+            selected.mark_changed(selected.key());
         }
         if from.spelling.is_some() || to.spelling.is_some() {
             let old_name = from.spelling.as_deref().unwrap_or(from.name.as_str());

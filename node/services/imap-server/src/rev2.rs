@@ -11,9 +11,12 @@
 //!
 //! CHECK, LSUB and the other commands that the revision has dropped still work.
 
-use mail_model::MailboxName;
+use imap_wire::MailboxPath;
+use mailstore::query::Listing;
 
+use super::error::Failure;
 use super::list::write_listing;
+use super::prefix::Prefix;
 use super::session::Session;
 
 impl Session {
@@ -27,13 +30,18 @@ impl Session {
 
     /// Sends the normalized name of the command's mailbox (section 6.3.9.7). The command has already succeeded, so errors here do
     /// not fail it.
-    pub(super) async fn report_normalized_name(&mut self, name: &MailboxName, spelling: Option<&str>) {
-        let Some(account) = self.account.as_ref().filter(|_| self.is_rev2 && spelling.is_some()) else {
+    pub(super) async fn report_normalized_name(&mut self, path: &MailboxPath, spelling: Option<&str>) {
+        if !self.is_rev2 || spelling.is_none() {
             return;
-        };
-        match account.listing(name).await {
-            Ok(listing) => write_listing(&mut self.channel.out, &listing, name, spelling, self.machine.encoding()),
-            Err(error) => tracing::debug!(%error, "failed to report the normalized mailbox name"),
         }
+        match Box::pin(self.listing_of(path)).await {
+            Ok(listing) => write_listing(&mut self.channel.out, &listing, path, spelling, self.machine.encoding()),
+            Err(failure) => tracing::debug!(?failure, "failed to report the normalized mailbox name"),
+        }
+    }
+
+    async fn listing_of(&self, path: &MailboxPath) -> Result<Listing, Failure> {
+        let (account, name) = self.resolve(path).await?;
+        Ok(Prefix::of_path(path).filter(account.listing(&name).await?))
     }
 }

@@ -2,19 +2,25 @@
 
 use imap_wire::command::Select;
 use imap_wire::response::{self, Code, MailboxObjectId, Status};
-use imap_wire::{GivenName, SessionState};
+use imap_wire::{GivenName, MailboxPath, SessionState};
 use mail_model::Uid;
 use mailstore::front::SelectMode;
+use mailstore::query::Listing;
 
+use super::decoder::Checkpoints;
 use super::error::Failure;
 use super::list::write_listing;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::{ChangeTracking, Selected};
+use super::prefix::Prefix;
+use super::selected::{ChangeTracking, Selected, SharedSelection};
 use super::session::Session;
 
 impl Session {
     pub(super) async fn select(&mut self, command: Select) -> CommandResult {
         self.open(command, SelectMode::ReadWrite).await?;
+        if !self.selected()?.is_writable() {
+            return Ok(Done::with_code(DoneCode::ReadOnly, "open for reading"));
+        }
         Ok(Done::with_code(DoneCode::ReadWrite, "selected"))
     }
 
@@ -36,17 +42,38 @@ impl Session {
         self.deselect();
     }
 
-    async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
+    /// Closes the selected mailbox and opens another. An IMAP4rev2 client also needs its attributes.
+    async fn open_selected(
+        &mut self,
+        path: &MailboxPath,
+        mode: SelectMode,
+    ) -> Result<(Selected, Option<Listing>), Failure> {
+        // A new watch would have to read all shares of the person again.
+        let last_watch = self.selected.as_mut().and_then(|selected| selected.take_share_watch());
         self.close_before_select();
-        let GivenName { name, spelling } = command.mailbox;
-        let (account, zone) = (self.account()?, self.context.mail.zone.clone());
-        let mut selected = Selected::open(account, name.clone(), mode, zone, self.is_rev2).await?;
+        // They are kept by mailbox id and UID, which a message of another account may have too.
+        self.checkpoints = Checkpoints::default();
+        let (account, name) = self.resolve(path).await?;
+        let shares = match last_watch {
+            _ if !account.is_shared() => None,
+            Some(watch) => Some(watch),
+            None => Some(self.watch_shares()?),
+        };
+        let (zone, prefix) = (self.context.mail.zone.clone(), Prefix::of_path(path));
+        let mut selected = Selected::open(&account, name.clone(), mode, zone, self.is_rev2).await?;
         let listing = match self.is_rev2 {
-            true => Some(account.listing(&name).await?),
+            true => Some(prefix.filter(account.listing(&name).await?)),
             false => None,
         };
+        selected.shared = shares.map(|shares| Box::new(SharedSelection::new(prefix, shares)));
         selected.set_tracking(self.tracking);
         selected.always_sends_uid |= self.notify_state.is_some();
+        Ok((selected, listing))
+    }
+
+    async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
+        let GivenName { name, spelling } = command.mailbox;
+        let (selected, listing) = self.open_selected(&name, mode).await?;
         let out = &mut self.channel.out;
         let view = &selected.view;
         selected.write_flags(out);

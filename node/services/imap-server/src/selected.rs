@@ -3,21 +3,26 @@
 //! Invariants
 //! - The feed starts before the view is opened, so no change is missed.
 //! - A failed sync is retried: `stale` stays set until one succeeds.
+//! - In another account, each change of the mailbox or of the person's shares is followed by a request that needs the right to
+//!   read. So the session ends once that right is lost. Other rights are shown as they were at SELECT (RFC 4314, section 5.1.1).
 
 use bytes::BytesMut;
+use cluster_directory::ShareWatch;
 use imap_wire::response::{self, Code, FetchReply, Status};
 use imap_wire::{Numbering, SequenceSet};
-use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, NumberRanges, SeqNum, SystemFlags, Uid};
+use mail_model::{FlagSet, MailboxName, ModSeq, NumberRanges, Rights, SeqNum, SystemFlags, Uid};
 use mail_session::channel::Channel;
 use mailbox::rows::modseqs;
-use mailstore::Account;
 use mailstore::front::{
     AccountFeed, Expunges, FeedNotification, Freshness, MailboxView, SelectMode, Update, Updates, ViewEntry,
 };
 use mailstore::limits::KEYWORDS_PER_MAILBOX;
+use mailstore::{Account, Rejection, StoreError};
 use node_base::time_zone::ClusterZone;
 
 use super::error::{End, Failure};
+use super::handle::MailboxKey;
+use super::prefix::Prefix;
 use super::selection::{numbers, positions_in, ranges_of, seq_at};
 
 /// The change-tracking extension that the client has enabled. It never decreases.
@@ -46,6 +51,8 @@ pub(super) struct Selected {
     pub(super) saved: NumberRanges,
     /// The time zone for SAVEDATE and WITHIN.
     pub(super) zone: ClusterZone,
+    /// Set if the client is not the owner.
+    pub(super) shared: Option<Box<SharedSelection>>,
     feed: AccountFeed,
     /// The view may be out of date.
     stale: bool,
@@ -53,6 +60,25 @@ pub(super) struct Selected {
     has_pending_expunges: bool,
     /// UIDs whose flags must be resent, because the client's copy may be wrong since its STORE.
     pending_flags: NumberRanges,
+}
+
+/// The further state for a mailbox of another account.
+pub(super) struct SharedSelection {
+    pub(super) prefix: Prefix,
+    /// It has started before the view was opened.
+    shares: Box<ShareWatch>,
+    /// The right to read may have been lost since the last request.
+    is_unverified: bool,
+}
+
+impl SharedSelection {
+    pub(super) fn new(prefix: Prefix, shares: Box<ShareWatch>) -> Self {
+        Self {
+            prefix,
+            shares,
+            is_unverified: false,
+        }
+    }
 }
 
 /// Which updates may be sent, and in what form.
@@ -141,6 +167,7 @@ impl Selected {
             always_sends_uid: is_rev2,
             saved: NumberRanges::default(),
             zone,
+            shared: None,
             feed,
             stale: false,
             has_pending_expunges: false,
@@ -160,16 +187,75 @@ impl Selected {
         }
     }
 
-    /// Whether flags and messages may be changed.
+    pub(super) fn key(&self) -> MailboxKey {
+        MailboxKey::of_view(&self.view)
+    }
+
+    /// The client's rights when the mailbox was opened.
+    pub(super) fn rights(&self) -> Rights {
+        self.view.selected().info.rights()
+    }
+
+    /// Whether flags or messages may be changed (RFC 4314, section 5.2).
     pub(super) fn is_writable(&self) -> bool {
-        self.view.mode() == SelectMode::ReadWrite
+        let changing = Rights::SEEN | Rights::WRITE | Rights::INSERT | Rights::REMOVE;
+        self.view.mode() == SelectMode::ReadWrite && self.rights().intersects(changing)
+    }
+
+    /// For the next selection.
+    pub(super) fn take_share_watch(&mut self) -> Option<Box<ShareWatch>> {
+        self.shared.take().map(|shared| shared.shares)
+    }
+
+    /// Ends the session if the client has lost the right to read. Asks the store only after a change.
+    pub(super) async fn verify_access(&mut self) -> Result<(), Failure> {
+        let Some(shared) = &mut self.shared else { return Ok(()) };
+        if Box::pin(shared.shares.take_change()).await {
+            self.mark_stale();
+        }
+        self.drain_feed();
+        if self.is_unverified() {
+            let found = Box::pin(self.view.account().mailbox(self.view.mailbox(), Freshness::Seen)).await;
+            found.map_err(|error| self.read_failure(error))?;
+            self.mark_verified();
+        }
+        Ok(())
+    }
+
+    fn is_unverified(&self) -> bool {
+        self.shared.as_ref().is_some_and(|shared| shared.is_unverified)
+    }
+
+    fn mark_verified(&mut self) {
+        if let Some(shared) = &mut self.shared {
+            shared.is_unverified = false;
+        }
+    }
+
+    fn mark_stale(&mut self) {
+        self.stale = true;
+        if let Some(shared) = &mut self.shared {
+            shared.is_unverified = true;
+        }
+    }
+
+    /// Maps the error of a request that needs only the right to read.
+    fn read_failure(&self, error: StoreError) -> Failure {
+        match error.rejection() {
+            Some(Rejection::NoSuchMailbox | Rejection::Forbidden) if self.shared.is_some() => End::NO_ACCESS.into(),
+            _ => Failure::from_selected_error(error),
+        }
+    }
+
+    fn drain_feed(&mut self) {
+        while let Some(notification) = self.feed.try_next() {
+            self.record(&notification);
+        }
     }
 
     /// Whether updates may be pending.
     pub(super) fn has_updates(&mut self, update_mode: UpdateMode) -> bool {
-        while let Some(notification) = self.feed.try_next() {
-            self.stale |= self.is_affected_by(&notification);
-        }
+        self.drain_feed();
         self.stale
             || !self.pending_flags.is_empty()
             || (self.has_pending_expunges && update_mode.expunges == Expunges::Report)
@@ -177,8 +263,8 @@ impl Selected {
 
     /// Records that this session changed a mailbox. If it is the selected one, the view is stale, even before the feed reports
     /// it.
-    pub(super) fn mark_changed(&mut self, mailbox: MailboxId) {
-        self.stale |= mailbox == self.view.mailbox();
+    pub(super) fn mark_changed(&mut self, mailbox: MailboxKey) {
+        self.stale |= mailbox == self.key();
     }
 
     /// Sends the flags of these messages with the next updates, even if the view finds no change in them.
@@ -187,34 +273,39 @@ impl Selected {
         self.pending_flags = self.pending_flags.iter().chain(new_ranges).collect();
     }
 
-    /// Waits until updates may be pending. Cancel safe.
-    pub(super) async fn wait_for_updates(&mut self, update_mode: UpdateMode) {
-        while !self.has_updates(update_mode) {
-            match self.feed.next().await {
-                Some(notification) => self.stale |= self.is_affected_by(&notification),
+    /// Waits until updates of this mode may be pending, or the access has to be verified. Cancel safe.
+    pub(super) async fn wait_for_updates(&mut self, update_mode: Option<UpdateMode>) {
+        while !update_mode.is_some_and(|mode| self.has_updates(mode)) && !self.is_unverified() {
+            let notification = match &mut self.shared {
+                Some(shared) => Box::pin(next_notification(&mut self.feed, &mut shared.shares)).await,
+                None => self.feed.next().await,
+            };
+            match notification {
+                Some(notification) => self.record(&notification),
                 // The node is shutting down; the session learns that from its channel.
                 None => std::future::pending().await,
             }
         }
     }
 
-    fn is_affected_by(&self, notification: &FeedNotification) -> bool {
-        match notification {
+    fn record(&mut self, notification: &FeedNotification) {
+        let is_affected = match notification {
             FeedNotification::Lagged => true,
             FeedNotification::Changed(event) => {
                 event.mailboxes.contains(&self.view.mailbox()) && event.modseq > self.view.synced_modseq()
             }
+        };
+        if is_affected {
+            self.mark_stale();
         }
     }
 
     /// Syncs the view. The caller must send the returned updates.
     pub(super) async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, Failure> {
         self.stale = true;
-        let updates = self
-            .view
-            .sync(freshness, expunges)
-            .await
-            .map_err(Failure::from_selected_error)?;
+        let synced = self.view.sync(freshness, expunges).await;
+        let updates = synced.map_err(|error| self.read_failure(error))?;
+        self.mark_verified();
         self.stale = false;
         self.has_pending_expunges = expunges == Expunges::HoldBack;
         Ok(updates)
@@ -338,7 +429,14 @@ impl Selected {
         flags.keywords = keywords.to_vec();
         response::write_flags(out, &flags);
         let (flags, more, text) = if self.is_writable() {
-            (flags, keywords.len() < KEYWORDS_PER_MAILBOX, "flags that are kept")
+            let has_keywords = self.rights().contains(Rights::WRITE);
+            flags.system = self.rights().changeable_flags();
+            flags.keywords.retain(|_| has_keywords);
+            (
+                flags,
+                has_keywords && keywords.len() < KEYWORDS_PER_MAILBOX,
+                "flags that are kept",
+            )
         } else {
             (FlagSet::default(), false, "nothing can be changed")
         };
@@ -360,6 +458,14 @@ impl Selected {
                 .filter_map(|number| mailbox_keywords.get(number).cloned())
                 .collect(),
         }
+    }
+}
+
+/// A change of the shares counts as a gap in the feed. Cancel safe.
+async fn next_notification(feed: &mut AccountFeed, shares: &mut ShareWatch) -> Option<FeedNotification> {
+    tokio::select! {
+        notification = feed.next() => notification,
+        () = shares.changed() => Some(FeedNotification::Lagged),
     }
 }
 

@@ -19,6 +19,7 @@ use tokio::time::Instant;
 
 use super::decoder::Checkpoints;
 use super::error::{End, Failure};
+use super::handle::MailboxKey;
 use super::incoming::AppendState;
 use super::limits::{
     LOGIN_TIMEOUT, OUTPUT_RETAINED_BYTES_MAX, READ_BYTES_QUIET, TLS_HANDSHAKE_TIMEOUT, ZERO_COPY_BYTES_MIN,
@@ -42,7 +43,7 @@ pub(super) struct Session {
     pub(super) channel: Channel,
     pub(super) machine: ImapServer,
     pub(super) context: Arc<ImapContext>,
-    /// The authenticated account, after login.
+    /// The account of the personal namespace, after login: the person's own, or the one as which the person has logged in.
     pub(super) account: Option<Account>,
     /// Set instead of `account` by the login of an account that is still on the old server.
     pub(super) upstream: Option<Box<mail_session::proxy::ProxiedSession>>,
@@ -124,7 +125,7 @@ impl Session {
         Ok(())
     }
 
-    /// Returns the authenticated account, or BAD before log-in.
+    /// Returns the account of the personal namespace, or BAD before log-in. A name or the selected mailbox may be in another.
     pub(super) fn account(&self) -> Result<&Account, Failure> {
         self.account.as_ref().ok_or(Failure::Bad("log in first"))
     }
@@ -132,6 +133,11 @@ impl Session {
     /// Returns the selected mailbox, or BAD if none is selected.
     pub(super) fn selected(&self) -> Result<&Selected, Failure> {
         self.selected.as_deref().ok_or(Failure::NOT_SELECTED)
+    }
+
+    /// Whether this mailbox is the selected one.
+    pub(super) fn is_selected(&self, mailbox: MailboxKey) -> bool {
+        self.selected.as_ref().is_some_and(|selected| selected.key() == mailbox)
     }
 
     /// Leaves the selected mailbox, if there is one.

@@ -1,37 +1,36 @@
 //! STATUS (RFC 3501, section 6.3.10), with the items of RFC 7162, 7889, 8438, 8474 and 9208.
 
+use imap_wire::MailboxPath;
 use imap_wire::command::{StatusCommand, StatusItem};
 use imap_wire::response::{MailboxObjectId, StatusValue, write_status};
-use mail_model::{MailboxName, SystemFlags};
+use mail_model::SystemFlags;
 use mailstore::front::Freshness;
 use mailstore::query::MailboxInfo;
 use mailstore::{Account, Rejection, StoreError};
 
 use super::error::Failure;
+use super::handle::MailboxKey;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
     pub(super) async fn status(&mut self, command: StatusCommand) -> CommandResult {
-        let info = self
-            .account()?
-            .mailbox(command.mailbox.clone(), Freshness::Latest)
-            .await?
-            .info;
+        let (account, name) = self.resolve(&command.mailbox).await?;
+        let info = account.mailbox(name, Freshness::Latest).await?.info;
         if info.no_select {
             return Err(StoreError::from(Rejection::NotSelectable).into());
         }
-        self.report_status(&command.mailbox, &info, &command.items).await?;
+        self.report_status(&command.mailbox, (&account, &info), &command.items)
+            .await?;
         Ok(Done::new("that is all"))
     }
 
     pub(super) async fn report_status(
         &mut self,
-        name: &MailboxName,
-        info: &MailboxInfo,
+        name: &MailboxPath,
+        (account, info): (&Account, &MailboxInfo),
         items: &[StatusItem],
     ) -> Result<(), Failure> {
-        let account = self.account()?;
         let mut values = Vec::with_capacity(items.len());
         for item in items {
             let number = match item {
@@ -40,7 +39,9 @@ impl Session {
                 StatusItem::UidValidity => info.uid_validity.get().into(),
                 StatusItem::Unseen => info.unseen.into(),
                 StatusItem::Recent => match &self.selected {
-                    Some(selected) if selected.view.mailbox() == info.id => selected.view.recent().into(),
+                    Some(selected) if selected.key() == MailboxKey::new(account, info.id) => {
+                        selected.view.recent().into()
+                    }
                     _ => count_recent(account, info).await?,
                 },
                 StatusItem::HighestModSeq => info.highest_modseq.0,

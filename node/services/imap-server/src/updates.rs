@@ -6,26 +6,28 @@
 use std::future::pending;
 
 use mail_model::Uid;
-use mailstore::front::{AccountWatch, Freshness};
+use mailstore::front::Freshness;
 use tokio::time::{Instant, sleep_until};
 
 use super::error::{End, Failure};
 use super::limits::IDLE_RETRY_DELAY;
 use super::selected::{ChangeTracking, Selected, UpdateMode};
 use super::session::{InProgress, Session};
+use super::subscription::Watches;
 
 /// The wake-up condition of a session that waits for updates.
 pub(super) enum WakeCondition {
     Never,
     Now,
     At(Instant),
-    /// Wake on an update of the account, or of the selected mailbox if such updates may be reported.
+    /// Wake on an update of the account, or of the selected mailbox if such updates may be reported or
+    /// the access to it has to be verified.
     OnUpdate(Option<UpdateMode>),
 }
 
 impl WakeCondition {
     /// Cancel safe.
-    pub(super) async fn wait(self, selected: Option<&mut Selected>, watch: Option<&mut AccountWatch>) {
+    pub(super) async fn wait(self, selected: Option<&mut Selected>, watch: Option<&mut Watches>) {
         let update_mode = match self {
             Self::Never => return pending().await,
             Self::Now => return,
@@ -33,11 +35,12 @@ impl WakeCondition {
             Self::At(retry_at) => return Box::pin(sleep_until(retry_at)).await,
             Self::OnUpdate(update_mode) => update_mode,
         };
-        match (selected.zip(update_mode), watch) {
+        let selected = selected.filter(|selected| update_mode.is_some() || selected.shared.is_some());
+        match (selected, watch) {
             (None, None) => pending().await,
-            (Some((selected, update_mode)), None) => selected.wait_for_updates(update_mode).await,
+            (Some(selected), None) => selected.wait_for_updates(update_mode).await,
             (None, Some(watch)) => watch.wait_for_event().await,
-            (Some((selected, update_mode)), Some(watch)) => {
+            (Some(selected), Some(watch)) => {
                 tokio::select! {
                     () = selected.wait_for_updates(update_mode) => {}
                     () = watch.wait_for_event() => {}
@@ -69,9 +72,12 @@ impl Session {
     }
 
     pub(super) fn wake_condition(&self) -> WakeCondition {
+        let has_shared_selection = self.selected.as_ref().is_some_and(|selected| selected.shared.is_some());
+        let verifies_access = has_shared_selection && matches!(self.in_progress, InProgress::Nothing);
         match (self.waiting_update_mode(), self.retry_at) {
-            (None, _) => WakeCondition::Never,
+            (None, _) if !verifies_access => WakeCondition::Never,
             (_, Some(retry)) => WakeCondition::At(retry),
+            (None, None) => WakeCondition::OnUpdate(None),
             _ if self.has_pending_notifications() => WakeCondition::Now,
             (Some(update_mode), None) => WakeCondition::OnUpdate(self.subscribed_updates(update_mode)),
         }
@@ -84,12 +90,9 @@ impl Session {
     }
 
     pub(super) async fn push_updates(&mut self, freshness: Freshness) -> Result<(), End> {
-        let Some(update_mode) = self.waiting_update_mode() else {
-            return Ok(());
-        };
         let bytes_written = |session: &Self| session.channel.bytes_sent() + session.channel.out.len() as u64;
         let bytes_before = bytes_written(self);
-        self.retry_at = match self.report_all(freshness, update_mode).await {
+        self.retry_at = match self.report_while_waiting(freshness).await {
             Ok(()) => None,
             Err(failure) => failure
                 .ignore_unless_fatal()
@@ -104,6 +107,20 @@ impl Session {
             }
         }
         Ok(())
+    }
+
+    async fn report_while_waiting(&mut self, freshness: Freshness) -> Result<(), Failure> {
+        let update_mode = self.waiting_update_mode();
+        if let Some(update_mode) = update_mode {
+            self.report_selected(freshness, update_mode, &[]).await?;
+        }
+        if let Some(selected) = &mut self.selected {
+            selected.verify_access().await?;
+        }
+        match update_mode {
+            Some(_) => self.report_watched(freshness).await,
+            None => Ok(()),
+        }
     }
 
     /// Reports changes in the selected mailbox, and in those that NOTIFY names.

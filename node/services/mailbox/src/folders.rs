@@ -31,20 +31,28 @@ pub struct FolderSearch<'a> {
 impl MailLayer {
     /// Starts a search over `folders`, which are from [`Account::list`]. Those without messages are never opened.
     pub fn search_folders<'a>(&'a self, account: &'a Account, folders: &[&MailboxInfo]) -> FolderSearch<'a> {
-        let with_messages = folders.iter().filter(|info| !info.no_select && info.messages > 0);
-        let unopened: Vec<MailboxId> = with_messages.map(|info| info.id).collect();
         let now = Instant::now();
         FolderSearch {
             layer: self,
             account,
-            unopened: unopened.into_iter(),
+            unopened: with_messages(folders),
             deadline: now + SEARCH_TIMEOUT,
             next_report: now + SEARCH_PROGRESS_INTERVAL,
         }
     }
 }
 
+fn with_messages(folders: &[&MailboxInfo]) -> std::vec::IntoIter<MailboxId> {
+    let folders = folders.iter().filter(|info| !info.no_select && info.messages > 0);
+    Vec::from_iter(folders.map(|info| info.id)).into_iter()
+}
+
 impl<'a> FolderSearch<'a> {
+    /// Goes on with the folders of another account, within the same timeout.
+    pub fn continue_with(&mut self, account: &'a Account, folders: &[&MailboxInfo]) {
+        (self.account, self.unopened) = (account, with_messages(folders));
+    }
+
     /// Opens the next folder that still exists. `None` after the last one.
     ///
     /// # Errors

@@ -18,6 +18,10 @@ impl MailLayer {
         let Some((keyword, is_spam)) = junk_keyword(flags) else {
             return;
         };
+        // The store has dropped the keyword of a reader who may not set it.
+        if !before.selected().info.rights().contains(mail_model::Rights::WRITE) {
+            return;
+        }
         let number = before.keywords().iter().position(|known| known == keyword);
         let lacked_keyword = |uid: &Uid| {
             let entry = before.seq_of(*uid).and_then(|seq| before.entry(seq));

@@ -211,6 +211,14 @@ impl MailboxInfo {
         self.reader_rights.unwrap_or(Rights::ALL)
     }
 
+    /// Checks beforehand what a command that needs these rights will check.
+    ///
+    /// # Errors
+    /// The rejection that such a command gets.
+    pub fn require(&self, needed: Rights) -> Result<(), crate::Rejection> {
+        crate::state::require(self.rights(), needed)
+    }
+
     /// Leaves what a reader with `rights` may know. No message is recent for a reader, and without `r` it seems empty.
     pub(super) fn limit_to(&mut self, rights: Rights) {
         if !rights.contains(Rights::READ) {

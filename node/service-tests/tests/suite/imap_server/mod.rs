@@ -30,6 +30,7 @@ mod quota;
 mod restored;
 mod rev2;
 mod search;
+mod sharing;
 mod sort;
 mod structure;
 mod thread;

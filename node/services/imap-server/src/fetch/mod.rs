@@ -37,13 +37,13 @@ use imap_wire::command::{Fetch, FetchItem};
 use imap_wire::response::Code;
 use imap_wire::{Encoding, Numbering};
 use indexed::IndexedFetch;
-use mail_model::{SystemFlags, Uid};
+use mail_model::{Rights, SystemFlags, Uid};
 use mail_session::channel::Channel;
-use mailstore::StoreError;
 use mailstore::command::StoreMode;
 use mailstore::front::MailboxView;
 use mailstore::query::{Details, Summary};
 use mailstore::record::ColdRow;
+use mailstore::{Rejection, StoreError};
 use message::{Indexed, MessageData, RequiredData};
 
 use super::error::Failure;
@@ -75,7 +75,8 @@ impl Session {
         require_uid(&mut command);
         let positions = self.requested_positions(&command).await?;
         let outcome = self.send_fetch_responses(&command.items, &positions).await?;
-        if command.sets_seen() && self.selected()?.is_writable() {
+        let selected = self.selected()?;
+        if command.sets_seen() && selected.is_writable() && selected.rights().contains(Rights::SEEN) {
             self.set_seen(&outcome.unseen, UpdateMode::during(command.numbering))
                 .await?;
         }
@@ -151,7 +152,11 @@ impl Session {
             .account()
             .store_flags(view.mailbox(), uids, StoreMode::Add, &seen)
             .await;
-        stored.map_err(Failure::from_selected_error)?;
+        match stored {
+            // The right was lost after SELECT, and the messages have been sent.
+            Err(StoreError::Rejected(Rejection::Forbidden)) => return Ok(()),
+            stored => stored.map_err(Failure::from_selected_error)?,
+        };
         let channel = &mut self.channel;
         Ok(selected.try_report_updates(channel, update_mode).await?)
     }

@@ -8,31 +8,20 @@
 //! - Events of other mailboxes are sent between commands, and in NOOP, IDLE and NOTIFY. So a client never mistakes them for the
 //!   response to a LIST, STATUS or GETMETADATA.
 
+mod accounts;
 mod watched;
 
-use imap_wire::command::{FetchItem, MailboxFacts, Notify};
+use imap_wire::command::{FetchItem, Notify};
 use imap_wire::response::{Code, Status, write_untagged};
-use mail_model::{MailboxName, SpecialUse, Uid};
+use mail_model::Uid;
 use mailstore::front::Freshness;
-use mailstore::query::MailboxList;
 
 use super::error::Failure;
 use super::limits::NOTIFIED_MESSAGES_MAX;
 use super::outcome::{CommandResult, Done};
 use super::selected::{ChangeTracking, UpdateMode};
 use super::session::Session;
-use crate::subscription::{AccountWatchState, NotifyState};
-
-/// Describes a mailbox to the filters of NOTIFY and ESEARCH (section 6).
-pub(super) fn mailbox_facts<'a>(list: &MailboxList, name: &'a MailboxName) -> MailboxFacts<'a> {
-    let listing = list.listing(name.as_str());
-    MailboxFacts {
-        name,
-        is_inbox: name.is_inbox() || listing.uses.contains(&SpecialUse::Junk),
-        is_subscribed: listing.is_subscribed,
-        is_hidden: list.hidden_top(name.as_str()).is_some(),
-    }
-}
+use crate::subscription::NotifyState;
 
 impl Session {
     pub(super) async fn notify(&mut self, request: Notify) -> CommandResult {
@@ -54,15 +43,17 @@ impl Session {
                 text,
             ));
         }
-        let mut watched = None;
+        let mut watches = None;
         if request.wants_other_mailboxes() {
-            let watch = self.account()?.watch(request.wants_metadata()).await?;
+            let started = self.start_watches(&request).await?;
             // The new watch starts before the old one ends, so no event is lost.
             self.report_watched(Freshness::Latest).await?;
             if request.status {
-                self.report_initial_status(&request, &watch).await?;
+                for watched in &started.accounts {
+                    self.report_initial_status(&request, watched).await?;
+                }
             }
-            watched = Some(AccountWatchState::new(watch));
+            watches = Some(Box::new(started));
         }
         if let Some(selected) = &mut self.selected {
             selected.always_sends_uid = true;
@@ -73,14 +64,26 @@ impl Session {
                     .await?;
             }
         }
-        self.notify_state = Some(Box::new(NotifyState { request, watched }));
+        self.notify_state = Some(Box::new(NotifyState { request, watches }));
         Ok(Done::new("as you wish"))
     }
 
     /// Whether notifications are pending that no feed will announce.
     pub(super) fn has_pending_notifications(&self) -> bool {
-        let watched = self.notify_state.as_ref().and_then(|state| state.watched.as_ref());
-        self.has_unfetched() || watched.is_some_and(|watched| watched.has_pending(self.selected_id()))
+        let watches = self.notify_state.iter().filter_map(|state| state.watches.as_deref());
+        let mut accounts = watches.flat_map(|watches| &watches.accounts);
+        self.has_unfetched() || accounts.any(|watched| watched.has_pending(self.selected_in(watched)))
+    }
+
+    /// Behaves as after NOTIFY NONE, and says so (section 5.8).
+    fn end_notifications(&mut self, reason: &str) {
+        self.notify_state = Some(Box::default());
+        write_untagged(
+            &mut self.channel.out,
+            Status::Ok,
+            Some(&Code::NotificationOverflow),
+            reason,
+        );
     }
 
     /// The FETCH items that the client wants for each new message.
@@ -111,14 +114,7 @@ impl Session {
             .filter(is_from_other_session)
             .collect();
         if positions.len() > NOTIFIED_MESSAGES_MAX {
-            self.notify_state = Some(Box::default());
-            let code = Code::NotificationOverflow;
-            write_untagged(
-                &mut self.channel.out,
-                Status::Ok,
-                Some(&code),
-                "too many new messages at once",
-            );
+            self.end_notifications("too many new messages at once");
             return Ok(());
         }
         let mut items = self.new_message_items().to_vec();

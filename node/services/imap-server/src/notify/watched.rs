@@ -1,28 +1,32 @@
 //! Reports events other than those of the selected mailbox's messages, as STATUS, LIST and METADATA (RFC 5465, section 5).
 //!
-//! A client's own changes to names, subscriptions and metadata are suppressed, unless their origin is uncertain.
+//! A client's own changes to names, subscriptions and metadata in its personal namespace are suppressed, unless their origin is uncertain.
 
-use imap_wire::Command;
 use imap_wire::command::{Events, Notify, StatusItem};
 use imap_wire::response::write_changed_entries;
-use mail_model::{MailboxId, MailboxName, ModSeq};
-use mailstore::front::{AccountWatch, Change, Freshness};
+use imap_wire::{Command, MailboxPath};
+use mail_model::{MailboxId, MailboxName, ModSeq, Rights};
+use mailstore::front::{Change, Freshness};
 use mailstore::query::{MailboxInfo, MailboxList};
 
 use super::super::error::Failure;
 use super::super::list::write_listing;
 use super::super::selected::ChangeTracking;
 use super::super::session::Session;
-use super::mailbox_facts;
 use crate::subscription::{AccountWatchState, OwnChange};
 
 impl OwnChange {
     fn of(command: &Command) -> Option<Self> {
+        let personal = |path: &MailboxPath| path.name().filter(|_| path.is_personal()).cloned();
         Some(match command {
-            Command::Create(..) | Command::Delete(_) | Command::Rename(_) => Self::Names,
-            Command::Subscribe(name) => Self::Subscription(name.clone(), true),
-            Command::Unsubscribe(name) => Self::Subscription(name.clone(), false),
-            Command::SetMetadata(command) => Self::Entries(command.mailbox.clone()),
+            Command::Create(given, _) | Command::Delete(given) => personal(&given.name).map(|_| Self::Names)?,
+            Command::Rename(rename) => personal(&rename.from.name).map(|_| Self::Names)?,
+            Command::Subscribe(path) => Self::Subscription(personal(path)?, true),
+            Command::Unsubscribe(path) => Self::Subscription(personal(path)?, false),
+            Command::SetMetadata(command) => Self::Entries(match &command.mailbox {
+                Some(path) => Some(personal(path)?),
+                None => None,
+            }),
             _ => return None,
         })
     }
@@ -40,12 +44,9 @@ impl OwnChange {
 }
 
 impl AccountWatchState {
-    pub(super) fn new(watch: AccountWatch) -> Self {
-        Self {
-            watch,
-            own_change: None,
-            deferred_status: None,
-        }
+    /// The events that the client wants for one of its mailboxes.
+    fn events_of(&self, request: &Notify, name: &MailboxName) -> Events {
+        request.events_of(self.prefix.facts(self.watch.list(), &self.prefix.join(name)))
     }
 
     pub(super) fn has_pending(&self, selected: Option<MailboxId>) -> bool {
@@ -60,19 +61,25 @@ impl AccountWatchState {
 }
 
 impl Session {
-    pub(super) fn selected_id(&self) -> Option<MailboxId> {
-        self.selected.as_ref().map(|selected| selected.view.mailbox())
+    /// The selected mailbox, if it is in the watched account.
+    pub(super) fn selected_in(&self, watched: &AccountWatchState) -> Option<MailboxId> {
+        let view = &self.selected.as_ref()?.view;
+        (view.account().id() == watched.account.id()).then(|| view.mailbox())
+    }
+
+    fn personal_watch(&mut self) -> Option<&mut AccountWatchState> {
+        self.notify_state.as_mut()?.watches.as_mut()?.accounts.first_mut()
     }
 
     /// The change that a command is about to make, if the watch will see it.
     pub(in super::super) fn expected_change(&mut self, command: &Command) -> Option<(OwnChange, ModSeq)> {
-        let watch = self.notify_state.as_mut()?.watch()?;
+        let watch = &mut self.personal_watch()?.watch;
         OwnChange::of(command).zip(watch.idle_modseq())
     }
 
     /// Records that the command has made the change that [`Self::expected_change`] returned.
     pub(in super::super) fn record_own_change(&mut self, own_change: (OwnChange, ModSeq)) {
-        if let Some(watched) = self.notify_state.as_mut().and_then(|it| it.watched.as_mut()) {
+        if let Some(watched) = self.personal_watch() {
             watched.own_change = Some(own_change);
         }
     }
@@ -81,42 +88,32 @@ impl Session {
     pub(super) async fn report_initial_status(
         &mut self,
         request: &Notify,
-        watch: &AccountWatch,
+        watched: &AccountWatchState,
     ) -> Result<(), Failure> {
-        let selected = self.selected_id();
-        let mailboxes = watch.list().mailboxes.iter();
-        for info in mailboxes.filter(|info| !info.no_select && Some(info.id) != selected) {
+        let selected = self.selected_in(watched);
+        for info in &watched.watch.list().mailboxes {
+            if info.no_select || Some(info.id) == selected || !info.rights().contains(Rights::READ) {
+                continue;
+            }
             let Ok(name) = MailboxName::new(&info.name) else {
                 continue;
             };
-            let events = events_of(request, watch.list(), &name);
+            let events = watched.events_of(request, &name);
             if events.messages {
                 let mut items = vec![StatusItem::Messages, StatusItem::UidNext, StatusItem::UidValidity];
                 items.extend(events.flags.then_some(StatusItem::Unseen));
                 let has_modseq = (events.flags && self.offers_condstore()) || self.tracking != ChangeTracking::Off;
                 items.extend(has_modseq.then_some(StatusItem::HighestModSeq));
-                self.report_status(&name, info, &items).await?;
+                self.report_status(&watched.prefix.join(&name), (&watched.account, info), &items)
+                    .await?;
                 self.channel.flush_if_full().await?;
             }
         }
         Ok(())
     }
 
-    /// Reports the changes that the watch finds, if there is a watch.
-    pub(in super::super) async fn report_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
-        let Some(mut state) = self.notify_state.take() else {
-            return Ok(());
-        };
-        let reported = match &mut state.watched {
-            // Boxed to keep the future of other sessions small.
-            Some(watched) => Box::pin(self.report_changes(&state.request, watched, freshness)).await,
-            None => Ok(()),
-        };
-        self.notify_state = Some(state);
-        reported
-    }
-
-    async fn report_changes(
+    /// Reports the changes that the watch of one account finds.
+    pub(super) async fn report_changes(
         &mut self,
         request: &Notify,
         watched: &mut AccountWatchState,
@@ -131,13 +128,13 @@ impl Session {
         };
         let mut changes = watched.watch.poll_changes(freshness).await?;
         if let Some((own_change, before)) = own_change {
-            let quota_after = self.account()?.quota(Freshness::Seen).await;
+            let quota_after = watched.account.quota(Freshness::Seen).await;
             // If the modseq rose by more than one, another session may have changed the same thing.
             if quota_after.is_ok_and(|quota_after| quota_after.modseq.0 == before.0 + 1) {
                 changes.retain(|change| !own_change.explains(change, watched.watch.list()));
             }
         }
-        let selected = self.selected_id();
+        let selected = self.selected_in(watched);
         if watched.has_deselected_deferred_mailbox(selected)
             && let Some((mailbox, before)) = watched.deferred_status.take()
         {
@@ -151,21 +148,26 @@ impl Session {
                 Change::Messages { mailbox, before } if Some(mailbox) == selected => {
                     watched.deferred_status.get_or_insert((mailbox, before));
                 }
-                change => self.report_change(request, &watched.watch, change).await?,
+                change => self.report_change(request, watched, change).await?,
             }
             self.channel.flush_if_full().await?;
         }
         Ok(())
     }
 
-    async fn report_change(&mut self, request: &Notify, watch: &AccountWatch, change: Change) -> Result<(), Failure> {
-        let (list, encoding) = (watch.list(), self.machine.encoding());
-        let wants_name = |name: &MailboxName| events_of(request, list, name).names;
+    async fn report_change(
+        &mut self,
+        request: &Notify,
+        watched: &AccountWatchState,
+        change: Change,
+    ) -> Result<(), Failure> {
+        let (prefix, list, encoding) = (&watched.prefix, watched.watch.list(), self.machine.encoding());
+        let wants_name = |name: &MailboxName| watched.events_of(request, name).names;
         let mut write_name = |name: &MailboxName, old_name: Option<&str>| {
             write_listing(
                 &mut self.channel.out,
-                &list.listing(name.as_str()),
-                name,
+                &prefix.listing(list, name.as_str()),
+                &prefix.join(name),
                 old_name,
                 encoding,
             );
@@ -179,43 +181,46 @@ impl Session {
             } if wants_name(&from) || wants_name(&to) => {
                 let mut parents = from.parent().into_iter().chain(to.parent());
                 if !(follows_parent && parents.any(|parent| wants_name(&parent))) {
-                    write_name(&to, Some(from.as_str()));
+                    write_name(&to, Some(&prefix.text(from.as_str())));
                 }
             }
             Change::Subscription(name) => {
                 // An event group for subscribed names applies if the name is subscribed before or after the change.
-                let mut facts = mailbox_facts(list, &name);
+                let path = prefix.join(&name);
+                let mut facts = prefix.facts(list, &path);
                 facts.is_subscribed = true;
                 if request.events_of(facts).subscriptions {
                     write_name(&name, None);
                 }
             }
             Change::Entries { mailbox, names } => {
-                let wants_entries = |name: &MailboxName| events_of(request, list, name).metadata;
+                let wants_entries = |name: &MailboxName| watched.events_of(request, name).metadata;
                 if mailbox.as_ref().map_or(request.server_metadata, wants_entries) {
-                    write_changed_entries(&mut self.channel.out, mailbox.as_ref(), &names, encoding);
+                    let path = mailbox.map(|name| prefix.join(&name));
+                    write_changed_entries(&mut self.channel.out, path.as_ref(), &names, encoding);
                 }
             }
             Change::Messages { mailbox, before } => {
-                let Some(info) = watch.mailbox(mailbox) else {
+                let readable = watched
+                    .watch
+                    .mailbox(mailbox)
+                    .filter(|info| info.rights().contains(Rights::READ));
+                let Some(info) = readable else {
                     return Ok(());
                 };
                 let Ok(name) = MailboxName::new(&info.name) else {
                     return Ok(());
                 };
-                let items = changed_items(events_of(request, list, &name), self.tracking, before.as_ref(), info);
+                let items = changed_items(watched.events_of(request, &name), self.tracking, before.as_ref(), info);
                 if !items.is_empty() {
-                    self.report_status(&name, info, &items).await?;
+                    self.report_status(&watched.prefix.join(&name), (&watched.account, info), &items)
+                        .await?;
                 }
             }
             Change::Name(_) | Change::Renamed { .. } => {}
         }
         Ok(())
     }
-}
-
-fn events_of(request: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
-    request.events_of(mailbox_facts(list, name))
 }
 
 /// The STATUS items for a change (sections 5.1 to 5.3). Empty if the client has not subscribed to such changes.

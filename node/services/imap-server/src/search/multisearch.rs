@@ -5,20 +5,22 @@
 
 use imap_wire::command::{MultiSearch, Search};
 use imap_wire::response::{MailboxCorrelator, SearchResults, write_esearch};
-use imap_wire::{Encoding, Numbering, Tag};
-use mail_model::{InternalDate, MailboxId, MailboxName, NumberRanges};
+use imap_wire::{Encoding, MailboxPath, Numbering, Tag};
+use mail_model::{InternalDate, NumberRanges};
 use mail_session::channel::Channel;
 use mailbox::{FolderSearch, is_folder_deleted};
 use mailstore::front::{Freshness, MailboxView};
-use mailstore::query::{MailboxInfo, MailboxList};
+use mailstore::query::MailboxInfo;
 
 use super::filter::filter_in;
 use super::highest_modseq;
 use crate::ImapContext;
 use crate::error::Failure;
-use crate::notify::mailbox_facts;
+use crate::handle::MailboxKey;
+use crate::hierarchy::{AccountList, Hierarchy};
 use crate::outcome::{CommandResult, Done};
 use crate::progress::ProgressLines;
+use crate::selected::Selected;
 use crate::selection::numbers;
 use crate::session::Session;
 
@@ -31,12 +33,12 @@ impl Session {
 
     /// Sends all responses. Returns the positions of the matches in the selected mailbox.
     async fn search_sources(&mut self, tag: &Tag, command: &MultiSearch) -> Result<Vec<usize>, Failure> {
-        let account = self.account()?.clone();
-        let list = account.list(Freshness::Latest).await?;
-        let selected = self.selected.as_deref();
-        let (selected_info, others) = sources(&list, command, selected.map(|it| it.view.mailbox()));
+        let is_wanted = |level: &MailboxPath| command.may_cover_below(level);
+        let hierarchy = self.hierarchy(&is_wanted).await?;
+        let selected_path = self.selected_source(&hierarchy, command).await?;
+        let (selected, own) = (self.selected.as_deref(), self.account()?.clone());
         let mut run = Run {
-            folders: self.context.mail.search_folders(&account, &others),
+            folders: self.context.mail.search_folders(&own, &[]),
             channel: &mut self.channel,
             context: &self.context,
             tag,
@@ -45,37 +47,65 @@ impl Session {
             now: self.context.mail.zone.now(),
         };
         let mut found = Vec::new();
-        if let (Some(selected), Some(info)) = (selected, selected_info) {
-            // The view still has the old name after a RENAME.
-            found = run.search_in(&selected.view, info, &selected.saved).await?;
+        if let Some(selected) = selected.filter(|_| selected_path.is_some()) {
+            found = run.search_in(&selected.view, selected_path, &selected.saved).await?;
         }
         let nothing_saved = NumberRanges::default();
-        while let Some(mut view) = run.open_next().await? {
-            if self.is_rev2 {
-                view.disable_recent();
+        for source in &hierarchy.0 {
+            let others = other_sources(source, command, selected.map(Selected::key));
+            run.folders.continue_with(&source.account, &others);
+            while let Some(mut view) = run.open_next().await? {
+                if self.is_rev2 {
+                    view.disable_recent();
+                }
+                let path = source.prefix.path(&view.selected().info.name);
+                run.search_in(&view, path, &nothing_saved).await?;
             }
-            run.search_in(&view, &view.selected().info, &nothing_saved).await?;
         }
         Ok(found)
     }
+
+    /// The current name of the selected mailbox, if `command` covers it. The view still has the old name after a RENAME.
+    async fn selected_source(
+        &self,
+        hierarchy: &Hierarchy,
+        command: &MultiSearch,
+    ) -> Result<Option<MailboxPath>, Failure> {
+        let Some(selected) = &self.selected else {
+            return Ok(None);
+        };
+        let (account, mailbox) = (selected.view.account(), selected.view.mailbox());
+        if let Some(source) = hierarchy.0.iter().find(|source| source.account.id() == account.id())
+            && let Some(info) = source.list.mailboxes.iter().find(|info| info.id == mailbox)
+        {
+            let is_searched = command.includes_selected || is_covered(source, info, command);
+            return Ok(source.prefix.path(&info.name).filter(|_| is_searched));
+        }
+        // Its account was not listed, or the client may read it but not list it.
+        let Some(shared) = selected.shared.as_ref().filter(|_| command.includes_selected) else {
+            return Ok(None);
+        };
+        let found = account.mailbox(mailbox, Freshness::Latest).await;
+        Ok(shared
+            .prefix
+            .path(&found.map_err(Failure::from_selected_error)?.info.name))
+    }
 }
 
-/// The mailboxes that `command` covers: the selected one, and the others.
-fn sources<'a>(
-    list: &'a MailboxList,
+fn is_covered(source: &AccountList, info: &MailboxInfo, command: &MultiSearch) -> bool {
+    let path = source.prefix.path(&info.name);
+    path.is_some_and(|path| command.covers(source.prefix.facts(&source.list, &path)))
+}
+
+/// The mailboxes of one account that `command` covers, except the selected one.
+fn other_sources<'a>(
+    source: &'a AccountList,
     command: &MultiSearch,
-    selected: Option<MailboxId>,
-) -> (Option<&'a MailboxInfo>, Vec<&'a MailboxInfo>) {
-    let (mut selected_info, mut others) = (None, Vec::new());
-    for info in &list.mailboxes {
-        let is_covered = || MailboxName::new(&info.name).is_ok_and(|name| command.covers(mailbox_facts(list, &name)));
-        if Some(info.id) == selected {
-            selected_info = (command.includes_selected || is_covered()).then_some(info);
-        } else if is_covered() {
-            others.push(info);
-        }
-    }
-    (selected_info, others)
+    selected: Option<MailboxKey>,
+) -> Vec<&'a MailboxInfo> {
+    let is_other = |info: &&MailboxInfo| Some(MailboxKey::new(&source.account, info.id)) != selected;
+    let others = source.list.mailboxes.iter().filter(is_other);
+    others.filter(|info| is_covered(source, info, command)).collect()
 }
 
 /// One running ESEARCH.
@@ -101,7 +131,7 @@ impl Run<'_> {
     async fn search_in(
         &mut self,
         view: &MailboxView,
-        info: &MailboxInfo,
+        path: Option<MailboxPath>,
         saved: &NumberRanges,
     ) -> Result<Vec<usize>, Failure> {
         let filter = filter_in(&self.search.key, view, saved, self.now);
@@ -109,7 +139,7 @@ impl Run<'_> {
         let found = self.folders.find(view, &filter, &mut progress).await;
         let found = found.map_err(|error| progress.failure(error))?;
         let returns = self.search.returns.filter(|it| !it.is_silent() && !found.is_empty());
-        let (Some(returns), Ok(name)) = (returns, MailboxName::new(&info.name)) else {
+        let (Some(returns), Some(name)) = (returns, path) else {
             return Ok(found);
         };
         let modseq = match highest_modseq(view, self.search, &found).await {

@@ -140,6 +140,11 @@ impl AccountWatch {
         self.snapshot.mailbox(id)
     }
 
+    /// Makes the next `poll_changes` of a reader read everything. A reader's subscriptions change without an event of this account.
+    pub fn reread_for_reader(&mut self) {
+        self.actor = None;
+    }
+
     /// Returns the account's last modseq, if the watch has no pending events.
     pub fn idle_modseq(&mut self) -> Option<ModSeq> {
         self.drain_feed();

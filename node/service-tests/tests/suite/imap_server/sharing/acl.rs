@@ -1,0 +1,89 @@
+//! The commands of RFC 4314, and what is offered at which level.
+
+use mail_model::Rights;
+use node_testing::node_at_account_move_level;
+
+use super::{Fixture, READER, log_in};
+
+#[tokio::test]
+async fn rfc4314_3_rights_of_people_teams_and_anyone_are_set_and_read() {
+    let mut fixture = Fixture::new().await;
+    fixture.set_membership(true).await;
+    fixture
+        .prepare(&[
+            "SETACL Sent User2 lrp",
+            "SETACL Sent user2@demo.test +wd",
+            "SETACL Sent user2@demo.test -e",
+            "SETACL Sent $office@demo.test s",
+            "SETACL Sent group:office +i",
+            "SETACL Sent anyone k",
+            "SETACL Sent user1@demo.test +a",
+        ])
+        .await;
+    let script = r#"2C: a GETACL Sent
+        2S: * ACL Sent …user2@demo.test lrwtd …$office si anyone kc
+        2S: a OK …
+        C: b MYRIGHTS ~/Sent
+        S: * MYRIGHTS ~/Sent lrswiktcd
+        S: b OK …
+        2C: c LISTRIGHTS Sent $office
+        2S: * LISTRIGHTS Sent $office "" l r s w i k x t e a p c d
+        2S: c OK …
+        2C: d DELETEACL Sent user2@demo.test
+        2S: d OK …
+        C: e MYRIGHTS ~/Sent
+        S: * MYRIGHTS ~/Sent sikc
+        S: e OK …
+        2C: f GETACL INBOX
+        2S: * ACL INBOX user1@demo.test lrswikxteapcd
+        2S: f OK …"#;
+    fixture.run(script).await;
+}
+
+#[tokio::test]
+async fn changes_that_cannot_take_effect_are_refused() {
+    let mut fixture = Fixture::sharing(Rights::PRESET_READ).await;
+    let script = r#"2C: a SETACL Sent typo@demo.test lr
+        2S: a NO [CANNOT] no such person or team…
+        2C: b SETACL Sent -user2@demo.test r
+        2S: b NO [CANNOT] …no negative rights
+        2C: c DELETEACL Sent user1@demo.test
+        2S: c NO [CANNOT] the owner always has all rights
+        2C: d DELETEACL Sent user2@demo.test
+        2S: d NO [CANNOT] the rights lr come from a share of the whole account…
+        2C: e LISTRIGHTS Sent user2@demo.test
+        2S: * LISTRIGHTS Sent user2@demo.test lr s w i k x t e a p c d
+        2S: e OK …
+        2C: f SETACL Sent user2@demo.test lrs
+        2S: f OK …
+        2C: g GETACL Sent
+        2S: * ACL Sent …user2@demo.test lrs…
+        2S: g OK …
+        2C: h SETACL Missing anyone l
+        2S: h NO [NONEXISTENT] …"#;
+    fixture.run(script).await;
+    fixture.share(Rights::LOOKUP).await;
+    assert!(fixture.read("MYRIGHTS ~/Sent").await[0].ends_with(" ls"));
+}
+
+#[tokio::test]
+async fn sharing_is_offered_from_its_level_on() {
+    let mut fixture = Fixture::new().await;
+    assert!(fixture.read("CAPABILITY").await[0].ends_with(" ACL RIGHTS=texk LIST-MYRIGHTS"));
+    let namespaces = fixture.read("NAMESPACE").await;
+    assert_eq!(namespaces, [r##"* NAMESPACE (("" "/")) (("#shared/" "/")) NIL"##]);
+
+    let node = node_at_account_move_level(2).await;
+    let mut client = log_in(&node.services, READER).await;
+    assert!(!client.command("CAPABILITY").await[0].contains("RIGHTS"));
+    let script = r#"C: a NAMESPACE
+        S: * NAMESPACE (("" "/")) NIL NIL
+        S: a OK …
+        C: b SETACL INBOX anyone l
+        S: b NO [CANNOT] … holdfast upgrade finish
+        C: c CREATE #shared/user1@demo.test/a
+        S: c NO [CANNOT] names that begin with # are reserved
+        C: d SELECT #shared/user1@demo.test/INBOX
+        S: d NO [NONEXISTENT] …"#;
+    client.run(script).await;
+}

@@ -1,0 +1,119 @@
+//! The mailboxes of all accounts that a command needs, as one hierarchy.
+//!
+//! Invariant: if the group of one owner does not answer, the command fails. Sync programs delete the folders that a list lacks.
+
+use std::collections::BTreeSet;
+
+use futures::stream::{self, StreamExt as _, TryStreamExt as _};
+use imap_wire::{ListPattern, MailboxPath};
+use mailbox::SharedAccount;
+use mailstore::front::Freshness;
+use mailstore::query::{Listing, MailboxInfo, MailboxList};
+use mailstore::{Account, StoreError};
+
+use super::error::Failure;
+use super::limits::OWNER_CONCURRENCY;
+use super::prefix::{Prefix, level_listing};
+use super::session::Session;
+
+/// The mailboxes of one account that the client may list.
+pub(super) struct AccountList {
+    pub(super) account: Account,
+    pub(super) prefix: Prefix,
+    pub(super) list: MailboxList,
+}
+
+/// Some accounts, ordered by prefix. The client's own is the first.
+pub(super) struct Hierarchy(pub(super) Vec<AccountList>);
+
+impl Session {
+    /// Lists the client's own account, and the others whose level is wanted.
+    pub(super) async fn hierarchy(
+        &self,
+        is_wanted: &(dyn Fn(&MailboxPath) -> bool + Sync),
+    ) -> Result<Hierarchy, Failure> {
+        let mut lists = vec![read_list(self.account()?.clone(), Prefix::default()).await?];
+        let owners = self.other_accounts(is_wanted).await?;
+        if !owners.is_empty() {
+            lists.extend(Box::pin(read_lists(owners)).await?);
+            lists.sort_by(|a, b| a.prefix.cmp(&b.prefix));
+        }
+        Ok(Hierarchy(lists))
+    }
+}
+
+/// Whether the answer to `patterns` depends on the mailboxes below `level`. A level is listed only if it has some.
+pub(super) fn is_needed_for(patterns: &[ListPattern], level: &MailboxPath) -> bool {
+    let reaches = |pattern: &ListPattern| {
+        pattern.may_match_below(level.as_str())
+            || pattern.matches(level.as_str())
+            || level.parent().is_some_and(|root| pattern.matches(root.as_str()))
+    };
+    patterns.iter().any(reaches)
+}
+
+async fn read_list(account: Account, prefix: Prefix) -> Result<AccountList, StoreError> {
+    let list = account.list(Freshness::Latest).await?;
+    Ok(AccountList { account, prefix, list })
+}
+
+async fn read_lists(owners: Vec<SharedAccount>) -> Result<Vec<AccountList>, StoreError> {
+    let mut reads = Vec::new();
+    for owner in owners {
+        reads.push(read_list(owner.account, Prefix::of_owner(&owner.standing.address)));
+    }
+    let lists = stream::iter(reads).buffer_unordered(OWNER_CONCURRENCY);
+    lists.try_collect().await
+}
+
+impl Hierarchy {
+    fn account_of(&self, path: &MailboxPath) -> Option<&AccountList> {
+        let prefix = Prefix::of_path(path);
+        let index = self.0.binary_search_by(|other| other.prefix.cmp(&prefix));
+        self.0.get(index.ok()?)
+    }
+
+    /// The mailbox that has this path.
+    pub(super) fn find(&self, path: &MailboxPath) -> Option<(&Account, &MailboxInfo)> {
+        let (name, AccountList { account, list, .. }) = (path.name()?, self.account_of(path)?);
+        Some((account, list.by_name(name.as_str())?))
+    }
+
+    /// The attributes of a path.
+    pub(super) fn listing(&self, path: &MailboxPath) -> Listing {
+        let has_mailboxes = |other: &AccountList| other.prefix.level().is_some() && !other.list.mailboxes.is_empty();
+        match (path.name(), self.account_of(path)) {
+            (Some(name), Some(found)) => found.prefix.listing(&found.list, name.as_str()),
+            (None, Some(found)) if has_mailboxes(found) => level_listing(),
+            (None, _) if path.owner().is_none() && self.0.iter().any(has_mailboxes) => level_listing(),
+            _ => Listing::default(),
+        }
+    }
+
+    /// All subscribed paths.
+    pub(super) fn subscriptions(&self) -> Vec<MailboxPath> {
+        let mut paths = Vec::new();
+        for AccountList { prefix, list, .. } in &self.0 {
+            paths.extend(list.subscriptions.iter().filter_map(|name| prefix.path(name)));
+        }
+        paths
+    }
+
+    /// The levels above the mailboxes of other accounts that are no mailboxes themselves.
+    pub(super) fn levels(&self) -> BTreeSet<MailboxPath> {
+        let mut levels = BTreeSet::new();
+        for AccountList { prefix, list, .. } in &self.0 {
+            let Some(level) = prefix.level().filter(|_| !list.mailboxes.is_empty()) else {
+                continue;
+            };
+            levels.extend([MailboxPath::shared_root(), level.clone()]);
+            let ancestors = list.mailboxes.iter().flat_map(|info| {
+                let ends = info.name.match_indices(mail_model::SEPARATOR);
+                ends.map(|(end, _)| &info.name[..end])
+            });
+            let hidden = BTreeSet::from_iter(ancestors.filter(|name| list.by_name(name).is_none()));
+            levels.extend(hidden.into_iter().filter_map(|name| prefix.path(name)));
+        }
+        levels
+    }
+}

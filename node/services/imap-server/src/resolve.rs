@@ -1,0 +1,114 @@
+//! Resolves the names in commands to accounts and mailboxes.
+//!
+//! Invariants
+//! - [`Session::resolve_account`] alone decides which account a name belongs to.
+//! - An account that is not shared with the client answers like one that does not exist.
+
+use cluster_directory::{Read, ShareWatch};
+use imap_wire::MailboxPath;
+use imap_wire::response::Code;
+use mail_model::{InvalidName, MailboxName, Rights};
+use mailbox::SharedAccount;
+use mailstore::front::Freshness;
+use mailstore::{Account, Rejection, StoreError};
+use node_base::clock::now_ms;
+
+use super::error::Failure;
+use super::handle::MailboxHandle;
+use super::session::Session;
+
+impl Session {
+    /// Whether the account and the directory both have the level of sharing.
+    pub(super) fn offers_sharing(&self) -> bool {
+        self.account().is_ok_and(Account::supports_sharing) && self.context.directory.has_sharing()
+    }
+
+    /// Whether the client sees other accounts. A login as a shared account sees only that one: its client has the others already.
+    pub(super) fn has_shared_namespace(&self) -> bool {
+        self.offers_sharing() && self.account().is_ok_and(|account| !account.is_shared())
+    }
+
+    /// The account in which `path` lies, if the client can see it.
+    pub(super) async fn resolve_account(&self, path: &MailboxPath) -> Result<Option<Account>, Failure> {
+        let own = self.account()?;
+        if path.is_personal() {
+            return Ok(Some(own.clone()));
+        }
+        let Some(address) = path.owner().filter(|_| self.has_shared_namespace()) else {
+            return Ok(None);
+        };
+        // The address may be new, so only the leader can say that there is none (DESIGN D16).
+        for read in [Read::Local, Read::Fresh] {
+            if let Some(owner) = Box::pin(self.context.directory.account_of(address, read)).await? {
+                let shared = self.context.access().open(own, owner).await?;
+                return Ok(shared.map(|shared| shared.account));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The account of `path`, and the name within it. Fails with `otherwise` if no mailbox can have this path.
+    async fn resolve_or(&self, path: &MailboxPath, otherwise: Rejection) -> Result<(Account, MailboxName), Failure> {
+        let resolved = self.resolve_account(path).await?.zip(path.name().cloned());
+        resolved.ok_or_else(|| StoreError::from(otherwise).into())
+    }
+
+    /// Resolves the name of a mailbox that should exist.
+    pub(super) async fn resolve(&self, path: &MailboxPath) -> Result<(Account, MailboxName), Failure> {
+        self.resolve_or(path, Rejection::NoSuchMailbox).await
+    }
+
+    /// Resolves the name that a mailbox is to get.
+    pub(super) async fn resolve_new(&self, path: &MailboxPath) -> Result<(Account, MailboxName), Failure> {
+        self.check_namespace(path)?;
+        self.resolve_or(path, Rejection::Forbidden).await
+    }
+
+    /// Refuses a name in the shared namespace if the session has none.
+    pub(super) fn check_namespace(&self, path: &MailboxPath) -> Result<(), Failure> {
+        if path.is_personal() || self.has_shared_namespace() {
+            return Ok(());
+        }
+        Err(Failure::no(Code::Cannot, InvalidName::Reserved.to_string()))
+    }
+
+    /// Looks up a mailbox of which the client may know.
+    pub(super) async fn find_mailbox(&self, path: &MailboxPath) -> Result<MailboxHandle, Failure> {
+        let (account, name) = self.resolve(path).await?;
+        let info = account.find_mailbox(name, Freshness::Latest).await?.info;
+        Ok(MailboxHandle { account, info })
+    }
+
+    /// Looks up the target of APPEND, COPY or MOVE. A refusal here saves the transfer of the messages.
+    pub(super) async fn find_target(&self, path: &MailboxPath) -> Result<MailboxHandle, Failure> {
+        self.check_namespace(path)?;
+        let target = match self.find_mailbox(path).await {
+            Err(Failure::Store(error)) => return Err(Failure::from_target_error(error)),
+            found => found?,
+        };
+        match target.info.require(Rights::INSERT) {
+            Err(rejection) => Err(Failure::from_target_error(rejection.into())),
+            Ok(()) if target.info.no_select => Err(Failure::from_target_error(Rejection::NotSelectable.into())),
+            Ok(()) => Ok(target),
+        }
+    }
+
+    /// The other accounts whose level is wanted. If the root's is not, nothing is read.
+    pub(super) async fn other_accounts(
+        &self,
+        is_wanted: &(dyn Fn(&MailboxPath) -> bool + Sync),
+    ) -> Result<Vec<SharedAccount>, Failure> {
+        if !self.has_shared_namespace() || !is_wanted(&MailboxPath::shared_root()) {
+            return Ok(Vec::new());
+        }
+        let mut owners = self.context.access().owners(self.account()?).await?;
+        owners.retain(|owner| is_wanted(&MailboxPath::shared(&owner.standing.address, None)));
+        Ok(owners)
+    }
+
+    /// Watches the shares of the person who has logged in.
+    pub(super) fn watch_shares(&self) -> Result<Box<ShareWatch>, Failure> {
+        let person = self.account()?.own_account().id();
+        Ok(Box::new(self.context.directory.watch_shares(person, now_ms)))
+    }
+}
