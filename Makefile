@@ -293,6 +293,14 @@ carddav-clients.packages = carddav
 carddav-clients.root = yes
 carddav-clients.run = python3 -B $(CLIENTS)/carddav_clients.py $(DEBUG) $(SEED)
 
+SCENARIOS += sharing-clients
+sharing-clients.help = compare ACL commands with Dovecot, share folders with Roundcube, Thunderbird and neomutt, and kill nodes during MOVE
+sharing-clients.defaults = SEED=1
+sharing-clients.build = build
+sharing-clients.packages = sharing
+sharing-clients.root = yes
+sharing-clients.run = /usr/bin/python3 -B $(CLIENTS)/sharing_clients.py $(DEBUG) $(SEED)
+
 SCENARIOS += migration-campaign
 migration-campaign.help = migrate from Dovecot while owners work and either side fails
 migration-campaign.defaults = SEED=1 RUNS=200

@@ -37,6 +37,7 @@ const PART_COMMAND_LINES: &[&str] = &[
     "ldap",
     "jmap --parts threads,push,idle,delivery",
     "contacts",
+    "sharing",
 ];
 
 /// Parts that have no goal and so need no floor, and `search`, whose warm rows are the floor of its cold ones.
@@ -115,7 +116,7 @@ mod tests {
         assert_eq!(
             compared,
             [
-                "delivery", "delivery", "append", "python", "mixed", "mailbox", "comeback", "login"
+                "delivery", "delivery", "append", "python", "mixed", "mailbox", "comeback", "login", "sharing"
             ]
         );
         assert_eq!(parts(second).count(), compared.len());

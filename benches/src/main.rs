@@ -48,6 +48,7 @@ mod screening;
 mod search;
 mod senders;
 mod server;
+mod sharing;
 mod shelf_rates;
 mod sieve;
 mod small_disk;
@@ -104,6 +105,8 @@ enum Benchmark {
     Jmap(jmap::Options),
     /// CardDAV: a first sync, a sync without changes, and uploads, compared with Radicale
     Contacts(contacts::Options),
+    /// A shared folder compared with one's own, and LIST with many owners; with --beside, an account without shares
+    Sharing(sharing::Options),
     /// LDAP searches among many people, compared with slapd
     Ldap(ldap::Options),
     /// Memory of TLS sessions in IDLE
@@ -158,6 +161,7 @@ fn main() -> ExitCode {
         Benchmark::Comeback(options) => comeback::run(&arguments.dir, options),
         Benchmark::Jmap(options) => jmap::run(&arguments.dir, options),
         Benchmark::Contacts(options) => contacts::run(&arguments.dir, options),
+        Benchmark::Sharing(options) => sharing::run(&arguments.dir, options),
         Benchmark::Ldap(options) => ldap::run(&arguments.dir, options),
         Benchmark::Login(options) => login::run(&arguments.dir, options),
         Benchmark::Mailbox(options) => mailbox::run(&arguments.dir, options),

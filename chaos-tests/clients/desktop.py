@@ -1,4 +1,4 @@
-"""Thunderbird and Evolution's backend as CardDAV clients. Both need root, and a network namespace that has only loopback."""
+"""Thunderbird, and Evolution's backend as a CardDAV client. Both need root, and a network namespace that has only loopback."""
 
 import contextlib
 import json
@@ -60,15 +60,15 @@ def display():
 
 
 class Thunderbird:
-    """Calls the functions of `carddav/with_thunderbird.js` by Marionette, Mozilla's protocol for remote control."""
+    """Calls the functions of a script by Marionette, Mozilla's protocol for remote control."""
 
-    def __init__(self, stream):
+    def __init__(self, stream, script):
         self.stream = stream
         self.receive()
         self.command("WebDriver:NewSession")
         self.command("WebDriver:SetTimeouts", script=120_000)
         self.command("Marionette:SetContext", value="chrome")
-        self.command("WebDriver:ExecuteScript", script=(SCRIPTS / "with_thunderbird.js").read_text(), args=[])
+        self.command("WebDriver:ExecuteScript", script=script.read_text(), args=[])
 
     def receive(self):
         length = b"".join(iter(lambda: self.stream.read(1).strip(b":"), b""))
@@ -89,7 +89,7 @@ class Thunderbird:
 
 
 @contextlib.contextmanager
-def thunderbird(home, ca):
+def thunderbird(home, ca, script=SCRIPTS / "with_thunderbird.js"):
     """A new profile that trusts the CA."""
     (home / "profile").mkdir(parents=True)
     preferences = (f"user_pref({json.dumps(name)}, {json.dumps(value)});\n" for name, value in THUNDERBIRD_PREFERENCES.items())
@@ -100,7 +100,7 @@ def thunderbird(home, ca):
     with display() as name, confined(home, ca, command, {"DISPLAY": name, "MOZ_CRASHREPORTER_DISABLE": "1"}) as process:
         until("Thunderbird listens", lambda: process.poll() is not None or is_listening(MARIONETTE_PORT))
         with socket.create_connection(("127.0.0.1", MARIONETTE_PORT), timeout=180) as connection:
-            yield Thunderbird(connection.makefile("rwb"))
+            yield Thunderbird(connection.makefile("rwb"), script)
 
 
 def evolution(home, ca, url):

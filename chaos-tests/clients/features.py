@@ -15,6 +15,7 @@ import carddav_nodes
 import jmap_nodes
 import jmap_push
 import list_post
+import sharing_nodes
 import sieve
 import sign_in
 import websites
@@ -42,6 +43,8 @@ STEPS = {
     "sieve": Step(sieve.run, accounts=9, needs_relay=True),
     # Cards of user1.
     "carddav": Step(carddav_nodes.run, accounts=1),
+    # Mail of user4 and user5, a share between them, and user4 in another group.
+    "sharing": Step(sharing_nodes.run, accounts=5),
     # 200 more people, and a new password of user4.
     "websites": Step(websites.run, accounts=4),
     # Mail and a new password of user1.

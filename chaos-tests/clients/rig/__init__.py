@@ -1,10 +1,11 @@
 """What the scenarios on real processes share. A scenario imports this package, and never another scenario.
 
-wait      polls for a condition, and repeats a login
-host      network namespace, temporary directory, ports, background processes
-demo      starts a demo, runs the tool, kills and restarts nodes
-mail      messages, SMTP and IMAP
-web       the account page and JMAP
-ldap      OpenLDAP's clients
-chromium  a real browser; needs Selenium
+wait        polls for a condition, and repeats a login
+host        network namespace, temporary directory, ports, background processes
+demo        starts a demo, runs the tool, kills and restarts nodes
+mail        messages, SMTP and IMAP
+imap_lines  IMAP line by line, with IDLE
+web         the account page and JMAP
+ldap        OpenLDAP's clients
+chromium    a real browser; needs Selenium
 """

@@ -19,6 +19,11 @@ fn i22_i29_website_logins_and_sign_in_work_while_nodes_are_killed() {
 }
 
 #[test]
+fn sharing_survives_revocation_a_kill_and_a_move_of_the_owner() {
+    run_python_scenario("features.py", &["sharing"]);
+}
+
+#[test]
 fn person_with_every_kind_of_item_is_renamed_secured_removed_and_replaced() {
     run_python_scenario("one_person.py", &[]);
 }

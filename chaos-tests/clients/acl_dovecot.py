@@ -1,0 +1,213 @@
+"""Sends the same random commands to Holdfast and to Dovecot with its `acl` plug-in, and compares the answers.
+
+The owner changes rights, and two readers try them. `docs/reference/rfc-index.md` lists the known differences, which the
+commands avoid or `summary` removes.
+"""
+
+import contextlib
+import random
+import re
+import shutil
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+
+from rig.demo import ANN, BOB, CID, PASSWORD
+from rig.host import background, is_listening
+from rig.imap_lines import LineClient, append_command
+from rig.mail import message
+from rig.wait import until
+
+DOVECOT_PORT = 1143
+# Cid is its only member.
+TEAM = "acl"
+RIGHTS = "lrswikxtea"
+FLAGS = ["\\Seen", "\\Deleted", "\\Flagged", "word"]
+FOLDERS = ["a", "a/b", "c"]
+STEPS_PER_ROUND = 60
+
+CONFIGURATION = """
+protocols = imap
+listen = 127.0.0.1
+base_dir = {dir}/run
+state_dir = {dir}/state
+log_path = {dir}/log
+ssl = no
+disable_plaintext_auth = no
+default_login_user = dovecot
+first_valid_uid = 1
+mail_fsync = never
+mail_location = sdbox:{dir}/mail/%u
+mail_shared_explicit_inbox = yes
+mail_plugins = acl
+protocol imap {{
+  mail_plugins = acl imap_acl
+}}
+namespace inbox {{
+  inbox = yes
+  separator = /
+}}
+namespace shared {{
+  type = shared
+  separator = /
+  prefix = "#shared/%%u/"
+  location = sdbox:{dir}/mail/%%u
+  list = children
+  subscriptions = no
+}}
+passdb {{
+  driver = passwd-file
+  args = {dir}/users
+}}
+userdb {{
+  driver = passwd-file
+  args = {dir}/users
+  default_fields = uid=dovecot gid=dovecot home={dir}/mail/%u
+}}
+plugin {{
+  acl = vfile::cache_secs=0
+  acl_anyone = allow
+  acl_shared_dict = file:{dir}/mail/shared
+}}
+service imap-login {{
+  inet_listener imap {{
+    port = {port}
+  }}
+}}
+"""
+
+
+@contextlib.contextmanager
+def dovecot(directory: Path) -> Iterator[int]:
+    """Runs Dovecot with the demo's first three accounts, and yields its port."""
+    (directory / "mail").mkdir(parents=True)
+    shutil.chown(directory / "mail", "dovecot")
+    fields = {ANN: "", BOB: "", CID: f"userdb_acl_groups={TEAM}"}
+    users = (f"{user}:{{PLAIN}}{PASSWORD}::::::{extra}\n" for user, extra in fields.items())
+    (directory / "users").write_text("".join(users))
+    (directory / "dovecot.conf").write_text(CONFIGURATION.format(dir=directory, port=DOVECOT_PORT))
+    with background(["/usr/sbin/dovecot", "-F", "-c", directory / "dovecot.conf"]):
+        until("Dovecot listens", lambda: is_listening(DOVECOT_PORT))
+        yield DOVECOT_PORT
+
+
+def letters(rights: str) -> str:
+    """Holdfast does not store `p`."""
+    return "".join(sorted(set(rights) - set('p"')))
+
+
+def summary(reply: list[str], top: str) -> list[str]:
+    """What two servers must agree on, without texts, order and numbers that each chooses."""
+    *untagged, status = (line.replace('"', "") for line in reply)
+    facts = []
+    for line in untagged:
+        if found := re.match(r"\* ACL \S+ (.*)", line):
+            words = found[1].split()
+            facts += [f"{name} {letters(rights)}" for name, rights in zip(words[::2], words[1::2], strict=True)]
+        elif found := re.match(r"\* MYRIGHTS \S+ (.*)", line):
+            facts.append(letters(found[1]))
+        elif found := re.match(r"\* LISTRIGHTS \S+ \S+ (.*)", line):
+            facts.append(letters(found[1].replace(" ", "")))
+        elif found := re.match(r"\* LIST \((.*)\) / (.*)", line):
+            facts += [found[2]] * (top in found[2] and "\\Noselect" not in found[1])
+        elif found := re.match(r"\* OK \[PERMANENTFLAGS \((.*)\)", line):
+            facts.append(" ".join(sorted(flag for flag in found[1].split() if flag.startswith("\\"))))
+        elif found := re.match(r"\* (\d+) FETCH \(FLAGS \((.*?)\)", line):
+            facts.append(" ".join([found[1], *sorted(set(found[2].split()) - {"\\Recent"})]))
+        elif found := re.match(r"\* STATUS \S+ (.*)", line):
+            facts.append(found[1])
+    outcome = re.match(r"OK( \[READ-\w+\])?|NO( \[\w+\])?|BAD", status)
+    assert outcome, status
+    return [*sorted(facts), outcome[0]]
+
+
+class Round:
+    """Commands on a new tree of folders. Each reader has one identifier, because Dovecot does not add up several."""
+
+    def __init__(self, ports: list[int], top: str, draw: random.Random, stack: contextlib.ExitStack) -> None:
+        self.top, self.draw = top, draw
+        self.identifiers = draw.choice([[BOB, f"${TEAM}"], [BOB, f"${TEAM}"], ["anyone"]])
+        self.clients = {
+            user: [stack.enter_context(LineClient(port, user, PASSWORD)) for port in ports] for user in (ANN, BOB, CID)
+        }
+        self.history: list[str] = []
+        self.outcomes: Counter[str] = Counter()
+
+    def ask(self, user: str, command: str, compares_data: bool = True) -> bool:
+        """Sends a command to both servers. Returns whether it has succeeded."""
+        ours, theirs = (summary(client.ask(command), self.top) for client in self.clients[user])
+        self.history.append(f"{user} {command.splitlines()[0]}: {ours}")
+        is_same = ours == theirs if compares_data else ours[-1] == theirs[-1]
+        assert is_same, "\n".join([*self.history, f"Dovecot: {theirs}"])
+        self.outcomes[ours[-1]] += 1
+        return ours[-1].startswith("OK")
+
+    def flags(self) -> str:
+        return " ".join(self.draw.sample(FLAGS, self.draw.randint(1, 3)))
+
+    def change_rights(self, folder: str) -> None:
+        identifier = self.draw.choice(self.identifiers)
+        rights = "".join(self.draw.sample(RIGHTS + "cdlr", self.draw.randint(1, 9)))
+        if self.draw.random() < 0.1:
+            self.ask(ANN, f"DELETEACL {folder} {identifier}")
+        else:
+            self.ask(ANN, f"SETACL {folder} {identifier} {self.draw.choice(['', '', '+', '-'])}{rights}")
+        self.ask(ANN, f"GETACL {folder}")
+
+    def use_selected(self, reader: str, folder: str, shared: str) -> None:
+        if not self.ask(reader, f'SELECT "{shared}"'):
+            return
+        action = self.draw.choice(["+FLAGS", "-FLAGS", "FLAGS"])
+        commands = [f"UID STORE 1:* {action}.SILENT ({self.flags()})", "UID FETCH 1:* BODY[TEXT]", "EXPUNGE"]
+        self.ask(reader, self.draw.choice(commands), compares_data=False)
+        self.ask(reader, "CLOSE", compares_data=False)
+        self.compare_messages(folder)
+
+    def compare_messages(self, folder: str) -> None:
+        if self.ask(ANN, f"EXAMINE {folder}") and any(
+            " " in line for line in self.clients[ANN][0].ok("UID FETCH 1:* UID")
+        ):
+            self.ask(ANN, "FETCH 1:* FLAGS")
+        self.ask(ANN, f"STATUS {self.top} (MESSAGES)")
+
+    def step(self) -> None:
+        reader = self.draw.choice([BOB, CID])
+        folder = f"{self.top}/{self.draw.choice(FOLDERS)}"
+        shared = f"#shared/{ANN}/{folder}"
+        match self.draw.choice(["rights", "rights", "rights", "read", "read", "list", "select", "append", "child"]):
+            case "rights":
+                self.change_rights(folder)
+            case "read":
+                commands = ["MYRIGHTS {}", "GETACL {}", f"LISTRIGHTS {{}} {BOB}", "STATUS {} (MESSAGES UNSEEN)"]
+                self.ask(reader, self.draw.choice(commands).format(f'"{shared}"'))
+            case "list":
+                self.ask(reader, 'LIST "" "*"')
+            case "select":
+                self.use_selected(reader, folder, shared)
+            case "append":
+                self.ask(reader, append_command(shared, message("appended"), flags=self.flags()))
+                self.compare_messages(folder)
+            case "child":
+                if self.ask(reader, f'CREATE "{shared}/new"'):
+                    self.ask(ANN, f"GETACL {folder}/new")
+                    if not self.ask(reader, f'DELETE "{shared}/new"'):
+                        self.ask(ANN, f"DELETE {folder}/new")
+
+    def run(self) -> None:
+        self.ask(ANN, f"CREATE {self.top}")
+        for folder in FOLDERS:
+            self.ask(ANN, f"CREATE {self.top}/{folder}")
+            self.ask(ANN, append_command(f"{self.top}/{folder}", message("first"), message("second")))
+        for _ in range(STEPS_PER_ROUND):
+            self.step()
+
+
+def compare(ports: list[int], seed: int, rounds: int) -> Counter[str]:
+    """`ports` has that of Holdfast and that of Dovecot. Returns how often each outcome was seen."""
+    outcomes: Counter[str] = Counter()
+    for number in range(seed, seed + rounds):
+        with contextlib.ExitStack() as stack:
+            commands = Round(ports, f"round{number}x", random.Random(number), stack)
+            commands.run()
+            outcomes += commands.outcomes
+    return outcomes

@@ -1,0 +1,162 @@
+"""A reader uses another account at all nodes while rights are revoked, nodes are killed and the owner moves.
+
+`run` is a step of `features.py`. `sharing_clients.py` repeats the parts.
+"""
+
+import contextlib
+import itertools
+import json
+import random
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import IO
+
+from moves import group_of, move
+from rig.demo import PASSWORD, Demo
+from rig.imap_lines import LineClient, SessionEnded, append_command
+from rig.mail import log_in, message, subjects_in
+from rig.wait import until
+from rig.web import JmapClient
+
+OWNER, READER = "user4@demo.test", "user5@demo.test"
+SHARED = f"#shared/{OWNER}"
+MESSAGES_PER_MOVE, MOVES_PER_KILL = 5, 6
+
+
+def connect(site: Demo, node: int, user: str) -> LineClient:
+    return LineClient(site.port(node, 143), user, PASSWORD)
+
+
+def select(client: LineClient, folder: str) -> None:
+    """Waits for a share that this node has not yet seen, and for a failover."""
+    until(f"{folder} is selected", lambda: client.ask(f'SELECT "{folder}"')[-1].startswith("OK"))
+
+
+def share(site: Demo) -> None:
+    site.tool(f"shared grant {OWNER} {READER} --rights write")
+
+
+def wait_for_bye(client: LineClient) -> float:
+    while not client.line().startswith("* BYE"):
+        pass
+    return time.monotonic()
+
+
+def wait_for_end_of_account(events: IO[bytes], account: str) -> float:
+    for line in events:
+        if line.startswith(b"data:") and json.loads(line[5:]).get("changed", {}).get(account) == {}:
+            return time.monotonic()
+    raise AssertionError("the event source has ended")
+
+
+def revoke_during_idle(site: Demo, folder: str, revoke: Callable[[], object], has_push: bool) -> float:
+    """Returns the seconds from the acknowledged revocation to the end of the last IDLE or push."""
+    with contextlib.ExitStack() as stack:
+        threads, ends = stack.enter_context(ThreadPoolExecutor(2 * len(site.nodes))), []
+        for node in site.nodes:
+            client = stack.enter_context(connect(site, node, READER))
+            select(client, f"{SHARED}/{folder}")
+            client.idle()
+            ends.append(threads.submit(wait_for_bye, client))
+            if has_push:
+                jmap = JmapClient(site, node, user=READER)
+                [account] = (key for key, value in jmap.session["accounts"].items() if value["name"] == OWNER)
+                events = stack.enter_context(jmap.open("eventSourceUrl", types="*", closeafter="no", ping=0))
+                ends.append(threads.submit(wait_for_end_of_account, events, account))
+        assert not any(end.done() for end in ends)
+        revoke()
+        revoked = time.monotonic()
+        seconds = max(end.result() for end in ends) - revoked
+    for node in site.nodes:
+        with connect(site, node, READER) as client:
+            assert client.ask(f'SELECT "{SHARED}/{folder}"')[-1].startswith("NO [NONEXISTENT]")
+    return max(seconds, 0)
+
+
+def revoke_share(site: Demo) -> float:
+    """The account must be shared."""
+    return revoke_during_idle(site, "INBOX", lambda: site.tool(f"shared revoke {OWNER} {READER}"), True)
+
+
+def revoke_grant(site: Demo) -> float:
+    with connect(site, 1, OWNER) as owner:
+        owner.ok(f"SETACL Drafts {READER} lr")
+        return revoke_during_idle(site, "Drafts", lambda: owner.ok(f"DELETEACL Drafts {READER}"), False)
+
+
+def owner_moves_while_a_folder_is_open(site: Demo) -> None:
+    with connect(site, 2, READER) as reader, connect(site, 1, OWNER) as owner:
+        select(reader, f"{SHARED}/Archive")
+        reader.idle()
+        move(site, OWNER)
+        owner.ok(append_command("Archive", message("after the move")))
+        while not reader.line().endswith("EXISTS"):
+            pass
+        reader.send("DONE")
+        assert reader.reply()[-1].startswith("OK")
+        assert "Subject: after the move" in reader.ok("FETCH * BODY[HEADER]")
+        reader.ok("MOVE * Archive")
+
+
+def kill_during_move(site: Demo, name: str, node: int, victim: int, delay_s: float) -> int:
+    """The reader moves all messages of a new folder, first at `node`. Returns how many were doubled."""
+    subjects = [f"{name} {number}" for number in range(MESSAGES_PER_MOVE * MOVES_PER_KILL)]
+    with connect(site, node, OWNER) as owner, connect(site, node, READER) as reader:
+        owner.ok(f"CREATE {name}")
+        owner.ok(append_command(name, *map(message, subjects)))
+        reader.ok(f"CREATE {name}")
+    survivor = next(other for other in site.nodes if other != victim)
+    killer = threading.Timer(delay_s, site.kill, [victim])
+
+    def move_all(node: int) -> bool:
+        with contextlib.suppress(SessionEnded, OSError), connect(site, node, READER) as reader:
+            select(reader, f"{SHARED}/{name}")
+            if not killer.ident:
+                killer.start()
+            firsts = range(1, len(subjects), MESSAGES_PER_MOVE)
+            commands = (f"UID MOVE {first}:{first + MESSAGES_PER_MOVE - 1} {name}" for first in firsts)
+            return all(reader.ask(command)[-1].startswith("OK") for command in commands)
+        return False
+
+    nodes = itertools.chain([node], itertools.repeat(survivor))
+    until("a repeated MOVE succeeds", lambda: move_all(next(nodes)))
+    killer.join()
+
+    def read(user: str) -> list[list[str]]:
+        with contextlib.suppress(AssertionError), log_in(site.port(survivor, 143), user, PASSWORD) as server:
+            return [subjects_in(server, name)]
+        return []
+
+    [left], [moved] = (until("the folder is read", lambda user=user: read(user)) for user in (OWNER, READER))
+    assert not left and set(moved) == set(subjects), (left, moved)
+    return len(moved) - len(subjects)
+
+
+def kills_during_moves(site: Demo, kills: int, draw: random.Random) -> int:
+    """Returns how many messages were doubled."""
+    assert group_of(site, OWNER) != group_of(site, READER)
+    doubled = 0
+    for number in range(kills):
+        node, victim = draw.choices(site.nodes, k=2)
+        doubled += kill_during_move(site, f"kill{number}", node, victim, draw.uniform(0, 0.1))
+        site.recover()
+    return doubled
+
+
+def share_and_move_apart(site: Demo) -> None:
+    """Afterwards the owner and the reader are in different groups."""
+    share(site)
+    owner_moves_while_a_folder_is_open(site)
+    if group_of(site, OWNER) == group_of(site, READER):
+        owner_moves_while_a_folder_is_open(site)
+
+
+def run(site: Demo, _work: Path) -> None:
+    revoke_grant(site)
+    share_and_move_apart(site)
+    revoke_share(site)
+    share(site)
+    kill_during_move(site, "killed", node=3, victim=3, delay_s=0.02)
