@@ -14,9 +14,6 @@ use crate::authorize::authorize;
 use crate::testing::{AdminNode, certificate, in_domain};
 use crate::{Caller, Identity};
 
-/// The calls that would ask servers outside the test. They are checked, but their handlers do not run.
-const NOT_RUN: &[&str] = &["/v1/dns/check"];
-
 struct Site {
     admin: AdminNode,
     caller: Caller,
@@ -120,9 +117,6 @@ impl Site {
             if !is_forbidden(&outcome) {
                 self.report(info, &request, format!("is not forbidden: {outcome:?}"));
             }
-            return;
-        }
-        if NOT_RUN.contains(&info.path) {
             return;
         }
         self.try_on_boss(info, &requests, &subjects).await;

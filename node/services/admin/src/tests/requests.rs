@@ -83,7 +83,8 @@ impl Requests {
             "integer" if name.starts_with("account") => target.id.into(),
             "integer" if name == "limit" => 100.into(),
             "integer" | "number" => 1.into(),
-            "boolean" => true.into(),
+            // A check of the DNS would ask servers outside the test.
+            "boolean" => (name != "is_checked").into(),
             _ => Value::Null,
         }
     }
@@ -130,6 +131,9 @@ fn text(schema: &Value, name: &str, target: &Target) -> String {
         _ if name.contains("password") || name.contains("secret") => SECRET,
         _ if schema["format"].as_str().is_some_and(|format| format.starts_with("ip")) => "192.0.2.1",
         "domain" | "domains" | "alias_of" => target.domain(),
+        // These find everything that the caller sees.
+        "text" => "@",
+        "pattern" => "*",
         "script_base64" => "a2VlcDs=",
         "first_day" | "last_day" => "",
         _ => &target.address,
