@@ -92,8 +92,8 @@ async fn open_folder_of_a_reader_follows_its_owner_with_its_grants() {
     clear_source(&cluster).await;
     let body = cluster.body(&[TWO], &message(2)).await;
     ann.append(INBOX, new_message(body)).await.unwrap();
-    let updates = view.sync(Freshness::Latest, Expunges::Report).await.unwrap();
-    assert_eq!(updates.exists, Some(2));
+    view.sync(Freshness::Latest, Expunges::Report).await.unwrap();
+    assert_eq!(view.exists(), 2);
     assert_eq!(reader.list(Freshness::Latest).await.unwrap().mailboxes.len(), 1);
     let expunged = reader.expunge(INBOX, &[uid(1)]).await;
     assert_eq!(rejection(expunged), Some(Rejection::Forbidden));
