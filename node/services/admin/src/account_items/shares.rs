@@ -117,7 +117,8 @@ fn secure<'a>(node: &'a CallContext, summary: &ShareSummary) -> Option<Step<'a>>
     if summary.share.is_expired(now_ms()) {
         return None;
     }
-    if summary.share.set_by.is_none() {
+    // Whoever has made a share for single folders, the thief may have added some.
+    if summary.share.set_by.is_none() && !summary.share.is_only_for_grants() {
         return Some(Step::review(format!(
             "{name} has access from an administrator; holdfast shared show {address} lists any folders that were added"
         )));
