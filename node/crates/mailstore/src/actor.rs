@@ -51,6 +51,11 @@ impl Actor {
         self.rights.contains(Rights::PRESET_MANAGE)
     }
 
+    /// Whether the person may see and make the account's submissions. They name emails of any mailbox, and their recipients.
+    pub(crate) fn may_submit(&self) -> bool {
+        self.reads_all() && self.send != SendRight::None
+    }
+
     /// The person's rights on a collection that has `grants`.
     pub(crate) fn rights_with(&self, grants: Option<&Grants>) -> Rights {
         let granted = (grants.into_iter().flatten()).filter(|(grantee, _)| self.grantees.contains(grantee));

@@ -48,6 +48,8 @@ pub const CATALOG_CACHE_EMAILS_MAX: usize = 1 << 20;
 pub const CATALOG_EMAILS_MIN: usize = 64;
 /// Attempts to read a catalog while its account changes faster than the change log can tell.
 pub const CATALOG_LOAD_ATTEMPTS_MAX: usize = 3;
+/// How long a change of grants waits for the groups that store its notifications.
+pub const SHARE_NOTIFICATION_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a heavy operation waits for a permit.
 pub const HEAVY_PERMIT_TIMEOUT: Duration = Duration::from_mins(5);
 /// How often a waiting operation checks whether it was cancelled.
@@ -66,5 +68,5 @@ mail_model::limits_table!("node: imap":
     SEARCH_BYTES_PER_YIELD as "SEARCH_BYTES_PER_TURN", SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX,
     THREAD_MISSING_MAX, THREAD_STEPS_MAX, LIGHT_MESSAGES_MAX, HEAVY_PERMIT_TIMEOUT as "TURN_WITHIN",
     CANCEL_CHECK_INTERVAL as "TURN_CHECKED_EVERY", CATALOG_CACHE_EMAILS_MAX, CATALOG_EMAILS_MIN,
-    CATALOG_LOAD_ATTEMPTS_MAX,
+    CATALOG_LOAD_ATTEMPTS_MAX, SHARE_NOTIFICATION_TIMEOUT,
 );

@@ -54,6 +54,7 @@ mod routing;
 mod set_metadata;
 mod set_quota;
 mod settle_outbound;
+mod share_notifications;
 mod special_use;
 mod start_change_log;
 mod store_flags;
@@ -125,6 +126,7 @@ use retaining::{DeleteMailboxRetaining, ExpungeRetaining, Pop3QuitRetaining};
 pub use set_metadata::SetMetadata;
 pub use set_quota::SetQuota;
 pub use settle_outbound::{RecipientResult, SettleOutbound, Settlement, Verdict};
+pub use share_notifications::ChangeShareNotifications;
 pub use special_use::{AssignSpecialUse, CreateWithUses};
 pub use start_change_log::StartChangeLog;
 pub use store_flags::{StoreFlags, StoreMode, Stored};
@@ -263,6 +265,7 @@ impl AnyCommand {
             Self::SetMetadata(command) => command.entries.values().any(Option::is_some),
             Self::ChangeScripts(command) => command.change.adds_data(),
             Self::ChangePush(command) => matches!(command.change, PushChange::Create(_)),
+            Self::ChangeShareNotifications(command) => command.added.is_some(),
             Self::SetSubscription(command) => command.subscribed,
             Self::EnsureAccount(_)
             | Self::AbortUpload(_)
@@ -384,6 +387,7 @@ commands! {
     130 StartChangeLog
     131 ChangeObjects
     460 ChangePush
+    545 ChangeShareNotifications
     140 ChangeContacts
     150 ChangeMove
 }

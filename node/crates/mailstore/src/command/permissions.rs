@@ -97,6 +97,7 @@ impl AnyCommand {
             | Self::ChangeList(_)
             | Self::ScheduleList(_)
             | Self::ChangePush(_)
+            | Self::ChangeShareNotifications(_)
             | Self::ChangeMove(_) => return Err(Rejection::Forbidden.into()),
         }
         Ok(self)

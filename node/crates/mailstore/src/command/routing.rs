@@ -45,6 +45,7 @@ impl AnyCommand {
             Self::ChangeScripts(command) => command.account,
             Self::ChangeWebSessions(command) => command.account,
             Self::ChangePush(command) => command.account,
+            Self::ChangeShareNotifications(command) => command.account,
             Self::ChangeList(command) => command.account,
             Self::ScheduleList(command) => command.account,
             Self::StartChangeLog(command) => command.account,

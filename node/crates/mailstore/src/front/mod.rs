@@ -50,6 +50,7 @@ mod routing;
 mod saved_views;
 mod scripts;
 mod sending;
+mod share_notifications;
 mod shared_list;
 mod submissions;
 mod sweeper;

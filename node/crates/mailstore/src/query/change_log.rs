@@ -6,7 +6,7 @@ use replication::KeyRange;
 
 use crate::limits::PAGE_ROWS;
 use crate::query::{GetAccount, GroupQuery, Quota};
-use crate::record::{ContactsHead, CopyId, CopyRow, DataKind, LogEntry, LogHead, LogState};
+use crate::record::{ContactsHead, CopyId, CopyRow, DataKind, LogEntry, LogHead, LogState, ShareNotificationIds};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{
@@ -47,6 +47,9 @@ pub struct AccountStates {
     /// Whether restored mailboxes stay hidden until the next `StartChangeLog`. From level 22 on.
     #[cbor(n(4), skip_if = "std::ops::Not::not")]
     pub(crate) has_restored_to_show: bool,
+    /// Its share notifications, if it has ever had one. From level 25 on.
+    #[n(5)]
+    pub share_notifications: Option<ShareNotificationIds>,
 }
 
 /// A mailbox without its counts.
@@ -90,6 +93,7 @@ impl GroupQuery for GetLogHead {
             quota: GetAccount { account }.run(rows, level)?,
             mailboxes: mailboxes.transpose()?,
             contacts: row.contacts,
+            share_notifications: row.share_notifications,
             has_restored_to_show: has_restored_to_show(&row, level),
             log,
         })

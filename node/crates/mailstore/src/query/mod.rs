@@ -31,6 +31,7 @@ mod scripts;
 mod select;
 mod sending;
 mod sent_allowance;
+mod share_notifications;
 mod sharing;
 mod sizes;
 mod superseded;
@@ -74,6 +75,7 @@ pub use scripts::{GetPendingReplies, GetRemembered, GetScript, ListScripts, Scri
 pub use select::{GetMailbox, MailboxRef, Selected};
 pub use sending::{GetSending, Sending};
 pub use sent_allowance::FitsSentAllowance;
+pub use share_notifications::ListShareNotifications;
 pub use sharing::{AccountRights, FindMailbox, GetGrants, GetReaderSettings, GetRights, ListGrants};
 pub use sizes::ListAccountSizes;
 pub(crate) use superseded::ReadSuperseded;
@@ -186,6 +188,7 @@ queries! {
     360 ListUnfinishedSubmissions
     460 GetPushSubscriptions
     461 ListPushIds
+    546 ListShareNotifications
     110 GetContacts
     111 ListCards
     112 GetCards

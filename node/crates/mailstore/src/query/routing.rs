@@ -49,6 +49,7 @@ impl AnyQuery {
             Self::ListIdentities(query) => query.account,
             Self::ListSubmissions(query) => query.account,
             Self::GetPushSubscriptions(query) => query.account,
+            Self::ListShareNotifications(query) => query.account,
             Self::GetContacts(query) => query.account,
             Self::ListCards(query) => query.account,
             Self::GetCards(query) => query.account,

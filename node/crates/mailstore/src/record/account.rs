@@ -11,7 +11,9 @@ use crate::limits::{
     CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, MESSAGES_PER_ACCOUNT, RETENTION_BYTES_MIN,
     RETENTION_BYTES_WITHOUT_QUOTA, UNDELETE_QUOTA_FACTOR,
 };
-use crate::record::{Amount, ContactsHead, ListTotals, LogHead, Restores, RetainedTotal, SubmissionTotals};
+use crate::record::{
+    Amount, ContactsHead, ListTotals, LogHead, Restores, RetainedTotal, ShareNotificationIds, SubmissionTotals,
+};
 
 /// An account's counters and settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -82,6 +84,9 @@ pub struct AccountRow {
     /// Set by the first grant on one of its mailboxes or books. From level 25 on.
     #[cbor(n(21), skip_if = "std::ops::Not::not")]
     pub has_had_grants: bool,
+    /// Set by its first share notification. From level 25 on.
+    #[n(22)]
+    pub share_notifications: Option<ShareNotificationIds>,
 }
 
 impl AccountRow {

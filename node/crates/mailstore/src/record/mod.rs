@@ -33,6 +33,7 @@ mod reply;
 mod restored;
 mod retained;
 mod sending;
+mod share_notification;
 mod sharing;
 mod stored_sender;
 mod submission;
@@ -83,11 +84,12 @@ pub use restored::{Restored, Restores};
 pub use retained::{ExpungeReason, RetainedRow, RetainedTotal};
 pub(crate) use sending::push_bounded;
 pub use sending::{RecipientHash, SendingActivity, SendingReset, SuspicionReason};
+pub use share_notification::{ShareNotification, ShareNotificationIds};
 pub use sharing::{Collection, ReaderChoices, ReaderSettings};
 pub use stored_sender::{StoredSender, StoredSenderRow};
 pub use submission::{
-    SubmissionHold, SubmissionHoldReason, SubmissionProgress, SubmissionRequest, SubmissionResult, SubmissionRow,
-    SubmissionStage, SubmissionTotals,
+    SubmissionDelegate, SubmissionHold, SubmissionHoldReason, SubmissionProgress, SubmissionRequest, SubmissionResult,
+    SubmissionRow, SubmissionStage, SubmissionTotals,
 };
 pub use tombstone::{RetainedMessage, TombstoneRow};
 pub use undeliverable::{Undeliverable, UndeliverableRecipient};

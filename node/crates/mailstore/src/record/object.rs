@@ -22,18 +22,21 @@ pub enum ObjectKind {
     ListRecord = 5,
     /// The name, signatures and other settings of an address that the owner sends as, under its id. From level 18 on.
     Identity = 6,
+    /// A [`ShareNotification`](super::ShareNotification), under its id. From level 25 on.
+    ShareNotification = 9,
     /// [`ImportedGrants`](super::ImportedGrants), under the name of their folder. From level 25 on.
     ImportedGrants = 10,
 }
 
 impl ObjectKind {
-    pub(crate) const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::Script,
         Self::ActiveScript,
         Self::FilterSettings,
         Self::WebSession,
         Self::ListRecord,
         Self::Identity,
+        Self::ShareNotification,
         Self::ImportedGrants,
     ];
 }

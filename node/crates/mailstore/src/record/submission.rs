@@ -15,7 +15,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{EmailId, LogIndex, ThreadId};
+use mail_model::{AccountId, EmailId, LogIndex, ThreadId};
 use minicbor::{Decode, Encode};
 
 /// What the owner has asked for.
@@ -39,6 +39,20 @@ pub struct SubmissionRequest {
     /// The IP address of the client.
     #[n(5)]
     pub client: String,
+    /// Who has asked for it, if that is not the owner. From level 25 on.
+    #[n(6)]
+    pub delegate: Option<SubmissionDelegate>,
+}
+
+/// A person who sends from another account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SubmissionDelegate {
+    /// The person's own account.
+    #[n(0)]
+    pub account: AccountId,
+    /// Identifies the person's password at the time of the request.
+    #[n(1)]
+    pub password_version: u64,
 }
 
 /// How the last attempt has ended.

@@ -22,6 +22,7 @@ const OBJECT_KINDS: &[(&str, Coverage)] = &[
     ("FilterSettings", Kind("own_forwarding")),
     ("FilterSettings", Kind("vacation")),
     ("WebSession", Kind("session")),
+    ("ShareNotification", CONTENT),
     ("ListRecord", Kind("list_role")),
     ("Identity", Kind("identity")),
 ];

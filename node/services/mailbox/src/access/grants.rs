@@ -174,6 +174,9 @@ impl Access {
         if let Err(error) = self.remove_unused_shares(&owner, unused, person).await {
             tracing::debug!(account = %owner.id(), %error, "failed to remove a share that has no grants left");
         }
+        if let Ok(changed) = &changed {
+            self.notify_grantees(person, &owner, collection, changed).await;
+        }
         changed
     }
 

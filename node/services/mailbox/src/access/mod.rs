@@ -4,6 +4,7 @@
 //! more, the account seems empty through that handle.
 
 mod grants;
+mod notifications;
 
 use std::sync::Arc;
 

@@ -2,12 +2,13 @@
 //!
 //! For such a person an email consists of its copies in readable mailboxes, so other copies never change.
 
-use mail_model::{AccountId, FlagSet, MailboxId, Rights};
+use mail_model::{AccountId, FlagSet, MailboxId, Rights, SubmissionId};
 
-use super::{MailboxSettings, Operation};
+use super::{MailboxSettings, Operation, SubmissionStep};
+use crate::record::SubmissionRequest;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer};
-use crate::state::{REVEALING_RIGHTS, TOP, Visitor, allow_if, mailbox_row, settable_flags};
+use crate::state::{REVEALING_RIGHTS, TOP, Visitor, allow_if, mailbox_row, settable_flags, submission_row};
 
 impl Operation {
     /// Checks that `visitor` may send the operation, and returns it without the parts that do not concern the owner's data.
@@ -33,12 +34,33 @@ impl Operation {
             Self::UpdateMailbox(id, settings) => permit_update(visitor, *id, settings)?,
             Self::DestroyMailbox(id, _) => allow_if(known_rights(visitor, *id)?.contains(Rights::DELETE_MAILBOX))?,
             Self::SetIdentity(..) => allow_if(visitor.actor.manages_all())?,
-            Self::StoreBlob(_) | Self::Submit(_) | Self::AdvanceSubmission(..) => {
-                return Err(Rejection::Forbidden.into());
-            }
+            Self::Submit(new) => allow_if(visitor.actor.may_submit() && is_delegate(visitor, &new.request))?,
+            Self::AdvanceSubmission(id, step) => permit_step(visitor, *id, step)?,
+            Self::StoreBlob(_) => return Err(Rejection::Forbidden.into()),
         }
         Ok(self)
     }
+}
+
+fn is_delegate(visitor: &Visitor<'_, impl Rows>, request: &SubmissionRequest) -> bool {
+    request.delegate.is_some_and(|it| it.account == visitor.actor.account)
+}
+
+/// A delegate keeps control of the own submissions after the right has ended, so that a running attempt can record its result.
+fn permit_step(visitor: &Visitor<'_, impl Rows>, id: SubmissionId, step: &SubmissionStep) -> Result<(), Failure> {
+    use SubmissionStep as Step;
+    let row = submission_row(visitor.rows, visitor.account, id)?;
+    let is_own = row.is_some_and(|row| is_delegate(visitor, &row.request));
+    if !is_own && !visitor.actor.may_submit() {
+        return Err(Rejection::NoSuchObject.into());
+    }
+    Ok(allow_if(match step {
+        Step::Cancel | Step::Hide => is_own || visitor.actor.manages_all(),
+        Step::Finish(_) | Step::RecordProgress(_) | Step::Withdraw => is_own,
+        Step::Claim | Step::Hold(_) | Step::CheckPassword(_) | Step::MarkReported | Step::Release(_) | Step::Remove => {
+            false
+        }
+    })?)
 }
 
 /// Checks that the sender of the command has `needed` in each of `mailboxes`.

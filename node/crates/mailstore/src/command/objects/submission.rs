@@ -73,6 +73,7 @@ pub enum SubmissionStep {
 impl NewSubmission {
     pub(super) fn level(&self) -> Level {
         match self.password_version {
+            _ if self.request.delegate.is_some() => Level::SHARING,
             Some(_) => Level::SCHEDULED_MAIL_HOLDS,
             None => Level::JMAP,
         }

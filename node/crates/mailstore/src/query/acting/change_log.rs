@@ -42,6 +42,7 @@ pub(super) fn head(
     }
     let mut states = query.run(visitor.rows, level)?;
     states.quota = usage(visitor.actor, states.quota);
+    states.share_notifications = None;
     states.contacts = states.contacts.map(|head| head.as_seen_by(visitor.actor.reads_all()));
     if let Some(mailboxes) = &mut states.mailboxes {
         mailboxes.retain(|mailbox| covers(scope, mailbox.id));

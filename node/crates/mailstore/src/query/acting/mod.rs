@@ -77,6 +77,7 @@ impl ActingQuery {
             AnyQuery::ListGrants(query) => answer(query.page(rows, Some(actor))),
             AnyQuery::FitsSentAllowance(_) => unfiltered_if(actor.reads_all()),
             AnyQuery::ListIdentities(_) => unfiltered_if(actor.reads_all() || actor.send != SendRight::None),
+            AnyQuery::ListSubmissions(_) => unfiltered_if(actor.may_submit()),
             AnyQuery::ListScripts(_) | AnyQuery::GetScript(_) => unfiltered_if(actor.manages_all()),
             AnyQuery::Acting(_)
             | AnyQuery::ReadSuperseded(_)
@@ -117,7 +118,7 @@ impl ActingQuery {
             | AnyQuery::GetListSchedules(_)
             | AnyQuery::CountBacklog(_)
             | AnyQuery::GetBlob(_)
-            | AnyQuery::ListSubmissions(_)
+            | AnyQuery::ListShareNotifications(_)
             | AnyQuery::GetDueSubmissions(_)
             | AnyQuery::ListUnfinishedSubmissions(_)
             | AnyQuery::GetPushSubscriptions(_)

@@ -51,6 +51,7 @@ mod level_24_posix;
 mod level_24_push;
 mod level_24_scripts;
 mod level_25_import;
+mod level_25_jmap;
 mod level_25_recovery;
 mod level_25_rights;
 mod level_25_roles;
@@ -439,6 +440,7 @@ fn every_script_has_its_log() {
         .chain(level_21::SCRIPTS)
         .chain(level_22_drafts::SCRIPTS)
         .chain(level_23_scheduled_mail::SCRIPTS)
+        .chain(level_25_jmap::SCRIPTS)
         .chain(level_24_push::SCRIPTS)
         .chain(level_25_import::SCRIPTS)
         .chain(level_22_old_server::SCRIPTS)

@@ -72,6 +72,7 @@ pub(crate) fn submit(id: SubmissionId, email: EmailId, hold_until_ms: Option<u64
         parameters: BTreeMap::from([("RET".to_owned(), Some("HDRS".to_owned()))]),
         recipients: vec!["cy@a.org".to_owned()],
         client: "192.0.2.1".to_owned(),
+        delegate: None,
     };
     Operation::Submit(NewSubmission {
         id,

@@ -54,6 +54,7 @@ async fn schedule(account: &Account, number: u8, recipients: usize) -> Submissio
             parameters: BTreeMap::new(),
             recipients: (0..recipients).map(|to| format!("u{to}@far.example")).collect(),
             client: "192.0.2.1".to_owned(),
+            delegate: None,
         },
         hold_until_ms: Some(now_ms() + DAY_MS),
         password_version: None,
