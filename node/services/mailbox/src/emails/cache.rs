@@ -3,6 +3,7 @@
 //! Invariants
 //! - A cached catalog is never assumed to be current: each use reads the head of the log.
 //! - A catalog that was handed out never changes.
+//! - A reader gets only the catalog of exactly the mailboxes that they may read, and the store checks that right on each use.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -12,7 +13,7 @@ use mail_model::{AccountId, Keyword, MailboxId};
 use mailstore::front::Freshness;
 use mailstore::query::AccountStates;
 use mailstore::record::{CopyId, CopyRow, DataKind, LogEntry, LogState};
-use mailstore::{Account, Rejection, StoreError};
+use mailstore::{Account, Rejection, StoreError, derive_id};
 use node_base::lock;
 
 use super::Catalog;
@@ -20,7 +21,27 @@ use crate::limits::{CATALOG_CACHE_EMAILS_MAX, CATALOG_EMAILS_MIN, CATALOG_LOAD_A
 use crate::operation::run_blocking;
 use crate::{Error, is_folder_deleted};
 
-/// One account's catalog. Concurrent requests wait for this lock, so that only one of them loads it.
+/// Which catalog of an account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Key {
+    /// The owner's. It has the owner's subscriptions.
+    Owner(AccountId),
+    /// That of all readers of the whole account.
+    Whole(AccountId),
+    /// That of all readers of the mailboxes whose ids have this hash.
+    Part(AccountId, [u8; 16]),
+}
+
+impl Key {
+    fn of_reader(account: AccountId, scope: Option<&BTreeSet<MailboxId>>) -> Self {
+        scope.map_or(Self::Whole(account), |mailboxes| {
+            let ids = Vec::from_iter(mailboxes.iter().flat_map(|id| id.0.to_be_bytes()));
+            Self::Part(account, derive_id(&[&ids[..]]))
+        })
+    }
+}
+
+/// One catalog. Concurrent requests wait for this lock, so that only one of them loads it.
 type Slot = Arc<tokio::sync::Mutex<Option<Arc<Catalog>>>>;
 
 /// An LRU cache of catalogs. Cheap to clone.
@@ -30,27 +51,24 @@ pub struct Catalogs(Arc<Mutex<Slots>>);
 #[derive(Default)]
 struct Slots {
     /// Each slot with its last use and its size.
-    by_account: HashMap<AccountId, (Slot, u64, usize)>,
-    by_last_use: BTreeMap<u64, AccountId>,
+    by_key: HashMap<Key, (Slot, u64, usize)>,
+    by_last_use: BTreeMap<u64, Key>,
     /// The sum of the sizes, in messages.
     size: usize,
     size_max: usize,
 }
 
 impl Slots {
-    /// Records a use of an account's slot, and its size if that is known.
-    fn touch(&mut self, account: AccountId, known_size: Option<usize>) -> Slot {
+    /// Records a use of a slot, and its size if that is known.
+    fn touch(&mut self, key: Key, known_size: Option<usize>) -> Slot {
         let now = self.by_last_use.last_key_value().map_or(1, |(last, _)| last + 1);
-        let (slot, last_use, size) = self.by_account.entry(account).or_default();
+        let (slot, last_use, size) = self.by_key.entry(key).or_default();
         let (slot, new_size) = (slot.clone(), known_size.unwrap_or(*size).max(CATALOG_EMAILS_MIN));
         self.by_last_use.remove(&std::mem::replace(last_use, now));
-        self.by_last_use.insert(now, account);
+        self.by_last_use.insert(now, key);
         self.size = self.size + new_size - std::mem::replace(size, new_size);
         while self.size > self.size_max && self.by_last_use.len() > 1 {
-            let oldest = self
-                .by_last_use
-                .pop_first()
-                .and_then(|(_, id)| self.by_account.remove(&id));
+            let oldest = self.by_last_use.pop_first().and_then(|(_, id)| self.by_key.remove(&id));
             self.size -= oldest.map_or(0, |(_, _, size)| size);
             metrics::counter!("holdfast_jmap_cache_evictions_total").increment(1);
         }
@@ -77,21 +95,46 @@ impl Catalogs {
         })))
     }
 
-    /// The catalog of an account, at least as new as all that `account` has seen. Cancel safe.
+    /// The catalog of what the user of `account` may read, at least as new as all that `account` has seen. Cancel safe.
     ///
     /// # Errors
     /// When the account's group does not answer.
     pub async fn get(&self, account: &Account) -> Result<Arc<Catalog>, Error> {
-        let slot = lock(&self.0).touch(account.id(), None);
+        for _ in 0..=CATALOG_LOAD_ATTEMPTS_MAX {
+            let scope = account.rights(Freshness::Seen).await?.readable_mailboxes();
+            let key = match account.is_shared() {
+                true => Key::of_reader(account.id(), scope.as_ref()),
+                false => Key::Owner(account.id()),
+            };
+            match self.get_with_scope(account, key, scope).await {
+                // A right has ended, or a mailbox was deleted, since the rights were read.
+                Err(Error::Store(StoreError::Rejected(Rejection::Forbidden))) => {}
+                outcome => return outcome,
+            }
+        }
+        Err(Error::Busy)
+    }
+
+    async fn get_with_scope(
+        &self,
+        account: &Account,
+        key: Key,
+        scope: Option<BTreeSet<MailboxId>>,
+    ) -> Result<Arc<Catalog>, Error> {
+        let slot = lock(&self.0).touch(key, None);
         let mut slot = slot.lock().await;
-        let catalog = refresh(account, &mut slot).await?;
+        let catalog = refresh(&account.with_log_scope(scope.clone()), scope, &mut slot).await?;
         *slot = Some(catalog.clone());
-        lock(&self.0).touch(account.id(), Some(catalog.size()));
+        lock(&self.0).touch(key, Some(catalog.size()));
         Ok(catalog)
     }
 }
 
-async fn refresh(account: &Account, slot: &mut Option<Arc<Catalog>>) -> Result<Arc<Catalog>, Error> {
+async fn refresh(
+    account: &Account,
+    scope: Option<BTreeSet<MailboxId>>,
+    slot: &mut Option<Arc<Catalog>>,
+) -> Result<Arc<Catalog>, Error> {
     for _ in 0..=CATALOG_LOAD_ATTEMPTS_MAX {
         let update = match slot.as_deref() {
             Some(catalog) => read_update(account, catalog, catalog.log.last, Vec::new()).await,
@@ -111,7 +154,9 @@ async fn refresh(account: &Account, slot: &mut Option<Arc<Catalog>>) -> Result<A
         let is_light = update.copies.len() <= LIGHT_MESSAGES_MAX
             && (Arc::strong_count(&catalog) == 1 || catalog.size() <= LIGHT_MESSAGES_MAX);
         let apply = move || {
-            update.apply_to(Arc::make_mut(&mut catalog));
+            let changed = Arc::make_mut(&mut catalog);
+            changed.scope = scope;
+            update.apply_to(changed);
             catalog
         };
         return if is_light {
@@ -161,6 +206,10 @@ async fn read_update(
     for id in BTreeSet::from_iter(copies.iter().filter(has_unknown_keyword).map(|(id, _)| id.mailbox)) {
         match account.mailbox(id, Freshness::Seen).await {
             Ok(selected) => keywords.push((id, selected.keywords)),
+            // A lost right looks the same, and must not leave other readers a catalog without keywords. This read fails then.
+            Err(error) if is_folder_deleted(&error) && account.is_shared() => {
+                account.states_and_mailboxes(Freshness::Seen, known_mailboxes).await?;
+            }
             Err(error) if is_folder_deleted(&error) => {}
             Err(error) => return Err(error),
         }
@@ -205,10 +254,10 @@ mod tests {
             .id;
         cluster.fill(&ann, inbox, 1, 1);
         let catalogs = Catalogs::new(Some(3 * CATALOG_EMAILS_MIN));
-        let cached = || BTreeSet::from_iter(lock(&catalogs.0).by_account.keys().copied());
+        let cached = || Vec::from_iter(lock(&catalogs.0).by_last_use.values().copied());
         catalogs.get(&bob).await.unwrap();
         catalogs.get(&ann).await.unwrap();
-        assert_eq!(cached(), [ANN, BOB].into());
+        assert_eq!(cached(), [BOB, ANN].map(Key::Owner));
         for doubling in 0..7 {
             let all = Vec::from_iter((1..=1 << doubling).map(uid));
             ann.copy(inbox, &all, inbox).await.unwrap();
@@ -218,6 +267,6 @@ mod tests {
             (catalog.emails().len(), catalog.size()),
             (1, 128 + catalog.mailboxes.len())
         );
-        assert_eq!(cached(), [ANN].into());
+        assert_eq!(cached(), [Key::Owner(ANN)]);
     }
 }

@@ -116,6 +116,8 @@ impl Email {
 pub struct Catalog {
     /// The state.
     pub log: LogHead,
+    /// The mailboxes that it is limited to; `None` for the whole account.
+    pub scope: Option<BTreeSet<MailboxId>>,
     /// The visible mailboxes.
     pub mailboxes: BTreeMap<MailboxId, MailboxProperties>,
     /// The keywords of each mailbox by their numbers, as far as the emails use them.

@@ -2,6 +2,7 @@
 //!
 //! An *email* is all visible messages with one EMAILID. A [`Catalog`] has the emails of an account at one position of its change
 //! log. Threads, counts, queries and changes are all computed from it, so they agree with each other and at every node.
+//! For somebody who may read only some mailboxes, the catalog has only those, and only the copies in them.
 
 mod cache;
 mod catalog;

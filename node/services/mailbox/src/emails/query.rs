@@ -251,7 +251,10 @@ impl<'a> QueryRun<'a> {
     /// The indexes of `emails` in the order of the query.
     async fn sort(&mut self, emails: &[&Email]) -> Result<Vec<usize>, Error> {
         let is_heavy = emails.len() > LIGHT_MESSAGES_MAX;
-        let _permit = self.operation.permit_if(is_heavy, self.account.id()).await?;
+        let _permit = self
+            .operation
+            .permit_if(is_heavy, self.account.own_account().id())
+            .await?;
         let (header_keys, mut sorter) = (self.query.header_keys(), Sorter::default());
         if header_keys.is_empty() {
             for (index, email) in emails.iter().enumerate() {
