@@ -298,7 +298,7 @@ async fn serve_jmap(jmap: Jmap, user: User, request: Request) -> Result<Value, P
             Ok(jmap.process(&user, body.as_bytes()).await?["methodResponses"].take())
         }
         Request::Upload(message) => {
-            let mut upload = jmap.begin_upload(&user, &user.account_id(), None)?;
+            let mut upload = jmap.begin_upload(&user, &user.account_id(), None).await?;
             upload.push(message.as_bytes()).await?;
             upload.finish("message/rfc822").await
         }

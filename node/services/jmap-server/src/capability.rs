@@ -1,4 +1,6 @@
-//! The names of the capabilities (RFC 8620 1.8).
+//! The names of the capabilities (RFC 8620 1.8), and those that a shared account has.
+
+use mail_model::{Rights, SendRight};
 
 pub(crate) const CORE: &str = "urn:ietf:params:jmap:core";
 pub(crate) const MAIL: &str = "urn:ietf:params:jmap:mail";
@@ -7,6 +9,23 @@ pub(crate) const VACATION: &str = "urn:ietf:params:jmap:vacationresponse";
 pub(crate) const QUOTA: &str = "urn:ietf:params:jmap:quota";
 pub(crate) const SIEVE: &str = "urn:ietf:params:jmap:sieve";
 pub(crate) const CONTACTS: &str = "urn:ietf:params:jmap:contacts";
+pub(crate) const PRINCIPALS: &str = "urn:ietf:params:jmap:principals";
+/// Only accounts have it (RFC 9670 1.5.2).
+pub(crate) const PRINCIPALS_OWNER: &str = "urn:ietf:params:jmap:principals:owner";
+/// `Mailbox.shareWith`, which is still a draft.
+pub(crate) const MAIL_SHARE: &str = "urn:ietf:params:jmap:mail:share";
 pub(crate) const WEB_PUSH_VAPID: &str = "urn:ietf:params:jmap:webpush-vapid";
 /// What Holdfast adds to the standard methods (RFC 8620 1.8).
 pub(crate) const EXTENSIONS: &str = "https://holdfast.invalid/jmap/extensions";
+
+/// Whether another's account has a capability for somebody with these rights on all of it. It describes what the store allows, so
+/// that clients offer only that.
+pub(crate) fn is_offered(capability: &str, rights: Rights, send: SendRight) -> bool {
+    match capability {
+        CORE | MAIL | MAIL_SHARE | CONTACTS | EXTENSIONS | PRINCIPALS_OWNER => true,
+        QUOTA => rights.contains(Rights::PRESET_READ),
+        SUBMISSION => rights.contains(Rights::PRESET_READ) && send != SendRight::None,
+        SIEVE | VACATION => rights.contains(Rights::PRESET_MANAGE),
+        _ => false,
+    }
+}

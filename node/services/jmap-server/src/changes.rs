@@ -4,13 +4,16 @@ use std::collections::BTreeSet;
 
 use jmap_wire::limits::JMAP_RESULT_IDS_MAX;
 use jmap_wire::{Arguments, MethodError, UnsignedInt};
-use mailbox::emails::{Changes, History};
+use mail_model::MailboxId;
+use mailbox::emails::{Catalog, Changes, History};
 use mailstore::record::{ChangeKind, DataKind, LogHead};
+use mailstore::{Rejection, StoreError};
 use serde_json::{Value, json};
 
 use crate::call::Call;
 use crate::error::{Failure, Result};
-use crate::state;
+use crate::state::StateFormat;
+use crate::view::View;
 
 /// The standard arguments.
 pub(crate) struct ChangesArguments {
@@ -30,12 +33,17 @@ impl ChangesArguments {
     }
 
     /// The arguments of the response. `changes` is `None` if no intermediate state has few enough of them.
-    pub(crate) fn respond<Id>(&self, changes: Option<Changes<Id>>, show: impl Fn(&Id) -> String) -> Result {
+    pub(crate) fn respond<Id>(
+        &self,
+        changes: Option<Changes<Id>>,
+        format: &StateFormat,
+        show: impl Fn(&Id) -> String,
+    ) -> Result {
         let changes = changes.ok_or_else(Failure::cannot_calculate_changes)?;
         let ids = |kind| Value::from_iter(changes.objects.iter().filter(|it| it.1 == kind).map(|(id, _)| show(id)));
         Ok(json!({
             "oldState": self.since,
-            "newState": state::format(changes.state),
+            "newState": format.format(changes.state),
             "hasMoreChanges": changes.has_more,
             "created": ids(ChangeKind::Created),
             "updated": ids(ChangeKind::Updated),
@@ -44,10 +52,44 @@ impl ChangesArguments {
     }
 }
 
-/// The log between the state string `since` and `head`.
-pub(crate) async fn history(call: &Call<'_>, head: &LogHead, kind: DataKind, since: &str) -> Result<History> {
-    let since = state::parse(since).ok_or_else(Failure::cannot_calculate_changes)?;
-    Ok(History::read(&call.account, head, kind, since).await?)
+/// The arguments of a response without changes.
+pub(crate) fn no_changes(state: &str) -> Value {
+    json!({"oldState": state, "newState": state, "hasMoreChanges": false, "created": [], "updated": [], "destroyed": []})
+}
+
+/// The log between the state string `since` and a catalog, with the mailboxes of that catalog only.
+pub(crate) async fn history(
+    call: &Call<'_>,
+    catalog: &Catalog,
+    kind: DataKind,
+    (format, since): (&StateFormat, &str),
+) -> Result<History> {
+    read_history(call, (&catalog.log, catalog.scope.clone()), kind, (format, since)).await
+}
+
+/// The log of the identities or the submissions between the state string `since` and `head`.
+pub(crate) async fn object_history(call: &Call<'_>, head: &LogHead, kind: DataKind, since: &str) -> Result<History> {
+    read_history(
+        call,
+        (head, Some(BTreeSet::new())),
+        kind,
+        (&StateFormat::default(), since),
+    )
+    .await
+}
+
+async fn read_history(
+    call: &Call<'_>,
+    (head, scope): (&LogHead, Option<BTreeSet<MailboxId>>),
+    kind: DataKind,
+    (format, since): (&StateFormat, &str),
+) -> Result<History> {
+    let since = format.parse(since).ok_or_else(Failure::cannot_calculate_changes)?;
+    match History::read(&call.account.with_log_scope(scope), head, kind, since).await {
+        // A right has ended a moment ago.
+        Err(StoreError::Rejected(Rejection::Forbidden)) => Err(Failure::cannot_calculate_changes()),
+        history => Ok(history?),
+    }
 }
 
 /// For `/queryChanges`: the objects that may have left the results, and all that have changed.
@@ -59,28 +101,32 @@ pub(crate) fn removed_and_affected(objects: Vec<(String, ChangeKind)>) -> (BTree
 
 pub(crate) async fn of_emails(call: &mut Call<'_>, arguments: Arguments) -> Result {
     let (arguments, catalog) = (ChangesArguments::take(arguments)?, call.catalog().await?);
-    let history = history(call, &catalog.log, DataKind::Email, &arguments.since).await?;
-    arguments.respond(history.emails(&catalog, arguments.max), ToString::to_string)
+    let format = StateFormat::of_catalog(&catalog);
+    let history = history(call, &catalog, DataKind::Email, (&format, &arguments.since)).await?;
+    arguments.respond(history.emails(&catalog, arguments.max), &format, ToString::to_string)
 }
 
 pub(crate) async fn of_threads(call: &mut Call<'_>, arguments: Arguments) -> Result {
     let (arguments, catalog) = (ChangesArguments::take(arguments)?, call.catalog().await?);
-    let history = history(call, &catalog.log, DataKind::Thread, &arguments.since).await?;
-    arguments.respond(history.threads(&catalog, arguments.max), ToString::to_string)
+    let format = StateFormat::of_catalog(&catalog);
+    let history = history(call, &catalog, DataKind::Thread, (&format, &arguments.since)).await?;
+    arguments.respond(history.threads(&catalog, arguments.max), &format, ToString::to_string)
 }
 
 pub(crate) async fn of_mailboxes(call: &mut Call<'_>, arguments: Arguments) -> Result {
-    let (arguments, catalog) = (ChangesArguments::take(arguments)?, call.catalog().await?);
-    let history = history(call, &catalog.log, DataKind::Mailbox, &arguments.since).await?;
+    let arguments = ChangesArguments::take(arguments)?;
+    let format = View::read_format(&call.account, DataKind::Mailbox).await?;
+    let catalog = call.catalog().await?;
+    let history = history(call, &catalog, DataKind::Mailbox, (&format, &arguments.since)).await?;
     let (changes, only_counts) = history.mailboxes(&catalog, arguments.max).unzip();
     let has_updates = changes.as_ref().is_some_and(|changes| !changes.objects.is_empty());
-    let mut response = arguments.respond(changes, |id| call.mailbox_id(*id))?;
+    let mut response = arguments.respond(changes, &format, |id| call.mailbox_id(*id))?;
     response["updatedProperties"] = json!((has_updates && only_counts == Some(true)).then_some(crate::mailbox::COUNTS));
     Ok(response)
 }
 
 pub(crate) async fn of_submissions(call: &mut Call<'_>, arguments: Arguments) -> Result {
     let (arguments, head) = (ChangesArguments::take(arguments)?, call.states().await?.log);
-    let history = history(call, &head, DataKind::Submission, &arguments.since).await?;
-    arguments.respond(history.objects(arguments.max), String::clone)
+    let history = object_history(call, &head, DataKind::Submission, &arguments.since).await?;
+    arguments.respond(history.objects(arguments.max), &StateFormat::default(), String::clone)
 }

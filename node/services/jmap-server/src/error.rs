@@ -16,6 +16,10 @@ impl Failure {
         Self(MethodError::new(kind, description))
     }
 
+    pub(crate) fn account_not_found() -> Self {
+        Self::new("accountNotFound", "the session has no such account")
+    }
+
     pub(crate) fn state_mismatch() -> Self {
         Self::new("stateMismatch", "ifInState is not the current state")
     }
@@ -37,6 +41,7 @@ impl From<StoreError> for Failure {
             (Some(Rejection::StateMismatch), _) => Self::state_mismatch(),
             (Some(Rejection::ChangesUnknown), _) => Self::cannot_calculate_changes(),
             (Some(Rejection::NoSuchAccount), _) => Self::new("accountNotFound", error.to_string()),
+            (Some(Rejection::Forbidden), _) => Self::new("forbidden", error.to_string()),
             (_, ErrorClass::Temporary) => Self::new("serverUnavailable", error.to_string()),
             (_, ErrorClass::Uncertain) => Self::new("serverPartialFail", error.to_string()),
             (_, ErrorClass::User) => Self::new("serverFail", error.to_string()),
@@ -68,7 +73,8 @@ impl From<cluster_directory::Unavailable> for Failure {
 impl From<Failure> for Problem {
     fn from(Failure(error): Failure) -> Self {
         let status = match error.kind {
-            "accountNotFound" => 404,
+            "accountNotFound" | "accountNotSupportedByMethod" => 404,
+            "forbidden" => 403,
             "serverFail" => 500,
             _ => 503,
         };

@@ -1,4 +1,6 @@
 //! The Identity type (RFC 8621 6). [`delivery::identity`] has its ids and its stored form.
+//!
+//! The user's own account also has an identity for each address of the accounts that they may send for.
 
 use cluster_directory::{Directory, Read};
 use delivery::identity::{IdentitySettings, id_of_address};
@@ -6,17 +8,22 @@ use jmap_wire::{Arguments, Object, SetArguments, SetError, changed_properties, i
 use mail_model::{AccountId, Address, Mailbox, ReversePath, TypedAddress};
 use mailstore::command::Operation;
 use mailstore::record::{DataKind, LogState, ObjectValue};
-use mailstore::{DeliveryId, Rejection};
+use mailstore::{Account, DeliveryId, Rejection};
+use node_base::clock::now_ms;
 use serde_json::{Value, json};
 
 use crate::call::{Call, unknown_to_client};
-use crate::changes::{ChangesArguments, history};
+use crate::changes::{ChangesArguments, object_history};
 use crate::error::{Failure, Refused, Result, for_object, set_error};
+use crate::limits::JMAP_SHARED_IDENTITIES_MAX;
 use crate::list_query::respond_to_get;
 use crate::set_call::SetCall;
-use crate::state;
+use crate::state::StateFormat;
+use crate::{account_id, state};
 
-const PROPERTIES: [&str; 8] = [
+/// The account that has the address of an identity. Absent unless that is another account.
+const OWNER: &str = "holdfast.invalid:ownerAccountId";
+const PROPERTIES: [&str; 9] = [
     "id",
     "name",
     "email",
@@ -25,6 +32,7 @@ const PROPERTIES: [&str; 8] = [
     "textSignature",
     "htmlSignature",
     "mayDelete",
+    OWNER,
 ];
 
 #[derive(Clone)]
@@ -33,32 +41,59 @@ pub(crate) struct Identity {
     pub(crate) settings: IdentitySettings,
     /// That of the stored value, if there is one.
     fingerprint: Option<[u8; 16]>,
+    owner: Option<AccountId>,
 }
 
 /// The identities that come from the directory.
 pub(crate) struct Defaults {
     name: String,
     addresses: Vec<Address>,
+    /// The addresses of other accounts, each with that account and its name.
+    shared: Vec<(Address, AccountId, String)>,
+}
+
+async fn name_of(directory: &Directory, account: AccountId) -> Result<String> {
+    let summary = directory.account_summary(account, Read::Local).await?;
+    let person = summary.and_then(|summary| summary.person);
+    Ok(person.map(|person| person.name).unwrap_or_default())
+}
+
+/// The other account that has an address.
+async fn other_holder(call: &Call<'_>, mailbox: &Mailbox) -> Result<Option<AccountId>> {
+    let Some(address) = mailbox.address().filter(|_| call.jmap.has_sharing(call.user)) else {
+        return Ok(None);
+    };
+    let holder = call.jmap.delivery.directory.holder_of(&address, Read::Local).await?;
+    Ok(holder.filter(|holder| *holder != call.account.id()))
 }
 
 impl Defaults {
     pub(crate) async fn read(call: &Call<'_>, read: Read) -> Result<Self> {
-        Self::of_account(&call.jmap.delivery.directory, call.user.account, read).await
+        Self::of_account(&call.jmap.delivery.directory, &call.account, read).await
     }
 
-    pub(crate) async fn of_account(directory: &Directory, account: AccountId, read: Read) -> Result<Self> {
-        let addresses = directory.identities(account, read).await?;
-        let person = directory
-            .account_summary(account, Read::Local)
-            .await?
-            .and_then(|summary| summary.person);
-        let name = person.map(|person| person.name).unwrap_or_default();
-        Ok(Self { name, addresses })
+    /// Rights are not transitive, so a reader does not get the addresses that the owner may send from by a share.
+    pub(crate) async fn of_account(directory: &Directory, account: &Account, read: Read) -> Result<Self> {
+        let addresses = directory.identities(account.id(), read).await?;
+        let (name, mut shared) = (name_of(directory, account.id()).await?, Vec::new());
+        if !account.is_shared() {
+            for (standing, addresses) in directory.shared_identities(account.id(), now_ms(), Read::Local).await? {
+                let name = name_of(directory, standing.owner).await?;
+                shared.extend(addresses.into_iter().map(|it| (it, standing.owner, name.clone())));
+            }
+        }
+        shared.truncate(JMAP_SHARED_IDENTITIES_MAX);
+        Ok(Self {
+            name,
+            addresses,
+            shared,
+        })
     }
 
     /// The change log does not cover the directory, so a state has a digest of its part too.
     pub(crate) fn state(&self, log: LogState) -> String {
-        let addresses = Vec::from_iter(self.addresses.iter().map(Address::quoted));
+        let mut addresses = Vec::from_iter(self.addresses.iter().map(Address::quoted));
+        addresses.extend((self.shared.iter()).map(|(address, owner, name)| format!("{address} {owner} {name}")));
         format!(
             "{}.{:.8}",
             state::format(log),
@@ -74,30 +109,50 @@ impl Defaults {
 
     /// All identities of the account.
     pub(crate) async fn with_stored(&self, call: &Call<'_>) -> Result<Vec<Identity>> {
-        let default = |address: &Address| Identity {
+        let default = |address: &Address, owner: Option<AccountId>, name: &str| Identity {
             id: id_of_address(address),
             settings: IdentitySettings {
                 email: address.quoted(),
-                name: self.name.clone(),
+                name: name.to_owned(),
                 ..IdentitySettings::default()
             },
             fingerprint: None,
+            owner,
         };
-        let mut identities = Vec::from_iter(self.addresses.iter().map(default));
+        let mut identities = Vec::from_iter(self.addresses.iter().map(|it| default(it, None, &self.name)));
+        identities.extend((self.shared.iter()).map(|(address, owner, name)| default(address, Some(*owner), name)));
         for (id, value) in call.account.identities().await? {
             let (settings, fingerprint) = (IdentitySettings::from_value(&value), Some(value.fingerprint()));
             match identities.iter_mut().find(|identity| identity.id == id) {
                 Some(identity) => (identity.settings, identity.fingerprint) = (settings, fingerprint),
-                None if id.starts_with('J') => identities.push(Identity {
-                    id,
-                    settings,
-                    fingerprint,
-                }),
+                None if id.starts_with('J') => {
+                    let mut identity = Identity {
+                        id,
+                        settings,
+                        fingerprint,
+                        owner: None,
+                    };
+                    if Box::pin(self.check_owner(call, &mut identity)).await? {
+                        identities.push(identity);
+                    }
+                }
                 // The account no longer has the address.
                 None => {}
             }
         }
         Ok(identities)
+    }
+
+    /// Sets the owner of an added identity. Returns false if its address is another account's, and the right to it has ended.
+    async fn check_owner(&self, call: &Call<'_>, identity: &mut Identity) -> Result<bool> {
+        let Ok(mailbox) = typed_mailbox("email", &identity.settings.email) else {
+            return Ok(true);
+        };
+        let Some(holder) = other_holder(call, &mailbox).await? else {
+            return Ok(true);
+        };
+        identity.owner = self.shared.iter().any(|it| it.1 == holder).then_some(holder);
+        Ok(identity.owner.is_some() || call.may_send_from(&ReversePath::Mailbox(mailbox)).await?)
     }
 }
 
@@ -109,6 +164,9 @@ impl Identity {
     fn object(&self) -> Object {
         let mut object = json!(self.settings);
         (object["id"], object["mayDelete"]) = (self.id.as_str().into(), self.may_delete().into());
+        if let Some(owner) = self.owner {
+            object[OWNER] = account_id(owner).into();
+        }
         into_object(object)
     }
 
@@ -183,7 +241,7 @@ pub(crate) async fn changes(call: &mut Call<'_>, arguments: Arguments) -> Result
     let since = defaults
         .log_part(&arguments.since)
         .ok_or_else(Failure::cannot_calculate_changes)?;
-    let history = history(call, &call.states().await?.log, DataKind::Identity, since).await?;
+    let history = object_history(call, &call.states().await?.log, DataKind::Identity, since).await?;
     let mut changes = history
         .objects(arguments.max)
         .ok_or_else(Failure::cannot_calculate_changes)?;
@@ -192,7 +250,7 @@ pub(crate) async fn changes(call: &mut Call<'_>, arguments: Arguments) -> Result
         *kind = mailstore::record::ChangeKind::Updated;
     }
     let new_state = defaults.state(changes.state);
-    let mut response = arguments.respond(Some(changes), String::clone)?;
+    let mut response = arguments.respond(Some(changes), &StateFormat::default(), String::clone)?;
     response["newState"] = new_state.into();
     Ok(response)
 }
@@ -209,7 +267,7 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         .map(|text| defaults.log_part(text).ok_or_else(Failure::state_mismatch));
     let mut run = SetCall::begin(call, DataKind::Identity, expected.transpose()?).await?;
     for (creation_id, properties) in set.create {
-        let created = for_object(create(call, &mut run, properties).await)?;
+        let created = for_object(Box::pin(create(call, &mut run, &defaults, properties)).await)?;
         call.record_creation(&mut run.response, creation_id, created);
     }
     let mut identities = defaults.with_stored(call).await?;
@@ -230,7 +288,7 @@ fn typed_mailbox(property: &'static str, text: &str) -> Result<Mailbox, SetError
     typed.map_err(|cause| SetError::invalid([property], format!("it is not an address: {cause}")))
 }
 
-async fn create(call: &mut Call<'_>, run: &mut SetCall, sent: Object) -> Result<Value, Refused> {
+async fn create(call: &mut Call<'_>, run: &mut SetCall, defaults: &Defaults, sent: Object) -> Result<Value, Refused> {
     let mut properties = sent.clone();
     // Some client libraries send whole objects.
     properties.retain(|name, value| name != "mayDelete" || *value != true);
@@ -244,11 +302,13 @@ async fn create(call: &mut Call<'_>, run: &mut SetCall, sent: Object) -> Result<
             ..IdentitySettings::default()
         },
         fingerprint: None,
+        owner: None,
     };
     identity.set(properties)?;
     if !call.may_send_from(&ReversePath::Mailbox(mailbox)).await? {
         return Err(SetError::new("forbiddenFrom", "the account may not send as this address").into());
     }
+    defaults.check_owner(call, &mut identity).await?;
     identity.store(call, run, true).await?;
     Ok(unknown_to_client(identity.object(), &sent))
 }

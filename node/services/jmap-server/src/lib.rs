@@ -1,10 +1,10 @@
-//! JMAP: its core (RFC 8620), mail (RFC 8621), quotas (RFC 9425), contacts (RFC 9610) and Sieve scripts (RFC 9661).
-//! `docs/developer/jmap.md` has the design.
+//! JMAP: its core (RFC 8620), mail (RFC 8621), quotas (RFC 9425), contacts (RFC 9610), Sieve scripts (RFC 9661) and sharing
+//! (RFC 9670). `docs/developer/jmap.md` has the design.
 //!
 //! `methods` lists the methods, and each data type has a module.
 //!
 //! Invariants
-//! - Every id is looked up within the account of the user, or among the site's people. No id or blob id leads to another account.
+//! - Every id is looked up within the account that its method names, by the user's handle of it. The store checks the rights.
 //! - A request sees everything that any node has acknowledged before it (DESIGN D6).
 //! - A method that fails has changed nothing, unless its error is `serverPartialFail`.
 //!
@@ -16,6 +16,7 @@ mod capability;
 mod changes;
 mod concurrency;
 mod contacts;
+mod copy_call;
 mod email;
 mod error;
 mod identity;
@@ -23,33 +24,39 @@ pub mod limits;
 mod list_query;
 mod mailbox;
 mod methods;
+mod principal;
 mod push;
 mod push_subscription;
 mod quota;
 mod session;
 mod set_call;
+mod share_notification;
+mod share_with;
+mod shared_watch;
 mod sieve_script;
 mod state;
 mod submission;
 mod thread;
 mod type_states;
 mod vacation;
+mod view;
 
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use ::mailbox::MailLayer;
 use ::mailbox::emails::Catalogs;
+use ::mailbox::{Access, MailLayer};
 use delivery::DeliveryContext;
 pub use jmap_wire::{Problem, Request};
 use mail_model::{AccountId, Address, GroupId};
 use mailstore::Account;
 pub use mailstore::record::LoginCredential;
-use people_book::PeopleBook;
+use people_book::{PeopleBook, PrincipalBook};
 use tokio::sync::Semaphore;
 
 pub use self::blob::{Download, Upload};
 pub use self::concurrency::{Activity, Permit};
+pub use self::methods::method_names;
 pub use self::push::{EventSource, PushOptions};
 pub use self::push_subscription::{PushService, PushWorker};
 pub use self::session::Urls;
@@ -60,9 +67,11 @@ pub use self::submission::SubmissionWorker;
 pub struct Jmap {
     delivery: Arc<DeliveryContext>,
     mail: MailLayer,
+    access: Access,
     catalogs: Catalogs,
     activities: concurrency::Activities,
     people: Option<PeopleBook>,
+    principals: PrincipalBook,
     push: Option<Arc<PushService>>,
     sanitizer: email::Sanitizer,
     contact_imports: Arc<Semaphore>,
@@ -71,7 +80,7 @@ pub struct Jmap {
 /// Somebody who has logged in.
 #[derive(Clone, Debug)]
 pub struct User {
-    /// Their account, which is the only one that they can change.
+    /// Their own account.
     pub account: AccountId,
     /// Its group.
     pub group: GroupId,
@@ -103,16 +112,24 @@ fn account_id(account: AccountId) -> String {
     format!("A{:x}", account.0)
 }
 
+/// The inverse of [`account_id`].
+fn parse_account_id(text: &str) -> Option<AccountId> {
+    let account = AccountId(u64::from_str_radix(text.strip_prefix('A')?, 16).ok()?);
+    (account_id(account) == text).then_some(account)
+}
+
 impl Jmap {
     /// Creates the service.
     #[must_use]
     pub fn new(delivery: Arc<DeliveryContext>, mail: MailLayer) -> Self {
         Self {
+            access: Access::new(delivery.store.clone(), delivery.directory.clone()),
             delivery,
             mail,
             catalogs: Catalogs::new(None),
             activities: concurrency::Activities::default(),
             people: None,
+            principals: PrincipalBook::default(),
             push: None,
             sanitizer: email::Sanitizer::default(),
             contact_imports: Arc::new(Semaphore::new(limits::JMAP_CONTACT_IMPORT_CONCURRENCY)),
@@ -140,19 +157,11 @@ impl Jmap {
 
     fn account_of(&self, user: &User) -> Result<Account, Problem> {
         match self.delivery.store.supports_change_log(user.group) {
-            true => Ok(self.delivery.store.account(user.account, user.group)),
+            true => Ok(self.access.own(user.account, user.group)),
             false => Err(Problem::status(
                 503,
                 "JMAP works once the administrator has finished the upgrade",
             )),
-        }
-    }
-
-    /// The account that a URL names.
-    fn named_account(&self, user: &User, account_id: &str) -> Result<Account, Problem> {
-        match account_id == user.account_id() {
-            true => self.account_of(user),
-            false => Err(Problem::status(404, "there is no such account")),
         }
     }
 }

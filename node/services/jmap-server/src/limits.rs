@@ -57,6 +57,18 @@ pub const JMAP_CONTACT_IMPORT_MEMORY_BYTES_MAX: usize = 320 << 20;
 pub const JMAP_CONTACT_PROBLEMS_MAX: usize = 100;
 /// Characters of the description of such a problem, and of the name of the file. The rest is cut off.
 pub const JMAP_CONTACT_TEXT_CHARS_MAX: usize = 255;
+/// Bytes of a text in the filter of a query for principals.
+pub const JMAP_PRINCIPAL_TEXT_BYTES_MAX: usize = 512;
+/// Principals that a query tests before its task yields.
+pub const JMAP_PRINCIPALS_PER_YIELD: usize = 256;
+/// Addresses of other accounts among the identities of a person.
+pub const JMAP_SHARED_IDENTITIES_MAX: usize = 1_000;
+/// How long a session or a new push connection waits for the group of a shared account.
+pub const JMAP_SHARED_ACCOUNT_TIMEOUT: Duration = Duration::from_secs(1);
+/// Shared accounts whose changes are pushed to one client. Those that are shared only with everyone come last.
+pub const JMAP_PUSHED_ACCOUNTS_MAX: usize = 100;
+/// Shared accounts in one push message, which has at most 4 KiB.
+pub const JMAP_PUSH_MESSAGE_ACCOUNTS_MAX: usize = 4;
 /// The longest interval between two pings of an event source, in seconds.
 pub const JMAP_PING_SECONDS_MAX: u64 = 600;
 /// Bytes of the value of a parameter in an envelope.
@@ -129,5 +141,6 @@ mail_model::limits_table!("node: jmap":
     JMAP_SUBSCRIPTION_TTL, JMAP_VERIFICATION_TTL, JMAP_VERIFICATION_BURST_MAX, JMAP_DEVICE_ID_BYTES_MAX,
     JMAP_SUBSCRIPTION_TYPES_MAX, JMAP_TYPE_NAME_BYTES_MAX, JMAP_PUSH_MESSAGE_TTL, JMAP_PUSH_BURST_MAX,
     JMAP_ACCOUNT_PUSH_BURST_MAX, JMAP_PUSH_RATE_PERIOD, JMAP_PUSH_DELAY, JMAP_PUSH_CHECK_INTERVAL, JMAP_PUSH_READ_CONCURRENCY,
-    JMAP_PUSH_ATTEMPTS_MAX,
+    JMAP_PUSH_ATTEMPTS_MAX, JMAP_PUSHED_ACCOUNTS_MAX, JMAP_PUSH_MESSAGE_ACCOUNTS_MAX, JMAP_SHARED_ACCOUNT_TIMEOUT,
+    JMAP_SHARED_IDENTITIES_MAX, JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD,
 );

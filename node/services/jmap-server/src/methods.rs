@@ -6,13 +6,13 @@ use jmap_wire::{
 };
 use serde_json::{Value, json};
 
-use crate::call::Call;
-use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
+use crate::call::{Call, ImplicitSet, PEOPLE_ACCOUNT, SetKind};
+use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, PRINCIPALS, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::concurrency::RequestMemory;
 use crate::error::{Failure, Result};
 use crate::{
-    Jmap, User, blob, changes, contacts, email, identity, mailbox, push_subscription, quota, sieve_script, submission,
-    thread, vacation,
+    Jmap, User, blob, changes, contacts, email, identity, mailbox, principal, push_subscription, quota,
+    share_notification, sieve_script, submission, thread, vacation,
 };
 
 type Handler = for<'c, 'a> fn(&'c mut Call<'a>, Arguments) -> BoxFuture<'c, Result>;
@@ -73,6 +73,16 @@ methods! {
     SIEVE "SieveScript/query" sieve_script::query;
     SIEVE "SieveScript/set" sieve_script::set;
     SIEVE "SieveScript/validate" sieve_script::validate;
+    PRINCIPALS "Principal/get" principal::get;
+    PRINCIPALS "Principal/changes" principal::changes;
+    PRINCIPALS "Principal/query" principal::query;
+    PRINCIPALS "Principal/queryChanges" principal::query_changes;
+    PRINCIPALS "Principal/set" principal::set;
+    PRINCIPALS "ShareNotification/get" share_notification::get;
+    PRINCIPALS "ShareNotification/changes" share_notification::changes;
+    PRINCIPALS "ShareNotification/query" share_notification::query;
+    PRINCIPALS "ShareNotification/queryChanges" share_notification::query_changes;
+    PRINCIPALS "ShareNotification/set" share_notification::set;
 }
 
 const ECHO: &str = "Core/echo";
@@ -80,6 +90,11 @@ const ECHO: &str = "Core/echo";
 /// Whether a method takes and returns an `accountId`. Push subscriptions belong to a login (RFC 8620 7.2).
 fn has_account(method: &str) -> bool {
     method != ECHO && !method.starts_with("PushSubscription/")
+}
+
+/// The names of all methods.
+pub fn method_names() -> impl Iterator<Item = &'static str> {
+    METHODS.iter().map(|(name, ..)| *name).chain([ECHO])
 }
 
 impl Jmap {
@@ -113,15 +128,14 @@ impl Jmap {
                 let result = call.run(&name, into_object(arguments), &responses).await;
                 let implicit_set = call.implicit_set.take().filter(|_| result.is_ok());
                 responses.push(call.response(name, result, &call_id));
-                if let Some(failure) = call.implicit_failure.take() {
-                    responses.push(call.response("ContactCard/set".to_owned(), Err(failure), &call_id));
-                }
-                if let Some(arguments) = implicit_set {
-                    let result = email::set_with(&mut call, arguments).await;
-                    responses.push(call.response("Email/set".to_owned(), result, &call_id));
+                if let Some(set) = implicit_set {
+                    let (name, result) = Box::pin(call.run_implicit(set)).await;
+                    responses.push(call.response(name.to_owned(), result, &call_id));
                 }
             }
-            let mut response = json!({"sessionState": self.session_state(user)});
+            // The calls have taken effect, so their responses must not get lost.
+            let standings = self.standings(user).await.ok();
+            let mut response = json!({"sessionState": self.session_state(user, standings.as_deref())});
             response["methodResponses"] = responses.into();
             if wants_created_ids {
                 response["createdIds"] = json!(call.created_ids);
@@ -148,7 +162,7 @@ impl Call<'_> {
         };
         if has_account(name) {
             let account_id: String = arguments.required("accountId")?;
-            self.open_account(&account_id, name, capability).await?;
+            self.open_account_for(&account_id, name, capability).await?;
         } else {
             // Some libraries add it to every call.
             arguments.optional::<String>("accountId")?;
@@ -161,32 +175,32 @@ impl Call<'_> {
         Ok(response)
     }
 
-    async fn open_account(&mut self, account_id: &str, method: &str, capability: &str) -> Result<()> {
-        match self.people_named(account_id) {
-            None if account_id == self.user.account_id() => self.catch_up().await,
-            None => Err(Failure::new("accountNotFound", "the session has no such account")),
-            Some(_) if capability != CONTACTS => Err(Failure::new(
-                "accountNotSupportedByMethod",
-                "this account has only contacts",
-            )),
-            Some(_) if method.ends_with("/set") || method.ends_with("/copy") => Err(contacts::read_only()),
-            Some(book) => {
-                self.people = Some(book.people().await?);
-                Ok(())
-            }
+    async fn open_account_for(&mut self, account_id: &str, method: &str, capability: &str) -> Result<()> {
+        let is_of_people = account_id == PEOPLE_ACCOUNT && self.jmap.people_for(self.user).is_some();
+        if is_of_people && capability == CONTACTS && (method.ends_with("/set") || method.ends_with("/copy")) {
+            return Err(contacts::read_only());
         }
+        self.open_account(account_id, capability).await
+    }
+
+    /// Returns the name of the method with its result.
+    async fn run_implicit(&mut self, set: ImplicitSet) -> (&'static str, Result) {
+        let (name, capability) = match set.kind {
+            SetKind::Email => ("Email/set", MAIL),
+            SetKind::ContactCard => ("ContactCard/set", CONTACTS),
+        };
+        let result = match (self.open_account_for(&set.account_id, name, capability).await, set.kind) {
+            (Err(failure), _) => Err(failure),
+            (Ok(()), SetKind::Email) => Box::pin(email::set_with(self, set.arguments)).await,
+            (Ok(()), SetKind::ContactCard) => Box::pin(contacts::set_cards_with(self, set.arguments)).await,
+        };
+        (name, result)
     }
 
     fn response(&mut self, name: String, result: Result, call_id: &str) -> Invocation {
-        let has_changed = std::mem::take(&mut self.has_changed);
-        self.script_blobs.take();
-        let account_id =
-            (self.people.take()).map_or_else(|| self.user.account_id(), |_| contacts::PEOPLE_ACCOUNT.to_owned());
-        let known_name = METHODS
-            .iter()
-            .map(|(name, ..)| *name)
-            .chain([ECHO])
-            .find(|known| *known == name);
+        let (has_changed, account_id) = (std::mem::take(&mut self.has_changed), self.account_id());
+        self.close_account();
+        let known_name = method_names().find(|known| *known == name);
         let outcome = result.as_ref().map_or_else(|Failure(error)| error.kind, |_| "ok");
         metrics::counter!("holdfast_jmap_calls_total", "method" => known_name.unwrap_or("unknown"), "result" => outcome)
             .increment(1);

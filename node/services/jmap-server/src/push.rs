@@ -4,15 +4,17 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jmap_wire::Problem;
+use mailstore::Account;
 use mailstore::front::{AccountFeed, FeedNotification, Freshness};
 use mailstore::record::TypeStates;
 use serde_json::json;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, sleep_until};
 
 use crate::error::Result;
 use crate::limits::JMAP_PING_SECONDS_MAX;
+use crate::shared_watch::{SharedStates, SharedWatch, changed_accounts};
 use crate::type_states::{self, TYPES};
-use crate::{Activity, Jmap, Permit, User, state};
+use crate::{Activity, Jmap, Permit, User, account_id, state};
 
 /// The variables of `eventSourceUrl`.
 #[derive(Debug, Default)]
@@ -33,7 +35,7 @@ impl PushOptions {
         let seconds = if ping.is_empty() { Ok(0) } else { ping.parse::<u64>() };
         let seconds = seconds.map_err(|_| invalid("ping is a number of seconds"))?;
         Ok(Self {
-            ignores: TYPES.map(|name| !matches!(types, "" | "*") && types.split(',').all(|it| it.trim() != name)),
+            ignores: TYPES.map(|(name, _)| !matches!(types, "" | "*") && types.split(',').all(|it| it.trim() != name)),
             closes_after_state: match close_after {
                 "" | "no" => false,
                 "state" => true,
@@ -44,14 +46,19 @@ impl PushOptions {
     }
 }
 
+/// The states of the own account, and those of the shared ones.
+type States = (TypeStates, SharedStates);
+
 /// An open event source.
 pub struct EventSource {
     jmap: Jmap,
     user: User,
     options: PushOptions,
+    account: Account,
     feed: AccountFeed,
+    shared: Box<SharedWatch>,
     /// What the client knows.
-    sent: TypeStates,
+    sent: States,
     /// How to read the states before the next wait, if they may have changed.
     pending_read: Option<Freshness>,
     last_event: Instant,
@@ -70,13 +77,16 @@ impl Jmap {
         options: PushOptions,
         last_event_id: Option<&str>,
     ) -> Result<EventSource, Problem> {
+        let (_permit, account) = (self.admit(&user, Activity::Push)?, self.account_of(&user)?);
         let mut source = EventSource {
-            _permit: self.admit(&user, Activity::Push)?,
-            feed: self.account_of(&user)?.subscribe_changes(),
+            _permit,
+            feed: account.subscribe_changes(),
+            shared: SharedWatch::new(&self.delivery.directory, account.clone()),
+            account,
             jmap: self.clone(),
             user,
             options,
-            sent: TypeStates::new(),
+            sent: States::default(),
             pending_read: None,
             last_event: Instant::now(),
             is_closed: false,
@@ -103,16 +113,18 @@ impl EventSource {
                     None => continue,
                 }
             }
-            let first = match self.options.ping_seconds {
-                None => self.feed.next().await?,
-                Some(seconds) => {
-                    match timeout_at(self.last_event + Duration::from_secs(seconds), self.feed.next()).await {
-                        Ok(notification) => notification?,
-                        Err(_) => {
-                            self.last_event = Instant::now();
-                            return Some(format!("event: ping\ndata: {}\n\n", json!({"interval": seconds})));
-                        }
-                    }
+            let ping_seconds = self.options.ping_seconds;
+            let ping_time = self.last_event + Duration::from_secs(ping_seconds.unwrap_or(0));
+            let first = tokio::select! {
+                biased;
+                notification = self.feed.next() => notification?,
+                () = self.shared.changed() => {
+                    self.pending_read = Some(Freshness::Seen);
+                    continue;
+                }
+                () = sleep_until(ping_time), if ping_seconds.is_some() => {
+                    self.last_event = Instant::now();
+                    return Some(format!("event: ping\ndata: {}\n\n", json!({"interval": ping_seconds})));
                 }
             };
             let notifications = std::iter::once(first).chain(std::iter::from_fn(|| self.feed.try_next()));
@@ -122,36 +134,37 @@ impl EventSource {
         None
     }
 
-    fn state_event(&mut self, states: TypeStates) -> Option<String> {
-        let changed = BTreeMap::from_iter(
-            states
-                .iter()
-                .filter(|(name, state)| self.sent.get(*name) != Some(state)),
-        );
+    fn state_event(&mut self, states: States) -> Option<String> {
+        let own = Some(type_states::changed(Some(&self.sent.0), &states.0)).filter(|own| !own.is_empty());
+        let accounts = changed_accounts(&self.sent.1, &states.1).into_iter();
+        let accounts = accounts.chain(own.map(|own| (self.user.account, own)));
+        let changed = BTreeMap::from_iter(accounts.map(|(id, states)| (account_id(id), states)));
         if changed.is_empty() {
             return None;
         }
-        let change = json!({"@type": "StateChange", "changed": {self.user.account_id(): changed}});
+        let change = json!({"@type": "StateChange", "changed": changed});
         let event = format!("event: state\nid: {}\ndata: {change}\n\n", event_id(&states));
         (self.sent, self.last_event, self.is_closed) = (states, Instant::now(), self.options.closes_after_state);
         Some(event)
     }
 
     /// The states of the types that the client wants.
-    fn read_states(&self, freshness: Freshness) -> impl Future<Output = Result<TypeStates>> + Send + use<> {
-        let (delivery, ignores) = (self.jmap.delivery.clone(), self.options.ignores);
-        let account = delivery.store.account(self.user.account, self.user.group);
-        let has_contacts = self.jmap.has_contacts(&self.user);
-        async move {
-            let mut states = type_states::read(&delivery.directory, &account, has_contacts, freshness).await?;
-            for (name, _) in TYPES.into_iter().zip(ignores).filter(|(_, is_ignored)| *is_ignored) {
+    async fn read_states(&mut self, freshness: Freshness) -> Result<States> {
+        let (directory, has_contacts) = (&self.jmap.delivery.directory, self.jmap.has_contacts(&self.user));
+        let mut own = type_states::read(directory, &self.account, has_contacts, freshness).await?;
+        let mut shared = self.shared.current(has_contacts).await?;
+        for ((name, _), is_ignored) in TYPES.into_iter().zip(self.options.ignores) {
+            for states in shared.values_mut().chain([&mut own]).filter(|_| is_ignored) {
                 states.remove(name);
             }
-            Ok(states)
         }
+        Ok((own, shared))
     }
 }
 
-fn event_id(states: &TypeStates) -> String {
-    state::digest(json!(states).to_string())
+fn event_id((own, shared): &States) -> String {
+    match shared.is_empty() {
+        true => state::digest(json!(own).to_string()),
+        false => state::digest(format!("{own:?} {shared:?}")),
+    }
 }

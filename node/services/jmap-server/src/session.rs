@@ -1,19 +1,30 @@
 //! The Session resource (RFC 8620 2), with the capabilities.
 
+use cluster_directory::{Read, Standing};
+use futures::future::join_all;
 use jmap_wire::limits::{JMAP_CALLS_MAX, JMAP_GET_OBJECTS_MAX, JMAP_REQUEST_BYTES_MAX, JMAP_SET_OBJECTS_MAX};
-use jmap_wire::{COLLATION, Problem, UtcDate};
-use mail_model::DEPTH_MAX;
+use jmap_wire::{COLLATION, Problem, UtcDate, into_object};
 use mail_model::limits::{SCRIPT_BYTES_MAX, SCRIPT_NAME_BYTES_MAX};
+use mail_model::{DEPTH_MAX, GroupId, Level, Rights, SendRight};
+use mailstore::Account;
+use mailstore::front::Freshness;
 use mailstore::limits::{MAILBOXES_PER_EMAIL, SCRIPTS_PER_ACCOUNT};
+use node_base::clock::now_ms;
 use people_book::PeopleBook;
 use serde_json::{Value, json};
+use tokio::time::timeout;
 
-use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION, WEB_PUSH_VAPID};
-use crate::contacts::PEOPLE_ACCOUNT;
+use crate::call::PEOPLE_ACCOUNT;
+use crate::capability::{
+    self, CONTACTS, CORE, EXTENSIONS, MAIL, MAIL_SHARE, PRINCIPALS, PRINCIPALS_OWNER, QUOTA, SIEVE, SUBMISSION,
+    VACATION, WEB_PUSH_VAPID,
+};
+use crate::error::Result;
 use crate::limits::{
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_SEND_DELAY_MAX,
+    JMAP_SHARED_ACCOUNT_TIMEOUT,
 };
-use crate::{Jmap, User, email, state};
+use crate::{Jmap, User, account_id, email, state};
 
 /// 9999-12-30, the last day that every time zone can show.
 const LAST_RELEASE_TIME: UtcDate = UtcDate(253_402_128_000);
@@ -34,17 +45,29 @@ impl Jmap {
     /// The Session object.
     ///
     /// # Errors
-    /// When the account's group is below the level of JMAP.
-    pub fn session(&self, user: &User, urls: &Urls) -> Result<Value, Problem> {
-        self.account_of(user)?;
+    /// When the account's group is below the level of JMAP, or the directory does not answer.
+    pub async fn session(&self, user: &User, urls: &Urls) -> Result<Value, Problem> {
+        let (own, standings) = (self.account_of(user)?, self.standings(user).await?);
         let mut session = self.session_without_urls(user);
+        if self.has_sharing(user) {
+            (session["capabilities"][PRINCIPALS], session["capabilities"][MAIL_SHARE]) = (json!({}), json!({}));
+            for capability in [PRINCIPALS, MAIL_SHARE] {
+                session["primaryAccounts"][capability] = user.account_id().into();
+            }
+        }
+        let read_only = Vec::from_iter(standings.iter().map(|it| Box::pin(self.is_read_only(&own, it))));
+        for (standing, is_read_only) in standings.iter().zip(join_all(read_only).await) {
+            let mut account = self.shared_account_object(user, standing);
+            account["isReadOnly"] = is_read_only.into();
+            session["accounts"][account_id(standing.owner)] = account;
+        }
         if self.has_contacts(user) {
             self.add_contacts(user, &mut session);
         }
         if let Some(key) = self.vapid_key(user) {
             session["capabilities"][WEB_PUSH_VAPID] = json!({"applicationServerKey": key});
         }
-        session["state"] = self.session_state(user).into();
+        session["state"] = self.session_state(user, Some(&standings)).into();
         for (name, url) in [
             ("apiUrl", &urls.api),
             ("downloadUrl", &urls.download),
@@ -56,16 +79,86 @@ impl Jmap {
         Ok(session)
     }
 
-    /// The URLs depend only on the name by which a client knows the service, so the state leaves them out.
-    pub(crate) fn session_state(&self, user: &User) -> String {
+    /// The URLs depend only on the name by which a client knows the service, so the state leaves them out. `standings` is `None` if
+    /// they could not be read.
+    pub(crate) fn session_state(&self, user: &User, standings: Option<&[Standing]>) -> String {
         let (release, size) = (env!("CARGO_PKG_VERSION"), self.upload_bytes_max());
         let contacts = (self.has_contacts(user), self.people_for(user).map(PeopleBook::title));
-        let language = self.sieve_language(user);
+        let language = self.sieve_language(user.group);
+        let shown = |it: &Standing| (it.owner, it.address.quoted(), it.rights, it.send);
+        let sharing = (
+            self.has_sharing(user),
+            standings.map(|all| Vec::from_iter(all.iter().map(shown))),
+        );
         let vapid_key = self.vapid_key(user).unwrap_or_default();
         state::digest(format!(
-            "{release} {size} {} {} {contacts:?} {language:?}{vapid_key}",
+            "{release} {size} {} {} {contacts:?} {language:?}{vapid_key} {sharing:?}",
             user.account, user.address
         ))
+    }
+
+    /// Whether `user` can share, and has principals.
+    pub(crate) fn has_sharing(&self, user: &User) -> bool {
+        self.delivery.directory.has_sharing() && self.delivery.store.level(user.group) >= Level::SHARING
+    }
+
+    /// The accounts that are shared with `user`. It asks no mail group.
+    pub(crate) async fn standings(&self, user: &User) -> Result<Vec<Standing>> {
+        let standings = self.delivery.directory.standings(user.account, now_ms(), Read::Local);
+        Ok(Box::pin(standings).await?)
+    }
+
+    /// The state of the session does not cover grants. So an account of which only single collections are shared never counts as
+    /// read-only, and neither does one whose group does not answer.
+    async fn is_read_only(&self, own: &Account, standing: &Standing) -> bool {
+        if standing.rights != Rights::PRESET_READ || standing.send != SendRight::None {
+            return false;
+        }
+        let account = self.access.open_standing(own, standing.clone()).account;
+        let rights = timeout(JMAP_SHARED_ACCOUNT_TIMEOUT, account.rights(Freshness::Seen)).await;
+        matches!(rights, Ok(Ok(rights)) if rights.mailboxes.is_empty() && rights.books.is_empty())
+    }
+
+    /// The Account object of the user's own account.
+    pub(crate) fn own_account_object(&self, user: &User) -> Value {
+        let (id, mut capabilities) = (
+            user.account_id(),
+            self.account_capabilities(user, user.group, Rights::ALL),
+        );
+        if self.has_sharing(user) {
+            capabilities[MAIL_SHARE] = json!({});
+            capabilities[PRINCIPALS] = json!({"currentUserPrincipalId": id});
+            capabilities[PRINCIPALS_OWNER] = json!({"accountIdForPrincipal": id, "principalId": id});
+        }
+        json!({
+            "name": user.address.to_string(),
+            "isPersonal": true,
+            "isReadOnly": false,
+            "accountCapabilities": capabilities,
+        })
+    }
+
+    /// The Account object of another account.
+    pub(crate) fn shared_account_object(&self, user: &User, standing: &Standing) -> Value {
+        let mut capabilities = self.account_capabilities(user, standing.group, standing.rights);
+        capabilities[MAIL_SHARE] = json!({});
+        capabilities[PRINCIPALS_OWNER] =
+            json!({"accountIdForPrincipal": user.account_id(), "principalId": account_id(standing.owner)});
+        let send_right = match standing.send {
+            SendRight::None => "none",
+            SendRight::OnBehalf => "onBehalf",
+            SendRight::As => "as",
+        };
+        capabilities[EXTENSIONS] =
+            json!({"sendRight": send_right, "isWholeAccount": standing.rights.contains(Rights::PRESET_READ)});
+        let mut capabilities = into_object(capabilities);
+        capabilities.retain(|name, _| capability::is_offered(name, standing.rights, standing.send));
+        json!({
+            "name": standing.address.to_string(),
+            "isPersonal": false,
+            "isReadOnly": false,
+            "accountCapabilities": capabilities,
+        })
     }
 
     /// The capabilities that a request of `user` can name.
@@ -73,20 +166,21 @@ impl Jmap {
         let mut capabilities = vec![CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE, EXTENSIONS];
         capabilities.extend(self.has_contacts(user).then_some(CONTACTS));
         capabilities.extend(self.vapid_key(user).map(|_| WEB_PUSH_VAPID));
+        if self.has_sharing(user) {
+            capabilities.extend([PRINCIPALS, PRINCIPALS_OWNER, MAIL_SHARE]);
+        }
         capabilities
     }
 
     fn add_contacts(&self, user: &User, session: &mut Value) {
-        let capability = |is_own: bool| json!({"maxAddressBooksPerCard": 1, "mayCreateAddressBook": is_own});
         session["capabilities"][CONTACTS] = json!({});
         session["primaryAccounts"][CONTACTS] = user.account_id().into();
-        session["accounts"][user.account_id()]["accountCapabilities"][CONTACTS] = capability(true);
         if let Some(people) = self.people_for(user) {
             session["accounts"][PEOPLE_ACCOUNT] = json!({
                 "name": people.title(),
                 "isPersonal": false,
                 "isReadOnly": true,
-                "accountCapabilities": {CONTACTS: capability(false)},
+                "accountCapabilities": {CONTACTS: contacts_capability(false)},
             });
         }
     }
@@ -119,25 +213,22 @@ impl Jmap {
             "capabilities": {
                 CORE: core, MAIL: {}, SUBMISSION: {}, VACATION: {}, QUOTA: {}, SIEVE: sieve, EXTENSIONS: {},
             },
-            "accounts": {&id: {
-                "name": name,
-                "isPersonal": true,
-                "isReadOnly": false,
-                "accountCapabilities": self.account_capabilities(user),
-            }},
+            "accounts": {&id: self.own_account_object(user)},
             "primaryAccounts": {MAIL: id, SUBMISSION: id, VACATION: id, QUOTA: id, SIEVE: id, EXTENSIONS: id},
             "username": name,
         })
     }
 
-    fn sieve_language(&self, user: &User) -> sieve::Language {
-        self.delivery.filters.language(self.delivery.store.level(user.group))
+    fn sieve_language(&self, group: GroupId) -> sieve::Language {
+        self.delivery.filters.language(self.delivery.store.level(group))
     }
 
-    fn account_capabilities(&self, user: &User) -> Value {
-        let language = self.sieve_language(user);
+    /// `group` is that of the account, and `rights` are those of `user` on all of it.
+    fn account_capabilities(&self, user: &User, group: GroupId, rights: Rights) -> Value {
+        let language = self.sieve_language(group);
         let delay_max = JMAP_SEND_DELAY_MAX.as_secs();
-        json!({
+        let may_create = rights.contains(Rights::PRESET_READ | Rights::CREATE);
+        let mut capabilities = json!({
             CORE: {},
             MAIL: {
                 "maxMailboxesPerEmail": MAILBOXES_PER_EMAIL,
@@ -145,7 +236,7 @@ impl Jmap {
                 "maxSizeMailboxName": JMAP_MAILBOX_NAME_BYTES_MAX,
                 "maxSizeAttachmentsPerEmail": self.attachment_bytes_max(),
                 "emailQuerySortOptions": email::SORT_OPTIONS,
-                "mayCreateTopLevelMailbox": true,
+                "mayCreateTopLevelMailbox": may_create,
             },
             SUBMISSION: {
                 "maxDelayedSend": delay_max,
@@ -166,6 +257,14 @@ impl Jmap {
                 "notificationMethods": sieve::notification_methods(language),
                 "externalLists": null,
             },
-        })
+        });
+        if self.has_contacts(user) {
+            capabilities[CONTACTS] = contacts_capability(may_create);
+        }
+        capabilities
     }
+}
+
+fn contacts_capability(may_create: bool) -> Value {
+    json!({"maxAddressBooksPerCard": 1, "mayCreateAddressBook": may_create})
 }

@@ -13,12 +13,14 @@ use serde_json::Value;
 
 use crate::call::Call;
 use crate::error::{Failure, Result};
-use crate::state;
+use crate::state::StateFormat;
+use crate::view::View;
 
 /// The states and results of a `/set` so far.
 pub(crate) struct SetCall {
     pub(crate) response: SetResponse,
     kind: DataKind,
+    format: StateFormat,
     is_conditional: bool,
     has_changed: bool,
     old_state: Option<LogState>,
@@ -27,22 +29,28 @@ pub(crate) struct SetCall {
 
 impl SetCall {
     pub(crate) async fn begin(call: &Call<'_>, kind: DataKind, if_in_state: Option<&str>) -> Result<Self> {
-        let states = call.states().await?;
-        let (current, format): (_, fn(LogState) -> String) = match kind {
-            DataKind::Book | DataKind::Card => (states.contacts.unwrap_or_default().state(kind), state::of_contacts),
-            _ => (states.log.state(kind), state::format),
-        };
-        if if_in_state.is_some_and(|expected| expected != format(current)) {
+        let (format, current) = read_state(call, kind).await?;
+        if if_in_state.is_some_and(|expected| expected != format.format(current)) {
             return Err(Failure::state_mismatch());
         }
         Ok(Self {
             response: SetResponse::default(),
             kind,
+            format,
             is_conditional: if_in_state.is_some(),
             has_changed: false,
             old_state: Some(current),
             new_state: current,
         })
+    }
+
+    /// Takes the current state as the new one, after changes that were no entries of this call: of grants, or of a reader's choices.
+    pub(crate) async fn include_other_changes(&mut self, call: &Call<'_>) -> Result<()> {
+        let (format, current) = read_state(call, self.kind).await?;
+        if format != self.format || current != self.new_state {
+            (self.format, self.old_state, self.new_state) = (format, None, current);
+        }
+        Ok(())
     }
 
     /// The condition for the next entry.
@@ -117,13 +125,24 @@ impl SetCall {
     }
 
     pub(crate) fn finish(self) -> Value {
-        self.finish_as(state::format)
+        let format = self.format.clone();
+        self.finish_as(|state| format.format(state))
     }
 
     /// Like [`Self::finish`], for a type with states of its own form.
     pub(crate) fn finish_as(self, format: impl Fn(LogState) -> String) -> Value {
         (self.response).into_json(self.old_state.map(&format).as_deref(), &format(self.new_state))
     }
+}
+
+async fn read_state(call: &Call<'_>, kind: DataKind) -> Result<(StateFormat, LogState)> {
+    let format = View::read_format(&call.account, kind).await?;
+    let states = call.states().await?;
+    let current = match kind {
+        DataKind::Book | DataKind::Card => states.contacts.unwrap_or_default().state(kind),
+        _ => states.log.state(kind),
+    };
+    Ok((format, current))
 }
 
 /// The failure for an outcome that does not belong to its operation.

@@ -1,7 +1,10 @@
 //! State strings. They are made of replicated data only, so they mean the same at every node.
 
+use std::fmt::Debug;
+
+use mailbox::emails::Catalog;
 use mailstore::derive_id;
-use mailstore::record::LogState;
+use mailstore::record::{DataKind, LogState, ShareNotificationIds};
 
 /// The text of a position in the change log.
 pub(crate) fn format(state: LogState) -> String {
@@ -23,13 +26,64 @@ pub(crate) fn digest(content: impl AsRef<[u8]>) -> String {
     format!("{:032x}", u128::from_be_bytes(derive_id(&[content.as_ref()])))
 }
 
-/// The state of the books or the cards. The first change of one type gives both an epoch, which must not show in the other's state.
-pub(crate) fn of_contacts(state: LogState) -> String {
-    format(if state.position == 0 {
-        LogState::default()
-    } else {
-        state
-    })
+/// How the positions of one kind of data are written for one user. The default is that of the owner's mail.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct StateFormat {
+    is_of_contacts: bool,
+    /// Stands for whatever else decides what the user sees. Empty if nothing does.
+    suffix: String,
+}
+
+impl StateFormat {
+    pub(crate) fn of_mail(view: Option<impl Debug>) -> Self {
+        let suffix = view.map(|view| format!("_{:.12}", digest(format!("{view:?}"))));
+        Self {
+            is_of_contacts: false,
+            suffix: suffix.unwrap_or_default(),
+        }
+    }
+
+    pub(crate) fn of_contacts(view: Option<impl Debug>) -> Self {
+        Self {
+            is_of_contacts: true,
+            ..Self::of_mail(view)
+        }
+    }
+
+    /// That of the emails and threads of a catalog.
+    pub(crate) fn of_catalog(catalog: &Catalog) -> Self {
+        Self::of_mail(catalog.scope.as_ref())
+    }
+
+    pub(crate) fn format(&self, state: LogState) -> String {
+        // The first change of the books or the cards gives both an epoch, which must not show in the other's state.
+        let is_unchanged = self.is_of_contacts && state.position == 0;
+        format(if is_unchanged { LogState::default() } else { state }) + &self.suffix
+    }
+
+    /// `None` also for a state of another view.
+    pub(crate) fn parse(&self, text: &str) -> Option<LogState> {
+        parse(text.strip_suffix(&self.suffix)?)
+    }
+}
+
+/// The state of the emails or the threads of a catalog.
+pub(crate) fn of_catalog(catalog: &Catalog, kind: DataKind) -> String {
+    StateFormat::of_catalog(catalog).format(catalog.log.state(kind))
+}
+
+pub(crate) fn of_notifications(ids: ShareNotificationIds) -> String {
+    format!("{:x}-{:x}", ids.last, ids.present)
+}
+
+/// The inverse of [`of_notifications`].
+pub(crate) fn parse_notifications(text: &str) -> Option<ShareNotificationIds> {
+    let (last, present) = text.split_once('-')?;
+    let ids = ShareNotificationIds {
+        last: u64::from_str_radix(last, 16).ok()?,
+        present: u64::from_str_radix(present, 16).ok()?,
+    };
+    (of_notifications(ids) == text).then_some(ids)
 }
 
 /// The state of the scripts and the vacation response.

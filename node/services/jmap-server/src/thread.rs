@@ -15,5 +15,5 @@ pub(crate) async fn get(call: &mut Call<'_>, arguments: Arguments) -> Result {
         let emails = Vec::from_iter(catalog.thread(ThreadId::parse(id)?).map(|email| email.id.to_string()));
         (!emails.is_empty()).then(|| into_object(json!({"id": id, "emailIds": emails})))
     })?;
-    Ok(response.into_json(&state::format(catalog.log.state(DataKind::Thread))))
+    Ok(response.into_json(&state::of_catalog(&catalog, DataKind::Thread)))
 }

@@ -3,56 +3,93 @@
 use cluster_directory::{Directory, Read};
 use mailstore::Account;
 use mailstore::front::Freshness;
+use mailstore::query::AccountStates;
 use mailstore::record::{DataKind, TypeStates};
 
+use crate::capability::{self, CONTACTS, MAIL, PRINCIPALS, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::error::Result;
 use crate::identity::Defaults;
+use crate::view::View;
 use crate::{quota, state};
 
 /// The type whose state changes when new mail arrives (RFC 8621 1.5).
 pub(crate) const EMAIL_DELIVERY: &str = "EmailDelivery";
 
-/// The types that have a state, in the order of [`read`].
-pub(crate) const TYPES: [&str; 11] = [
-    "Mailbox",
-    "Thread",
-    "Email",
-    EMAIL_DELIVERY,
-    "EmailSubmission",
-    "Identity",
-    "VacationResponse",
-    "SieveScript",
-    "Quota",
-    "AddressBook",
-    "ContactCard",
+/// The types that have a state, each with its capability, in the order of [`Snapshot::read`].
+pub(crate) const TYPES: [(&str, &str); 12] = [
+    ("Mailbox", MAIL),
+    ("Thread", MAIL),
+    ("Email", MAIL),
+    (EMAIL_DELIVERY, MAIL),
+    ("EmailSubmission", SUBMISSION),
+    ("Identity", SUBMISSION),
+    ("VacationResponse", VACATION),
+    ("SieveScript", SIEVE),
+    ("Quota", QUOTA),
+    ("AddressBook", CONTACTS),
+    ("ContactCard", CONTACTS),
+    ("ShareNotification", PRINCIPALS),
 ];
 
-/// Reads the states of all types. Those of the address books are left out unless `has_contacts`.
+/// An account at one moment, as the user of a handle sees it.
+pub(crate) struct Snapshot {
+    pub(crate) types: TypeStates,
+    pub(crate) heads: AccountStates,
+    pub(crate) view: View,
+}
+
+impl Snapshot {
+    /// The states of the address books are left out unless `has_contacts`.
+    pub(crate) async fn read(
+        directory: &Directory,
+        account: &Account,
+        has_contacts: bool,
+        freshness: Freshness,
+    ) -> Result<Self> {
+        let heads = account.states(freshness).await?;
+        let view = View::read(account, freshness).await?;
+        let identities = Defaults::of_account(directory, account, Read::Local).await?;
+        let of_mail = |kind| view.format(kind).format(heads.log.state(kind));
+        let of_contacts = |kind| view.format(kind).format(heads.contacts.unwrap_or_default().state(kind));
+        let scripts = state::of_scripts(heads.quota.scripts_version.unwrap_or(0));
+        let texts: [String; TYPES.len()] = [
+            of_mail(DataKind::Mailbox),
+            of_mail(DataKind::Thread),
+            of_mail(DataKind::Email),
+            of_mail(DataKind::Delivery),
+            of_mail(DataKind::Submission),
+            identities.state(heads.log.state(DataKind::Identity)),
+            scripts.clone(),
+            scripts,
+            quota::state_of(&heads.quota),
+            of_contacts(DataKind::Book),
+            of_contacts(DataKind::Card),
+            state::of_notifications(heads.share_notifications.unwrap_or_default()),
+        ];
+        let is_offered = |capability: &str| match capability {
+            CONTACTS => has_contacts,
+            PRINCIPALS => !account.is_shared() && account.supports_sharing(),
+            _ => capability::is_offered(capability, view.rights.whole, view.rights.send),
+        };
+        let offered = TYPES.into_iter().zip(texts).filter(|((_, it), _)| is_offered(it));
+        let types = offered.map(|((name, _), text)| (name.to_owned(), text)).collect();
+        Ok(Self { types, heads, view })
+    }
+}
+
+/// Reads the states of all types.
 pub(crate) async fn read(
     directory: &Directory,
     account: &Account,
     has_contacts: bool,
     freshness: Freshness,
 ) -> Result<TypeStates> {
-    let states = account.states(freshness).await?;
-    let identities = Defaults::of_account(directory, account.id(), Read::Local).await?;
-    let (log, scripts) = (
-        &states.log,
-        state::of_scripts(states.quota.scripts_version.unwrap_or(0)),
-    );
-    let texts = [
-        state::format(log.state(DataKind::Mailbox)),
-        state::format(log.state(DataKind::Thread)),
-        state::format(log.state(DataKind::Email)),
-        state::format(log.state(DataKind::Delivery)),
-        state::format(log.state(DataKind::Submission)),
-        identities.state(log.state(DataKind::Identity)),
-        scripts.clone(),
-        scripts,
-        quota::state_of(&states.quota),
-    ];
-    let of_contacts = |kind| state::of_contacts(states.contacts.unwrap_or_default().state(kind));
-    let contacts = has_contacts.then(|| [DataKind::Book, DataKind::Card].map(of_contacts));
-    let texts = texts.into_iter().chain(contacts.into_iter().flatten());
-    Ok(TYPES.into_iter().map(str::to_owned).zip(texts).collect())
+    Ok(Snapshot::read(directory, account, has_contacts, freshness).await?.types)
+}
+
+/// The states in `current` that differ from those in `known`.
+pub(crate) fn changed(known: Option<&TypeStates>, current: &TypeStates) -> TypeStates {
+    let mut changed = current.clone();
+    changed.retain(|name, state| known.and_then(|known| known.get(name)) != Some(&*state));
+    changed
 }

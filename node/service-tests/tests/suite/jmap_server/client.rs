@@ -24,6 +24,8 @@ pub(crate) struct Client {
     pub(crate) user: User,
     /// The same account, for changes as IMAP makes them.
     pub(crate) account: mailstore::Account,
+    /// The `accountId` of its calls, unless that is the own one.
+    other_account: Option<String>,
 }
 
 /// A node with three accounts, and a client of the first.
@@ -49,6 +51,7 @@ impl Client {
         Self {
             jmap: Jmap::new(services.delivery.clone(), mail),
             account: services.store.account(found.account, found.group),
+            other_account: None,
             user: User {
                 may_use_contacts: true,
                 may_add_forwarding: true,
@@ -63,6 +66,19 @@ impl Client {
         }
     }
 
+    /// The same user, working in the account of `owner`.
+    pub(crate) fn in_account_of(&self, owner: &Self) -> Self {
+        let other_account = Some(owner.user.account_id());
+        Self {
+            other_account,
+            ..self.clone()
+        }
+    }
+
+    pub(crate) fn account_id(&self) -> String {
+        self.other_account.clone().unwrap_or_else(|| self.user.account_id())
+    }
+
     /// Sends calls of the form `[name, arguments, id]`, with `accountId` added where it is missing. Returns their responses.
     pub(crate) async fn batch(&self, mut calls: Value) -> Vec<Value> {
         for call in calls
@@ -72,9 +88,9 @@ impl Client {
             .filter(|call| call[0] != "Core/echo")
         {
             let arguments = call[1].as_object_mut().unwrap();
-            arguments.entry("accountId").or_insert(self.user.account_id().into());
+            arguments.entry("accountId").or_insert(self.account_id().into());
         }
-        let session = crate::jmap_server::raw::session(self);
+        let session = crate::jmap_server::raw::session(self).await;
         let using = Vec::from_iter(session["capabilities"].as_object().unwrap().keys());
         let request = json!({"using": using, "methodCalls": calls}).to_string();
         let response = self.jmap.process(&self.user, request.as_bytes()).await.unwrap();
@@ -129,7 +145,8 @@ impl Client {
     pub(crate) async fn upload(&self, bytes: &[u8]) -> String {
         let mut upload = self
             .jmap
-            .begin_upload(&self.user, &self.user.account_id(), None)
+            .begin_upload(&self.user, &self.account_id(), None)
+            .await
             .unwrap();
         upload.push(bytes).await.unwrap();
         text(&upload.finish("application/octet-stream").await.unwrap()["blobId"])
@@ -137,7 +154,7 @@ impl Client {
 
     /// The bytes of a blob, or the HTTP status.
     pub(crate) async fn download(&self, blob_id: &str) -> Result<Vec<u8>, u16> {
-        let download = self.jmap.download(&self.user, &self.user.account_id(), blob_id).await;
+        let download = self.jmap.download(&self.user, &self.account_id(), blob_id).await;
         let (mut download, mut bytes) = (download.map_err(|problem| problem.status)?, Vec::new());
         while let Some(chunk) = download.next().await.unwrap() {
             bytes.extend_from_slice(&chunk);

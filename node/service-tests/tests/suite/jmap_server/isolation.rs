@@ -76,7 +76,13 @@ async fn no_method_upload_or_download_takes_the_account_id_of_another_user() {
         "fromAccountNotFound"
     );
     assert_eq!(
-        other.jmap.begin_upload(&other.user, &id, None).err().unwrap().status,
+        other
+            .jmap
+            .begin_upload(&other.user, &id, None)
+            .await
+            .err()
+            .unwrap()
+            .status,
         404
     );
     assert_eq!(
@@ -345,8 +351,8 @@ async fn concurrency_is_limited_for_each_account_and_kind() {
     let (jmap, user, id) = (&client.jmap, &client.user, client.user.account_id());
     let (blob, mut permits) = (client.upload(b"a").await, Vec::new());
     for (activity, max) in [
-        (Activity::Request, core_limit(&client, "maxConcurrentRequests")),
-        (Activity::Upload, core_limit(&client, "maxConcurrentUpload")),
+        (Activity::Request, core_limit(&client, "maxConcurrentRequests").await),
+        (Activity::Upload, core_limit(&client, "maxConcurrentUpload").await),
         (Activity::Download, JMAP_CONCURRENT_DOWNLOADS_MAX),
         (Activity::Push, JMAP_CONCURRENT_PUSHES_MAX),
     ] {
@@ -360,7 +366,7 @@ async fn concurrency_is_limited_for_each_account_and_kind() {
         Some("maxConcurrentRequests")
     );
     assert_eq!(
-        jmap.begin_upload(user, &id, None).err().unwrap().limit,
+        jmap.begin_upload(user, &id, None).await.err().unwrap().limit,
         Some("maxConcurrentUpload")
     );
     assert_eq!(client.download(&blob).await, Err(429));

@@ -14,3 +14,4 @@ mod rfc8621;
 mod rfc9425;
 mod rfc9610;
 mod rfc9661;
+mod sharing;

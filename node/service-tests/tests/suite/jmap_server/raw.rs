@@ -23,19 +23,19 @@ pub(crate) fn problem_type(name: &str) -> String {
     format!("urn:ietf:params:jmap:error:{name}")
 }
 
-pub(crate) fn session(client: &Client) -> Value {
+pub(crate) async fn session(client: &Client) -> Value {
     let urls = Urls {
         api: "api".to_owned(),
         download: "download".to_owned(),
         upload: "upload".to_owned(),
         event_source: "events".to_owned(),
     };
-    client.jmap.session(&client.user, &urls).unwrap()
+    client.jmap.session(&client.user, &urls).await.unwrap()
 }
 
 /// A limit that the core capability announces.
-pub(crate) fn core_limit(client: &Client, name: &str) -> usize {
-    let limit = session(client)["capabilities"][CORE][name].as_u64().unwrap();
+pub(crate) async fn core_limit(client: &Client, name: &str) -> usize {
+    let limit = session(client).await["capabilities"][CORE][name].as_u64().unwrap();
     limit.try_into().unwrap()
 }
 

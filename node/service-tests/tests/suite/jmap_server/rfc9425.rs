@@ -11,7 +11,7 @@ const QUOTA: &str = "urn:ietf:params:jmap:quota";
 #[tokio::test]
 async fn s2_1_the_capability_is_an_empty_object() {
     let (_node, client) = start().await;
-    let session = session(&client);
+    let session = session(&client).await;
     assert_eq!(session["capabilities"][QUOTA], json!({}));
     assert_eq!(
         session["accounts"][client.user.account_id()]["accountCapabilities"][QUOTA],

@@ -12,12 +12,12 @@ use crate::jmap_server::raw::{listen, next_states, session, sorted};
 
 const SIEVE: &str = "urn:ietf:params:jmap:sieve";
 
-fn capability(client: &Client) -> Value {
-    session(client)["accounts"][client.user.account_id()]["accountCapabilities"][SIEVE].clone()
+async fn capability(client: &Client) -> Value {
+    session(client).await["accounts"][client.user.account_id()]["accountCapabilities"][SIEVE].clone()
 }
 
-fn limit(client: &Client, name: &str) -> usize {
-    capability(client)[name].as_u64().unwrap().try_into().unwrap()
+async fn limit(client: &Client, name: &str) -> usize {
+    capability(client).await[name].as_u64().unwrap().try_into().unwrap()
 }
 
 async fn set(client: &Client, arguments: Value) -> Value {
@@ -43,10 +43,10 @@ async fn active(client: &Client) -> Option<String> {
 #[tokio::test]
 async fn s1_2_1_the_capability_has_every_property_and_each_extension_works() {
     let (_node, client) = start().await;
-    let implementation = text(&session(&client)["capabilities"][SIEVE]["implementation"]);
+    let implementation = text(&session(&client).await["capabilities"][SIEVE]["implementation"]);
     assert!(implementation.starts_with("Holdfast 0"), "{implementation}");
-    assert!(limit(&client, "maxSizeScriptName") >= 512 && limit(&client, "maxNumberRedirects") > 0);
-    let capability = capability(&client);
+    assert!(limit(&client, "maxSizeScriptName").await >= 512 && limit(&client, "maxNumberRedirects").await > 0);
+    let capability = capability(&client).await;
     let extensions = sorted(&capability["sieveExtensions"]);
     for (property, extension) in [("notificationMethods", "enotify"), ("externalLists", "extlists")] {
         assert_eq!(
@@ -61,7 +61,7 @@ async fn s1_2_1_the_capability_has_every_property_and_each_extension_works() {
 #[tokio::test]
 async fn s2_1_a_name_is_optional_unique_and_valid_for_managesieve() {
     let (_node, client) = start().await;
-    let longest = "😀".repeat(limit(&client, "maxSizeScriptName") / 4);
+    let longest = "😀".repeat(limit(&client, "maxSizeScriptName").await / 4);
     let (id, other) = (create(&client, &longest).await, create(&client, "a/b").await);
     for name in [
         "",
@@ -224,7 +224,7 @@ async fn s2_4_the_active_script_stays_unless_a_call_that_succeeds_says_otherwise
 #[tokio::test]
 async fn s2_4_one_large_script_is_too_large_and_too_many_are_over_quota() {
     let (node, client) = start().await;
-    let max = limit(&client, "maxSizeScript");
+    let max = limit(&client, "maxSizeScript").await;
     let comment = vec![b'#'; max + 1];
     assert_eq!(create_error(&client, "a", &comment).await["type"], "tooLarge");
     for number in 0..SCRIPT_BYTES_PER_ACCOUNT / max as u64 {

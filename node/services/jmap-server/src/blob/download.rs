@@ -8,6 +8,7 @@ use mailstore::{Account, StoreError};
 
 use super::{Blob, Loaded};
 use crate::call::Call;
+use crate::capability::CORE;
 use crate::error::Failure;
 use crate::{Activity, Jmap, Permit, User};
 
@@ -27,7 +28,7 @@ impl Blob {
                 account.read_checked(&details, range).await?,
                 Some(TransferReader::new(encoding)),
             ),
-            Self::Upload(row) => BlobReader::Stored(account.read_by_id(row.body).await?),
+            Self::Upload(row) => BlobReader::Stored(account.own_account().read_by_id(row.body).await?),
             Self::Loaded(loaded) => BlobReader::Loaded(loaded),
         })
     }
@@ -68,9 +69,9 @@ impl Jmap {
     /// # Errors
     /// When the account has no such blob, or it cannot be read.
     pub async fn download(&self, user: &User, account_id: &str, blob_id: &str) -> Result<Download, Problem> {
-        let mut call = Call::new(self, user, self.named_account(user, account_id)?);
+        let mut call = Call::new(self, user, self.account_of(user)?);
         let _permit = self.admit(user, Activity::Download)?;
-        call.catch_up().await?;
+        call.open_account(account_id, CORE).await?;
         let blob = call
             .blob(blob_id)
             .await?

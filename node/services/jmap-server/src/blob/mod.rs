@@ -3,11 +3,12 @@
 //! | id | bytes |
 //! |---|---|
 //! | `B` and an EMAILID | the message |
-//! | `U` and 32 digits | an uploaded file |
+//! | `U` and 32 digits | a file that the user has uploaded, to whichever account |
 //! | `V` and 32 digits | the Sieve script with that digest |
 //! | `P`, the id of a card and 32 digits | its photo, logo or sound with that digest |
 //! | any of these, `-` and a number | that part of it, decoded. Repeated for a message within a message |
 
+mod copy;
 mod download;
 mod rows;
 mod upload;
@@ -16,15 +17,16 @@ use std::ops::Range;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use jmap_wire::Arguments;
 use mail_message::{Structure, StructureReader, TransferEncoding, TransferReader};
 use mail_model::{EmailId, Footprint, UploadedBlobId};
+use mailstore::front::Freshness;
 use mailstore::query::Details;
 use mailstore::record::BlobRow;
 use mailstore::{Rejection, StoreError};
 use net::budget::Client;
 use tokio::task::spawn_blocking;
 
+pub(crate) use self::copy::copy;
 pub use self::download::Download;
 pub use self::upload::Upload;
 use crate::call::Call;
@@ -97,13 +99,20 @@ impl Call<'_> {
                 .map(|details| Blob::Message(details.into())));
         }
         if let Some(upload) = UploadedBlobId::parse(id) {
-            return match self.account.blob(upload).await {
+            if self.account.is_shared() {
+                // Another node may have stored it, and the request may not have named the own account yet.
+                self.own.states(Freshness::Latest).await?;
+            }
+            return match self.own.blob(upload).await {
                 Err(StoreError::Rejected(Rejection::NoSuchObject)) => Ok(None),
                 row => Ok(Some(Blob::Upload(row?))),
             };
         }
         let bytes = match id.starts_with('V') {
-            true => self.read_script_blobs().await?.get(id).cloned(),
+            true => match self.read_script_blobs().await {
+                Err(Failure(error)) if error.kind == "forbidden" => None,
+                blobs => blobs?.get(id).cloned(),
+            },
             false => contacts::read_blob(self, id).await?,
         };
         let Some(bytes) = bytes else { return Ok(None) };
@@ -188,11 +197,4 @@ impl Blob {
             Self::Loaded(loaded) => loaded.bytes.len() as u64,
         }
     }
-}
-
-/// `Blob/copy` (6.3). It needs two accounts, and a session has one with blobs.
-pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
-    let (from, _): (String, Vec<String>) = (arguments.required("fromAccountId")?, arguments.required("blobIds")?);
-    arguments.finish()?;
-    Err(call.cannot_copy_from(&from))
 }

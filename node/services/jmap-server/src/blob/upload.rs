@@ -1,4 +1,6 @@
-//! Streams an uploaded file to the account's group (RFC 8620 6.1), so that every node can use it.
+//! Streams an uploaded file to the user's group (RFC 8620 6.1), so that every node can use it.
+//!
+//! Invariant: an upload is stored in the uploader's own account, whichever account the URL names. So nobody else can read it.
 
 use jmap_wire::Problem;
 use mailstore::front::{BodyWriter, Freshness};
@@ -9,7 +11,7 @@ use tokio::time::Instant;
 
 use crate::error::Failure;
 use crate::limits::JMAP_UPLOAD_TIMEOUT;
-use crate::{Activity, Jmap, Permit, User};
+use crate::{Activity, Jmap, Permit, User, parse_account_id};
 
 /// A running upload. Dropping it frees what has arrived.
 pub struct Upload {
@@ -26,9 +28,19 @@ impl Jmap {
     /// Begins an upload, of `declared_bytes` if the client has said so.
     ///
     /// # Errors
-    /// When a limit is exceeded, or the account is not the user's.
-    pub fn begin_upload(&self, user: &User, account_id: &str, declared_bytes: Option<u64>) -> Result<Upload, Problem> {
-        let (account, bytes_max) = (self.named_account(user, account_id)?, self.upload_bytes_max());
+    /// When a limit is exceeded, or the session has no such account.
+    pub async fn begin_upload(
+        &self,
+        user: &User,
+        account_id: &str,
+        declared_bytes: Option<u64>,
+    ) -> Result<Upload, Problem> {
+        let (account, bytes_max) = (self.account_of(user)?, self.upload_bytes_max());
+        let owner = parse_account_id(account_id).ok_or_else(Failure::account_not_found)?;
+        if owner != user.account {
+            let shared = self.access.open(&account, owner).await.map_err(store_problem)?;
+            shared.ok_or_else(Failure::account_not_found)?;
+        }
         check_size(declared_bytes.unwrap_or(0), bytes_max)?;
         let charge = self
             .mail
@@ -40,7 +52,7 @@ impl Jmap {
             charge: charge.map_err(|_| too_many_uploads())?,
             writer: Some(account.body_writer()),
             account,
-            account_id: user.account_id(),
+            account_id: account_id.to_owned(),
             bytes_max,
         })
     }

@@ -1,18 +1,22 @@
-//! `AddressBook/get` and `/set` (RFC 9610 2). The default book is fixed, and no book is shared.
+//! `AddressBook/get` and `/set` (RFC 9610 2). The default book is fixed. In another's account, the order and the subscription
+//! are the reader's.
 
-use jmap_wire::{Arguments, Object, SetArguments, SetError, changed_properties, into_object, patch_paths};
-use mail_model::BookId;
-use mailstore::command::{BookUpdate, ContactOperation, ContactOutcome, ContactRejection};
+use jmap_wire::{Arguments, Object, SetArguments, SetError, into_object};
+use mail_model::{BookId, Rights};
+use mailstore::StoreError;
+use mailstore::command::{BookUpdate, ContactOperation, ContactOutcome, ContactRejection, GrantUpdate};
 use mailstore::front::Freshness;
 use mailstore::limits::{BOOK_DESCRIPTION_BYTES_MAX, CONTACT_NAME_BYTES_MAX};
-use mailstore::record::{BookSettings, DataKind};
+use mailstore::query::Contacts;
+use mailstore::record::{BookRow, BookSettings, DataKind, ReaderChoices};
 use serde_json::{Value, json};
 
 use crate::call::{Call, unknown_to_client};
-use crate::error::{Refused, Result, for_object};
+use crate::error::{Refused, Result, for_object, set_error};
 use crate::list_query::respond_to_get;
 use crate::set_call::{SetCall, unexpected};
-use crate::state;
+use crate::share_with::{AllGrants, BOOK_RIGHTS, SHARE_WITH, changed_by_patch, grants_of};
+use crate::view::View;
 
 const PROPERTIES: [&str; 8] = [
     "id",
@@ -25,8 +29,13 @@ const PROPERTIES: [&str; 8] = [
     "myRights",
 ];
 
-fn object(id: BookId, settings: &BookSettings, is_writable: bool) -> Object {
+fn object(id: BookId, settings: &BookSettings, rights: Rights, share_with: Value) -> Object {
     let is_default = id == BookId::default();
+    let rights = if is_default {
+        rights - Rights::DELETE_MAILBOX
+    } else {
+        rights
+    };
     into_object(json!({
         "id": id.to_string(),
         "name": settings.title,
@@ -34,9 +43,59 @@ fn object(id: BookId, settings: &BookSettings, is_writable: bool) -> Object {
         "sortOrder": settings.sort_order,
         "isDefault": is_default,
         "isSubscribed": settings.is_subscribed,
-        "shareWith": null,
-        "myRights": {"mayRead": true, "mayWrite": is_writable, "mayShare": false, "mayDelete": is_writable && !is_default},
+        "shareWith": share_with,
+        "myRights": BOOK_RIGHTS.object(rights),
     }))
+}
+
+/// The address books of an account as the user sees them.
+struct Books {
+    view: View,
+    contacts: Contacts,
+    /// `None` if the user cannot share yet.
+    grants: Option<AllGrants>,
+}
+
+impl Books {
+    async fn read(call: &Call<'_>) -> Result<Self> {
+        Ok(Self {
+            view: View::read(&call.account, Freshness::Latest).await?,
+            contacts: call.account.contacts(Freshness::Seen).await?,
+            grants: match call.jmap.has_sharing(call.user) {
+                true => Some(call.all_grants().await?),
+                false => None,
+            },
+        })
+    }
+
+    fn object(&self, book: &BookRow) -> Object {
+        let settings = match &self.view.settings {
+            Some(of_reader) => of_reader.book_settings(book.id, book.settings.clone()),
+            None => book.settings.clone(),
+        };
+        let rights = self.contacts.rights(book.id);
+        match &self.grants {
+            Some(all) => object(
+                book.id,
+                &settings,
+                rights,
+                BOOK_RIGHTS.share_with(grants_of(all, book.id)),
+            ),
+            None => object(book.id, &settings, rights - Rights::ADMINISTER, Value::Null),
+        }
+    }
+
+    /// Takes `shareWith` from the changed properties of the book `id`, or from those of a new one.
+    fn take_grants(&self, id: Option<BookId>, properties: &mut Object) -> Result<Option<GrantUpdate>, SetError> {
+        match (properties.remove(SHARE_WITH), &self.grants) {
+            (Some(new), Some(all)) => BOOK_RIGHTS.update(id.map(|id| grants_of(all, id)).unwrap_or_default(), &new),
+            (None | Some(Value::Null), _) => Ok(None),
+            (Some(_), None) => Err(SetError::new(
+                "forbidden",
+                "address books can be shared once the administrator has finished the upgrade",
+            )),
+        }
+    }
 }
 
 pub(crate) async fn get(call: &mut Call<'_>, arguments: Arguments) -> Result {
@@ -44,11 +103,14 @@ pub(crate) async fn get(call: &mut Call<'_>, arguments: Arguments) -> Result {
     let (books, state) = if call.people.is_some() {
         let settings = BookSettings::new(String::new(), call.people_title().to_owned());
         let state = call.contacts_state(DataKind::Book).await?;
-        (vec![object(BookId::default(), &settings, false)], state)
+        (
+            vec![object(BookId::default(), &settings, Rights::PRESET_READ, Value::Null)],
+            state,
+        )
     } else {
-        let contacts = call.account.contacts(Freshness::Seen).await?;
-        let books = contacts.books.iter().map(|book| object(book.id, &book.settings, true));
-        (books.collect(), state::of_contacts(contacts.head.state(DataKind::Book)))
+        let all = Books::read(call).await?;
+        let state = (all.view.format(DataKind::Book)).format(all.contacts.head.state(DataKind::Book));
+        (all.contacts.books.iter().map(|book| all.object(book)).collect(), state)
     };
     Ok(respond_to_get(get, &PROPERTIES, books)?.into_json(&state))
 }
@@ -61,12 +123,12 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     arguments.finish()?;
     let mut set = SetCall::begin(call, DataKind::Book, request.if_in_state.as_deref()).await?;
     for (creation_id, properties) in request.create {
-        let created = for_object(create(call, &mut set, properties).await)?;
+        let created = for_object(Box::pin(create(call, &mut set, properties)).await)?;
         call.record_creation(&mut set.response, creation_id, created);
     }
     for (id, patch) in request.update {
         let id = call.resolve(id);
-        let updated = for_object(update(call, &mut set, &id, patch).await)?;
+        let updated = for_object(Box::pin(update(call, &mut set, &id, patch)).await)?;
         set.response.update(id, updated);
     }
     for id in request.destroy {
@@ -74,14 +136,14 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         let destroyed = for_object(destroy(call, &mut set, &id, removes_cards).await)?;
         set.response.destroy(id, destroyed);
     }
-    Ok(set.finish_as(state::of_contacts))
+    if call.jmap.has_sharing(call.user) {
+        set.include_other_changes(call).await?;
+    }
+    Ok(set.finish())
 }
 
 /// Reads new values. `null` stands for the default.
 fn parse_update(properties: Object) -> Result<BookUpdate, SetError> {
-    if properties.get("shareWith").is_some_and(|value| !value.is_null()) {
-        return Err(SetError::new("forbidden", "address books cannot be shared"));
-    }
     let (mut update, mut invalid) = (BookUpdate::default(), Vec::new());
     for (name, value) in properties {
         let or = |default: Value| if value.is_null() { default } else { value.clone() };
@@ -103,7 +165,7 @@ fn parse_update(properties: Object) -> Result<BookUpdate, SetError> {
                 update.is_subscribed = or(true.into()).as_bool();
                 update.is_subscribed.is_some()
             }
-            name => name == "shareWith",
+            _ => false,
         };
         invalid.extend((!is_valid).then_some(name));
     }
@@ -133,31 +195,67 @@ fn rejected(rejection: &ContactRejection) -> SetError {
     SetError::new(kind, rejection.to_string())
 }
 
+/// Stores the order and the subscription of a reader. A new name or description replaces one that the reader has chosen by CardDAV.
+async fn store_choices(call: &mut Call<'_>, id: BookId, update: &BookUpdate) -> Result<(), Refused> {
+    let choices = ReaderChoices {
+        is_subscribed: update.is_subscribed,
+        sort_order: update.sort_order,
+        title: update.title.as_ref().map(|_| String::new()),
+        description: update.description.as_ref().map(|_| String::new()),
+        properties: None,
+    };
+    if call.account.is_shared() && choices != ReaderChoices::default() {
+        match call.account.set_reader_choices(id.into(), choices).await {
+            Err(StoreError::Rejected(rejection)) => return Err(set_error(rejection).into()),
+            stored => stored?,
+        }
+        call.has_changed = true;
+    }
+    Ok(())
+}
+
 async fn create(call: &mut Call<'_>, set: &mut SetCall, properties: Object) -> Result<Value, Refused> {
     let mut given = properties.clone();
     given.entry("name").or_insert(Value::Null);
+    let grants = Books::read(call).await?.take_grants(None, &mut given)?;
     let given = parse_update(given)?;
     let settings = BookSettings {
         name: String::new(),
-        title: given.title.unwrap_or_default(),
-        description: given.description.unwrap_or_default(),
+        title: given.title.clone().unwrap_or_default(),
+        description: given.description.clone().unwrap_or_default(),
         sort_order: given.sort_order.unwrap_or(0),
         is_subscribed: given.is_subscribed.unwrap_or(true),
         properties: None,
     };
-    match run(call, set, ContactOperation::CreateBook(settings.clone())).await? {
-        ContactOutcome::Book(id) => Ok(unknown_to_client(object(id, &settings, true), &properties)),
-        _ => Err(unexpected(None).into()),
+    let ContactOutcome::Book(id) = run(call, set, ContactOperation::CreateBook(settings)).await? else {
+        return Err(unexpected(None).into());
+    };
+    // The book stays even if these are refused. The response then has its real properties.
+    for_object(store_choices(call, id, &given).await)?.ok();
+    if let Some(update) = grants {
+        for_object(call.change_grants(id.into(), update).await)?.ok();
     }
+    let all = Books::read(call).await?;
+    let only_id = || Object::from_iter([("id".to_owned(), id.to_string().into())]);
+    let created = all.contacts.book(id).map_or_else(only_id, |book| all.object(book));
+    Ok(unknown_to_client(created, &properties))
 }
 
 async fn update(call: &mut Call<'_>, set: &mut SetCall, id: &str, patch: Object) -> Result<Value, Refused> {
-    let contacts = call.account.contacts(Freshness::Seen).await?;
-    let book = BookId::parse(id).and_then(|id| contacts.book(id));
+    let all = Books::read(call).await?;
+    let book = BookId::parse(id).and_then(|id| all.contacts.book(id));
     let book = book.ok_or_else(SetError::not_found)?;
-    let changed = changed_properties(&object(book.id, &book.settings, true), patch_paths(patch)?)?;
+    let mut changed = changed_by_patch(all.object(book), patch)?;
     let has_empty_description = changed.get("description").is_some_and(|text| text == "");
-    run(call, set, ContactOperation::UpdateBook(book.id, parse_update(changed)?)).await?;
+    let grants = all.take_grants(Some(book.id), &mut changed)?;
+    let update = parse_update(changed)?;
+    if !call.account.is_shared() || update.title.is_some() || update.description.is_some() {
+        run(call, set, ContactOperation::UpdateBook(book.id, update.clone())).await?;
+    }
+    if let Some(grants) = grants {
+        call.change_grants(book.id.into(), grants).await?;
+    }
+    store_choices(call, book.id, &update).await?;
     Ok(json!(has_empty_description.then(|| json!({"description": null}))))
 }
 

@@ -9,7 +9,8 @@ use mailstore::record::{ChangeKind, ContactChange, DataKind, LogState};
 use crate::call::Call;
 use crate::changes::ChangesArguments;
 use crate::error::{Failure, Result};
-use crate::state;
+use crate::state::StateFormat;
+use crate::view::View;
 
 pub(crate) async fn of_books(call: &mut Call<'_>, arguments: Arguments) -> Result {
     respond(call, DataKind::Book, ChangesArguments::take(arguments)?).await
@@ -21,7 +22,7 @@ pub(crate) async fn of_cards(call: &mut Call<'_>, arguments: Arguments) -> Resul
 
 async fn respond(call: &Call<'_>, kind: DataKind, arguments: ChangesArguments) -> Result {
     let (changes, new_state) = since(call, kind, &arguments.since, arguments.max).await?;
-    let mut response = arguments.respond(Some(changes), String::clone)?;
+    let mut response = arguments.respond(Some(changes), &StateFormat::default(), String::clone)?;
     response["newState"] = new_state.into();
     Ok(response)
 }
@@ -36,11 +37,12 @@ pub(super) async fn since(call: &Call<'_>, kind: DataKind, old: &str, max: usize
             .then_some(unchanged)
             .ok_or_else(Failure::cannot_calculate_changes);
     }
+    let format = View::read_format(&call.account, kind).await?;
     let head = call.contacts_head().await?;
-    let old = state::parse(old).filter(|old| head.has_had(*old));
+    let old = format.parse(old).filter(|old| head.has_had(*old));
     let old = old.ok_or_else(Failure::cannot_calculate_changes)?;
     let changes = read_log(call, kind, (old, head.state(kind)), max).await?;
-    let new_state = state::of_contacts(changes.state);
+    let new_state = format.format(changes.state);
     Ok((changes, new_state))
 }
 

@@ -49,6 +49,13 @@ pub(crate) async fn import(call: &mut Call<'_>, mut arguments: Arguments) -> Res
     if !call.jmap.has_contacts(call.user) {
         return Err(Failure::new("unknownMethod", "this session has no contacts"));
     }
+    // The history of imports is the owner's, and without it a repeated import would duplicate cards.
+    if call.account.is_shared() {
+        return Err(Failure::new(
+            "forbidden",
+            "import the file into your own account, and copy the cards",
+        ));
+    }
     let blob_id: String = arguments.required("blobId")?;
     let book_id: Option<String> = arguments.optional("addressBookId")?;
     let file_name: Option<String> = arguments.optional("fileName")?;

@@ -1,10 +1,11 @@
 //! Address books and their cards (RFC 9610), on the vCards that CardDAV serves. `jscontact` converts them.
 //!
-//! The site's people are a second account. This file reads the cards of either, so the methods need not tell them apart.
+//! The site's people are an account too. This file reads the cards of either kind, so the methods need not tell them apart.
 
 mod book;
 mod card;
 mod changes;
+mod copy;
 mod filter;
 mod import;
 mod import_plan;
@@ -24,16 +25,15 @@ use vcard::{InvalidCard, VCard};
 pub(crate) use self::book::{get as get_books, set as set_books};
 pub(crate) use self::card::get as get_cards;
 pub(crate) use self::changes::{of_books as book_changes, of_cards as card_changes};
+pub(crate) use self::copy::copy;
 pub(crate) use self::import::import;
 pub(crate) use self::media::read_blob;
 pub(crate) use self::query::{query, query_changes};
-pub(crate) use self::set::{copy, set as set_cards};
+pub(crate) use self::set::{set as set_cards, set_with as set_cards_with};
 use crate::call::Call;
 use crate::error::{Failure, Result};
+use crate::view::View;
 use crate::{Jmap, User, state};
-
-/// The `accountId` of the site's people.
-pub(crate) const PEOPLE_ACCOUNT: &str = "People";
 
 impl Jmap {
     pub(crate) fn has_contacts(&self, user: &User) -> bool {
@@ -52,12 +52,6 @@ pub(crate) fn read_only() -> Failure {
 }
 
 impl Call<'_> {
-    /// The book of the site's people, if that is the account with this id.
-    pub(crate) fn people_named(&self, account_id: &str) -> Option<PeopleBook> {
-        let people = self.jmap.people_for(self.user);
-        people.filter(|_| account_id == PEOPLE_ACCOUNT).cloned()
-    }
-
     async fn contacts_head(&self) -> Result<ContactsHead> {
         Ok(self.states().await?.contacts.unwrap_or_default())
     }
@@ -67,7 +61,10 @@ impl Call<'_> {
         Ok(match (&self.people, kind) {
             (Some(_), DataKind::Book) => state::digest(self.people_title()),
             (Some(people), _) => people.tag.to_string(),
-            (None, _) => state::of_contacts(self.contacts_head().await?.state(kind)),
+            (None, _) => {
+                let format = View::read_format(&self.account, kind).await?;
+                format.format(self.contacts_head().await?.state(kind))
+            }
         })
     }
 

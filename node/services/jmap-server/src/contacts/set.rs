@@ -1,12 +1,11 @@
-//! `ContactCard/set` and `/copy` (RFC 9610 3.5, 3.6). Many cards share a log entry.
+//! `ContactCard/set` (RFC 9610 3.5). Many cards share a log entry.
 //!
 //! Invariant: a patch applies to the card as it is stored. If another client has changed the card since it was read, the patch is
 //! applied again.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
-use jmap_wire::limits::JMAP_SET_OBJECTS_MAX;
-use jmap_wire::{Arguments, MethodError, Object, SetArguments, SetError, into_object};
+use jmap_wire::{Arguments, SetArguments, SetError};
 use mail_model::CardId;
 use mailstore::command::{ContactOperation, ContactOutcome, ContactRejection};
 use mailstore::query::CardRef;
@@ -15,22 +14,20 @@ use serde_json::Value;
 
 use super::card::BOOKS;
 use super::write::{Change, Report};
-use super::{PEOPLE_ACCOUNT, card_of_person, read_only};
 use crate::call::Call;
-use crate::error::{Failure, Result, for_object};
+use crate::error::{Result, for_object};
 use crate::limits::{JMAP_ATTEMPTS_MAX, JMAP_CARD_BATCH_BYTES};
 use crate::set_call::SetCall;
-use crate::state;
 
 /// A change with its id or creation id.
-struct Task {
+pub(super) struct Task {
     id: String,
     change: Change,
     attempts: usize,
 }
 
 impl Task {
-    fn new(id: String, change: Change) -> Self {
+    pub(super) fn new(id: String, change: Change) -> Self {
         Self {
             id,
             change,
@@ -50,6 +47,10 @@ impl Task {
 pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
     let request = SetArguments::take(&mut arguments)?;
     arguments.finish()?;
+    set_with(call, request).await
+}
+
+pub(crate) async fn set_with(call: &mut Call<'_>, request: SetArguments) -> Result {
     let mut set = SetCall::begin(call, DataKind::Card, request.if_in_state.as_deref()).await?;
     let creations = request
         .create
@@ -67,46 +68,10 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         .map(|id| Task::new(id.clone(), Change::Destroy(CardId::parse(&id))))
         .collect();
     run(call, &mut set, destroyed).await?;
-    Ok(set.finish_as(state::of_contacts))
+    Ok(set.finish())
 }
 
-/// Copies from the site's people, which are the only other account.
-pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
-    let from: String = arguments.required("fromAccountId")?;
-    let book = call.people_named(&from).ok_or_else(|| call.cannot_copy_from(&from))?;
-    let create: BTreeMap<String, Object> = arguments.required("create")?;
-    MethodError::check_count(create.len(), JMAP_SET_OBJECTS_MAX)?;
-    let if_from_in_state: Option<String> = arguments.optional("ifFromInState")?;
-    let if_in_state: Option<String> = arguments.optional("ifInState")?;
-    let destroys_originals: bool = arguments.or_default("onSuccessDestroyOriginal")?;
-    arguments.optional::<String>("destroyFromIfInState")?;
-    arguments.finish()?;
-    let people = book.people().await?;
-    if if_from_in_state.is_some_and(|state| state != people.tag.to_string()) {
-        return Err(Failure::new("stateMismatch", "ifFromInState is not the current state"));
-    }
-    let (mut set, mut tasks) = (
-        SetCall::begin(call, DataKind::Card, if_in_state.as_deref()).await?,
-        VecDeque::new(),
-    );
-    for (creation_id, mut properties) in create {
-        match properties.remove("id").and_then(|id| people.card(id.as_str()?)) {
-            Some(person) => tasks.push_back(Task::new(
-                creation_id,
-                Change::Copy(card_of_person(person).into(), properties),
-            )),
-            None => set.response.create(creation_id, Err(SetError::not_found())),
-        }
-    }
-    run(call, &mut set, tasks).await?;
-    call.implicit_failure = destroys_originals.then(read_only);
-    let mut response = into_object(set.finish_as(state::of_contacts));
-    response.retain(|name, _| ["oldState", "newState", "created", "notCreated"].contains(&name.as_str()));
-    response.insert("fromAccountId".to_owned(), PEOPLE_ACCOUNT.into());
-    Ok(response.into())
-}
-
-async fn run(call: &mut Call<'_>, set: &mut SetCall, mut tasks: VecDeque<Task>) -> Result<()> {
+pub(super) async fn run(call: &mut Call<'_>, set: &mut SetCall, mut tasks: VecDeque<Task>) -> Result<()> {
     while !tasks.is_empty() {
         let (batch, operations) = prepare_batch(call, set, &mut tasks).await?;
         for ((mut task, report), outcome) in batch.into_iter().zip(set.run_contacts(call, operations).await?) {

@@ -6,7 +6,7 @@ use jmap_email::Draft;
 use jmap_wire::{Arguments, Object, SetError, UtcDate};
 use mail_model::{FlagSet, InternalDate, MailboxId};
 use mailstore::command::Outcome;
-use mailstore::front::{BodyWriter, NewMessage};
+use mailstore::front::{Body, BodyWriter, NewMessage};
 use mailstore::{DeliveryId, Rejection, StoreError};
 use serde_json::{Value, json};
 
@@ -48,6 +48,12 @@ impl Placement {
         run: &mut SetCall,
         writer: BodyWriter,
     ) -> Result<Value, Refused> {
+        let body = writer.finish().await.map_err(StoreError::into_upload_error)?;
+        self.store_body(call, run, body).await
+    }
+
+    /// Like [`Self::store`], for a message that is written already.
+    pub(super) async fn store_body(self, call: &mut Call<'_>, run: &mut SetCall, body: Body) -> Result<Value, Refused> {
         let zone = &call.jmap.delivery.zone;
         let date = self.received.map_or_else(
             || zone.now(),
@@ -57,7 +63,7 @@ impl Placement {
             },
         );
         let message = NewMessage {
-            body: writer.finish().await.map_err(StoreError::into_upload_error)?,
+            body,
             flags: self.flags,
             date,
             pop3: None,

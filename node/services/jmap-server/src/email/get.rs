@@ -47,7 +47,7 @@ pub(crate) async fn get(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         }
         tokio::task::yield_now().await;
     }
-    Ok(response.into_json(&state::format(catalog.log.state(DataKind::Email))))
+    Ok(response.into_json(&state::of_catalog(&catalog, DataKind::Email)))
 }
 
 /// Some properties of one email. `Err` in the result says why they are not valid, and `None` that there is no such email.

@@ -1,5 +1,6 @@
 //! The Email type (RFC 8621 4), and search snippets (5). `jmap-email` reads and writes the messages.
 
+mod copy;
 mod create;
 mod filter;
 mod get;
@@ -13,10 +14,11 @@ mod set;
 mod snippet;
 mod update;
 
-use jmap_wire::{Arguments, MethodError, SetError};
+use jmap_wire::SetError;
 use mailstore::{LimitKind, Rejection};
 use serde_json::Value;
 
+pub(crate) use self::copy::copy;
 pub(crate) use self::get::{get, read_email};
 pub(crate) use self::import::{has_utf8_header, import};
 pub(crate) use self::parse::parse;
@@ -24,17 +26,7 @@ pub(crate) use self::query::{SORT_OPTIONS, query, query_changes};
 pub(crate) use self::sanitize::Sanitizer;
 pub(crate) use self::set::{set, set_with};
 pub(crate) use self::snippet::snippets;
-use crate::call::Call;
 use crate::error::{Result, set_error};
-
-/// `Email/copy` (4.7). It needs two accounts, and a session has one with mail.
-pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
-    let from: String = arguments.required("fromAccountId")?;
-    match from == call.user.account_id() {
-        true => Err(MethodError::invalid("the accounts have to differ; change mailboxIds to copy within one").into()),
-        false => Err(call.cannot_copy_from(&from)),
-    }
-}
 
 /// Both results. If both are `invalidProperties`, the error lists the properties of both (RFC 8620 5.3).
 fn both<A, B>(one: Result<A, SetError>, other: Result<B, SetError>) -> Result<(A, B), SetError> {

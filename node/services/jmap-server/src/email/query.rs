@@ -11,7 +11,7 @@ use crate::call::Call;
 use crate::changes::history;
 use crate::error::{Failure, Result};
 use crate::limits::JMAP_ATTEMPTS_MAX;
-use crate::state;
+use crate::state::{self, StateFormat};
 
 /// The response argument with the number of damaged emails that a search could not read.
 const UNREADABLE: &str = "holdfast.invalid:unreadable";
@@ -60,7 +60,7 @@ async fn run_query(call: &Call<'_>, query: &EmailQuery, window: &Window) -> Resu
         .mail
         .query_emails((&call.account, &catalog), query, count)
         .await?;
-    let state = state::format(catalog.log.state(DataKind::Email));
+    let state = state::of_catalog(&catalog, DataKind::Email);
     let response = window.respond((&results.ids, total), EmailId::parse, (&state, true))?;
     Ok(with_unreadable(response, &results))
 }
@@ -83,10 +83,8 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
 
 async fn run_query_changes(call: &Call<'_>, query: &EmailQuery, request: &QueryChangesArguments) -> Result {
     let catalog = call.catalog().await?;
-    let changes = query.changes(
-        &catalog,
-        &history(call, &catalog.log, DataKind::Email, &request.since).await?,
-    );
+    let since = (&StateFormat::of_catalog(&catalog), request.since.as_str());
+    let changes = query.changes(&catalog, &history(call, &catalog, DataKind::Email, since).await?);
     let count = if changes.affected.is_empty() && !request.wants_total {
         0
     } else {
@@ -102,7 +100,7 @@ async fn run_query_changes(call: &Call<'_>, query: &EmailQuery, request: &QueryC
         .as_deref()
         .and_then(EmailId::parse)
         .filter(|_| query.is_immutable());
-    let state = state::format(catalog.log.state(DataKind::Email));
+    let state = state::of_catalog(&catalog, DataKind::Email);
     let response = request.respond((&results.ids, up_to), (&changes.removed, &changes.affected), &state)?;
     Ok(with_unreadable(response, &results))
 }

@@ -7,11 +7,11 @@ use jmap_wire::{Arguments, Object, QueryChangesArguments, Window};
 use mail_model::MailboxId;
 use mailstore::record::{ChangeKind, DataKind};
 
+use super::Mailboxes;
 use crate::call::Call;
 use crate::changes::{history, removed_and_affected};
 use crate::error::{Failure, Result};
 use crate::list_query::{ListQuery, Queryable, Test, any_id, id_of};
-use crate::state;
 
 const MAILBOXES: Queryable = Queryable {
     conditions: &[
@@ -37,22 +37,22 @@ pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Resu
     let query = MailboxQuery::take(call, &mut arguments)?;
     let window = Window::take(&mut arguments, |id| call.resolve(id))?;
     arguments.finish()?;
-    let catalog = call.catalog().await?;
-    let state = state::format(catalog.log.state(KIND));
-    Ok(window.respond((&query.results(call, &catalog), None), any_id, (&state, true))?)
+    let all = Mailboxes::read(call, false).await?;
+    Ok(window.respond((&query.results(call, &all), None), any_id, (&all.state(KIND), true))?)
 }
 
 pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
     let query = MailboxQuery::take(call, &mut arguments)?;
     let changes = QueryChangesArguments::take(&mut arguments)?;
     arguments.finish()?;
-    let catalog = call.catalog().await?;
-    let changed = history(call, &catalog.log, KIND, &changes.since)
+    let all = Mailboxes::read(call, false).await?;
+    let (catalog, format) = (&*all.catalog, all.view.format(KIND));
+    let changed = history(call, catalog, KIND, (&format, &changes.since))
         .await?
-        .mailboxes(&catalog, usize::MAX);
+        .mailboxes(catalog, usize::MAX);
     let mut changed = BTreeMap::from_iter(changed.ok_or_else(Failure::cannot_calculate_changes)?.0.objects);
     if query.sorts_as_tree || query.filters_as_tree {
-        let has_changed_ancestor = |id: &MailboxId| lineage(&catalog, *id).any(|id| changed.contains_key(&id));
+        let has_changed_ancestor = |id: &MailboxId| lineage(catalog, *id).any(|id| changed.contains_key(&id));
         for id in Vec::from_iter(catalog.mailboxes.keys().copied().filter(has_changed_ancestor)) {
             changed.entry(id).or_insert(ChangeKind::Updated);
         }
@@ -63,8 +63,11 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
             .map(|(id, kind)| (call.mailbox_id(id), kind))
             .collect(),
     );
-    let state = state::format(catalog.log.state(KIND));
-    Ok(changes.respond((&query.results(call, &catalog), None), (&removed, &affected), &state)?)
+    Ok(changes.respond(
+        (&query.results(call, &all), None),
+        (&removed, &affected),
+        &all.state(KIND),
+    )?)
 }
 
 impl MailboxQuery {
@@ -76,11 +79,9 @@ impl MailboxQuery {
         })
     }
 
-    fn results(&self, call: &Call<'_>, catalog: &Catalog) -> Vec<String> {
-        let objects = catalog
-            .mailboxes
-            .values()
-            .map(|mailbox| super::object(call, catalog, mailbox));
+    fn results(&self, call: &Call<'_>, all: &Mailboxes) -> Vec<String> {
+        let catalog = &*all.catalog;
+        let objects = catalog.mailboxes.values().map(|mailbox| all.object(call, mailbox));
         let sorted = self.list.sorted(objects.collect());
         let id = |object: &Object| call.parse_mailbox_id(&id_of(object));
         let matching = BTreeSet::from_iter(sorted.iter().filter(|object| self.list.matches(object)).filter_map(id));

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use ::mailbox::emails::Catalog;
-use jmap_wire::{Arguments, Object, SetArguments, SetError, changed_properties, patch_paths};
+use jmap_wire::{Arguments, Object, SetArguments, SetError};
 use mail_model::{MailboxId, SpecialUse};
 use mailstore::Rejection;
 use mailstore::command::{MailboxSettings, Operation, Outcome};
@@ -14,11 +14,13 @@ use mailstore::record::DataKind;
 use serde_json::Value;
 
 use super::name_conflicts::{Place, in_cycles};
-use super::settings;
+use super::sharing::SharingChanges;
+use super::{Mailboxes, settings};
 use crate::call::{Call, unknown_to_client};
-use crate::error::Result;
+use crate::error::{Result, for_object};
 use crate::limits::JMAP_MAILBOX_ROUNDS_MAX;
 use crate::set_call::SetCall;
+use crate::share_with::{SHARE_WITH, changed_by_patch};
 use crate::state;
 
 #[derive(Clone)]
@@ -34,6 +36,8 @@ struct Item {
     change: Change,
     /// `None` before the first round.
     result: Option<Result<Outcome, SetError>>,
+    /// What follows once the operation has succeeded.
+    sharing: SharingChanges,
 }
 
 impl Item {
@@ -64,6 +68,7 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         id,
         change,
         result: None,
+        sharing: SharingChanges::default(),
     }));
     for _ in 0..JMAP_MAILBOX_ROUNDS_MAX {
         let pending = Vec::from_iter(items.iter_mut().filter(|item| !item.is_done()));
@@ -72,10 +77,9 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         }
     }
     exchange_names(call, &mut run, &mut items).await?;
-    let catalog = call.catalog().await?;
-    items
-        .into_iter()
-        .for_each(|item| report(call, &catalog, &mut run, item));
+    Box::pin(apply_sharing_changes(call, &mut run, &mut items)).await?;
+    let all = Mailboxes::read(call, true).await?;
+    items.into_iter().for_each(|item| report(call, &all, &mut run, item));
     for (creation_id, id) in earlier {
         call.created_ids.entry(creation_id).or_insert(id);
     }
@@ -89,18 +93,19 @@ async fn run_round(
     items: Vec<&mut Item>,
     removes_emails: bool,
 ) -> Result<bool> {
-    let (catalog, mut proposed, mut operations) = (call.catalog().await?, Vec::new(), Vec::new());
+    let (all, mut proposed, mut operations) = (Mailboxes::read(call, true).await?, Vec::new(), Vec::new());
     for item in items {
-        match operation(call, &catalog, item, removes_emails) {
-            Ok(operation) => {
+        match operation(call, &all, item, removes_emails) {
+            Ok((operation, sharing)) => {
+                item.sharing = sharing;
                 operations.push(operation);
                 proposed.push(item);
             }
             Err(error) => item.result = Some(Err(error)),
         }
     }
-    allow_handover_of_roles(&catalog, &mut operations);
-    drop(catalog);
+    allow_handover_of_roles(&all.catalog, &mut operations);
+    drop(all);
     let mut has_progress = false;
     for (item, outcome) in proposed.into_iter().zip(run.run(call, operations).await?) {
         if let Ok(Outcome::Mailbox(id)) = outcome {
@@ -112,22 +117,37 @@ async fn run_round(
     Ok(has_progress)
 }
 
-fn operation(call: &Call<'_>, catalog: &Catalog, item: &Item, removes_emails: bool) -> Result<Operation, SetError> {
+fn operation(
+    call: &Call<'_>,
+    all: &Mailboxes,
+    item: &Item,
+    removes_emails: bool,
+) -> Result<(Operation, SharingChanges), SetError> {
     let existing = call
         .parse_mailbox_id(&item.id)
-        .and_then(|id| catalog.mailboxes.get(&id));
+        .and_then(|id| all.catalog.mailboxes.get(&id));
     let existing = existing.ok_or_else(SetError::not_found);
-    Ok(match &item.change {
-        Change::Create(object) => Operation::CreateMailbox(settings::parse(call, object.clone(), true)?),
-        Change::Destroy => Operation::DestroyMailbox(existing?.id, removes_emails),
+    let (id, mut properties) = match &item.change {
+        Change::Create(object) => (None, object.clone()),
+        Change::Destroy => {
+            let operation = Operation::DestroyMailbox(existing?.id, removes_emails);
+            return Ok((operation, SharingChanges::default()));
+        }
         Change::Update(patch) => {
             let mailbox = existing?;
-            let changed = changed_properties(&super::object(call, catalog, mailbox), patch_paths(patch.clone())?)?;
+            let changed = changed_by_patch(all.object(call, mailbox), patch.clone())?;
             if super::is_inbox(mailbox) && changed.contains_key("role") {
                 return Err(SetError::invalid(["role"], "the inbox keeps its role"));
             }
-            Operation::UpdateMailbox(mailbox.id, settings::parse(call, changed, false)?)
+            (Some(mailbox.id), changed)
         }
+    };
+    let sharing = SharingChanges::take(all, id, &mut properties)?;
+    let settings = settings::parse(call, properties, id.is_none())?;
+    let sharing = sharing.with_choices(call, &settings);
+    Ok(match id {
+        Some(id) => (Operation::UpdateMailbox(id, settings), sharing),
+        None => (Operation::CreateMailbox(settings), sharing),
     })
 }
 
@@ -148,13 +168,13 @@ fn allow_handover_of_roles(catalog: &Catalog, operations: &mut [Operation]) {
 /// Carries out the updates that have failed only because they take each other's names. It moves all of them out of the way, then
 /// to their new names, and puts back any that still fails.
 async fn exchange_names(call: &mut Call<'_>, run: &mut SetCall, items: &mut [Item]) -> Result<()> {
-    let (catalog, mut cycles) = (call.catalog().await?, Vec::new());
+    let (all, mut cycles) = (Mailboxes::read(call, true).await?, Vec::new());
     for item in items.iter_mut().filter(|item| item.has_name_conflict()) {
-        if let Ok(Operation::UpdateMailbox(id, mut new)) = operation(call, &catalog, item, false) {
-            let old = Place::of(&catalog.mailboxes[&id]);
+        if let Ok((Operation::UpdateMailbox(id, mut new), _)) = operation(call, &all, item, false) {
+            let old = Place::of(&all.catalog.mailboxes[&id]);
             // It has to come back from its temporary name even if only its parent changes.
             new.leaf.get_or_insert_with(|| old.leaf.clone());
-            let holder = old.changed_by(&new).holder(&catalog);
+            let holder = old.changed_by(&new).holder(&all.catalog);
             cycles.extend(holder.map(|holder| (item, id, holder, new, old)));
         }
     }
@@ -187,9 +207,32 @@ async fn exchange_names(call: &mut Call<'_>, run: &mut SetCall, items: &mut [Ite
     Ok(())
 }
 
+/// A new mailbox stays even if it cannot be shared. The response then has its real `shareWith`.
+async fn apply_sharing_changes(call: &mut Call<'_>, run: &mut SetCall, items: &mut [Item]) -> Result<()> {
+    let mut has_other_changes = call.account.is_shared();
+    for item in items {
+        let id = match (&item.change, &item.result) {
+            (Change::Create(_), Some(Ok(Outcome::Mailbox(id)))) => Some(*id),
+            (Change::Update(_), Some(Ok(_))) => call.parse_mailbox_id(&item.id),
+            _ => None,
+        };
+        let Some(id) = id else { continue };
+        has_other_changes |= item.sharing.changes_grants();
+        let applied = for_object(item.sharing.apply(call, id).await)?;
+        if let (Err(error), Change::Update(_)) = (applied, &item.change) {
+            item.result = Some(Err(error));
+        }
+    }
+    if has_other_changes {
+        run.include_other_changes(call).await?;
+    }
+    Ok(())
+}
+
 /// The error that names the mailbox which has the name that `item` wants.
-fn already_exists(call: &Call<'_>, catalog: &Catalog, item: &Item) -> Option<SetError> {
-    let wanted = match operation(call, catalog, item, false).ok()? {
+fn already_exists(call: &Call<'_>, all: &Mailboxes, item: &Item) -> Option<SetError> {
+    let catalog = &*all.catalog;
+    let wanted = match operation(call, all, item, false).ok()?.0 {
         Operation::CreateMailbox(new) => Place::default().changed_by(&new),
         Operation::UpdateMailbox(id, new) => Place::of(&catalog.mailboxes[&id]).changed_by(&new),
         _ => return None,
@@ -198,17 +241,17 @@ fn already_exists(call: &Call<'_>, catalog: &Catalog, item: &Item) -> Option<Set
     Some(error.with("existingId", call.mailbox_id(wanted.holder(catalog)?)))
 }
 
-fn report(call: &mut Call<'_>, catalog: &Catalog, run: &mut SetCall, item: Item) {
-    let conflict = item.has_name_conflict().then(|| already_exists(call, catalog, &item));
-    let Item { id, change, result } = item;
+fn report(call: &mut Call<'_>, all: &Mailboxes, run: &mut SetCall, item: Item) {
+    let conflict = item.has_name_conflict().then(|| already_exists(call, all, &item));
+    let Item {
+        id,
+        change,
+        result,
+        sharing,
+    } = item;
     let result = conflict.flatten().map(Err).or(result);
     let result = result.unwrap_or_else(|| Err(SetError::not_found()));
-    let object = |id| {
-        catalog
-            .mailboxes
-            .get(&id)
-            .map(|mailbox| super::object(call, catalog, mailbox))
-    };
+    let object = |id| all.catalog.mailboxes.get(&id).map(|mailbox| all.object(call, mailbox));
     match change {
         Change::Create(sent) => {
             let created = result.map(|outcome| {
@@ -226,6 +269,7 @@ fn report(call: &mut Call<'_>, catalog: &Catalog, run: &mut SetCall, item: Item)
             now.retain(|name, value| match name.as_str() {
                 "name" => patch.get(name).is_some_and(|sent| sent != value),
                 "role" => patch.contains_key("name") && !patch.contains_key(name) && !value.is_null(),
+                SHARE_WITH => sharing.changes_grants() && patch.get(name) != Some(&*value),
                 _ => false,
             });
             let side_effects = if now.is_empty() { Value::Null } else { now.into() };

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use jmap_wire::{Arguments, Object, SetError};
-use mail_model::{MailboxId, SEPARATOR, SpecialUse};
+use mail_model::{MailboxId, Rights, SEPARATOR, SpecialUse};
 use mailstore::command::MailboxSettings;
 use mailstore::{LimitKind, Rejection};
 
-use super::{COUNTS, rights, role_name};
+use super::{COUNTS, my_rights, role_name};
 use crate::call::Call;
 use crate::error::set_error;
 use crate::limits::JMAP_MAILBOX_NAME_BYTES_MAX;
@@ -20,7 +20,7 @@ pub(super) fn parse(call: &Call<'_>, mut properties: Object, is_new: bool) -> Re
     if is_new {
         // Some client libraries send whole objects.
         properties.retain(|name, value| match name.as_str() {
-            "myRights" => *value != rights(false, true, false),
+            "myRights" => [false, true].iter().all(|it| *value != my_rights(Rights::ALL, *it)),
             name => !COUNTS.contains(&name) || *value != 0,
         });
     }

@@ -7,9 +7,19 @@ use mailstore::record::{PushId, PushSubscription, TypeStates};
 use net::web_push::PushMessage;
 use serde_json::json;
 
-use crate::limits::{JMAP_PUSH_MESSAGE_TTL, JMAP_VERIFICATION_TTL};
-use crate::type_states::EMAIL_DELIVERY;
+use crate::limits::{JMAP_PUSH_MESSAGE_ACCOUNTS_MAX, JMAP_PUSH_MESSAGE_TTL, JMAP_VERIFICATION_TTL};
+use crate::shared_watch::{SharedStates, changed_accounts};
+use crate::type_states::{self, EMAIL_DELIVERY};
 use crate::{account_id, state};
+
+/// Among the recorded states, the name of the digest of all shared accounts. A row has no room for their states.
+const SHARED_DIGEST: &str = "shared";
+
+/// The states of the own account and of the shared ones.
+pub(super) struct States {
+    pub(super) own: TypeStates,
+    pub(super) shared: SharedStates,
+}
 
 pub(super) fn verification(id: PushId, subscription: &PushSubscription) -> PushMessage {
     let code = &subscription.endpoint.verification_code;
@@ -22,28 +32,69 @@ pub(super) fn verification(id: PushId, subscription: &PushSubscription) -> PushM
     }
 }
 
-/// `None` if none of the types that the client wants has changed.
+fn is_wanted(subscription: &PushSubscription, name: &String) -> bool {
+    subscription.types.as_ref().is_none_or(|types| types.contains(name))
+}
+
+/// `shared` with only the types that the client wants.
+pub(super) fn wanted(subscription: &PushSubscription, mut shared: SharedStates) -> SharedStates {
+    for states in shared.values_mut() {
+        states.retain(|name, _| is_wanted(subscription, name));
+    }
+    shared.retain(|_, states| !states.is_empty());
+    shared
+}
+
+fn digest_of(shared: &SharedStates) -> Option<String> {
+    (!shared.is_empty()).then(|| state::digest(format!("{shared:?}")))
+}
+
+/// What a row records.
+pub(super) fn with_digest(mut own: TypeStates, shared: &SharedStates) -> TypeStates {
+    own.extend(digest_of(shared).map(|digest| (SHARED_DIGEST.to_owned(), digest)));
+    own
+}
+
+/// Whether a row has recorded exactly these shared accounts.
+pub(super) fn is_recorded(recorded: &TypeStates, shared: &SharedStates) -> bool {
+    recorded.get(SHARED_DIGEST) == digest_of(shared).as_ref()
+}
+
+/// The next message, and what the client knows after it. `None` if none of the types that the client wants has changed.
 pub(super) fn state_change(
     account: AccountId,
     subscription: &PushSubscription,
-    known: &TypeStates,
-    current: &TypeStates,
-) -> Option<PushMessage> {
-    let is_wanted = |name: &String| subscription.types.as_ref().is_none_or(|types| types.contains(name));
-    let changed = BTreeMap::from_iter(
-        current
-            .iter()
-            .filter(|(name, state)| is_wanted(name) && known.get(*name) != Some(*state)),
-    );
+    known: States,
+    current: States,
+) -> Option<(PushMessage, States)> {
+    let mut own = type_states::changed(Some(&known.own), &current.own);
+    let mut is_urgent = own.contains_key(EMAIL_DELIVERY);
+    own.retain(|name, _| is_wanted(subscription, name));
+    let (mut changed, mut shared) = (BTreeMap::new(), known.shared);
+    changed.extend((!own.is_empty()).then(|| (account_id(account), own)));
+    let accounts = changed_accounts(&shared, &current.shared).into_iter();
+    for (owner, states) in accounts.take(JMAP_PUSH_MESSAGE_ACCOUNTS_MAX) {
+        is_urgent |= shared.remove(&owner).is_some() && states.contains_key(EMAIL_DELIVERY);
+        shared.extend(current.shared.get(&owner).map(|all| (owner, all.clone())));
+        changed.insert(account_id(owner), states);
+    }
     if changed.is_empty() {
         return None;
     }
     // A message replaces only one about the same types, so the device misses none. The code hides the types from the push service.
-    let topic = json!([subscription.endpoint.verification_code, Vec::from_iter(changed.keys())]);
-    Some(PushMessage {
-        json: json!({"@type": "StateChange", "changed": {account_id(account): changed}}).to_string(),
+    let types = Vec::from_iter(changed.iter().map(|(id, states)| (id, Vec::from_iter(states.keys()))));
+    let topic = json!([subscription.endpoint.verification_code, types]);
+    let message = PushMessage {
+        json: json!({"@type": "StateChange", "changed": changed}).to_string(),
         ttl: JMAP_PUSH_MESSAGE_TTL,
-        is_urgent: known.get(EMAIL_DELIVERY) != current.get(EMAIL_DELIVERY),
+        is_urgent,
         topic: Some(state::digest(topic.to_string())),
-    })
+    };
+    Some((
+        message,
+        States {
+            own: current.own,
+            shared,
+        },
+    ))
 }

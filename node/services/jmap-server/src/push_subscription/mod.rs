@@ -15,6 +15,7 @@
 //! - Every change is announced at least once while the subscription lasts. A failover or a move may repeat one message.
 //! - Before each message, the leader checks the login against the latest state of the directory.
 //! - Only the login that has created a subscription can see or change it. Its URL and keys are never returned or logged.
+//! - Of shared accounts the row has only a digest. If a new leader finds another one, it announces all of them.
 //! - An idle subscription waits for events. An account without subscriptions costs nothing.
 
 mod message;
@@ -76,7 +77,7 @@ async fn visible(call: &Call<'_>) -> Result<BTreeMap<String, (PushId, PushSubscr
     let Some(service) = &call.jmap.push else {
         return Ok(BTreeMap::new());
     };
-    let (mut stored, login) = (call.account.push_subscriptions().await?, login_of(call.user));
+    let (mut stored, login) = (call.own.push_subscriptions().await?, login_of(call.user));
     stored.retain(|(_, subscription)| {
         subscription.login == login
             && !time_left(subscription).is_zero()

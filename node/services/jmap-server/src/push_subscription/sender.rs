@@ -17,11 +17,13 @@ use node_base::clock::now_ms;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep};
 
-use super::{PushService, message, time_left};
+use super::message::{self, States};
+use super::{PushService, time_left};
 use crate::error::{Failure, Result};
 use crate::limits::{
     JMAP_PUSH_ATTEMPTS_MAX, JMAP_PUSH_BURST_MAX, JMAP_PUSH_CHECK_INTERVAL, JMAP_PUSH_DELAY, JMAP_PUSH_RATE_PERIOD,
 };
+use crate::shared_watch::{SharedStates, SharedWatch};
 use crate::type_states;
 
 /// What the senders of a group share.
@@ -38,7 +40,7 @@ enum Next {
     /// The subscription is gone, or is in another group.
     Never,
     After(Duration),
-    /// When the account changes, or else after this time.
+    /// When one of the accounts changes, or else after this time.
     OnChange(Duration),
 }
 
@@ -56,11 +58,16 @@ pub(super) struct Sender {
     holds_verification: bool,
     /// What the last response has to change in the group.
     unrecorded: Option<PushChange>,
+    shared: Box<SharedWatch>,
+    /// What the client knows of the shared accounts. `None` until they were first compared with the row.
+    known_shared: Option<SharedStates>,
 }
 
 impl Sender {
     pub(super) fn new(group: Arc<LedGroup>, account: Account, id: PushId, wakes: watch::Receiver<()>) -> Self {
         Self {
+            shared: SharedWatch::new(&group.delivery.directory, account.clone()),
+            known_shared: None,
             group,
             account,
             id,
@@ -93,6 +100,7 @@ impl Sender {
                 biased;
                 woken = self.wakes.changed() => woken.is_ok(),
                 notification = feed.next(), if follows_account => notification.is_some(),
+                () = self.shared.changed(), if follows_account => true,
                 () = sleep(delay) => true,
             };
             if !continues {
@@ -122,14 +130,10 @@ impl Sender {
         let (message, states) = match &subscription.stage {
             PushStage::VerificationSent if !self.holds_verification => return Ok(Next::After(time_left)),
             PushStage::Created | PushStage::VerificationSent => (message::verification(self.id, &subscription), None),
-            PushStage::Verified(known) => {
-                let (directory, has_contacts) = (&group.delivery.directory, subscription.has_contacts);
-                let current = type_states::read(directory, &self.account, has_contacts, Freshness::Seen).await?;
-                match message::state_change(self.account.id(), &subscription, known, &current) {
-                    Some(message) => (message, Some(current)),
-                    None => return Ok(Next::OnChange(time_left)),
-                }
-            }
+            PushStage::Verified(recorded) => match Box::pin(self.state_change(&subscription, recorded)).await? {
+                Some((message, states)) => (message, Some(states)),
+                None => return Ok(Next::OnChange(time_left)),
+            },
         };
         drop(read_permit);
         let delay = self.charge_or_wait(service);
@@ -137,6 +141,27 @@ impl Sender {
             return Ok(Next::After(delay.min(time_left)));
         }
         self.send(service, &subscription, message, states).await
+    }
+
+    async fn state_change(
+        &mut self,
+        subscription: &PushSubscription,
+        recorded: &TypeStates,
+    ) -> Result<Option<(PushMessage, States)>> {
+        let (directory, has_contacts) = (&self.group.delivery.directory, subscription.has_contacts);
+        let current = States {
+            own: type_states::read(directory, &self.account, has_contacts, Freshness::Seen).await?,
+            shared: message::wanted(subscription, self.shared.current(has_contacts).await?),
+        };
+        let first = || match message::is_recorded(recorded, &current.shared) {
+            true => current.shared.clone(),
+            false => SharedStates::new(),
+        };
+        let known = States {
+            own: recorded.clone(),
+            shared: self.known_shared.get_or_insert_with(first).clone(),
+        };
+        Ok(message::state_change(self.account.id(), subscription, known, current))
     }
 
     async fn is_valid(&self, login: &PushLogin, read: Read) -> Result<bool> {
@@ -165,7 +190,7 @@ impl Sender {
         service: &PushService,
         subscription: &PushSubscription,
         message: PushMessage,
-        states: Option<TypeStates>,
+        states: Option<States>,
     ) -> Result<Next> {
         let (endpoint, is_verification) = (&subscription.endpoint, states.is_none());
         let Some(key) = service.key(&endpoint.vapid_key) else {
@@ -209,7 +234,9 @@ impl Sender {
         );
         self.holds_verification = is_verification && is_unsent && self.failures + 1 < JMAP_PUSH_ATTEMPTS_MAX;
         self.unrecorded = match sent {
-            Ok(()) => states.map(PushChange::RecordStates),
+            Ok(()) => states.map(|States { own, shared }| {
+                PushChange::RecordStates(message::with_digest(own, self.known_shared.insert(shared)))
+            }),
             Err(PushError::Gone) => Some(PushChange::Remove),
             Err(error) => return Ok(self.back_off(error)),
         };

@@ -16,12 +16,14 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
+use super::message::{wanted, with_digest};
 use super::{PushService, login_of, object, visible};
 use crate::call::{Call, unknown_to_client};
 use crate::error::{Refused, Result, for_object, set_error};
 use crate::limits::{
     JMAP_DEVICE_ID_BYTES_MAX, JMAP_SUBSCRIPTION_TTL, JMAP_SUBSCRIPTION_TYPES_MAX, JMAP_TYPE_NAME_BYTES_MAX,
 };
+use crate::shared_watch::SharedWatch;
 use crate::type_states;
 
 #[derive(Deserialize)]
@@ -205,7 +207,10 @@ async fn verify(call: &Call<'_>, stored: &PushSubscription, code: &str) -> Resul
         return Err(SetError::invalid(["verificationCode"], "this is not the code that was sent to the URL").into());
     }
     let directory = &call.jmap.delivery.directory;
-    Ok(type_states::read(directory, &call.account, stored.has_contacts, Freshness::Latest).await?)
+    let own = type_states::read(directory, &call.own, stored.has_contacts, Freshness::Latest).await?;
+    let mut watch = SharedWatch::new(directory, call.own.clone());
+    let shared = Box::pin(watch.current(stored.has_contacts)).await?;
+    Ok(with_digest(own, &wanted(stored, shared)))
 }
 
 async fn destroy(call: &mut Call<'_>, id: &str) -> Result<(), Refused> {
@@ -215,7 +220,7 @@ async fn destroy(call: &mut Call<'_>, id: &str) -> Result<(), Refused> {
 
 /// Returns when the subscription expires.
 async fn commit(call: &mut Call<'_>, id: PushId, change: PushChange) -> Result<u64, Refused> {
-    let changed = call.account.change_push(id, change).await;
+    let changed = call.own.change_push(id, change).await;
     let expires_ms = changed.map_err(|error| match error.rejection() {
         Some(rejection) => Refused::from(set_error(rejection)),
         None => Refused::from(error),

@@ -8,6 +8,7 @@ use async_trait::async_trait;
 use cluster_directory::AccessUpdate;
 use delivery::DeliveryContext;
 use mail_model::{AccountId, GroupId};
+use mailbox::Access;
 use mailstore::front::PushFeed;
 use mailstore::record::PushId;
 use node_base::worker::Worker;
@@ -119,7 +120,7 @@ impl Tasks {
             let (wakes, receiver) = watch::channel(());
             let sender = Sender::new(
                 group.clone(),
-                group.delivery.store.account(account, group.id),
+                Access::new(group.delivery.store.clone(), group.delivery.directory.clone()).own(account, group.id),
                 id,
                 receiver,
             );

@@ -6,7 +6,7 @@ use jmap_email::ProjectionArgs;
 use jmap_wire::{Arguments, Object, SetError};
 use mail_model::{EmailId, ReversePath, SubmissionId};
 use mailstore::command::{NewSubmission, Operation, Outcome, SubmissionStep};
-use mailstore::record::{SubmissionRequest, SubmissionRow, SubmissionStage};
+use mailstore::record::{SubmissionDelegate, SubmissionRequest, SubmissionRow, SubmissionStage};
 use mailstore::{DeliveryId, Rejection, derive_id};
 use net::budget::Client;
 use node_base::clock::now_ms;
@@ -22,7 +22,7 @@ use crate::identity::Identity;
 use crate::set_call::{SetCall, unexpected};
 
 impl Call<'_> {
-    /// Whether the account may use `sender`, by the rules of SMTP submission (incident i31).
+    /// Whether the user may use `sender`, by the rules of SMTP submission (incident i31).
     pub(crate) async fn may_send_from(&self, sender: &ReversePath) -> Result<bool> {
         match check_sender(
             &self.jmap.delivery.directory,
@@ -49,7 +49,8 @@ pub(super) async fn create(
     identities: &[Identity],
     (creation_id, sent): (&str, Object),
 ) -> Result<(Value, EmailId), Refused> {
-    let new = parse(call, identities, creation_id, Arguments::new(sent.clone())).await?;
+    let sender = Sender::of(call).await?;
+    let new = parse(call, (&sender, identities), creation_id, Arguments::new(sent.clone())).await?;
     let (proposed_id, email) = (new.id, new.request.email);
     let (id, mut row) = match run.run_one(call, Operation::Submit(new)).await? {
         Ok(Outcome::Submission(id, row)) => (id, *row),
@@ -62,7 +63,7 @@ pub(super) async fn create(
     };
     // After a recorded attempt only a claim begins another one, so that the group knows when a result is missing.
     if matches!(row.stage, SubmissionStage::Sending(_)) && row.progress.is_none() {
-        row = send_now(call, run, (id, row), id == proposed_id).await?;
+        row = send_now(call, run, sender, (id, row), id == proposed_id).await?;
     }
     Ok((unknown_to_client(super::object(id, &row), &sent), email))
 }
@@ -73,7 +74,7 @@ fn no_such_email() -> SetError {
 
 async fn parse(
     call: &Call<'_>,
-    identities: &[Identity],
+    (sender, identities): (&Sender, &[Identity]),
     creation_id: &str,
     mut properties: Arguments,
 ) -> Result<NewSubmission, Refused> {
@@ -95,27 +96,42 @@ async fn parse(
         parameters: envelope.mail_from.parameters.unwrap_or_default(),
         recipients,
         client: call.user.client.to_string(),
+        delegate: match call.account.is_shared() {
+            true => Some(SubmissionDelegate {
+                account: call.user.account,
+                password_version: password_version_of_user(call).await?,
+            }),
+            false => None,
+        },
     };
-    check_envelope(call, &request, message["size"].as_u64().unwrap_or(0)).await?;
+    check_envelope(call, sender, &request, message["size"].as_u64().unwrap_or(0)).await?;
     let id = submission_id(creation_id, message, &request);
     Ok(NewSubmission {
         id,
         request,
         hold_until_ms,
-        password_version: password_version(call).await?,
+        password_version: password_version(call, sender).await?,
     })
 }
 
-/// The version of the password under which the request is made. `None` if the group cannot store it yet.
-async fn password_version(call: &Call<'_>) -> Result<Option<u64>> {
-    let context = &call.jmap.delivery;
-    if !context.store.supports_submission_holds(call.account.group()) {
-        return Ok(None);
+/// The version of the owner's password under which the request is made. `None` if the group cannot store it yet.
+async fn password_version(call: &Call<'_>, sender: &Sender) -> Result<Option<u64>> {
+    if call.account.is_shared() || !call.jmap.delivery.store.supports_submission_holds(call.account.group()) {
+        return Ok(sender.password_version(Read::Fresh).await?);
     }
-    let account = context.directory.account(call.user.account, Read::Fresh).await?;
+    password_version_of_user(call).await.map(Some)
+}
+
+async fn password_version_of_user(call: &Call<'_>) -> Result<u64> {
+    let account = call
+        .jmap
+        .delivery
+        .directory
+        .account(call.user.account, Read::Fresh)
+        .await?;
     // A password that was set after the login is newer than the login's version, and does not count for this request.
     let current = account.map_or(u64::MAX, |account| account.password_set_at());
-    Ok(Some(current.min(call.user.credential_version)))
+    Ok(current.min(call.user.credential_version))
 }
 
 /// What is checked of an email, and what tells it from an edited one.
@@ -152,7 +168,8 @@ fn submission_id(creation_id: &str, mut message: Object, request: &SubmissionReq
         request.parameters,
         request.recipients
     ]);
-    let mut id = derive_id(&[content.to_string().as_bytes()]);
+    let person = request.delegate.map(|it| it.account.to_string()).unwrap_or_default();
+    let mut id = derive_id(&[format!("{content}{person}").as_bytes()]);
     id[8..].copy_from_slice(&DeliveryId::random().0[8..]);
     SubmissionId(id)
 }
@@ -191,13 +208,18 @@ async fn check_message(call: &Call<'_>, header: &Object) -> Result<(), Refused> 
     Ok(())
 }
 
-async fn check_envelope(call: &Call<'_>, request: &SubmissionRequest, bytes: u64) -> Result<(), Refused> {
-    let sender =
+async fn check_envelope(
+    call: &Call<'_>,
+    sender: &Sender,
+    request: &SubmissionRequest,
+    bytes: u64,
+) -> Result<(), Refused> {
+    let path =
         reverse_path(&request.sender).ok_or_else(|| SetError::invalid(["envelope"], "mailFrom is not an address"))?;
-    if !call.may_send_from(&sender).await? {
+    if !call.may_send_from(&path).await? {
         return Err(Reply::from(&Refusal::SenderNotOwned).set_error().into());
     }
-    let (_, refusals) = Sender::of(call).begin(request, sender, bytes, false).await;
+    let (_, refusals) = sender.begin(request, (path, call.own.group()), bytes, false).await;
     if refusals
         .iter()
         .any(|(_, refusal)| matches!(refusal, Refusal::TryLater | Refusal::NoSpace))
@@ -232,10 +254,10 @@ async fn check_envelope(call: &Call<'_>, request: &SubmissionRequest, bytes: u64
 async fn send_now(
     call: &mut Call<'_>,
     run: &mut SetCall,
+    sender: Sender,
     (id, mut row): (SubmissionId, SubmissionRow),
     is_first_attempt: bool,
 ) -> Result<SubmissionRow, Refused> {
-    let sender = Sender::of(call);
     if !is_first_attempt {
         row.begin_retry();
     }

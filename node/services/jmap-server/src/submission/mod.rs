@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 pub(crate) use self::set::set;
 pub use self::worker::SubmissionWorker;
 use crate::call::Call;
-use crate::changes::{history, removed_and_affected};
+use crate::changes::{object_history, removed_and_affected};
 use crate::error::{Failure, Result};
 use crate::list_query::{Queryable, Test, any_id, respond_to_get};
 use crate::state;
@@ -150,7 +150,7 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
     );
     arguments.finish()?;
     let (objects, head) = objects(call, None).await?;
-    let changes = history(call, &head, DataKind::Submission, &request.since)
+    let changes = object_history(call, &head, DataKind::Submission, &request.since)
         .await?
         .objects(usize::MAX);
     let (removed, affected) = removed_and_affected(changes.ok_or_else(Failure::cannot_calculate_changes)?.objects);

@@ -83,6 +83,15 @@ impl Reply {
         }
     }
 
+    pub(super) fn right_has_ended() -> Self {
+        Self {
+            code: 550,
+            enhanced: "5.7.1",
+            text: "the sender may no longer send for this account".to_owned(),
+            kind: "forbiddenToSend",
+        }
+    }
+
     pub(super) fn is_permanent(&self) -> bool {
         self.code >= 500
     }

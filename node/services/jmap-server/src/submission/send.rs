@@ -1,7 +1,7 @@
 //! One attempt to hand a submission to the delivery pipeline, which checks, signs, stores and queues it like mail from SMTP.
 //!
-//! Invariant: duplicate detection covers every later attempt (DESIGN M14). The deliveries are never closed, and only the account's
-//! own group queues the message for other sites.
+//! Invariant: duplicate detection covers every later attempt (DESIGN M14). The deliveries are never closed, and only the own
+//! group of the person who has submitted it queues the message for other sites.
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -10,9 +10,12 @@ use std::sync::Arc;
 use cluster_directory::Read;
 use delivery::{Answer, DeliveryContext, Origin, Refusal, Relayer, Transaction, check_sender};
 use mail_message::{FieldReader, Notice, return_path_field};
-use mail_model::{Address, ForwardPath, Mailbox, MessageDsn, RecipientDsn, ReversePath, SubmissionId, TypedAddress};
+use mail_model::{
+    AccountId, Address, ForwardPath, GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath, SendRight, SubmissionId,
+    TypedAddress,
+};
 use mailstore::command::SubmissionStep;
-use mailstore::front::{GeneratedMessage, GeneratedRecipient};
+use mailstore::front::{Freshness, GeneratedMessage, GeneratedRecipient};
 use mailstore::record::{SubmissionRequest, SubmissionResult, SubmissionRow};
 use mailstore::{Account, DeliveryKey, StoreError, derive_id};
 use net::peer::Peer;
@@ -28,20 +31,31 @@ use crate::limits::{JMAP_IMPORT_HEADER_BYTES, JMAP_SUBMISSION_RETRY_PERIOD};
 #[derive(Clone)]
 pub(super) struct Sender {
     pub(super) context: Arc<DeliveryContext>,
+    /// The owner's handle, also if another person has submitted the message.
     pub(super) account: Account,
 }
 
 impl Sender {
-    pub(super) fn of(call: &Call<'_>) -> Self {
-        let (context, account) = (call.jmap.delivery.clone(), call.account.clone());
-        Self { context, account }
+    pub(super) async fn of(call: &Call<'_>) -> Result<Self, StoreError> {
+        let (context, mut account) = (call.jmap.delivery.clone(), call.account.clone());
+        if account.is_shared() {
+            account = call.jmap.access.own(account.id(), account.group());
+            // This ties the handle to the current group. If the account then moves, the id of the body is not used in the wrong one.
+            account.states(Freshness::Seen).await?;
+        }
+        Ok(Self { context, account })
     }
 
-    /// Opens a transaction, and returns it with the recipients that it refuses.
+    /// The person who has submitted the message.
+    fn submitter(&self, request: &SubmissionRequest) -> AccountId {
+        request.delegate.map_or(self.account.id(), |delegate| delegate.account)
+    }
+
+    /// Opens a transaction, and returns it with the recipients that it refuses. `group` is that of the submitter.
     pub(super) async fn begin(
         &self,
         request: &SubmissionRequest,
-        sender: ReversePath,
+        (sender, group): (ReversePath, GroupId),
         bytes: u64,
         has_utf8_header: bool,
     ) -> (Transaction, Vec<(String, Refusal)>) {
@@ -55,8 +69,8 @@ impl Sender {
             service: "jmap",
             protocol: if is_utf8 { "UTF8SMTPSA" } else { "ESMTPSA" }.to_owned(),
             peer: Peer::Ip(client_of(request)),
-            submitter: Some(self.account.id()),
-            relayer: Some(Relayer::Account(self.account.id(), self.account.group())),
+            submitter: Some(self.submitter(request)),
+            relayer: Some(Relayer::Account(self.submitter(request), group)),
             is_secure: true,
             hello: None,
             replies_per_recipient: false,
@@ -65,6 +79,7 @@ impl Sender {
         let mut transaction =
             Transaction::new(self.context.clone(), origin, sender, MessageDsn::default(), Some(bytes));
         transaction.forbid_failover();
+        transaction.skip_shared_sent_copy(self.account.id());
         let mut refusals = Vec::new();
         for address in &request.recipients {
             let added = match TypedAddress::parse_bare(address).map(|typed| ForwardPath::Mailbox(typed.mailbox)) {
@@ -143,23 +158,29 @@ impl Sender {
         Ok(())
     }
 
-    /// Since the request, the account may have been locked, may have lost the address, or may have got another password. It is too
-    /// late for a hold, because an earlier attempt may have reached some recipients.
-    async fn checked_sender(&self, row: &SubmissionRow) -> Result<ReversePath, Reply> {
-        let (directory, id, request) = (&self.context.directory, self.account.id(), &row.request);
+    /// Since the request, the submitter may have been locked, may have lost the address or the right, or may have got another
+    /// password. It is too late for a hold, because an earlier attempt may have reached some recipients. Also returns their group.
+    async fn checked_sender(&self, row: &SubmissionRow) -> Result<(ReversePath, GroupId), Reply> {
+        let (directory, id, request) = (&self.context.directory, self.submitter(&row.request), &row.request);
         let account = directory.account(id, Read::Fresh).await.map_err(try_later)?;
         let Some(account) = account.filter(|account| account.allows_sessions(now_ms())) else {
             return Err(Reply::account_is_locked());
         };
-        if row
-            .password_version
-            .is_some_and(|version| version != account.password_set_at())
-        {
+        let version = request.delegate.map(|it| it.password_version).or(row.password_version);
+        if version.is_some_and(|version| version != account.password_set_at()) {
             return Err(Reply::password_has_changed());
+        }
+        let mut group = self.account.group();
+        if request.delegate.is_some() {
+            let standing = directory.standing(id, self.account.id(), now_ms(), Read::Local);
+            if (standing.await.map_err(try_later)?).is_none_or(|standing| standing.send == SendRight::None) {
+                return Err(Reply::right_has_ended());
+            }
+            group = account.group;
         }
         let sender = reverse_path(&request.sender).ok_or(Refusal::SenderNotOwned)?;
         check_sender(directory, id, client_of(request), &sender).await?;
-        Ok(sender)
+        Ok((sender, group))
     }
 
     /// The step that follows an attempt, if any. Before the last one, the owner gets a notice of any failure.

@@ -12,7 +12,7 @@ use mailstore::record::{DataKind, SubmissionRow};
 use serde_json::Value;
 
 use super::create::create;
-use crate::call::Call;
+use crate::call::{Call, ImplicitSet, SetKind};
 use crate::error::{Refused, Result, for_object, set_error};
 use crate::identity::Defaults;
 use crate::set_call::{SetCall, unexpected};
@@ -57,8 +57,12 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         run.response.destroy(id, hidden.map(drop));
     }
     let email_of = |id: String| emails.get(&call.resolve(id)).map(EmailId::to_string);
-    let implicit = implicit_set(patches, destroyed, email_of);
-    call.implicit_set = (!implicit.update.is_empty() || !implicit.destroy.is_empty()).then_some(implicit);
+    let arguments = implicit_set(patches, destroyed, email_of);
+    call.implicit_set = (!arguments.update.is_empty() || !arguments.destroy.is_empty()).then(|| ImplicitSet {
+        kind: SetKind::Email,
+        account_id: call.account_id(),
+        arguments,
+    });
     Ok(run.finish())
 }
 

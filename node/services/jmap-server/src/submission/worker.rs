@@ -12,6 +12,7 @@ use delivery::DeliveryContext;
 use futures::StreamExt;
 use futures::future::join_all;
 use mail_model::{AccountId, GroupId, SubmissionId};
+use mailbox::Access;
 use mailstore::StoreError;
 use mailstore::command::{Operation, Outcome, SubmissionStep};
 use node_base::clock::now_ms;
@@ -165,7 +166,7 @@ impl SubmissionWorker {
     fn sender(&self, group: GroupId, account: AccountId) -> Sender {
         Sender {
             context: self.0.clone(),
-            account: self.0.store.account(account, group),
+            account: Access::new(self.0.store.clone(), self.0.directory.clone()).own(account, group),
         }
     }
 }

@@ -49,9 +49,12 @@ pub(super) async fn upload(
     let Path(variables) = path.map_err(invalid_url)?;
     let media_type = request.headers.get(header::CONTENT_TYPE);
     let media_type = media_type.and_then(|value| value.to_str().ok());
-    let mut upload = service
-        .jmap
-        .begin_upload(&user, &variables.account, body.declared_bytes)?;
+    let mut upload = Box::pin(
+        service
+            .jmap
+            .begin_upload(&user, &variables.account, body.declared_bytes),
+    )
+    .await?;
     while let Some(chunk) = body.next(upload.deadline()).await? {
         upload.push(&chunk).await?;
     }

@@ -25,7 +25,7 @@ pub(super) async fn handle(State(service): State<Arc<Service>>, request: Parts) 
         upload: format!("{base}/upload/{{accountId}}"),
         event_source: format!("{base}/events?types={{types}}&closeafter={{closeafter}}&ping={{ping}}"),
     };
-    Ok(Json(service.jmap.session(&caller.user, &urls)?).into_response())
+    Ok(Json(Box::pin(service.jmap.session(&caller.user, &urls)).await?).into_response())
 }
 
 /// The public VAPID key, without a login. The self-test learns from it whether this node can send push messages.

@@ -125,7 +125,7 @@ async fn push_that_is_off_or_below_its_level_lists_nothing_and_says_why() {
     let without_push = Client::new(&site.node.services, 1).await;
     for (client, cause) in [(&without_push, "not switched"), (&old.client, "upgrade")] {
         assert_eq!(client.call("PushSubscription/get", json!({})).await["list"], json!([]));
-        assert!(session(client)["capabilities"][VAPID].is_null());
+        assert!(session(client).await["capabilities"][VAPID].is_null());
         let error = refusal(client, at("a.test")).await;
         assert!(
             error["type"] == "forbidden" && text(&error["description"]).contains(cause),
@@ -137,12 +137,12 @@ async fn push_that_is_off_or_below_its_level_lists_nothing_and_says_why() {
 #[tokio::test]
 async fn rfc9749_former_key_signs_for_its_subscriptions_which_cannot_be_extended() {
     let site = Site::start().await;
-    let (before, soon) = (session(&site.client), in_days(3));
+    let (before, soon) = (session(&site.client).await, in_days(3));
     let mut subscription = at("a.test");
     subscription["expires"] = soon.clone().into();
     let id = site.subscribe(&site.client, subscription).await;
     site.service.set_secrets(&[[2; 32], FIRST_SECRET]);
-    let after = session(&site.client);
+    let after = session(&site.client).await;
     assert!(before["state"] != after["state"] && before["capabilities"][VAPID] != after["capabilities"][VAPID]);
     site.new_mail().await;
     let key = text(&before["capabilities"][VAPID]["applicationServerKey"]);

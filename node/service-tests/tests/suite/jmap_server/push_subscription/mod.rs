@@ -4,6 +4,7 @@ mod logins;
 mod methods;
 mod mock;
 mod sending;
+mod shared_accounts;
 
 use std::sync::Arc;
 use std::time::Duration;

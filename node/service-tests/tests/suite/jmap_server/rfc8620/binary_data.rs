@@ -46,7 +46,7 @@ async fn s6_1_an_upload_of_any_size_is_described_and_reaches_every_node() {
     let (reader, account_id) = (Client::new(&other_node.services, 1).await, client.user.account_id());
     for size in [0, 5, 1_300_000] {
         let bytes = Vec::from_iter((0..=250).cycle().take(size));
-        let mut upload = client.jmap.begin_upload(&client.user, &account_id, None).unwrap();
+        let mut upload = client.jmap.begin_upload(&client.user, &account_id, None).await.unwrap();
         for chunk in bytes.chunks(100_000) {
             upload.push(chunk).await.unwrap();
         }
@@ -64,16 +64,17 @@ async fn s6_1_an_upload_of_any_size_is_described_and_reaches_every_node() {
 #[tokio::test]
 async fn s6_1_an_upload_beyond_the_limit_is_refused_whether_declared_or_not() {
     let (_node, client) = start().await;
-    let max = core_limit(&client, "maxSizeUpload");
+    let max = core_limit(&client, "maxSizeUpload").await;
+    let account_id = client.user.account_id();
     let begin = |declared: usize| {
         client
             .jmap
-            .begin_upload(&client.user, &client.user.account_id(), Some(declared as u64))
+            .begin_upload(&client.user, &account_id, Some(declared as u64))
     };
-    let mut upload = begin(max).unwrap();
+    let mut upload = begin(max).await.unwrap();
     upload.push(b"a").await.unwrap();
     for problem in [
-        begin(max + 1).err().unwrap(),
+        begin(max + 1).await.err().unwrap(),
         upload.push(&vec![0; max]).await.unwrap_err(),
     ] {
         let problem = problem.to_json();

@@ -108,10 +108,10 @@ async fn s3_6_1_a_request_of_another_shape_is_not_a_request() {
 async fn s3_6_1_a_limit_is_exact_and_is_named() {
     let (_node, client) = start().await;
     let echoes = |count| json!({"using": [CORE], "methodCalls": vec![json!(["Core/echo", {}, "c"]); count]});
-    let calls_max = core_limit(&client, "maxCallsInRequest");
+    let calls_max = core_limit(&client, "maxCallsInRequest").await;
     assert!(request(&client, echoes(calls_max)).await.is_ok());
     let mut body = echoes(0).to_string();
-    body += &" ".repeat(core_limit(&client, "maxSizeRequest") - body.len());
+    body += &" ".repeat(core_limit(&client, "maxSizeRequest").await - body.len());
     assert!(client.jmap.process(&client.user, body.as_bytes()).await.is_ok());
     for (body, limit) in [
         (echoes(calls_max + 1).to_string(), "maxCallsInRequest"),

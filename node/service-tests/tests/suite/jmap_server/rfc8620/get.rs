@@ -23,7 +23,8 @@ async fn s5_1_every_type_answers_each_id_once_with_the_requested_properties() {
     client
         .create("SieveScript", json!({"blobId": client.upload(b"keep;").await}))
         .await;
-    let too_many = Vec::from_iter((0..=core_limit(&client, "maxObjectsInGet")).map(|number| format!("x{number}")));
+    let too_many =
+        Vec::from_iter((0..=core_limit(&client, "maxObjectsInGet").await).map(|number| format!("x{number}")));
     for kind in TYPES {
         let method = format!("{kind}/get");
         let all = client.call(&method, json!({"ids": null})).await;

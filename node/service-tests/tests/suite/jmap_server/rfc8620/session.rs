@@ -8,7 +8,7 @@ use crate::jmap_server::raw::{CORE, core_limit, request, session, sorted};
 #[tokio::test]
 async fn s2_the_session_has_every_property_and_the_suggested_limits() {
     let (_node, client) = start().await;
-    let (session, id) = (session(&client), client.user.account_id());
+    let (session, id) = (session(&client).await, client.user.account_id());
     for (limit, min) in [
         ("maxSizeUpload", 50_000_000),
         ("maxConcurrentUpload", 4),
@@ -18,7 +18,7 @@ async fn s2_the_session_has_every_property_and_the_suggested_limits() {
         ("maxObjectsInGet", 500),
         ("maxObjectsInSet", 500),
     ] {
-        assert!(core_limit(&client, limit) >= min, "{limit}");
+        assert!(core_limit(&client, limit).await >= min, "{limit}");
     }
     assert_eq!(
         session["capabilities"][CORE]["collationAlgorithms"],
@@ -44,10 +44,10 @@ async fn s2_the_session_has_every_property_and_the_suggested_limits() {
 #[tokio::test]
 async fn s2_the_state_is_that_of_responses_and_follows_the_session() {
     let (_node, mut client) = start().await;
-    let state = text(&session(&client)["state"]);
+    let state = text(&session(&client).await["state"]);
     client.create("Mailbox", json!({"name": "a"})).await;
     let response = request(&client, json!({"using": [], "methodCalls": []})).await.unwrap();
     assert_eq!(response["sessionState"], state);
     client.user.address = mail_model::Address::new("renamed@demo.test").unwrap();
-    assert_ne!(session(&client)["state"], state);
+    assert_ne!(session(&client).await["state"], state);
 }

@@ -17,7 +17,7 @@ async fn update_error(client: &Client, kind: &str, id: &str, patch: Value) -> Va
 #[tokio::test]
 async fn s5_3_every_type_checks_the_state_the_ids_and_the_size() {
     let (_node, client) = start().await;
-    let ids = Vec::from_iter((0..core_limit(&client, "maxObjectsInSet")).map(|number| format!("x{number}")));
+    let ids = Vec::from_iter((0..core_limit(&client, "maxObjectsInSet").await).map(|number| format!("x{number}")));
     for kind in [
         "Mailbox",
         "Email",

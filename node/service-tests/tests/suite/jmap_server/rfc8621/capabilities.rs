@@ -15,7 +15,7 @@ async fn s1_3_session_has_the_three_capabilities_with_their_limits() {
         upload,
         event_source,
     };
-    let session = client.jmap.session(&client.user, &urls).unwrap();
+    let session = client.jmap.session(&client.user, &urls).await.unwrap();
     let of_account = &session["accounts"][client.user.account_id()]["accountCapabilities"];
     let names = ["mail", "submission", "vacationresponse"].map(|name| format!("urn:ietf:params:jmap:{name}"));
     for name in &names {

@@ -13,7 +13,7 @@ use crate::jmap_server::raw::{listen, next_states, request, session};
 #[tokio::test]
 async fn s1_4_1_the_capability_comes_with_the_level_and_changes_the_session_state() {
     let ((_node, client), (_old_node, mut old)) = (start().await, crate::jmap_server::client::start().await);
-    let (new_session, id) = (session(&client), client.user.account_id());
+    let (new_session, id) = (session(&client).await, client.user.account_id());
     assert_eq!(new_session["capabilities"][CONTACTS], json!({}));
     assert_eq!(new_session["primaryAccounts"][CONTACTS], id);
     assert_eq!(
@@ -32,8 +32,8 @@ async fn s1_4_1_the_capability_comes_with_the_level_and_changes_the_session_stat
         .unwrap();
     assert_eq!(response["methodResponses"][0][1]["type"], "unknownMethod");
     old.user = client.user.clone();
-    assert!(!session(&old).to_string().contains(CONTACTS));
-    assert_ne!(session(&old)["state"], new_session["state"]);
+    assert!(!session(&old).await.to_string().contains(CONTACTS));
+    assert_ne!(session(&old).await["state"], new_session["state"]);
 }
 
 #[tokio::test]

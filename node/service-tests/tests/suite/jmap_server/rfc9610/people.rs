@@ -42,11 +42,11 @@ async fn the_people_are_a_read_only_account_with_only_contacts() {
     let (node, client) = start_with_people().await;
     let capabilities = json!({CONTACTS: {"maxAddressBooksPerCard": 1, "mayCreateAddressBook": false}});
     assert_eq!(
-        session(&client)["accounts"][PEOPLE],
+        session(&client).await["accounts"][PEOPLE],
         json!({"name": "Staff", "isPersonal": false, "isReadOnly": true, "accountCapabilities": capabilities})
     );
     let without = Client::new(&node.services, 1).await;
-    assert_ne!(session(&without)["state"], session(&client)["state"]);
+    assert_ne!(session(&without).await["state"], session(&client).await["state"]);
     assert_eq!(
         without.error("ContactCard/get", json!({"accountId": PEOPLE})).await,
         "accountNotFound"

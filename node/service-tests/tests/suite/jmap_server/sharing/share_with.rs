@@ -1,0 +1,142 @@
+//! `shareWith`, `myRights` and `isSubscribed`, and the notifications of their changes (RFC 9670 3, 4).
+
+use super::*;
+
+/// The names of the rights that are true.
+fn granted(rights: &Value) -> Vec<&str> {
+    keys(rights).into_iter().filter(|name| rights[*name] == true).collect()
+}
+
+#[tokio::test]
+async fn s4_grant_shows_in_share_with_and_in_the_rights_of_its_reader() {
+    let (_node, office) = start().await;
+    let (owner, reader, id) = (&office.owner, &office.reader, office.person.account_id());
+    let share_with = json!({&id: {"mayReadItems": true, "mayAddItems": true}});
+    let folder = owner
+        .create("Mailbox", json!({"name": "Orders", "shareWith": share_with}))
+        .await;
+    let state = owner.state("Mailbox").await;
+    owner
+        .update("Mailbox", &folder, json!({format!("shareWith/{id}/maySetSeen"): true}))
+        .await;
+    assert_eq!(
+        owner.call("Mailbox/changes", json!({"sinceState": state})).await["updated"],
+        json!([folder])
+    );
+    let expected = ["mayAddItems", "mayReadItems", "maySetSeen"];
+    assert_eq!(
+        granted(&owner.get("Mailbox", &folder).await["shareWith"][&id]),
+        expected
+    );
+    let list = reader.call("Mailbox/get", json!({})).await["list"].clone();
+    assert_eq!(granted(&list[0]["myRights"]), expected);
+    assert!(list[0]["shareWith"].is_null() && list[1].is_null());
+
+    reader
+        .update("Mailbox", &folder, json!({"isSubscribed": false, "sortOrder": 5}))
+        .await;
+    for (client, expected) in [(reader, json!([false, 5])), (owner, json!([true, 0]))] {
+        let mailbox = client.get("Mailbox", &folder).await;
+        assert_eq!(json!([mailbox["isSubscribed"], mailbox["sortOrder"]]), expected);
+    }
+    owner.update("Mailbox", &folder, json!({"shareWith": null})).await;
+    assert_eq!(reader.error("Mailbox/get", json!({})).await, "accountNotFound");
+}
+
+#[tokio::test]
+async fn s4_invalid_share_with_is_refused_and_shares_nothing() {
+    let (_node, office) = start().await;
+    let (owner, id, read) = (&office.owner, office.person.account_id(), json!({"mayReadItems": true}));
+    let folder = new_folder(owner, "Orders").await;
+    for (patch, kind) in [
+        (json!({"shareWith": true}), "invalidProperties"),
+        (json!({"shareWith": {"user2@demo.test": read}}), "invalidProperties"),
+        (json!({"shareWith": {"Affffff": read}}), "invalidProperties"),
+        (json!({"shareWith": {&id: {"mayRead": true}}}), "invalidProperties"),
+        (
+            json!({"shareWith": {&id: {"mayReadItems": "yes"}}}),
+            "invalidProperties",
+        ),
+        (json!({"shareWith": {&id: read}, "name": "Trash"}), "alreadyExists"),
+    ] {
+        let response = owner.call("Mailbox/set", json!({"update": {&folder: patch}})).await;
+        assert_eq!(response["notUpdated"][&folder]["type"], kind, "{patch}");
+    }
+    assert_eq!(owner.get("Mailbox", &folder).await["shareWith"], Value::Null);
+    assert_eq!(office.reader.error("Mailbox/get", json!({})).await, "accountNotFound");
+}
+
+#[tokio::test]
+async fn changed_rights_invalidate_states_and_readers_keep_separate_catalogs() {
+    let (_node, office) = start().await;
+    let (owner, reader, third) = (&office.owner, &office.reader, office.third.in_account_of(&office.owner));
+    let (first, second) = (office.readable_folder("First").await, new_folder(owner, "Second").await);
+    grant(owner, "Mailbox", &second, &office.third, json!({"mayReadItems": true})).await;
+    let emails = [
+        post_to(owner, &first, "one").await,
+        post_to(owner, &second, "two").await,
+    ];
+    for (client, email) in [reader, &third].into_iter().zip(&emails) {
+        assert_eq!(client.call("Email/query", json!({})).await["ids"], json!([email]));
+    }
+    for rights in [json!({"mayReadItems": true}), Value::Null] {
+        let states = [
+            ("Email", reader.state("Email").await),
+            ("Mailbox", reader.state("Mailbox").await),
+        ];
+        grant(owner, "Mailbox", &second, &office.person, rights.clone()).await;
+        for (kind, state) in states {
+            let error = reader
+                .error(&format!("{kind}/changes"), json!({"sinceState": state}))
+                .await;
+            assert_eq!(error, "cannotCalculateChanges");
+        }
+        assert_eq!(reader.get("Email", &emails[1]).await.is_null(), rights.is_null());
+    }
+}
+
+#[tokio::test]
+async fn s3_grantee_is_notified_of_each_change_and_can_destroy_the_notifications() {
+    const TYPE: &str = "ShareNotification";
+    let (_node, office) = start().await;
+    let (owner, person) = (&office.owner, &office.person);
+    let (first_state, mut source) = (person.state(TYPE).await, listen(person, [TYPE, "no", ""], None).await);
+    let folder = office.readable_folder("Orders").await;
+    assert_eq!(
+        next_change(&mut source).await[person.account_id()][TYPE],
+        person.state(TYPE).await
+    );
+    grant(owner, "Mailbox", &folder, person, Value::Null).await;
+    // The person never sees this one.
+    let hidden = new_folder(owner, "Drop box").await;
+    grant(owner, "Mailbox", &hidden, person, json!({"mayAddItems": true})).await;
+
+    let list = person.call("ShareNotification/get", json!({})).await["list"].clone();
+    let (begun, ended) = (&list[0], &list[1]);
+    assert_eq!(
+        json!([
+            begun["objectType"],
+            begun["objectAccountId"],
+            begun["objectId"],
+            begun["name"]
+        ]),
+        json!(["Mailbox", owner.account_id(), folder, "Orders"])
+    );
+    assert_eq!(begun["changedBy"]["email"], "user1@demo.test");
+    assert!(begun["oldRights"].is_null() && ended["newRights"].is_null() && list[2].is_null());
+    assert_eq!(granted(&begun["newRights"]), ["mayReadItems"]);
+
+    let arguments = json!({"destroy": [begun["id"], "N99"], "update": {text(&ended["id"]): {"name": "x"}}});
+    let response = person.call("ShareNotification/set", arguments).await;
+    assert_eq!(response["notDestroyed"]["N99"]["type"], "notFound");
+    assert_eq!(response["notUpdated"][text(&ended["id"])]["type"], "forbidden");
+    for (since, expected) in [
+        (json!(first_state), json!([[ended["id"]], []])),
+        (response["oldState"].clone(), json!([[], [begun["id"]]])),
+    ] {
+        let changes = person
+            .call("ShareNotification/changes", json!({"sinceState": since}))
+            .await;
+        assert_eq!(json!([changes["created"], changes["destroyed"]]), expected);
+    }
+}

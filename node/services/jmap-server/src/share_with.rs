@@ -1,0 +1,182 @@
+//! The properties `shareWith` and `myRights` (RFC 9670 4), and the ids of principals.
+//!
+//! Invariant: a change of `shareWith` touches only the rights that it names. So it keeps the letters that an IMAP client has set
+//! and that JMAP cannot show.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jmap_wire::{Object, SetError, changed_properties, patch_paths};
+use mail_model::{Grantee, Rights};
+use mailbox::{Grant, GrantError};
+use mailstore::command::{GrantChange, GrantUpdate};
+use mailstore::front::Freshness;
+use mailstore::record::Collection;
+use mailstore::{Rejection, StoreError};
+use serde_json::{Value, json};
+
+use crate::call::Call;
+use crate::error::{Refused, Result, set_error};
+use crate::{account_id, parse_account_id};
+
+pub(crate) const SHARE_WITH: &str = "shareWith";
+const EVERYONE: &str = "everyone";
+
+/// The grants of the collections that the user may administer.
+pub(crate) type AllGrants = BTreeMap<Collection, Vec<Grant>>;
+
+pub(crate) fn principal_id(grantee: Grantee) -> String {
+    match grantee {
+        Grantee::Account(account) => account_id(account),
+        Grantee::Team(uuid) => format!("T{:032x}", u128::from_be_bytes(uuid)),
+        Grantee::Everyone => EVERYONE.to_owned(),
+    }
+}
+
+/// The inverse of [`principal_id`].
+pub(crate) fn parse_principal_id(id: &str) -> Option<Grantee> {
+    let grantee = match id.strip_prefix('T') {
+        Some(digits) => Grantee::Team(u128::from_str_radix(digits, 16).ok()?.to_be_bytes()),
+        None if id == EVERYONE => Grantee::Everyone,
+        None => Grantee::Account(parse_account_id(id)?),
+    };
+    (principal_id(grantee) == id).then_some(grantee)
+}
+
+/// The Boolean properties of a rights object, each with the rights that it stands for. One without rights is always false.
+pub(crate) struct RightNames(&'static [(&'static str, Rights)]);
+
+/// RFC 8621 2, with `mayShare` of the draft for sharing mail.
+pub(crate) const MAILBOX_RIGHTS: RightNames = RightNames(&[
+    ("mayReadItems", Rights::PRESET_READ),
+    ("mayAddItems", Rights::INSERT),
+    ("mayRemoveItems", Rights::REMOVE),
+    ("maySetSeen", Rights::SEEN),
+    ("maySetKeywords", Rights::WRITE),
+    ("mayCreateChild", Rights::CREATE),
+    ("mayRename", Rights::DELETE_MAILBOX),
+    ("mayDelete", Rights::DELETE_MAILBOX),
+    ("maySubmit", Rights::NONE),
+    ("mayShare", Rights::ADMINISTER),
+]);
+
+/// RFC 9610 2.
+pub(crate) const BOOK_RIGHTS: RightNames = RightNames(&[
+    ("mayRead", Rights::PRESET_READ),
+    ("mayWrite", Rights::INSERT.union(Rights::WRITE).union(Rights::REMOVE)),
+    ("mayShare", Rights::ADMINISTER),
+    ("mayDelete", Rights::DELETE_MAILBOX),
+]);
+
+fn invalid(cause: String) -> SetError {
+    SetError::invalid([SHARE_WITH], cause)
+}
+
+impl RightNames {
+    pub(crate) fn object(&self, rights: Rights) -> Value {
+        let property = |(name, needed): &(&str, Rights)| {
+            let is_set = !needed.is_empty() && rights.contains(*needed);
+            ((*name).to_owned(), Value::Bool(is_set))
+        };
+        Value::Object(self.0.iter().map(property).collect())
+    }
+
+    pub(crate) fn share_with(&self, grants: &[Grant]) -> Value {
+        let entry = |grant: &Grant| (principal_id(grant.grantee), self.object(grant.rights));
+        match grants.is_empty() {
+            true => Value::Null,
+            false => Value::Object(grants.iter().map(entry).collect()),
+        }
+    }
+
+    /// The rights of a grantee who had `old`, once their object is `new`.
+    fn changed(&self, old: Rights, new: &Value) -> Result<Rights, SetError> {
+        let new = new.as_object();
+        let new = new.ok_or_else(|| invalid("each value has to be an object of rights".to_owned()))?;
+        let is_known = |name: &str| self.0.iter().any(|(known, _)| *known == name);
+        if let Some((name, _)) = new.iter().find(|(name, value)| !is_known(name) || !value.is_boolean()) {
+            return Err(invalid(format!("{name:.40} is not a right, or is not true or false")));
+        }
+        let (mut added, mut removed) = (Rights::NONE, Rights::NONE);
+        for (name, needed) in self.0 {
+            match (
+                old.contains(*needed),
+                new.get(*name).is_some_and(|value| *value == true),
+            ) {
+                (false, true) => added |= *needed,
+                (true, false) => removed |= *needed,
+                _ => {}
+            }
+        }
+        Ok((old - removed) | added)
+    }
+
+    /// What turns the grants `old` into those of the value `new`; `None` if they are the same.
+    pub(crate) fn update(&self, old: &[Grant], new: &Value) -> Result<Option<GrantUpdate>, SetError> {
+        if !new.is_null() && !new.is_object() {
+            return Err(invalid("expected an object or null".to_owned()));
+        }
+        let old = BTreeMap::from_iter(old.iter().map(|grant| (grant.grantee, grant.rights)));
+        let mut wanted = BTreeMap::from_iter(old.keys().map(|grantee| (*grantee, Rights::NONE)));
+        for (id, object) in new.as_object().into_iter().flatten().filter(|(_, it)| !it.is_null()) {
+            let grantee = parse_principal_id(id).ok_or_else(|| invalid(format!("{id:.40} is not a principal")))?;
+            wanted.insert(
+                grantee,
+                self.changed(old.get(&grantee).copied().unwrap_or_default(), object)?,
+            );
+        }
+        wanted.retain(|grantee, rights| old.get(grantee).copied().unwrap_or_default() != *rights);
+        let changes = wanted
+            .into_iter()
+            .map(|(id, rights)| (id, GrantChange::Replace(rights)));
+        let update = GrantUpdate {
+            changes: changes.collect(),
+            removes_others: false,
+        };
+        Ok((!update.changes.is_empty()).then_some(update))
+    }
+}
+
+/// Like [`changed_properties`], but a path may also lead into a `shareWith` that is null. Clients share that way.
+pub(crate) fn changed_by_patch(mut current: Object, patch: Object) -> Result<Object, SetError> {
+    if let Some(value) = current.get_mut(SHARE_WITH).filter(|value| value.is_null()) {
+        *value = json!({});
+    }
+    changed_properties(&current, patch_paths(patch)?)
+}
+
+pub(crate) fn grants_of(all: &AllGrants, collection: impl Into<Collection>) -> &[Grant] {
+    all.get(&collection.into()).map_or(&[], Vec::as_slice)
+}
+
+/// All grantees in `all`.
+pub(crate) fn grantees(all: &AllGrants) -> BTreeSet<Grantee> {
+    all.values().flatten().map(|grant| grant.grantee).collect()
+}
+
+impl Call<'_> {
+    pub(crate) async fn all_grants(&self) -> Result<AllGrants> {
+        Ok(self.jmap.access.all_grants(&self.account, Freshness::Seen).await?)
+    }
+
+    pub(crate) async fn change_grants(&mut self, collection: Collection, update: GrantUpdate) -> Result<(), Refused> {
+        let (access, account) = (self.jmap.access.clone(), self.account.clone());
+        // It writes to two groups, and must not stop between them if the client hangs up.
+        let task = tokio::spawn(async move { access.change_grants(&account, collection, update).await });
+        let failed = |error| StoreError::Inconsistent(format!("failed to change grants: {error}"));
+        let error = match task.await.map_err(failed)? {
+            Ok(_) => {
+                self.has_changed = true;
+                return Ok(());
+            }
+            Err(GrantError::Grantee(cause)) => invalid(cause),
+            Err(error @ GrantError::NeedsUpgrade) => SetError::new("forbidden", error.to_string()),
+            Err(GrantError::Store(error)) => match error.rejection() {
+                Some(Rejection::NoSuchMailbox) => SetError::not_found(),
+                Some(rejection @ Rejection::TooManyGrants) => invalid(rejection.to_string()),
+                Some(rejection) => set_error(rejection),
+                None => return Err(error.into()),
+            },
+        };
+        Err(error.into())
+    }
+}

@@ -1,0 +1,75 @@
+//! What the user of a handle sees of an account besides its data: their rights, and their own choices for its collections.
+//!
+//! Invariant: the log covers neither, so the state strings of a shared account end with a digest of what they depend on. A state
+//! from before a change of those gives `cannotCalculateChanges`.
+
+use std::collections::BTreeSet;
+
+use mail_model::Rights;
+use mailstore::Account;
+use mailstore::front::Freshness;
+use mailstore::query::AccountRights;
+use mailstore::record::{DataKind, ReaderSettings};
+
+use crate::error::Result;
+use crate::state::StateFormat;
+
+pub(crate) struct View {
+    pub(crate) rights: AccountRights,
+    /// `None` for the owner, whose choices are part of the data.
+    pub(crate) settings: Option<ReaderSettings>,
+}
+
+impl View {
+    /// Reads nothing for the owner. `freshness` is that of the reader's own group.
+    pub(crate) async fn read(account: &Account, freshness: Freshness) -> Result<Self> {
+        let mut view = Self::without_settings(account).await?;
+        if account.is_shared() {
+            view.settings = Some(Box::pin(account.reader_settings(freshness)).await?);
+        }
+        Ok(view)
+    }
+
+    async fn without_settings(account: &Account) -> Result<Self> {
+        let rights = match account.is_shared() {
+            true => Box::pin(account.rights(Freshness::Seen)).await?,
+            false => AccountRights::OWNER,
+        };
+        Ok(Self { rights, settings: None })
+    }
+
+    /// The form of the states of one kind of data. Read it before the data, so that a state is never newer than they are.
+    pub(crate) async fn read_format(account: &Account, kind: DataKind) -> Result<StateFormat> {
+        let view = match kind {
+            DataKind::Mailbox | DataKind::MailboxProperties | DataKind::Book => {
+                Self::read(account, Freshness::Latest).await?
+            }
+            _ => Self::without_settings(account).await?,
+        };
+        Ok(view.format(kind))
+    }
+
+    pub(crate) fn reads_all(&self) -> bool {
+        self.rights.whole.contains(Rights::PRESET_READ)
+    }
+
+    pub(crate) fn format(&self, kind: DataKind) -> StateFormat {
+        let (rights, settings) = (&self.rights, self.settings.as_ref());
+        match kind {
+            DataKind::Email | DataKind::Thread | DataKind::Delivery => {
+                StateFormat::of_mail(rights.readable_mailboxes().as_ref())
+            }
+            DataKind::Mailbox | DataKind::MailboxProperties => {
+                StateFormat::of_mail(settings.map(|settings| (rights.whole, &rights.mailboxes, settings)))
+            }
+            DataKind::Book => {
+                StateFormat::of_contacts(settings.map(|settings| (rights.whole, &rights.books, settings)))
+            }
+            DataKind::Card => {
+                let readable = rights.books.iter().filter(|(_, it)| it.contains(Rights::PRESET_READ));
+                StateFormat::of_contacts((!self.reads_all()).then(|| BTreeSet::from_iter(readable.map(|(id, _)| id))))
+            }
+            DataKind::Identity | DataKind::Submission => StateFormat::default(),
+        }
+    }
+}
