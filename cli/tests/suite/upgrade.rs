@@ -5,7 +5,7 @@ use std::process::Output;
 use std::sync::{Arc, Mutex};
 
 use admin_api::{
-    Call, CompareGroup, CopiesRow, Done, Failure, FailureKind, GetNode, GetUpgrade, GroupLevelRow, LevelRow, MemberRow,
+    Call, CompareGroup, CopiesRow, Done, FailureKind, GetNode, GetUpgrade, GroupLevelRow, LevelRow, MemberRow,
     NextLevelRow, NodeReport, NodeVersionRow, RaiseLevel, ReplicaRow, RestartNode, UpgradeReport,
 };
 use serde::Serialize;
@@ -71,7 +71,7 @@ impl MockCluster {
             RestartNode::PATH => match self.refusal {
                 Some(error) => {
                     let (kind, error) = (FailureKind::Refused, format!("{name} {error}"));
-                    (409, serde_json::to_string(&Failure { kind, error }).unwrap())
+                    (409, serde_json::json!({"kind": kind, "error": error}).to_string())
                 }
                 None => {
                     self.pids[number] += 100;

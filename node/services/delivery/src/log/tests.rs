@@ -230,6 +230,7 @@ fn full_queue_drops_records_without_blocking() {
     let inner = Arc::new(Inner {
         dir: PathBuf::new(),
         commands,
+        traffic: TrafficCounter::default(),
     });
     let log = DeliveryLog { inner };
     for number in 0..RECORDS_QUEUED_MAX as u64 {
