@@ -2,6 +2,8 @@
 
 pub(crate) mod access;
 pub(crate) mod rows;
+#[cfg(test)]
+mod tests;
 
 use admin_api::{
     AccessChanged, AccountCreated, AccountDetails, AccountSettings, AddSharedAccount, ConvertAccount, GranteeName,
