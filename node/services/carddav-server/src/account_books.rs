@@ -3,6 +3,8 @@
 //! A book of another account is a member of the user's own home, because many clients look nowhere else. Its URL has the ids of
 //! its owner and of itself, so it survives renaming.
 
+use std::sync::Arc;
+
 use mail_model::{AccountId, Address, BookId};
 use mailbox::SharedAccount;
 use mailstore::front::Freshness;
@@ -39,11 +41,25 @@ impl AccountBooks {
     }
 
     /// The request has read the user's own account before, so the settings need not come from its leader.
-    pub(crate) async fn read_shared(SharedAccount { account, standing }: SharedAccount) -> Result<Self, StoreError> {
+    pub(crate) async fn read_shared(shared: SharedAccount) -> Result<Self, StoreError> {
+        let settings = shared.account.reader_settings(Freshness::Seen).await?;
+        Self::read_with(shared, settings).await
+    }
+
+    /// Like [`Self::read_shared`], but does not ask the owner's group if none of its books can be in the user's home.
+    pub(crate) async fn read_if_subscribed(shared: SharedAccount) -> Result<Option<Arc<Self>>, StoreError> {
+        let settings = shared.account.reader_settings(Freshness::Seen).await?;
+        if !settings.may_subscribe_to_books() {
+            return Ok(None);
+        }
+        Ok(Some(Arc::new(Self::read_with(shared, settings).await?)))
+    }
+
+    async fn read_with(shared: SharedAccount, settings: ReaderSettings) -> Result<Self, StoreError> {
         Ok(Self {
-            contacts: account.contacts(Freshness::Latest).await?,
-            shared: Some((standing.address, account.reader_settings(Freshness::Seen).await?)),
-            account,
+            contacts: shared.account.contacts(Freshness::Latest).await?,
+            account: shared.account,
+            shared: Some((shared.standing.address, settings)),
         })
     }
 

@@ -86,13 +86,14 @@ impl Scope {
         Ok(Some(books))
     }
 
-    /// The books of all other accounts that the user can see. Fails if one cannot be read, since clients delete their copy of a
+    /// The books of the other accounts that may add to the home. Fails if one cannot be read, since clients delete their copy of a
     /// book that is not listed.
     pub(crate) async fn books_of_others(&self) -> Result<Vec<Arc<AccountBooks>>> {
         let owners = self.access.owners(&self.own.account).await.map_err(of_store)?;
-        let reads = stream::iter(owners).map(AccountBooks::read_shared);
-        let all = reads.buffered(CARDDAV_OWNER_READ_CONCURRENCY).map_ok(Arc::new).boxed();
-        all.try_collect().await.map_err(of_store)
+        let reads = stream::iter(owners).map(AccountBooks::read_if_subscribed);
+        let reads = reads.buffered(CARDDAV_OWNER_READ_CONCURRENCY).boxed();
+        let all: Vec<_> = reads.try_collect().await.map_err(of_store)?;
+        Ok(all.into_iter().flatten().collect())
     }
 
     pub(crate) fn href(&self, target: &Target) -> String {

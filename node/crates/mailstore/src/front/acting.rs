@@ -27,6 +27,11 @@ use crate::rejection::Rejection;
 pub trait ActorSource: Send + Sync {
     /// Who the person is now.
     fn actor(&self) -> BoxFuture<'_, Result<Actor, StoreError>>;
+
+    /// False for a shared account.
+    fn is_owner_a_person(&self) -> bool {
+        true
+    }
 }
 
 /// An actor whose shares never change.
@@ -227,7 +232,10 @@ impl Account {
         };
         let (account, owner) = (own.id(), self.id());
         let mut settings = own.query(freshness, GetReaderSettings { account, owner }).await?;
-        settings.is_public = (source.actor().await?.grantees.iter()).all(|grantee| *grantee == Grantee::Everyone);
+        let is_public = (source.actor().await?.grantees.iter()).all(|grantee| *grantee == Grantee::Everyone);
+        // There may be thousands of public mailboxes. And no person can put a book on everybody's phones.
+        settings.has_opt_in_mailboxes = is_public;
+        settings.has_opt_in_books = is_public && source.is_owner_a_person();
         Ok(settings)
     }
 

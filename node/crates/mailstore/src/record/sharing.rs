@@ -83,19 +83,32 @@ pub struct ReaderSettings {
     /// No value is the default one.
     #[n(1)]
     pub choices: BTreeMap<Collection, ReaderChoices>,
-    /// Whether the reader sees only what the owner shares with everyone. It is not stored.
+    /// Whether a mailbox without a choice is unsubscribed. It is not stored, like the next.
     #[cbor(skip)]
-    pub(crate) is_public: bool,
+    pub(crate) has_opt_in_mailboxes: bool,
+    /// The same for a book.
+    #[cbor(skip)]
+    pub(crate) has_opt_in_books: bool,
 }
 
 impl ReaderSettings {
-    /// Whether the reader subscribes to a collection. Without a choice they do, since many clients would hide it otherwise. Public
-    /// mailboxes are the exception: there may be thousands.
+    /// Whether the reader subscribes to a collection. Without a choice they do, since many clients would hide it otherwise, except
+    /// for what is only shared with everyone.
     #[must_use]
     pub fn is_subscribed(&self, collection: impl Into<Collection>) -> bool {
         let collection = collection.into();
         let chosen = self.choices.get(&collection).and_then(|choices| choices.is_subscribed);
-        chosen.unwrap_or(!self.is_public || matches!(collection, Collection::Book(_)))
+        chosen.unwrap_or(match collection {
+            Collection::Mailbox(_) => !self.has_opt_in_mailboxes,
+            Collection::Book(_) => !self.has_opt_in_books,
+        })
+    }
+
+    /// False if the reader subscribes to none of the owner's books, whichever there are.
+    #[must_use]
+    pub fn may_subscribe_to_books(&self) -> bool {
+        let is_subscribed_book = |id: &Collection| matches!(id, Collection::Book(_)) && self.is_subscribed(*id);
+        !self.has_opt_in_books || self.choices.keys().any(is_subscribed_book)
     }
 
     /// Where the reader's clients list a collection.

@@ -364,6 +364,46 @@ async fn grants_count_only_with_their_share_and_never_come_back() {
 }
 
 #[tokio::test]
+async fn book_that_a_person_shares_with_everyone_waits_for_a_subscription() {
+    let node = node_at_latest_level(2).await;
+    let sharing = Sharing::new(&node.services).await;
+    let Sharing { reader, shared, .. } = &sharing;
+    let account = sharing.owner.account();
+    let update = GrantUpdate::of(Grantee::Everyone, GrantChange::Add(Rights::PRESET_READ));
+    sharing
+        .access
+        .change_grants(&account, BookId::default().into(), update)
+        .await
+        .unwrap();
+    assert_eq!(reader.propfind(HOME, "1", "<displayname/>").await.hrefs(), [HOME, BOOK]);
+    reader.send("MKCOL", shared, &[], "").await.assert(201, "");
+    assert_eq!(
+        reader.propfind(HOME, "1", "<displayname/>").await.hrefs(),
+        [HOME, BOOK, shared.as_str()]
+    );
+}
+
+#[tokio::test]
+async fn what_a_delegate_shares_ends_with_the_delegation() {
+    let node = node_at_latest_level(2).await;
+    let (sharing, directory) = (Sharing::new(&node.services).await, &node.services.directory);
+    let (owner, end_ms) = (sharing.owner.user.account, Some(u64::MAX / 2));
+    let mut delegation = set_share(owner, sharing.grantee(), Rights::ALL, SendRight::None);
+    delegation.share.expires_ms = end_ms;
+    directory.change(delegation).await.unwrap();
+    let own = sharing.reader.account();
+    let handle = sharing.access.open(&own, owner).await.unwrap().unwrap().account;
+    let update = GrantUpdate::of(Grantee::Everyone, GrantChange::Add(Rights::PRESET_READ));
+    sharing
+        .access
+        .change_grants(&handle, BookId::default().into(), update)
+        .await
+        .unwrap();
+    let share = directory.share(owner, Grantee::Everyone, Read::Fresh).await.unwrap();
+    assert_eq!(share.unwrap().expires_ms, end_ms);
+}
+
+#[tokio::test]
 async fn sharing_needs_the_upgrade() {
     let (node, _) = start().await;
     let sharing = Sharing::new(&node.services).await;

@@ -3,7 +3,7 @@
 //! A grant is in the owner's group, and counts only while its grantee has a share in the directory, by which readers find the
 //! owner. The two are written one after the other:
 //!
-//! | after a crash | effect | repair |
+//! | after a crash, or after the deletion of a collection | effect | repair |
 //! |---|---|---|
 //! | a share without rights, and no grant | the reader sees an empty account | the next removal of a grant of that grantee |
 //! | grants without a share | none | they are deleted before that grantee gets a share for a new grant |
@@ -147,20 +147,14 @@ impl Access {
             return Err(StoreError::from(Rejection::TooManyGrants).into());
         }
         let owner = self.own(account.id(), account.group());
+        let new_share = self.new_share(person, owner.id()).await?;
         let changed = async {
             for grantee in &gaining {
-                if !self.has_share(owner.id(), *grantee).await? {
-                    // Grants that have ended with an earlier share must not count again.
-                    owner.remove_grants_of(*grantee).await?;
-                    self.add_share(owner.id(), *grantee, person).await?;
-                }
+                self.ensure_share(&owner, *grantee, new_share).await?;
             }
             let changed = self.store_grants(account, collection, update).await?;
-            // A concurrent removal of the grantee's last other grant may have taken the share.
             for grantee in &gaining {
-                if !self.has_share(owner.id(), *grantee).await? {
-                    self.add_share(owner.id(), *grantee, person).await?;
-                }
+                self.repair_share(owner.id(), *grantee, new_share).await?;
             }
             Ok::<_, GrantError>(changed)
         };
@@ -171,7 +165,7 @@ impl Access {
             }
             Err(_) => gaining,
         };
-        if let Err(error) = self.remove_unused_shares(&owner, unused, person).await {
+        if let Err(error) = self.remove_unused_shares(&owner, unused, new_share).await {
             tracing::debug!(account = %owner.id(), %error, "failed to remove a share that has no grants left");
         }
         if let Ok(changed) = &changed {
@@ -201,27 +195,46 @@ impl Access {
         account.store_grants(collection, update).await
     }
 
-    async fn has_share(&self, owner: AccountId, grantee: Grantee) -> Result<bool, Unavailable> {
-        let share = self.directory.share(owner, grantee, Read::Fresh).await?;
-        Ok(share.is_some_and(|share| !share.is_expired(now_ms())))
+    /// Makes sure that the grants of `grantee` count from now on.
+    async fn ensure_share(&self, owner: &Account, grantee: Grantee, new_share: Share) -> Result<(), GrantError> {
+        let share = self.directory.share(owner.id(), grantee, Read::Fresh).await?;
+        if share.is_none_or(|share| share.is_expired(now_ms())) {
+            // Grants that have ended with an earlier share must not count again.
+            owner.remove_grants_of(grantee).await?;
+            self.add_share(owner.id(), grantee, new_share).await?;
+        }
+        Ok(())
     }
 
-    async fn add_share(
-        &self,
-        owner: AccountId,
-        grantee: Grantee,
-        set_by: Option<AccountId>,
-    ) -> Result<(), ChangeError> {
+    /// Writes a share again that the removal of its last grant has taken while another was added. An expired one stays.
+    async fn repair_share(&self, owner: AccountId, grantee: Grantee, new_share: Share) -> Result<(), GrantError> {
+        if self.directory.share(owner, grantee, Read::Fresh).await?.is_none() {
+            self.add_share(owner, grantee, new_share).await?;
+        }
+        Ok(())
+    }
+
+    async fn add_share(&self, owner: AccountId, grantee: Grantee, share: Share) -> Result<(), ChangeError> {
         let command = SetShare {
             owner,
             grantee,
-            share: Share {
-                set_by,
-                ..Share::default()
-            },
+            share,
             keeps_existing: true,
         };
         self.directory.change(command).await.map(drop)
+    }
+
+    /// The share for a grantee who has none. What a delegate gives ends when the delegate's own access does.
+    async fn new_share(&self, person: Option<AccountId>, owner: AccountId) -> Result<Share, Unavailable> {
+        let standing = match person.filter(|person| *person != owner) {
+            Some(delegate) => self.directory.standing(delegate, owner, now_ms(), Read::Local).await?,
+            None => None,
+        };
+        Ok(Share {
+            set_by: person,
+            expires_ms: standing.and_then(|standing| standing.changes_ms),
+            ..Share::default()
+        })
     }
 
     /// Removes the shares of those `grantees` that give no rights and have no grant left.
@@ -229,7 +242,7 @@ impl Access {
         &self,
         owner: &Account,
         grantees: BTreeSet<Grantee>,
-        person: Option<AccountId>,
+        new_share: Share,
     ) -> Result<(), GrantError> {
         if grantees.is_empty() {
             return Ok(());
@@ -243,9 +256,8 @@ impl Access {
             };
             self.directory.change(command).await?;
         }
-        // A concurrent grant may have found the share still there.
         for grantee in &unused & &grantees_in(owner).await? {
-            self.add_share(owner.id(), grantee, person).await?;
+            self.repair_share(owner.id(), grantee, new_share).await?;
         }
         Ok(())
     }

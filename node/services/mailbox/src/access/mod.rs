@@ -39,6 +39,7 @@ struct DirectoryActor {
     directory: Directory,
     person: AccountId,
     owner: AccountId,
+    is_owner_a_person: bool,
 }
 
 impl ActorSource for DirectoryActor {
@@ -55,6 +56,10 @@ impl ActorSource for DirectoryActor {
                 send: standing.send,
             })
         })
+    }
+
+    fn is_owner_a_person(&self) -> bool {
+        self.is_owner_a_person
     }
 }
 
@@ -109,13 +114,14 @@ impl Access {
         })
     }
 
-    /// Opens an account that a login or an earlier query has found. The handle takes only its id and group from `standing`.
+    /// Opens an account that a login or an earlier query has found. The handle takes no rights from `standing`.
     #[must_use]
     pub fn open_standing(&self, person: &Account, standing: Standing) -> SharedAccount {
         let source = DirectoryActor {
             directory: self.directory.clone(),
             person: person.own_account().id(),
             owner: standing.owner,
+            is_owner_a_person: standing.kind.is_person(),
         };
         let account = self.store.account(standing.owner, standing.group);
         SharedAccount {
