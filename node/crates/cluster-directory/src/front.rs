@@ -8,6 +8,7 @@
 
 mod account_moves;
 mod account_recovery;
+mod audit;
 mod backup;
 mod capacity;
 mod codec;

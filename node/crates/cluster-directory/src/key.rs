@@ -206,6 +206,20 @@ pub(super) const ACCOUNT_MOVES: &[u8] = &[0x78];
 /// The number of the last such move. From level 20 on.
 pub(super) const LAST_MOVE: &[u8] = &[0x79];
 
+/// Both ends of the audit log. This and the next four tables exist from level 25 on.
+/// Value: `AuditHead`.
+pub(super) const AUDIT_HEAD: &[u8] = &[0xCE];
+/// Key: number (8 bytes). Value: `AuditEntry`.
+pub(super) const AUDIT_ENTRIES: &[u8] = &[0xCF];
+/// Key: the id of a record (16 bytes). Value: `AuditLink`.
+const AUDIT_LINKS: &[u8] = &[0xD0];
+/// The audit records about each account.
+/// Key: account, number (8 bytes).
+const AUDIT_BY_ACCOUNT: &[u8] = &[0xD1];
+/// The tokens of the HTTP API, which an account may own.
+/// Key: the SHA-256 of the secret. Value: `ApiToken`.
+pub(super) const API_TOKENS: &[u8] = &[0xD2];
+
 /// The announcements on the service page. From level 6 on.
 pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
 
@@ -280,6 +294,27 @@ pub(super) fn deleted_replicas(first: u64) -> Vec<u8> {
 
 pub(super) fn event(number: u64) -> Vec<u8> {
     [EVENTS, &number.to_be_bytes()].concat()
+}
+
+pub(super) fn audit_entry(number: u64) -> Vec<u8> {
+    [AUDIT_ENTRIES, &number.to_be_bytes()].concat()
+}
+
+pub(super) fn audit_link(id: &[u8; 16]) -> Vec<u8> {
+    [AUDIT_LINKS, id].concat()
+}
+
+/// The key prefix of the rows of [`AUDIT_BY_ACCOUNT`] of one account.
+pub(super) fn audit_of(account: AccountId) -> Vec<u8> {
+    [AUDIT_BY_ACCOUNT, &account.0.to_be_bytes()].concat()
+}
+
+pub(super) fn audit_of_account(account: AccountId, number: u64) -> Vec<u8> {
+    [audit_of(account).as_slice(), &number.to_be_bytes()].concat()
+}
+
+pub(super) fn api_token(hash: &[u8; 32]) -> Vec<u8> {
+    [API_TOKENS, hash].concat()
 }
 
 pub(super) fn domain(name: &Domain) -> Vec<u8> {

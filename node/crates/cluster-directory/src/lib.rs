@@ -57,6 +57,7 @@ pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveSh
 pub use command::{AddSharedAccount, ConvertAccount, RemoveShare, SetShare};
 pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates};
+pub use command::{AppendAudit, AuditItem, ChangeApiToken, SetAuditRetention};
 pub use command::{
     BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
 };
@@ -87,6 +88,7 @@ pub use query::{
     AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
+pub use query::{AuditCheck, AuditRecords, AuditSummary};
 pub use query::{Forward, Forwarder, Route};
 pub use query::{Holding, Identifier, Owner};
 pub use query::{ListRules, ListSelector};
@@ -102,7 +104,11 @@ pub use record::{AccountMove, MoveStage};
 pub use record::{AccountRecovery, RecoveryLink};
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use record::{Allowance, OutboundSettings};
+pub use record::{ApiToken, ApiTokenHash};
 pub use record::{Application, LoginRules, Members, Person, Team};
+pub use record::{
+    AuditArguments, AuditBody, AuditEntry, AuditHash, AuditHead, AuditId, AuditKind, AuditOutcome, AuditRecord,
+};
 pub use record::{
     Backup, BackupBase, BackupDestination, BackupError, BackupGap, BackupSchedule, GroupBackup, ReportEntries,
     RunningBase,

@@ -132,6 +132,26 @@ pub const SEND_AS_HOSTS_MAX: usize = 200;
 /// Bytes of a time zone's name, a network or an IP address.
 pub const POLICY_TEXT_BYTES_MAX: usize = 64;
 
+/// Days for which the audit log retains an entry, until `holdfast audit retention` says otherwise.
+pub const AUDIT_DAYS_DEFAULT: u32 = 400;
+/// Bytes of the audit log, until that command says otherwise. Each replica and each backup of the directory has them.
+pub const AUDIT_BYTES_DEFAULT: u64 = 256 << 20;
+/// The lowest bound that the command accepts.
+pub const AUDIT_BYTES_MIN: u64 = 64 << 10;
+/// Audit records and outcomes in one command.
+pub const AUDIT_BATCH_MAX: usize = 64;
+/// Entries of the audit log that one command deletes.
+pub const AUDIT_DELETIONS_PER_COMMAND: usize = 256;
+/// Entries of the audit log that one query reads or verifies.
+pub const AUDIT_PAGE_ENTRIES_MAX: usize = 250;
+/// Bytes after which a page of the audit log ends.
+pub const AUDIT_PAGE_BYTES_MAX: usize = 256 << 10;
+
+/// Tokens of the HTTP API.
+pub const API_TOKENS_MAX: usize = 200;
+/// Bytes of one token, with its domains and networks.
+pub const API_TOKEN_BYTES_MAX: usize = 4 << 10;
+
 /// Hours for which traffic and space are retained.
 pub const STATISTICS_HOURS: u64 = 32 * 24;
 /// Milliseconds for which a node's report of its queues counts.
@@ -359,6 +379,8 @@ mail_model::limits_table!("mailstore: directory":
     ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX, BACKUP_DESTINATION_BYTES_MAX as "BACKUP_PLACE_BYTES_MAX", BACKUP_DAYS_MAX,
     BACKUP_LOG_INTERVAL_S_MAX as "BACKUP_LOG_EVERY_S_MAX", BACKUP_ERROR_BYTES_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX,
     LIST_HITS_BATCH_MAX as "LIST_HITS_AT_ONCE_MAX", PERSON_TEXT_BYTES_MAX, LOGINS_BATCH_MAX,
+    AUDIT_DAYS_DEFAULT, AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN, AUDIT_BATCH_MAX, AUDIT_DELETIONS_PER_COMMAND,
+    AUDIT_PAGE_ENTRIES_MAX, AUDIT_PAGE_BYTES_MAX, API_TOKENS_MAX, API_TOKEN_BYTES_MAX,
     STATISTICS_HOURS, QUEUE_LENGTH_TTL_MS, RECOVERY_ADDRESS_BYTES_MAX, RECOVERY_LINK_TTL_MS, RECOVERY_LINKS_MAX,
     SUSPICION_REASON_BYTES_MAX, TRUST_PERIOD_MS, UNCHECKED_RECIPIENTS_MAX, UNCHECKED_WINDOW_MS,
     MOVE_ERROR_CHARS_MAX, MAIL_GROUPS_MAX, LARGE_BOOTSTRAP_SHELVES_MAX, LARGE_BOOTSTRAP_REPLICAS_MAX,

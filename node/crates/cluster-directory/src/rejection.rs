@@ -447,6 +447,18 @@ pub enum Rejection {
     #[n(520)]
     #[error(transparent)]
     Share(#[n(0)] ShareRejection),
+    /// Another token has the name.
+    #[n(570)]
+    #[error("a token of this name exists already")]
+    TokenExists,
+    /// No token has the name or the hash.
+    #[n(571)]
+    #[error("there is no such token")]
+    NoSuchToken,
+    /// The audit log would retain next to nothing.
+    #[n(572)]
+    #[error("the audit log must retain at least one day, and {} KiB", crate::limits::AUDIT_BYTES_MIN >> 10)]
+    AuditRetentionTooShort,
     /// The person has another UUID.
     #[n(134)]
     #[error("the UUID of a person cannot be changed")]

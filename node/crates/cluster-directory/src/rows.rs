@@ -121,6 +121,34 @@ pub(super) fn events_after(rows: &dyn Rows, after: u64) -> Result<Vec<Event>, Sh
     Ok(events.into_iter().map(|(_, event)| event).collect())
 }
 
+pub(super) fn audit_head(rows: &dyn Rows) -> Result<record::AuditHead, ShelfError> {
+    Ok(read(rows, key::AUDIT_HEAD)?.unwrap_or_default())
+}
+
+pub(super) fn audit_entry(rows: &dyn Rows, number: u64) -> Result<Option<record::AuditEntry>, ShelfError> {
+    read(rows, &key::audit_entry(number))
+}
+
+pub(super) fn audit_link(rows: &dyn Rows, id: record::AuditId) -> Result<Option<record::AuditLink>, ShelfError> {
+    read(rows, &key::audit_link(&id))
+}
+
+/// The outcome that was appended for the record with this id.
+pub(super) fn audit_outcome(rows: &dyn Rows, id: record::AuditId) -> Result<Option<record::AuditOutcome>, ShelfError> {
+    let Some(number) = audit_link(rows, id)?.and_then(|link| link.outcome) else {
+        return Ok(None);
+    };
+    Ok(match audit_entry(rows, number)?.map(|entry| entry.body) {
+        Some(record::AuditBody::Outcome(outcome)) if outcome.id == id => Some(outcome),
+        _ => None,
+    })
+}
+
+/// All tokens, with their keys.
+pub(super) fn api_tokens(rows: &dyn Rows) -> Result<Vec<(Vec<u8>, record::ApiToken)>, ShelfError> {
+    list(rows, &KeyRange::prefix(key::API_TOKENS), usize::MAX)
+}
+
 pub(super) fn cluster(rows: &dyn Rows) -> Result<Option<Cluster>, ShelfError> {
     read(rows, key::CLUSTER)
 }

@@ -299,6 +299,45 @@ pub fn set_share(
     }
 }
 
+/// The audit record of a change, whose id consists of `id`.
+#[must_use]
+pub fn audit_record(id: u8, accounts: &[AccountId], arguments: &str) -> crate::AuditItem {
+    let record = crate::AuditRecord {
+        id: [id; 16].into(),
+        time_ms: 1_000,
+        node: "n1".to_owned(),
+        kind: crate::AuditKind::Change,
+        actor: "root".to_owned(),
+        via: "certificate".to_owned(),
+        client: Some("192.0.2.1".to_owned()),
+        call: "account/password".to_owned(),
+        accounts: accounts.to_vec(),
+        domains: vec![domain("a.org")],
+        outcome: None,
+    };
+    crate::AuditItem {
+        body: crate::AuditBody::Record(Box::new(record)),
+        arguments: Some(crate::AuditArguments {
+            salt: [id; 16].into(),
+            json: arguments.to_owned(),
+        }),
+    }
+}
+
+/// The success of the call of [`audit_record`].
+#[must_use]
+pub fn audit_outcome(id: u8, created: &[AccountId]) -> crate::AuditItem {
+    let outcome = crate::AuditOutcome {
+        id: [id; 16].into(),
+        code: "done".to_owned(),
+        created: created.to_vec(),
+    };
+    crate::AuditItem {
+        body: crate::AuditBody::Outcome(outcome),
+        arguments: None,
+    }
+}
+
 /// The system group before bootstrap.
 #[must_use]
 pub fn empty_group() -> SystemGroup {

@@ -58,6 +58,7 @@ impl EndErasure {
             Ok(_) => Err(Rejection::MailStillRetained { account }.into()),
             Err(CommandError::Rejection(Rejection::MailErased { .. })) => {
                 super::openid::delete_bindings(txn, account)?;
+                super::audit::erase_arguments(txn, account)?;
                 lists::delete_account_rules(txn, account)?;
                 persons::delete_person(txn, account)?;
                 super::modifications::delete_row(txn, account)?;

@@ -15,8 +15,10 @@ mod add_domain;
 mod add_domain_alias;
 mod advance_replica;
 mod announcements;
+mod api_tokens;
 mod append_events;
 mod applications;
+mod audit;
 mod backup;
 mod bootstrap;
 mod change_seats;
@@ -90,8 +92,10 @@ pub use add_domain::AddDomain;
 pub use add_domain_alias::AddDomainAlias;
 pub use advance_replica::AdvanceReplica;
 pub use announcements::{AddAnnouncement, WithdrawAnnouncement};
+pub use api_tokens::ChangeApiToken;
 pub use append_events::AppendEvents;
 pub use applications::{RemoveApplication, SetApplication};
+pub use audit::{AppendAudit, AuditItem, SetAuditRetention};
 pub use backup::{
     BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
 };
@@ -279,6 +283,12 @@ pub enum DirectoryCommand {
     SetClass(#[n(0)] SetClass),
     #[n(201)]
     RecordUsage(#[n(0)] RecordUsage),
+    #[n(570)]
+    AppendAudit(#[n(0)] AppendAudit),
+    #[n(571)]
+    SetAuditRetention(#[n(0)] SetAuditRetention),
+    #[n(572)]
+    ChangeApiToken(#[n(0)] ChangeApiToken),
     #[n(590)]
     ReportTraffic(#[n(0)] ReportTraffic),
     #[n(202)]
@@ -514,6 +524,8 @@ impl DirectoryCommand {
             Self::SetPolicy(command) if command.sets_folder_expiry() => Level::PERSONS,
             Self::SetPolicy(command) if command.needs_forwarding() => Level::FORWARDING,
             Self::AddAlias(command) if command.has_remote_target() => Level::OUTBOUND_MAIL,
+            Self::AppendAudit(_) | Self::SetAuditRetention(_) => Level::AUDIT_LOG,
+            Self::ChangeApiToken(_) => Level::ADMIN_ROLES,
             Self::ReportTraffic(_) => Level::STATISTICS,
             Self::ChangeAccountRecovery(_) => Level::PASSWORD_RESET,
             Self::ChangeSuspicion(_) => Level::THEFT_DETECTION,
@@ -639,6 +651,9 @@ impl DirectoryCommand {
             Self::DrainShelf(command) => command.apply(txn, applied),
             Self::SetClass(command) => command.apply(txn),
             Self::RecordUsage(command) => command.apply(txn, applied),
+            Self::AppendAudit(command) => command.apply(txn, applied),
+            Self::SetAuditRetention(command) => command.apply(txn),
+            Self::ChangeApiToken(command) => command.apply(txn, applied),
             Self::ReportTraffic(command) => command.apply(txn, applied),
             Self::ChangeAccountRecovery(command) => command.apply(txn, applied),
             Self::BalanceByBytes(command) => command.apply(txn),

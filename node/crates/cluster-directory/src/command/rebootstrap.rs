@@ -78,6 +78,7 @@ impl RebootstrapCluster {
             rows::write(txn, key::ORDERS.to_vec(), &orders);
         }
         restart_retention(txn, applied)?;
+        super::audit::record_gap(txn, applied, "backup/restore-cluster")?;
         crate::posix::skip_lost_numbers(txn)?;
         self.bootstrap.write_machines(txn);
         let updated = Cluster {

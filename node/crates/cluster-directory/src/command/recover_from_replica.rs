@@ -37,6 +37,7 @@ impl RecoverFromReplica {
             rows::write(txn, key::replica(replica), &record);
         }
         restart_retention(txn, applied)?;
+        super::audit::record_gap(txn, applied, "group/recover")?;
         crate::posix::skip_lost_numbers(txn)?;
         let skip = |number: u64| number.saturating_add(RECOVERY_ID_GAP.into());
         let previous_recovery_ms = cluster.recovered_ms.unwrap_or(0);

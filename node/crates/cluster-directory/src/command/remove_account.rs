@@ -42,6 +42,7 @@ impl RemoveAccount {
         }
         outbound::delete_settings(txn, self.account)?;
         super::suspicion::delete_rows(txn, self.account)?;
+        super::api_tokens::delete_owned(txn, self.account)?;
         super::roles::delete_roles(txn, &RoleHolder::Account(self.account))?;
         super::persons::delete_ssh_keys(txn, self.account)?;
         super::account_recovery::delete_row(txn, self.account)?;

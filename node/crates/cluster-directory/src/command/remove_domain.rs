@@ -38,6 +38,7 @@ impl RemoveDomain {
         if txn.row(&key::domain_class(&self.domain))?.is_some() {
             txn.delete(key::domain_class(&self.domain));
         }
+        super::api_tokens::forget_domain(txn, &self.domain)?;
         super::roles::forget_domain(txn, &self.domain)?;
         txn.delete(key::domain(&self.domain));
         if policy.default_domain.as_ref() == Some(&self.domain) {

@@ -1,6 +1,7 @@
 //! Queries to the directory, and their replies. Each query reads one view, so a reply never mixes two states.
 
 mod account_moves;
+pub(crate) mod audit;
 mod backup;
 mod certificates;
 mod dkim;
@@ -31,6 +32,7 @@ use minicbor::{Decode, Encode};
 use replication::{ShelfError, StateView};
 
 pub use account_moves::AccountPlace;
+pub use audit::{AuditCheck, AuditRecords, AuditSummary};
 pub use backup::BackupState;
 #[cfg(test)]
 pub(crate) use backup::backup;
@@ -191,6 +193,19 @@ pub(super) enum Request {
     SearchAliases(#[n(0)] Box<AddressSearch>),
     #[n(591)]
     AccountRecovery(#[n(0)] AccountId),
+    /// This and the next four queries exist from level 25 on.
+    #[n(570)]
+    AuditHead,
+    /// The records, of one account or of all, before a number.
+    #[n(571)]
+    AuditRecords(#[n(0)] Option<AccountId>, #[n(1)] Option<u64>),
+    #[n(572)]
+    AuditEntries(#[n(0)] u64),
+    #[n(573)]
+    VerifyAudit(#[n(0)] Option<u64>),
+    /// The token with this hash, or all.
+    #[n(574)]
+    ApiTokens(#[n(0)] Option<record::ApiTokenHash>),
     /// From level 21 on.
     #[n(210)]
     Cluster,
@@ -347,6 +362,16 @@ pub(super) enum Reply {
     Statistics(#[n(0)] Vec<(u64, record::HourStatistics)>),
     #[n(591)]
     AccountRecovery(#[n(0)] Box<record::AccountRecovery>),
+    #[n(570)]
+    AuditHead(#[n(0)] record::AuditHead),
+    #[n(571)]
+    AuditRecords(#[n(0)] AuditRecords),
+    #[n(572)]
+    AuditEntries(#[n(0)] Vec<record::AuditEntry>),
+    #[n(573)]
+    AuditCheck(#[n(0)] AuditCheck),
+    #[n(574)]
+    ApiTokens(#[n(0)] Vec<record::ApiToken>),
     #[n(210)]
     Cluster(#[n(0)] Option<record::Cluster>),
     #[n(200)]
@@ -464,6 +489,15 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::AccountRecovery(id) => {
             Reply::AccountRecovery(rows::read(view, &key::account_recovery(*id))?.unwrap_or_default())
         }
+        Request::AuditHead => Reply::AuditHead(rows::audit_head(view)?),
+        Request::AuditRecords(account, before) => Reply::AuditRecords(audit::records(view, *account, *before)?),
+        Request::AuditEntries(after) => Reply::AuditEntries(audit::entries(view, *after)?),
+        Request::VerifyAudit(after) => Reply::AuditCheck(audit::verify(view, *after)?),
+        Request::ApiTokens(Some(hash)) => Reply::ApiTokens(Vec::from_iter(rows::read::<record::ApiToken>(
+            view,
+            &key::api_token(hash),
+        )?)),
+        Request::ApiTokens(None) => Reply::ApiTokens(rows::api_tokens(view)?.into_iter().map(|row| row.1).collect()),
         Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
         Request::Backup => Reply::Backup(backup::backup(view)?),
         Request::DkimKeys => Reply::DkimKeys(dkim::keys(view)?),

@@ -10,7 +10,9 @@ mod account_move;
 mod account_recovery;
 mod alias;
 mod announcement;
+mod api_token;
 mod application;
+mod audit;
 mod backup;
 mod certificates;
 mod dkim;
@@ -49,7 +51,12 @@ pub(super) use alias::Alias;
 pub use alias::Target;
 pub use announcement::Announcement;
 pub(super) use announcement::Announcements;
+pub use api_token::{ApiToken, ApiTokenHash};
 pub use application::Application;
+pub(super) use audit::AuditLink;
+pub use audit::{
+    AuditArguments, AuditBody, AuditEntry, AuditHash, AuditHead, AuditId, AuditKind, AuditOutcome, AuditRecord,
+};
 pub use backup::{
     Backup, BackupBase, BackupDestination, BackupError, BackupGap, BackupSchedule, GroupBackup, ReportEntries,
     RunningBase,

@@ -50,6 +50,7 @@ mod level_24_notify;
 mod level_24_posix;
 mod level_24_push;
 mod level_24_scripts;
+mod level_25_audit;
 mod level_25_import;
 mod level_25_jmap;
 mod level_25_recovery;
@@ -421,6 +422,7 @@ fn every_script_has_its_log() {
         .chain(level_24_notify::SCRIPTS)
         .chain(level_15::SCRIPTS)
         .chain(level_24_posix::SCRIPTS)
+        .chain(level_25_audit::SCRIPTS)
         .chain(level_16::SCRIPTS)
         .chain(level_23_openid::SCRIPTS)
         .chain(level_25_recovery::SCRIPTS)
