@@ -8,7 +8,7 @@
 //! - The path alone identifies a call. A released call keeps its path and its meaning.
 //! - Fields are only added, with a default, so tool and node may be of different versions.
 //!
-//! Must not know: HTTP, JSON, what a node does with a call.
+//! Must not know: how a call is transported, and what a node does with a call.
 
 mod account_items;
 mod account_moves;
@@ -40,6 +40,7 @@ pub mod mailing_lists;
 mod messages;
 mod migration;
 mod nodes;
+pub mod openapi;
 mod outbound;
 mod passwords;
 mod patterns;
@@ -58,6 +59,7 @@ mod screening_test;
 mod scripts;
 mod search;
 mod seats;
+mod secrets;
 mod send_as;
 mod sessions;
 mod shares;
@@ -174,6 +176,7 @@ pub use scripts::{
 };
 pub use search::{AddressKind, FoundAddress, SearchAddresses};
 pub use seats::ResizeGroups;
+pub use secrets::without_secrets;
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, EndWebSessions, ListAccountSessions, ListSessions, SessionRow, SessionsEnded};
 pub use shares::{

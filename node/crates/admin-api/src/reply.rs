@@ -9,6 +9,7 @@ pub struct Done {}
 
 /// One page of a list, in ascending order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "{T}Page")]
 pub struct Page<T> {
     /// The rows.
     pub rows: Vec<T>,

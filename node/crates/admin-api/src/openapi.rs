@@ -1,0 +1,318 @@
+//! Describes the HTTP API, from the table of calls: as OpenAPI 3.1, and as a page of the manual.
+//!
+//! Invariant: the calls that no token can make are left out.
+
+use std::collections::BTreeSet;
+
+use schemars::SchemaGenerator;
+use schemars::generate::SchemaSettings;
+use serde_json::{Map, Value, json};
+
+use crate::{CALLS, CallInfo, CallKind, Failure, FailureCode, Permission, Place, TokenSession, Unanswered};
+
+/// What stands in front of the path of a call.
+pub const PREFIX: &str = "/api";
+/// What follows the path of a call that is to run on all nodes.
+pub const EACH_NODE_SUFFIX: &str = "/each-node";
+/// The URL path of the OpenAPI document.
+pub const DOCUMENT_PATH: &str = "/api/v1/openapi.json";
+/// The URL path of the [`TokenSession`].
+pub const SESSION_PATH: &str = "/api/v1/session";
+
+const INTRODUCTION: &str = "The admin calls of a Holdfast mail cluster. Each is a POST with a JSON body, and needs a token \
+    from `holdfast token create`. A failure has a stable `code`. Status 504, `outcome-unknown`, means that the change may or may \
+    not take effect; each change says whether it can be repeated then. Later releases only add calls, fields and values. A node \
+    ignores fields that it does not know.";
+
+/// The HTTP status of a failure.
+#[must_use]
+pub fn status_of(code: FailureCode) -> u16 {
+    match code {
+        FailureCode::Invalid => 400,
+        FailureCode::Unauthorized => 401,
+        FailureCode::Forbidden => 403,
+        FailureCode::NotFound => 404,
+        FailureCode::Exists | FailureCode::NeedsUpgrade | FailureCode::Refused => 409,
+        FailureCode::TooLarge => 413,
+        FailureCode::TooManyRequests => 429,
+        FailureCode::Unavailable => 503,
+        FailureCode::OutcomeUnknown => 504,
+    }
+}
+
+fn calls() -> Vec<&'static CallInfo> {
+    let is_offered = |call: &&CallInfo| !matches!(call.permission, Permission::Certificate | Permission::Roles);
+    let mut calls = Vec::from_iter(CALLS.iter().filter(is_offered));
+    calls.sort_by_key(|call| call.path);
+    calls
+}
+
+fn name_of(call: &CallInfo) -> &'static str {
+    call.path.trim_start_matches("/v1/")
+}
+
+/// The OpenAPI document, as JSON text.
+#[must_use]
+pub fn document() -> String {
+    format!("{:#}\n", build())
+}
+
+fn build() -> Value {
+    let mut settings = SchemaSettings::draft2020_12();
+    settings.definitions_path = "/components/schemas".into();
+    let mut generator = settings.into_generator();
+    let mut paths = Map::new();
+    for call in calls() {
+        let mut operation = operation(call, &mut generator);
+        if call.place == Place::EachNode {
+            let each = on_each_node(operation.clone(), &mut generator);
+            paths.insert(
+                format!("{PREFIX}{}{EACH_NODE_SUFFIX}", call.path),
+                json!({"post": each}),
+            );
+        }
+        if call.place != Place::AnyNode {
+            operation["parameters"] = json!([{"$ref": "#/components/parameters/node"}]);
+        }
+        paths.insert(format!("{PREFIX}{}", call.path), json!({"post": operation}));
+    }
+    let session = json!({
+        "operationId": "session",
+        "tags": ["token"],
+        "summary": "Says what the token may do now, and which nodes the cluster has.",
+        "responses": responses(generator.subschema_for::<TokenSession>().to_value()),
+    });
+    paths.insert(SESSION_PATH.to_owned(), json!({"get": session}));
+    let failure = json!({
+        "description": "The call has failed.",
+        "content": content(generator.subschema_for::<Failure>().to_value()),
+    });
+    let node = json!({
+        "name": "node",
+        "in": "query",
+        "description": "The node that is to run the call; by default the one that gets the request.",
+        "schema": {"type": "string"},
+    });
+    let mut document = json!({
+        "openapi": "3.1.0",
+        "info": {"title": "Holdfast", "version": "1", "description": INTRODUCTION},
+        "security": [{"token": []}],
+        "paths": paths,
+        "components": {
+            "securitySchemes": {"token": {"type": "http", "scheme": "bearer"}},
+            "parameters": {"node": node},
+            "responses": {"Failure": failure},
+            "schemas": generator.definitions(),
+        },
+    });
+    simplify(&mut document);
+    document
+}
+
+fn operation(call: &CallInfo, generator: &mut SchemaGenerator) -> Value {
+    let (request, reply) = (
+        (call.request_schema)(generator).to_value(),
+        (call.reply_schema)(generator).to_value(),
+    );
+    let definition = request["$ref"]
+        .as_str()
+        .and_then(|reference| generator.definitions().get(reference.rsplit('/').next()?));
+    let purpose = definition.unwrap_or(&request)["description"]
+        .as_str()
+        .unwrap_or_default()
+        .replace('\n', " ");
+    let scope = if call.needs_cluster() {
+        " in the whole cluster"
+    } else {
+        ""
+    };
+    let effect = match (call.kind, call.is_repeatable) {
+        (CallKind::Read, _) => "It changes nothing.",
+        (CallKind::Private, _) => "It changes nothing, but the audit log records it.",
+        (CallKind::Change, true) => "After status 504 it can be repeated.",
+        (CallKind::Change, false) => "After status 504, check its effect before you repeat it.",
+    };
+    json!({
+        "operationId": name_of(call).replace(['/', '-'], "_"),
+        "tags": [name_of(call).split('/').next()],
+        "summary": purpose.split_inclusive(". ").next().unwrap_or_default().trim_end(),
+        "description": format!("{purpose} It needs the permission `{}`{scope}. {effect}", call.permission),
+        "requestBody": {"required": true, "content": content(request)},
+        "responses": responses(reply),
+    })
+}
+
+/// Turns an operation into the one whose reply is a [`NodeReplies`](crate::NodeReplies).
+fn on_each_node(mut operation: Value, generator: &mut SchemaGenerator) -> Value {
+    let reply = operation["responses"]["200"]["content"]["application/json"]["schema"].take();
+    let properties = json!({"node": {"type": "string"}, "reply": reply});
+    operation["responses"] = responses(json!({
+        "type": "object",
+        "required": ["replies", "unanswered"],
+        "properties": {
+            "replies": {"type": "array", "items": {"type": "object", "required": ["node", "reply"], "properties": properties}},
+            "unanswered": {"type": "array", "items": generator.subschema_for::<Unanswered>()},
+        },
+    }));
+    operation["operationId"] = format!("{}_each_node", operation["operationId"].as_str().unwrap_or_default()).into();
+    operation
+}
+
+fn content(schema: Value) -> Value {
+    json!({"application/json": {"schema": schema}})
+}
+
+fn responses(reply: Value) -> Value {
+    json!({
+        "200": {"description": "Done.", "content": content(reply)},
+        "default": {"$ref": "#/components/responses/Failure"},
+    })
+}
+
+/// Writes a choice of constants as an `enum`, which code generators understand, and removes Rust's links from descriptions.
+fn simplify(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(simplify),
+        Value::Object(fields) => {
+            let is_constant = |choice: &Value| choice["const"].is_string();
+            if let Some(Value::Array(choices)) = fields.get("oneOf").cloned()
+                && choices.iter().all(is_constant)
+            {
+                let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+                let mut lines = Vec::from_iter(fields.get("description").map(text));
+                let line = |choice: &Value| format!("- `{}`: {}", text(&choice["const"]), text(&choice["description"]));
+                lines.extend(choices.iter().map(line));
+                fields.remove("oneOf");
+                fields.insert("description".to_owned(), lines.join("\n").into());
+                fields.insert("type".to_owned(), "string".into());
+                fields.insert(
+                    "enum".to_owned(),
+                    choices.iter().map(|choice| choice["const"].clone()).collect(),
+                );
+            }
+            for (name, field) in fields {
+                match field {
+                    Value::String(text) if name == "description" || name == "summary" => *text = without_links(text),
+                    field => simplify(field),
+                }
+            }
+        }
+        _ => {}
+    }
+}
+
+fn without_links(text: &str) -> String {
+    let mut pieces = text.split("`]");
+    let mut plain = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let after_target = piece.strip_prefix('(').and_then(|rest| rest.split_once(')'));
+        plain.push('`');
+        plain.push_str(after_target.map_or(piece, |(_, rest)| rest));
+    }
+    plain.replace("[`", "`")
+}
+
+/// The page of the manual that lists the calls.
+#[must_use]
+pub fn reference_page() -> String {
+    let document = build();
+    let mut page = "# API calls\n\
+        `holdfast api reference` generates this page. [openapi.json](openapi.json) has all fields, and the \
+        [manual](../admin/api.md) explains tokens and errors.\n\n\
+        Each call is a `POST` below `/api/v1/`. A permission with `*` is needed in the whole cluster. The audit log records \
+        `private` reads and changes. After status 504, a `repeatable` change can be sent again. `node` means that the call takes \
+        `?node=NAME`, and `each` that it also runs on all nodes with `/each-node` after its path.\n\n\
+        | call | permission | kind | what it does |\n|---|---|---|---|\n"
+        .to_owned();
+    for call in calls() {
+        let kind = match (call.kind, call.is_repeatable) {
+            (CallKind::Read, _) => "read",
+            (CallKind::Private, _) => "private",
+            (CallKind::Change, true) => "repeatable",
+            (CallKind::Change, false) => "change",
+        };
+        let place = match call.place {
+            Place::AnyNode => "",
+            Place::NamedNode => ", node",
+            Place::EachNode => ", each",
+        };
+        let summary = &document["paths"][format!("{PREFIX}{}", call.path)]["post"]["summary"];
+        let summary = summary.as_str().unwrap_or_default().replace('|', "\\|");
+        let (name, star) = (name_of(call), if call.needs_cluster() { "*" } else { "" });
+        page += &format!("| `{name}` | {}{star} | {kind}{place} | {summary} |\n", call.permission);
+    }
+    page
+}
+
+/// What clients may rely on: each path, and each field and constant of each type.
+#[must_use]
+pub fn field_names() -> BTreeSet<String> {
+    let document = build();
+    let paths = document["paths"].as_object().into_iter().flatten();
+    let mut names = BTreeSet::from_iter(paths.map(|(path, _)| path.clone()));
+    for (owner, schema) in document["components"]["schemas"].as_object().into_iter().flatten() {
+        collect_fields(owner, schema, &mut names);
+    }
+    names
+}
+
+fn collect_fields(owner: &str, schema: &Value, names: &mut BTreeSet<String>) {
+    for (name, field) in schema["properties"].as_object().into_iter().flatten() {
+        let path = format!("{owner}.{name}");
+        collect_fields(&path, field, names);
+        names.insert(path);
+    }
+    let constants = schema["enum"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .chain(schema.get("const"));
+    names.extend(
+        constants
+            .filter_map(Value::as_str)
+            .map(|constant| format!("{owner}={constant}")),
+    );
+    for keyword in ["allOf", "anyOf", "oneOf"] {
+        for part in schema[keyword].as_array().into_iter().flatten() {
+            collect_fields(owner, part, names);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn committed(path: &str) -> String {
+        std::fs::read_to_string(format!("{}/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap_or_default()
+    }
+
+    #[test]
+    fn committed_description_is_current() {
+        let known = committed("released-fields.txt");
+        let known = BTreeSet::from_iter(known.lines().map(str::to_owned));
+        let are_current = [
+            committed("../../../docs/reference/openapi.json") == document(),
+            committed("../../../docs/reference/api.md") == reference_page(),
+            known.is_superset(&field_names()),
+        ];
+        assert_eq!(are_current, [true; 3], "run make api-docs");
+    }
+
+    #[test]
+    fn no_released_path_or_field_has_gone() {
+        let (released, present) = (committed("released-fields.txt"), field_names());
+        let gone = Vec::from_iter(released.lines().filter(|name| !present.contains(*name)));
+        assert!(!released.is_empty() && gone.is_empty(), "{gone:?}");
+    }
+
+    /// The generator numbers types of the same name in the order in which it meets them, so a new call could rename one.
+    #[test]
+    fn no_two_types_have_the_same_name() {
+        let document = build();
+        let schemas = document["components"]["schemas"].as_object().unwrap();
+        let is_numbered = |name: &&String| name.strip_suffix('2').is_some_and(|stem| schemas.contains_key(stem));
+        let numbered = Vec::from_iter(schemas.keys().filter(is_numbered));
+        assert!(numbered.is_empty(), "give these a #[schemars(rename)]: {numbered:?}");
+    }
+}
