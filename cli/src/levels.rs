@@ -344,6 +344,7 @@ mod tests {
             resizing: None,
             weakened: Vec::new(),
             certificates: Vec::new(),
+            audit: Default::default(),
             sending: Default::default(),
             filters: Vec::new(),
             screening: Default::default(),

@@ -260,6 +260,9 @@ pub struct NodeReport {
     /// Other problems with mail screening, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub screening: Vec<String>,
+    /// Problems with the audit log, one sentence each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub audit: Vec<String>,
     /// Mail held by rate limits in the groups that the node leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub held: Vec<HeldRow>,

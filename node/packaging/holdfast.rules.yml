@@ -164,6 +164,13 @@ groups:
         annotations:
           summary: "A cluster file is invalid, or the nodes differ: `holdfast status` names them"
           description: "`holdfast config show` names the differing keys. Correct the file, and run `holdfast config apply`."
+      - alert: HoldfastAuditLogFillsUp
+        expr: max(holdfast_problems{kind="audit-log"}) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: The audit log will delete records before their time
+          description: "Raise its size with `holdfast audit retention`."
       - alert: HoldfastLdapSourceProblem
         expr: max(holdfast_problems{kind="ldap-source"}) > 0
         for: 15m

@@ -164,6 +164,14 @@ impl Metrics {
             "copies of sent mail for the Sent folder of a shared or delegated account, by result: filed or failed"
         );
         describe_counter!(
+            "holdfast_api_requests_total",
+            "requests to the HTTP API, by outcome: done, or the code of the failure"
+        );
+        describe_counter!(
+            "holdfast_audit_omitted_total",
+            "audit records that were not written, by reason: overflow or refusal-rate"
+        );
+        describe_counter!(
             "holdfast_password_resets_total",
             "links that reset a password, by step: sent, not-sent or done"
         );
@@ -186,6 +194,10 @@ impl Metrics {
         // Initialize counters to zero. If they were absent, an alert rule would miss the first increment.
         for outcome in LOGIN_OUTCOMES {
             counter!("holdfast_logins_total", "outcome" => outcome).increment(0);
+        }
+        counter!("holdfast_api_requests_total", "outcome" => "done").increment(0);
+        for reason in ["overflow", "refusal-rate"] {
+            counter!("holdfast_audit_omitted_total", "reason" => reason).increment(0);
         }
         for step in ["sent", "not-sent", "done"] {
             counter!("holdfast_password_resets_total", "step" => step).increment(0);

@@ -55,6 +55,7 @@ pub(crate) struct NodeStatus {
     /// `None` without the table `[ldap_source]`.
     pub(crate) ldap_source: Option<Arc<SourceSync>>,
     pub(crate) indexer: Arc<Indexer>,
+    pub(crate) audit: admin::AuditLog,
     pub(crate) workers: Supervisor,
 }
 
@@ -104,6 +105,7 @@ impl NodeStatus {
                 &node_context.name,
                 node_context.allowed_level.last_seen().map(|mark| mark.level),
             ),
+            audit: self.audit.problems(),
             held: self.held_mail.rows(),
             suspected: self.suspected.borrow().clone(),
             undeliverable: *self.undeliverable.borrow(),

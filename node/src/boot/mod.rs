@@ -257,6 +257,7 @@ pub async fn run(
             directory.clone(),
             node_context.clone(),
         )),
+        audit: admin::AuditLog::open(directory.clone(), &node_context.name, &setup.node.state_dir),
         workers: supervisor,
     });
     wiring.session.auth.set_old_server(status.old_server.clone());
@@ -302,6 +303,8 @@ pub async fn run(
     let restart = Arc::new(Notify::new());
     let admin = AdminApi::new(wiring.admin(&setup, &status, restores, meter, restart.clone()));
     background.push(status.workers.start(admin.eraser()));
+    let audit = status.audit.clone();
+    background.push(status.workers.start(audit.clone()));
     let admission = Admission::new(AdmissionLimits::from_config(&setup.config));
     let web = web::server(
         &wiring.web(&setup, &admission, &sessions),
@@ -348,7 +351,7 @@ pub async fn run(
         &sessions,
         floating,
         delivery,
-        &journal,
+        (&journal, &audit),
         &replicator,
         transport,
         &shelves,
@@ -410,7 +413,7 @@ async fn shut_down(
     sessions: &TaskTracker,
     floating: Option<Arc<Floating>>,
     delivery: &DeliveryContext,
-    journal: &Journal,
+    (journal, audit): (&Journal, &admin::AuditLog),
     replicator: &NodeReplicator,
     transport: Option<Arc<QuicTransport>>,
     shelves: &Shelves,
@@ -437,7 +440,7 @@ async fn shut_down(
     }
     delivery.delivery_log.flush().await;
     // Any remaining events are submitted at the next start.
-    let _ = timeout(EVENTS_SHUTDOWN_TIMEOUT, journal.flushed()).await;
+    let _ = tokio::join!(timeout(EVENTS_SHUTDOWN_TIMEOUT, journal.flushed()), audit.close());
     if timeout(GROUPS_SHUTDOWN_TIMEOUT, replicator.stop()).await.is_err() {
         tracing::warn!("timed out stopping some groups");
     }

@@ -203,6 +203,7 @@ impl Wiring {
             verifications: migration::Verifications::new(status.old_server.clone()),
             ldap_source: self.ldap_source.clone(),
             indexer: status.indexer.clone(),
+            audit: status.audit.clone(),
             transfer_audits: admin::TransferAudits::default(),
             report: status.report_fn(),
             meter,

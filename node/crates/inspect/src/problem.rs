@@ -58,6 +58,8 @@ pub enum ProblemKind {
     Migration,
     /// A shelf will soon be full, or the loss of a node could not be absorbed for lack of space.
     Capacity,
+    /// The audit log is about to delete records for lack of space.
+    AuditLog,
     /// A shelf is on probation or drained.
     ShelfRestricted,
     /// Groups lack replicas although all nodes and shelves are up.
@@ -72,7 +74,7 @@ pub enum ProblemKind {
 
 impl ProblemKind {
     /// All kinds.
-    pub const ALL: [Self; 23] = [
+    pub const ALL: [Self; 24] = [
         Self::NoLeader,
         Self::NodeDown,
         Self::ShelfDown,
@@ -91,6 +93,7 @@ impl ProblemKind {
         Self::MailHeld,
         Self::Migration,
         Self::Capacity,
+        Self::AuditLog,
         Self::ShelfRestricted,
         Self::ReplicasMissing,
         Self::Weakened,
@@ -130,6 +133,7 @@ impl ProblemKind {
             Self::MailHeld => ("mail-held", "held"),
             Self::Migration => ("migration", "migration"),
             Self::Capacity => ("capacity", "space"),
+            Self::AuditLog => ("audit-log", "audit"),
             Self::ShelfRestricted => ("shelf-restricted", "disk"),
             Self::ReplicasMissing => ("replicas-missing", "degraded"),
             Self::Weakened => ("weakened", "weakened"),

@@ -1,138 +1,228 @@
-//! Audit log: records each change that an administrator requests in the journal, with the name from the certificate.
+//! Records admin calls: changes and reads of private data in the audit log, and changes also in the journal.
 //!
-//! Invariant: a call is omitted from the log only if it certainly changed nothing. A call is recorded even if the caller
-//! disconnects.
+//! Invariants
+//! - The handler of a person's or a token's call runs only after its record is committed. A certificate waits only briefly.
+//! - A record without an outcome means that the outcome is unknown, for example because the node died or the caller left.
+//! - A call is omitted from the journal only if it certainly changed nothing.
 
-use admin_api::{Call, FailureKind};
+mod arguments;
+#[cfg(test)]
+mod tests;
+
+use admin_api::mailing_lists::{ListMembers, MarkImported};
+use admin_api::{
+    Call, CallInfo, CallKind, ChangeCards, FailureCode, FailureKind, ReadCards, ReadDeletedCards, ReadDeletedEntries,
+    ReadDeletedMail, SUPERSEDED_TRANSFER_PATH, without_secrets,
+};
+use cluster_directory::{AuditArguments, AuditBody, AuditId, AuditItem, AuditKind, AuditOutcome, AuditRecord, Read};
+use mail_model::AccountId;
 use node_base::events::{EventKind, Journal};
 use serde_json::Value;
+use tokio::time::timeout;
 
-use crate::limits::AUDIT_ADDRESSES_MAX;
+use crate::CallContext;
+use crate::caller::Identity;
+use crate::failure::ApiError;
+use crate::limits::{
+    AUDIT_ACCOUNTS_MAX, AUDIT_COMMIT_TIMEOUT, AUDIT_DOMAINS_MAX, AUDIT_REPEAT_PERIOD, AUDIT_SIGN_IN_PERIOD,
+};
 
-/// A change in progress. It is recorded on drop.
+/// The outcome of a call that has succeeded.
+pub(super) const DONE: &str = "done";
+
+/// The calls that transfer one account's data in many steps. One record stands for a run of them, whatever their arguments.
+const BULK_CALLS: [&str; 9] = [
+    mail_transfer::protocol::PATH,
+    SUPERSEDED_TRANSFER_PATH,
+    ReadCards::PATH,
+    ChangeCards::PATH,
+    ReadDeletedEntries::PATH,
+    ReadDeletedCards::PATH,
+    ReadDeletedMail::PATH,
+    ListMembers::PATH,
+    MarkImported::PATH,
+];
+
+/// An audited call in progress.
 pub(super) struct Audit {
-    journal: Journal,
-    administrator: String,
-    call: String,
+    node: CallContext,
+    /// `None` if an earlier record stands for this call, or if the cluster has no audit log yet.
+    record: Option<AuditId>,
+    /// What a repetition of this call is recognized by, if it needs no record of its own.
+    access: Option<blake3::Hash>,
+    /// The line that the journal gets on drop.
+    journal_line: Option<String>,
     /// `None` after a success.
     failure: Option<FailureKind>,
 }
 
 impl Audit {
-    /// Returns `None` for a read-only call.
-    pub(super) fn begin<C: Call>(journal: &Journal, administrator: &str, call: &C) -> Option<Self> {
-        C::IS_CHANGE.then(|| Self {
-            journal: journal.clone(),
-            administrator: administrator.to_owned(),
-            call: describe_call(call),
+    /// Records the call that `node` is authorized for. If this fails, the call must not run.
+    pub(super) async fn begin(node: &CallContext, info: &CallInfo, request: Value) -> Result<Self, ApiError> {
+        let request = without_secrets(info, request);
+        let access = repeatable_access(node, info, &request);
+        let request = arguments::shortened(request);
+        let mut record = None;
+        if !access.is_some_and(|access| node.audit.is_recent(&access)) {
+            let kind = if info.kind == CallKind::Change {
+                AuditKind::Change
+            } else {
+                AuditKind::Read
+            };
+            record = Box::pin(write_record(node, new_record(node, kind, info.path), &request)).await?;
+        }
+        // The journal's line for a transfer comes from its handler.
+        let is_journaled = info.kind == CallKind::Change && info.path != mail_transfer::protocol::PATH;
+        Ok(Self {
+            node: node.clone(),
+            access: access.filter(|_| record.is_some()),
+            record,
+            journal_line: is_journaled.then(|| arguments::journal_line(info.path, &request)),
             failure: Some(FailureKind::Uncertain),
         })
     }
 
-    pub(super) fn end(mut self, failure: Option<FailureKind>) {
-        self.failure = failure;
+    pub(super) async fn end(mut self, error: Option<&ApiError>) {
+        self.failure = error.map(ApiError::kind);
+        let Some(id) = self.record else {
+            return;
+        };
+        let mut created = Vec::new();
+        if error.is_none() {
+            if let Some(access) = self.access {
+                self.node.audit.remember(access, AUDIT_REPEAT_PERIOD);
+            }
+            let _ = timeout(AUDIT_COMMIT_TIMEOUT, Box::pin(find_created(&self.node, &mut created))).await;
+        }
+        let code = error.map_or(DONE, |error| error.code().name());
+        self.node.audit.enqueue(outcome_item(id, code, created));
     }
 }
 
 impl Drop for Audit {
     fn drop(&mut self) {
-        let line = match self.failure {
-            None => self.call.clone(),
-            Some(FailureKind::Uncertain) => format!("outcome unknown: {}", self.call),
-            Some(FailureKind::Refused | FailureKind::Unavailable) => return,
+        let line = match (self.journal_line.take(), self.failure) {
+            (Some(line), None) => line,
+            (Some(line), Some(FailureKind::Uncertain)) => format!("outcome unknown: {line}"),
+            (None, _) | (_, Some(FailureKind::Refused | FailureKind::Unavailable)) => return,
         };
-        record_change(&self.journal, &self.administrator, line);
+        record_change(&self.node.local.journal, &self.node.caller.name, line);
     }
 }
 
+/// Adds a line to the journal.
 pub(super) fn record_change(journal: &Journal, administrator: &str, line: String) {
     let text = format!("administrator {administrator} made changes");
     journal.record_in_series(EventKind::AdminChange, text, line);
 }
 
-/// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.
-fn describe_call<C: Call>(call: &C) -> String {
-    let mut parts = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
-    if let Ok(Value::Object(fields)) = serde_json::to_value(call).map(without_secrets) {
-        parts.extend(fields.iter().map(|(name, value)| format!("{name}={value}")));
+/// Records a call that has not passed its check, within a rate limit.
+pub(super) fn refused(node: &CallContext, info: &CallInfo, request: Value, error: &ApiError) {
+    if matches!(error.code(), FailureCode::Forbidden | FailureCode::NotFound) {
+        let request = arguments::shortened(without_secrets(info, request));
+        record_refusal(node, info.path, &request, error.code());
     }
-    parts.join(" ")
 }
 
-/// Removes the fields that hold passwords, secrets, scripts and cards, at any depth. Shortens long lists.
-fn without_secrets(value: Value) -> Value {
-    match value {
-        Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
-            let [first, last] = [0, rows.len() - 1].map(|index| rows[index]["address"].as_str().unwrap_or_default());
-            format!("{}, from {first} to {last}", rows.len()).into()
+/// Records that the caller of `node` was turned away, within a rate limit.
+pub(super) fn record_refusal(node: &CallContext, path: &str, request: &Value, code: FailureCode) {
+    if node.audit.admits_refusal(&node.caller.name) {
+        let mut record = new_record(node, AuditKind::Refusal, path);
+        record.outcome = Some(code.name().to_owned());
+        node.audit.enqueue(record_item(record, request));
+    }
+}
+
+/// Records that the caller of `node` uses the console, once for a session.
+pub(super) fn record_sign_in(node: &CallContext, session: &str) {
+    let access = blake3::hash(format!("sign-in {session} {:?}", node.caller.client).as_bytes());
+    if !node.audit.is_recent(&access) {
+        node.audit.remember(access, AUDIT_SIGN_IN_PERIOD);
+        let mut record = new_record(node, AuditKind::SignIn, "console");
+        record.outcome = Some(DONE.to_owned());
+        node.audit.enqueue(record_item(record, &Value::Null));
+    }
+}
+
+/// Returns the id of the record, if the cluster has an audit log.
+async fn write_record(node: &CallContext, record: AuditRecord, request: &Value) -> Result<Option<AuditId>, ApiError> {
+    let (id, item) = (record.id, record_item(record, request));
+    if node.caller.is_certificate() {
+        return Ok(node.audit.commit_or_queue(item).await.then_some(id));
+    }
+    if let Err(error) = node.audit.commit(vec![item]).await {
+        // The record may be committed all the same.
+        node.audit
+            .enqueue(outcome_item(id, FailureCode::Unavailable.name(), Vec::new()));
+        return Err(ApiError::unavailable(format_args!(
+            "the audit log cannot record the call: {error}"
+        )));
+    }
+    Ok(Some(id))
+}
+
+/// Identifies a step of a bulk transfer, or a read that a client may poll or a page may repeat.
+fn repeatable_access(node: &CallContext, info: &CallInfo, request: &Value) -> Option<blake3::Hash> {
+    let accounts = &node.checked.accounts;
+    let request = match info.kind {
+        _ if BULK_CALLS.contains(&info.path) && !accounts.is_empty() => &Value::Null,
+        CallKind::Private => request,
+        CallKind::Read | CallKind::Change => return None,
+    };
+    let access = format!("{:?} {} {:?} {accounts:?} {request}", node.caller, info.path, info.kind);
+    Some(blake3::hash(access.as_bytes()))
+}
+
+fn new_record(node: &CallContext, kind: AuditKind, path: &str) -> AuditRecord {
+    let (caller, checked) = (&node.caller, &node.checked);
+    let via = match caller.identity {
+        Identity::Certificate => "certificate",
+        Identity::Person { .. } => "console",
+        Identity::Token { .. } => "token",
+    };
+    // A record without domains is shown only to the auditors of the whole cluster.
+    let domains = checked
+        .domains
+        .iter()
+        .filter(|_| checked.domains.len() <= AUDIT_DOMAINS_MAX);
+    AuditRecord {
+        actor: caller.name.clone(),
+        via: via.to_owned(),
+        client: caller.client.map(|client| client.to_string()),
+        accounts: checked.accounts.iter().copied().take(AUDIT_ACCOUNTS_MAX).collect(),
+        domains: domains.cloned().collect(),
+        ..node.audit.new_record(kind, path.trim_start_matches("/v1/"))
+    }
+}
+
+fn record_item(record: AuditRecord, request: &Value) -> AuditItem {
+    let arguments = AuditArguments {
+        salt: rand::random::<[u8; 16]>().into(),
+        json: arguments::to_text(request),
+    };
+    AuditItem {
+        body: AuditBody::Record(Box::new(record)),
+        arguments: Some(arguments),
+    }
+}
+
+fn outcome_item(id: AuditId, code: &str, created: Vec<AccountId>) -> AuditItem {
+    let code = code.to_owned();
+    AuditItem {
+        body: AuditBody::Outcome(AuditOutcome { id, code, created }),
+        arguments: None,
+    }
+}
+
+/// Collects the accounts that now have an address which the call named, and which was free before.
+async fn find_created(node: &CallContext, created: &mut Vec<AccountId>) -> Result<(), ApiError> {
+    let mut read = Read::Fresh;
+    for (address, owner) in node.checked.owners.iter().take(AUDIT_ACCOUNTS_MAX) {
+        if owner.is_none() {
+            let id = node.directory.account_of(address, read).await?;
+            created.extend(id.filter(|id| !node.checked.accounts.contains(id)));
+            read = Read::Local;
         }
-        Value::Array(items) => items.into_iter().map(without_secrets).collect(),
-        Value::Object(fields) => fields
-            .into_iter()
-            .filter(|(name, _)| !name.contains("password") && !name.contains("secret") && name != "script_base64")
-            .map(|(name, value)| match value {
-                Value::Array(rows) if matches!(&*name, "import_keys" | "old_urls" | "card_changes") => {
-                    (name, Value::from(rows.len()))
-                }
-                Value::Array(items) if name == "addresses" && items.len() > AUDIT_ADDRESSES_MAX => {
-                    (name, Value::from(items.len()))
-                }
-                value => (name, without_secrets(value)),
-            })
-            .collect(),
-        scalar => scalar,
     }
-}
-
-#[cfg(test)]
-mod tests {
-    use admin_api::{GetNode, ImportAccounts, ImportRow, Password, SetPassword};
-    use mail_model::NodeId;
-    use node_base::limits::EVENTS_SERIES_WINDOW;
-
-    use super::*;
-
-    #[test]
-    fn nested_passwords_are_omitted() {
-        let rows = vec![ImportRow {
-            address: "bob@a.org".to_owned(),
-            password: Some(Password("sesame".to_owned())),
-            ..ImportRow::default()
-        }];
-        let line = describe_call(&ImportAccounts { rows });
-        assert!(line.contains("bob@a.org") && !line.contains("sesame"), "{line}");
-    }
-
-    #[test]
-    fn long_lists_of_addresses_are_counted() {
-        let members = |count| serde_json::json!({"addresses": vec!["bob@a.org"; count]});
-        assert_eq!(without_secrets(members(2)), members(2));
-        let counted = without_secrets(members(AUDIT_ADDRESSES_MAX + 1));
-        assert_eq!(counted["addresses"], AUDIT_ADDRESSES_MAX + 1);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn changes_are_audited_without_passwords_even_after_disconnect() {
-        let dir = tempfile::tempdir().unwrap();
-        let journal = Journal::open(dir.path(), NodeId([1; 16]));
-        let call = SetPassword {
-            address: "bob@a.org\n".to_owned(),
-            password: Password("sesame".to_owned()),
-        };
-        let begin = |name| Audit::begin(&journal, name, &call).unwrap();
-        assert!(Audit::begin(&journal, "ann", &GetNode {}).is_none());
-        begin("ann").end(Some(FailureKind::Refused));
-        (0..21).for_each(|_| begin("ann").end(None));
-        drop(begin("eve"));
-        tokio::time::sleep(2 * EVENTS_SERIES_WINDOW).await;
-        let line = r#"account password address="bob@a.org\n""#.to_owned();
-        let event = |name, lines| (format!("administrator {name} made changes"), lines);
-        let expected = [
-            event("ann", vec![line.clone(); 20]),
-            event("ann", vec![line.clone()]),
-            event("eve", vec![format!("outcome unknown: {line}")]),
-        ];
-        let recorded = journal.pending().into_iter().map(|event| (event.text, event.evidence));
-        assert_eq!(recorded.collect::<Vec<_>>(), expected);
-    }
+    Ok(())
 }

@@ -80,6 +80,6 @@ pub(super) async fn set_class(node: CallContext, call: SetClass) -> Result<Done,
 fn find_shelf(node: &CallContext, name: &str) -> Result<ShelfId, ApiError> {
     let inventory = node.local.machines.current();
     let shelf = (name.split_once('/')).and_then(|(node, shelf)| inventory.node(node)?.shelf(shelf));
-    let unknown = || ApiError::refused(format_args!("there is no shelf {name}: holdfast shelf list shows all"));
+    let unknown = || ApiError::not_found(format_args!("there is no shelf {name}: holdfast shelf list shows all"));
     shelf.map(|shelf| shelf.id).ok_or_else(unknown)
 }

@@ -17,7 +17,7 @@ use membership::context::{NodeContext, ReportFn};
 use migration::{OldServerAccess, Verifications};
 use tokio::sync::Notify;
 
-use crate::{MoveAudit, PurgeJob, Startup, TransferAudits};
+use crate::{AuditLog, MoveAudit, PurgeJob, Startup, TransferAudits};
 
 /// The services that the admin API reads and changes.
 pub struct AdminContext {
@@ -53,6 +53,8 @@ pub struct AdminContext {
     pub ldap_source: Option<Arc<SourceSync>>,
     /// Builds this node's search index.
     pub indexer: Arc<Indexer>,
+    /// Records the calls.
+    pub audit: AuditLog,
     /// The imports and exports that the journal has recorded lately.
     pub transfer_audits: TransferAudits,
     /// Builds the status report of this node.

@@ -144,7 +144,7 @@ impl Dispatcher {
         let body = (info.place != Place::AnyNode).then_some(body);
         let mut node = self.node.for_caller(caller.clone());
         if let Err(error) = authorize(&mut node, &info, &subjects).await {
-            audit::refused(&node, &info, request, &error).await;
+            audit::refused(&node, &info, request, &error);
             return Err(error);
         }
         if !info.kind.is_audited() {

@@ -20,7 +20,7 @@ pub(super) async fn drain(node: CallContext, call: DrainShelf) -> Result<DrainRe
     let topology = inventory::fresh_topology(&node).await?;
     let mut shelves = topology.shelves.iter().map(|info| info.id);
     let shelf = shelves.find(|id| node.local.names.qualified_shelf(*id) == name);
-    let shelf = shelf.ok_or_else(|| ApiError::refused(format_args!("there is no shelf {name}")))?;
+    let shelf = shelf.ok_or_else(|| ApiError::not_found(format_args!("there is no shelf {name}")))?;
     let DrainShelf {
         drained, accept_risk, ..
     } = call;

@@ -6,7 +6,7 @@ use accounts::CreateError;
 use admin_api::{Failure, FailureCode, FailureKind};
 use auth::CredentialError;
 use cluster_directory::text::InvalidText;
-use cluster_directory::{ChangeError, Unavailable};
+use cluster_directory::{ChangeError, Rejection, Unavailable};
 use mail_model::{Address, Domain, TypedAddress};
 use mailstore::StoreError;
 use mailstore::front::ErrorClass;
@@ -80,14 +80,15 @@ impl From<Unavailable> for ApiError {
 
 impl From<InvalidText> for ApiError {
     fn from(error: InvalidText) -> Self {
-        Self::refused(error)
+        Self::invalid(error)
     }
 }
 
 impl From<ChangeError> for ApiError {
     fn from(error: ChangeError) -> Self {
         let code = match &error {
-            ChangeError::Rejected(_) | ChangeError::Proposal(ProposeError::TooLarge { .. }) => FailureCode::Refused,
+            ChangeError::Rejected(rejection) => code_of(rejection),
+            ChangeError::Proposal(ProposeError::TooLarge { .. }) => FailureCode::TooLarge,
             ChangeError::Proposal(ProposeError::NotDone { .. } | ProposeError::NoSpace { .. }) => {
                 FailureCode::Unavailable
             }
@@ -96,6 +97,32 @@ impl From<ChangeError> for ApiError {
             }
         };
         Self::new(code, error)
+    }
+}
+
+fn code_of(rejection: &Rejection) -> FailureCode {
+    use Rejection::*;
+    match rejection {
+        NoSuchDomain { .. }
+        | NoSuchAccount { .. }
+        | NoSuchAlias { .. }
+        | NoSuchTarget { .. }
+        | NoSuchShelf { .. }
+        | NoSuchNode { .. }
+        | NoSuchGroup { .. }
+        | NoSuchListRule { .. }
+        | NoSuchAppPassword { .. }
+        | NoSuchTeam { .. }
+        | NoSuchApplication { .. }
+        | NoSuchAnnouncement { .. }
+        | NoSuchToken => FailureCode::NotFound,
+        DomainExists { .. }
+        | AddressTaken { .. }
+        | MachineExists { .. }
+        | PersonIdTaken { .. }
+        | ApplicationExists { .. }
+        | TokenExists => FailureCode::Exists,
+        _ => FailureCode::Refused,
     }
 }
 

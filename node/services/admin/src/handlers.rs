@@ -8,12 +8,12 @@ use crate::failure::ApiError;
 use crate::limits::{CARD_CALL_BYTES_MAX, TEAM_CALL_BYTES_MAX};
 use crate::registry::Handlers;
 use crate::{
-    CallContext, account_items, account_moves, accounts, aliases, announcements, applications, authority, backup,
-    capacity, certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domain_limits,
-    domains, drain, events, filter_test, groups, grow, help_desk, identities, import, index, inventory, ldap_source,
-    lists, mailing_lists, messages, migrate, moved, outbound, passwords, patterns, personal_data, persons, plan,
-    policy, posix, purge, queue, removed, resize, restore, roles, scripts, search, send_as, sessions, shares, shelves,
-    shrink, special_use, statistics, team_members, teams, trace, transfer, upgrade, usage,
+    CallContext, account_items, account_moves, accounts, aliases, announcements, applications, audit_calls, authority,
+    backup, capacity, certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns,
+    domain_limits, domains, drain, events, filter_test, groups, grow, help_desk, identities, import, index, inventory,
+    ldap_source, lists, mailing_lists, messages, migrate, moved, outbound, passwords, patterns, personal_data, persons,
+    plan, policy, posix, purge, queue, removed, resize, restore, roles, scripts, search, send_as, sessions, shares,
+    shelves, shrink, special_use, statistics, team_members, teams, tokens, trace, transfer, upgrade, usage,
 };
 
 pub(super) fn all() -> Handlers {
@@ -235,6 +235,13 @@ pub(super) fn all() -> Handlers {
         .call(sessions::end_web)
         .call(queue::change)
         .call(queue::scheduled::change)
+        .call(audit_calls::list)
+        .call(audit_calls::status)
+        .call(audit_calls::verify)
+        .call(audit_calls::set_retention)
+        .call(tokens::create)
+        .call(tokens::list)
+        .call(tokens::revoke)
         .call(announcements::add)
         .call(announcements::list)
         .call(announcements::withdraw)

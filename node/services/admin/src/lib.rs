@@ -6,7 +6,7 @@
 //! Invariants
 //! - `authorize` checks each call against its declaration. Other nodes may make only the calls in `from_nodes`.
 //! - A failure says whether the change may still take effect (DESIGN P6).
-//! - The journal records who changed what.
+//! - The audit log records who changed what, and who read private data.
 //!
 //! Must not know: how the command-line tool formats its output.
 
@@ -17,6 +17,8 @@ mod aliases;
 mod announcements;
 mod applications;
 mod audit;
+mod audit_calls;
+mod audit_log;
 mod authority;
 mod authorize;
 mod backup;
@@ -37,6 +39,7 @@ mod dns;
 mod domain_limits;
 mod domains;
 mod drain;
+mod entrances;
 mod events;
 mod failure;
 mod filter_test;
@@ -92,6 +95,7 @@ mod teams;
 pub mod testing;
 #[cfg(test)]
 mod tests;
+mod tokens;
 mod trace;
 mod transfer;
 mod upgrade;
@@ -104,6 +108,7 @@ use std::sync::Arc;
 
 use admin_api::Privileges;
 
+pub use self::audit_log::{AuditLog, rate_limit_key};
 pub use self::caller::{Caller, Identity};
 use self::checked::Checked;
 pub use self::config::Startup;

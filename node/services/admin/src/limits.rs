@@ -157,7 +157,53 @@ const _: () =
 /// How often the journal records that an administrator is still importing or exporting an account's mail.
 pub const TRANSFER_AUDIT_INTERVAL: Duration = Duration::from_secs(600);
 
-/// The addresses of one call that the journal lists. Of more, it records the number.
+/// How long the call of a certificate waits for its audit record. After that the record is queued, and the call runs.
+pub const AUDIT_COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
+/// Bytes of the audit records that a node queues while the directory has no quorum. Further ones are lost, and leave a gap.
+pub const AUDIT_QUEUE_BYTES_MAX: usize = 4 << 20;
+/// Bytes of the queued records that are sent in one command.
+pub const AUDIT_BATCH_BYTES_MAX: usize = 256 << 10;
+/// How often a node looks for new entries to copy to its log, and retries its queue.
+pub const AUDIT_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Older entries that it copies after a start.
+pub const AUDIT_LOGGED_AT_START_MAX: u64 = 20;
+/// How often a node looks for entries that are too old.
+pub const AUDIT_TRIM_INTERVAL: Duration = Duration::from_secs(60);
+/// How much of its bound in bytes the audit log may fill before that is a problem.
+pub const AUDIT_WARNING_PERCENT: u64 = 80;
+/// How long one audit record stands for the same read, or for the further steps of a transfer.
+pub const AUDIT_REPEAT_PERIOD: Duration = Duration::from_secs(600);
+/// How long one record of a sign-in stands for the requests of a session.
+pub const AUDIT_SIGN_IN_PERIOD: Duration = Duration::from_secs(12 * 3_600);
+/// Refusals of one caller that a node records at once.
+pub const AUDIT_REFUSAL_BURST_MAX: u64 = 30;
+/// The time after which it records as many again.
+pub const AUDIT_REFUSAL_REFILL_PERIOD: Duration = Duration::from_secs(3_600);
+/// Accounts under which one audit record is filed.
+pub const AUDIT_ACCOUNTS_MAX: usize = 20_000;
+/// Domains of one audit record. A record with more counts as one about the whole cluster.
+pub const AUDIT_DOMAINS_MAX: usize = 100;
+/// Bytes of the arguments in an audit record.
+pub const AUDIT_ARGUMENTS_BYTES_MAX: usize = 8 << 10;
+/// Characters of one text among those arguments.
+pub const AUDIT_TEXT_CHARS_MAX: usize = 500;
+/// Records in the reply to a search, unless it asks for another number.
+pub const AUDIT_ROWS_DEFAULT: usize = 100;
+/// The most that it can ask for.
+pub const AUDIT_ROWS_MAX: usize = 1_000;
+/// Pages of the audit log that one call searches.
+pub const AUDIT_SEARCH_PAGES_MAX: usize = 20;
+/// Accounts of one record whose addresses are shown.
+pub const AUDIT_ACCOUNTS_SHOWN_MAX: usize = 5;
+
+/// Days for which an API token works, unless it is given an end date.
+pub const API_TOKEN_DAYS_DEFAULT: u64 = 365;
+/// Bytes of its name.
+pub const API_TOKEN_NAME_BYTES_MAX: usize = 64;
+/// Milliseconds after which another use of it is stored.
+pub const API_TOKEN_USE_INTERVAL_MS: u64 = 600_000;
+
+/// The items of one list in a call that the journal and the audit log show. Of more, they record the number.
 pub const AUDIT_ADDRESSES_MAX: usize = 100;
 
 /// How long `holdfast migrate finish` waits for the mail that is queued for the old server to be delivered here.
@@ -187,5 +233,10 @@ mail_model::limits_table!("node":
     DELETED_CARDS_PER_CALL, ACCOUNT_MOVE_CONCURRENCY, MOVE_PROGRESS_TIMEOUT, MOVE_AUDIT_ATTEMPTS_MAX,
     MOVE_AUDIT_RETRY_DELAY, QUEUED_MAIL_TIMEOUT, QUEUED_MAIL_POLL_INTERVAL, DEFAULT_QUOTA_CONCURRENCY,
     DEFAULT_QUOTA_TIMEOUT, MATCH_ROWS_MAX, TEAM_CALL_BYTES_MAX, TEAM_LOOKUP_CONCURRENCY, AUDIT_ADDRESSES_MAX,
+    AUDIT_COMMIT_TIMEOUT, AUDIT_QUEUE_BYTES_MAX, AUDIT_BATCH_BYTES_MAX, AUDIT_POLL_INTERVAL, AUDIT_LOGGED_AT_START_MAX,
+    AUDIT_TRIM_INTERVAL, AUDIT_WARNING_PERCENT, AUDIT_REPEAT_PERIOD, AUDIT_SIGN_IN_PERIOD, AUDIT_REFUSAL_BURST_MAX,
+    AUDIT_REFUSAL_REFILL_PERIOD, AUDIT_ACCOUNTS_MAX, AUDIT_DOMAINS_MAX, AUDIT_ARGUMENTS_BYTES_MAX, AUDIT_TEXT_CHARS_MAX,
+    AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX, AUDIT_ACCOUNTS_SHOWN_MAX, API_TOKEN_DAYS_DEFAULT,
+    API_TOKEN_NAME_BYTES_MAX, API_TOKEN_USE_INTERVAL_MS,
     POSIX_ASSIGN_CONCURRENCY,
 );

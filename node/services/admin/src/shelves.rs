@@ -117,5 +117,5 @@ fn find_unused(node: &CallContext, name: &str, remedy: &str) -> Result<Arc<Shelf
 
 fn find(node: &CallContext, name: &str) -> Result<Arc<ShelfHandle>, ApiError> {
     let found = node.local.shelves.iter().find(|shelf| shelf.name == name);
-    found.ok_or_else(|| ApiError::refused(format_args!("node {} has no shelf {name}", node.local.name)))
+    found.ok_or_else(|| ApiError::not_found(format_args!("node {} has no shelf {name}", node.local.name)))
 }

@@ -55,7 +55,7 @@ pub(super) async fn remove_shelf(node: CallContext, call: RemoveShelf) -> Result
         let mut removed = topology.removed_shelves.iter();
         return match removed.any(|shelf| shelf.node == entry.id && shelf.name == call.shelf) {
             true => Ok(already_removed(&node)),
-            false => Err(ApiError::refused(format_args!(
+            false => Err(ApiError::not_found(format_args!(
                 "there is no shelf {name}: holdfast shelf list shows all"
             ))),
         };

@@ -75,7 +75,9 @@ async fn find_person(directory: &Directory, text: String) -> Result<(Address, Ac
     {
         return Ok((address, id));
     }
-    Err(ApiError::refused(format_args!("no account has the address {address}")))
+    Err(ApiError::not_found(format_args!(
+        "no account has the address {address}"
+    )))
 }
 
 #[cfg(test)]

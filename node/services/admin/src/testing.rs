@@ -289,6 +289,7 @@ fn admin_context(
             directory.clone(),
             local.clone(),
         )),
+        audit: crate::AuditLog::open(directory.clone(), &local.name, &own.state_dir),
         transfer_audits: Default::default(),
         report: report.clone(),
         meter: Meter {

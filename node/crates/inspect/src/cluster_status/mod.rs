@@ -74,6 +74,9 @@ pub struct ClusterStatus {
     pub filters: Vec<FilterRow>,
     /// Other problems with the screening of mail. They do not block a restart.
     pub screening: BTreeSet<String>,
+    /// Problems with the audit log. JSON has them only among the problems.
+    #[serde(skip)]
+    pub audit: BTreeSet<String>,
     /// Mail held by rate limits. It does not block a restart.
     pub held: Vec<HeldRow>,
     /// Retained undeliverable forwarded mail. It is not a warning, because any remote sender can cause it.
@@ -196,6 +199,7 @@ impl ClusterStatus {
         let sending = reports().flat_map(|report| report.sending.clone()).collect();
         let filters = reports().flat_map(|report| report.filters.clone()).collect();
         let screening = reports().flat_map(|report| report.screening.clone()).collect();
+        let audit = reports().flat_map(|report| report.audit.clone()).collect();
         let backup = reports().flat_map(|report| report.backup.clone()).collect();
         // A node that has just started has not read the backup's state yet.
         let backup_summary = reports()
@@ -232,6 +236,7 @@ impl ClusterStatus {
             sending,
             filters,
             screening,
+            audit,
             held,
             undeliverable,
             backup,

@@ -209,6 +209,11 @@ fn service_problems(status: &ClusterStatus) -> Vec<Problem> {
             &status.screening,
             "check [inbound] in the cluster file",
         ),
+        (
+            Kind::AuditLog,
+            &status.audit,
+            "raise the size or lower the days with holdfast audit retention",
+        ),
     ] {
         problems.extend(
             sentences

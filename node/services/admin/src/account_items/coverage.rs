@@ -60,6 +60,11 @@ const DIRECTORY_TABLES: &[(&str, Coverage)] = &[
     ("SHARES", Kind("given_share")),
     ("RECEIVED_SHARES GRANTEE_MEMBERS", Kind("received_share")),
     ("ROLES", Kind("role")),
+    ("API_TOKENS", Kind("api_token")),
+    (
+        "AUDIT_BY_ACCOUNT",
+        NoItem("what administrators did; an erasure deletes the arguments of these records"),
+    ),
     ("OPENID_BINDINGS", Kind("openid_subject")),
     ("ACCOUNT_RECOVERIES", Kind("recovery_address")),
     ("SUSPICIONS UNCHECKED_RECIPIENTS", Kind("suspicion")),

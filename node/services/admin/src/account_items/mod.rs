@@ -3,6 +3,7 @@
 mod addresses;
 mod admin_forwarding;
 mod aliases;
+mod api_tokens;
 mod app_passwords;
 pub(crate) mod calls;
 #[cfg(test)]
@@ -45,6 +46,7 @@ const KINDS: &[(&str, &dyn ItemKind)] = &[
     ("app_password", &app_passwords::AppPasswords),
     ("session", &sessions::Sessions),
     ("role", &roles::Roles),
+    ("api_token", &api_tokens::ApiTokens),
     ("push_subscription", &push_subscriptions::PushSubscriptions),
     ("ssh_key", &ssh_keys::SshKeys),
     ("second_factor", &second_factor::SecondFactor),

@@ -50,7 +50,7 @@ async fn try_find(node: &CallContext, text: &str) -> Result<Option<List>, ApiErr
 
 async fn find(node: &CallContext, text: &str) -> Result<List, ApiError> {
     try_find(node, text).await?.ok_or_else(|| {
-        ApiError::refused(format_args!(
+        ApiError::not_found(format_args!(
             "there is no mailing list {text}: holdfast mailing-list list shows all"
         ))
     })

@@ -1,0 +1,78 @@
+//! Shortens a request without secrets for the audit log and the journal.
+
+use serde_json::Value;
+
+use crate::limits::{AUDIT_ADDRESSES_MAX, AUDIT_ARGUMENTS_BYTES_MAX, AUDIT_TEXT_CHARS_MAX};
+
+/// Shortens each long list and text by itself, so that one large field cannot push the others out of the record.
+pub(super) fn shortened(value: Value) -> Value {
+    match value {
+        Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
+            let [first, last] = [0, rows.len() - 1].map(|index| rows[index]["address"].as_str().unwrap_or_default());
+            shortened(format!("{}, from {first} to {last}", rows.len()).into())
+        }
+        Value::Array(items) if items.len() > AUDIT_ADDRESSES_MAX => items.len().into(),
+        Value::Array(items) => items.into_iter().map(shortened).collect(),
+        Value::Object(fields) => fields
+            .into_iter()
+            .map(|(name, value)| match value {
+                Value::Array(rows) if matches!(&*name, "import_keys" | "old_urls" | "card_changes") => {
+                    (name, Value::from(rows.len()))
+                }
+                value => (name, shortened(value)),
+            })
+            .collect(),
+        Value::String(text) => match text.char_indices().nth(AUDIT_TEXT_CHARS_MAX) {
+            Some((end, _)) => format!("{}...", &text[..end]).into(),
+            None => text.into(),
+        },
+        scalar => scalar,
+    }
+}
+
+/// The request as JSON. If that is still too long, its largest fields are replaced by their size.
+pub(super) fn to_text(request: &Value) -> String {
+    let text = request.to_string();
+    if text.len() <= AUDIT_ARGUMENTS_BYTES_MAX {
+        return text;
+    }
+    let size = |bytes: usize| Value::from(format!("{bytes} bytes"));
+    let Value::Object(fields) = request else {
+        return size(text.len()).to_string();
+    };
+    let field = |(name, value): (&String, &Value)| match value.to_string().len() {
+        bytes if bytes > AUDIT_ARGUMENTS_BYTES_MAX / fields.len() => (name.clone(), size(bytes)),
+        _ => (name.clone(), value.clone()),
+    };
+    Value::from_iter(fields.iter().map(field)).to_string()
+}
+
+/// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.
+pub(super) fn journal_line(path: &str, request: &Value) -> String {
+    let mut parts = vec![path.trim_start_matches("/v1/").replace('/', " ")];
+    let fields = request.as_object().into_iter().flatten();
+    parts.extend(fields.map(|(name, value)| format!("{name}={value}")));
+    parts.join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn long_lists_of_addresses_are_counted() {
+        let members = |count| json!({"addresses": vec!["bob@a.org"; count]});
+        assert_eq!(shortened(members(2)), members(2));
+        let counted = shortened(members(AUDIT_ADDRESSES_MAX + 1));
+        assert_eq!(counted["addresses"], AUDIT_ADDRESSES_MAX + 1);
+    }
+
+    #[test]
+    fn large_field_does_not_hide_a_later_one() {
+        let padding = vec!["ä".repeat(2 * AUDIT_TEXT_CHARS_MAX); AUDIT_ADDRESSES_MAX];
+        let text = to_text(&shortened(json!({"a": padding, "target": "eve@b.org"})));
+        assert!(text.len() < 100 && text.contains("eve@b.org"), "{text}");
+    }
+}

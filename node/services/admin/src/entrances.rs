@@ -1,0 +1,122 @@
+//! What the HTTP API and the console need from the dispatcher before a call: who has a token, and the record of a sign-in.
+//!
+//! Invariant: a token is read with a quorum at each request, so a revoked one works at no later request on any node.
+
+#[cfg(test)]
+mod tests;
+
+use std::net::IpAddr;
+
+use admin_api::{Failure, FailureCode, Permission, SessionNode, TokenSession};
+use cluster_config::{Network, NodeConfig};
+use cluster_directory::{ApiToken, ChangeApiToken, Read};
+use node_base::clock::now_ms;
+use serde_json::json;
+use tokio::time::timeout;
+
+use crate::caller::{Caller, Identity};
+use crate::dispatch::Dispatcher;
+use crate::failure::ApiError;
+use crate::limits::{API_TOKEN_USE_INTERVAL_MS, AUDIT_COMMIT_TIMEOUT};
+use crate::{audit, tokens};
+
+impl Dispatcher {
+    /// The caller who has sent the token `secret` from `client`.
+    ///
+    /// # Errors
+    /// When the token is unknown, expired or not valid from there, or when the directory has no quorum.
+    pub async fn authenticate(&self, secret: &str, client: IpAddr) -> Result<Caller, Failure> {
+        let caller = Box::pin(self.caller_of_token(secret, client)).await;
+        caller.map_err(ApiError::into_failure)
+    }
+
+    /// Whether the nearest replica has this token. It costs the cluster nothing, and proves nothing.
+    pub async fn knows_token(&self, secret: &str) -> bool {
+        let token = self
+            .node
+            .directory
+            .api_token(tokens::hash_of(secret), Read::Local)
+            .await;
+        matches!(token, Ok(Some(_)))
+    }
+
+    async fn caller_of_token(&self, secret: &str, client: IpAddr) -> Result<Caller, ApiError> {
+        let unauthorized = |reason: &str| ApiError::new(FailureCode::Unauthorized, reason);
+        if !secret.starts_with(tokens::SECRET_PREFIX) {
+            return Err(unauthorized("this is not a token from holdfast token create"));
+        }
+        let (directory, hash) = (&self.node.directory, tokens::hash_of(secret));
+        let token = directory.api_token(hash, Read::Fresh).await?;
+        let token = token.ok_or_else(|| unauthorized("the token is unknown, or was revoked"))?;
+        let caller = Caller {
+            name: match tokens::owner_name(&self.node, token.owner).await? {
+                Some(owner) => format!("{owner} (token {})", token.name),
+                None => format!("token {}", token.name),
+            },
+            identity: Identity::Token {
+                owner: token.owner.map(|owner| owner.0),
+                privileges: tokens::privileges_of(&token),
+            },
+            client: Some(client),
+        };
+        if let Some(reason) = objection(&token, client) {
+            let node = self.node.for_caller(caller);
+            audit::record_refusal(&node, "api", &json!({"reason": reason}), FailureCode::Unauthorized);
+            return Err(unauthorized(&reason));
+        }
+        let is_due = |(used_ms, _): (u64, String)| now_ms().saturating_sub(used_ms) >= API_TOKEN_USE_INTERVAL_MS;
+        if token.last_use.is_none_or(is_due) {
+            // The next request repeats this if it fails.
+            let _ = timeout(
+                AUDIT_COMMIT_TIMEOUT,
+                directory.change(ChangeApiToken::Use(hash, client.to_string())),
+            )
+            .await;
+        }
+        Ok(caller)
+    }
+
+    /// What the holder of a token may do now, and the nodes that it can name.
+    ///
+    /// # Errors
+    /// When the directory has no quorum.
+    pub async fn token_session(&self, caller: &Caller) -> Result<TokenSession, Failure> {
+        let privileges = self.privileges(caller).await?;
+        let sees_shelves = privileges.scope(Permission::ViewCluster).is_some();
+        let cluster = self.node.local.cluster();
+        let node = |node: &NodeConfig| SessionNode {
+            name: node.name.to_string(),
+            shelves: Vec::from_iter(
+                node.shelves
+                    .iter()
+                    .filter(|_| sees_shelves)
+                    .map(|shelf| shelf.name.to_string()),
+            ),
+        };
+        Ok(TokenSession {
+            name: caller.name.clone(),
+            privileges,
+            nodes: cluster.nodes.iter().map(node).collect(),
+            groups: cluster.groups,
+            removed_mail_days: cluster.limits.removed_mail_days,
+            refuses_weak_passwords: cluster.refuse_weak_passwords,
+        })
+    }
+
+    /// Records in the audit log that a person uses the console, once for each session and client address.
+    pub fn record_sign_in(&self, caller: &Caller, session_id: &str) {
+        audit::record_sign_in(&self.node.for_caller(caller.clone()), session_id);
+    }
+}
+
+/// Why a token that exists is not valid.
+fn objection(token: &ApiToken, client: IpAddr) -> Option<String> {
+    let has_client = |network: &String| network.parse::<Network>().is_ok_and(|network| network.contains(client));
+    if token.expires_ms <= now_ms() {
+        Some("the token has expired".to_owned())
+    } else if !token.networks.is_empty() && !token.networks.iter().any(has_client) {
+        Some(format!("the token is not valid from {client}"))
+    } else {
+        None
+    }
+}
