@@ -8,6 +8,7 @@
 //! - A form from another site is refused before its password is checked. GET changes no account.
 //! - No response echoes a submitted password.
 
+mod activity;
 mod deleted;
 mod filters;
 mod form;

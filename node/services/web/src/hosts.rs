@@ -37,14 +37,17 @@ pub(super) fn split_off_console(config: &ConsoleConfig, console: Router, others:
         async move {
             match is_admitted {
                 true => next.run(request).await,
-                false => refuse_network(),
+                false => refuse_network(request.uri().path()),
             }
         }
     });
     split_by_host(config.names.clone(), console.layer(guard), others)
 }
 
-fn refuse_network() -> Response {
+fn refuse_network(path: &str) -> Response {
     let text = "The console and the API are not open to your network. The key console_from of the cluster file lists the networks.\n";
+    if crate::api::has_path(path) {
+        return crate::api::refuse(StatusCode::FORBIDDEN, text.trim_end());
+    }
     (StatusCode::FORBIDDEN, text).into_response()
 }

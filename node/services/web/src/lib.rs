@@ -15,6 +15,7 @@
 
 mod account;
 mod admin;
+mod api;
 mod authority;
 mod branding;
 mod connection;
@@ -172,8 +173,9 @@ impl Site {
         // Webmail and the site share these, and with them the limits of each account.
         let shared = common.clone().merge(jmap::routes(&self.context));
         let needs_second_factor = service.console.needs_second_factor;
+        let api = api::routes(dispatcher.clone(), service.trusted_from.clone());
         let console = console::routes(&self.context, dispatcher, branding.clone(), needs_second_factor);
-        let console = console.merge(account.of_console).merge(common);
+        let console = console.merge(api).merge(account.of_console).merge(common);
         let site = Router::new()
             .route("/", get(service_page::page))
             .route("/ca.crt", get(authority::download))

@@ -15,6 +15,14 @@ pub const WEB_CONNECTION_INTERVAL: Duration = Duration::from_millis(50);
 pub const WEB_REQUEST_BURST_MAX: u64 = 200;
 /// The time in which the request burst is refilled.
 pub const WEB_REQUEST_REFILL_PERIOD: Duration = Duration::from_secs(10);
+/// Requests of one API token in that time. Further ones wait for their turn.
+pub const API_REQUEST_BURST_MAX: u64 = 2_000;
+/// Wrong API tokens that one client may send at once.
+pub const API_FAILURE_BURST_MAX: u64 = 10;
+/// The time after which it may send as many again.
+pub const API_FAILURE_REFILL_PERIOD: Duration = Duration::from_secs(60);
+/// The actions of administrators that the account page shows.
+pub const ACCOUNT_ACTIVITY_SHOWN_MAX: usize = 20;
 /// Concurrent streams on one HTTP/2 connection.
 pub const WEB_STREAMS_MAX: u32 = 16;
 /// Maximum size of the headers of a request.
@@ -182,6 +190,7 @@ mail_model::limits_table!("node: web":
     WEB_STREAMS_MAX, WEB_HEADER_BYTES_MAX as "WEB_HEAD_BYTES_MAX", WEB_BODY_BYTES_MAX, WEB_WINDOW_BYTES,
     WEB_HEADER_TIMEOUT as "WEB_HEAD_WITHIN", WEB_RESPONSE_TIMEOUT as "WEB_ANSWER_WITHIN",
     WEB_CONNECTION_TTL as "WEB_CONNECTION_KEPT", MEASUREMENT_INTERVAL as "MEASURED_EVERY",
+    API_REQUEST_BURST_MAX, API_FAILURE_BURST_MAX, API_FAILURE_REFILL_PERIOD, ACCOUNT_ACTIVITY_SHOWN_MAX,
     CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_ROWS_MAX, CONSOLE_NAMES_MAX, CONSOLE_TEAM_PAGES_MAX, CONSOLE_NEARLY_FULL_PERCENT,
     CONSOLE_CHANGE_TIMEOUT, CONSOLE_NOTICE_CHARS_MAX, CONSOLE_NOTICE_TTL, CONSOLE_PASSWORD_GROUPS,
     GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE",

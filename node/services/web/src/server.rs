@@ -28,12 +28,12 @@ use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsAcceptor;
 
 use super::connection::{ClientAddress, WebConnection};
-use super::jmap;
 use super::limits::{
     WEB_BODY_BYTES_MAX, WEB_CONNECTION_TTL, WEB_HEADER_BYTES_MAX, WEB_HEADER_TIMEOUT, WEB_REQUEST_BURST_MAX,
     WEB_REQUEST_REFILL_PERIOD, WEB_RESPONSE_TIMEOUT, WEB_STREAMS_MAX, WEB_WINDOW_BYTES,
 };
 use super::route_kind::{Deadline, RequestLimits, RouteKind, TooManyRequests};
+use super::{api, jmap};
 
 const HTTP_2: &[u8] = b"h2";
 
@@ -138,10 +138,10 @@ async fn handle_request(
     limits: Result<RequestLimits, TooManyRequests>,
     keep_alive_end: Option<Instant>,
 ) -> Result<Response, Infallible> {
-    let is_jmap = jmap::has_path(request.uri().path());
-    let refuse = |status: StatusCode, text: &str| match is_jmap {
-        true => jmap::refuse(status, text),
-        false => (status, format!("{text}\n")).into_response(),
+    let refuse: fn(StatusCode, &str) -> Response = match request.uri().path() {
+        path if jmap::has_path(path) => jmap::refuse,
+        path if api::has_path(path) => api::refuse,
+        _ => |status, text| (status, format!("{text}\n")).into_response(),
     };
     let mut response = match limits {
         Ok(limits) => {

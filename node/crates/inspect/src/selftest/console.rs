@@ -1,4 +1,4 @@
-//! Probes the console as a browser without a session starts: the node sends it on to the sign-in.
+//! Probes the console as a browser without a session starts: the node sends it on to the sign-in. Probes the API too.
 
 use mail_model::Domain;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -17,6 +17,17 @@ pub(super) async fn probe(stream: impl AsyncRead + AsyncWrite + Unpin, host: &Do
         // The machine that probes need not be in `console_from`.
         Some("303" | "403") => Ok(State::Ok),
         _ => Err(NOT_SERVED),
+    }
+}
+
+/// Calls the API without a token, which the node must refuse.
+pub(super) async fn probe_api(stream: impl AsyncRead + AsyncWrite + Unpin, host: &Domain) -> Result<State, Reason> {
+    let request = format!("HEAD /api/v1/session HTTP/1.1\r\nhost: {host}\r\nconnection: close\r\n\r\n");
+    let mut lines = Lines::new(stream);
+    let head = lines.exchange((&request, "HTTP/1.1 "), |line| line == "\r\n").await?;
+    match head.split_ascii_whitespace().nth(1) {
+        Some("401" | "403") => Ok(State::Ok),
+        _ => Err("the server does not serve the API"),
     }
 }
 

@@ -34,6 +34,8 @@ pub enum Service {
     Ldap,
     /// The console.
     Console,
+    /// The HTTP API.
+    Api,
     /// The service page.
     Web,
     /// The MTA-STS policy, and the certificate of the MX host that it names.
@@ -43,7 +45,7 @@ pub enum Service {
 
 impl Service {
     /// All, in the order of the table.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::Imap,
         Self::Pop3,
         Self::Submission,
@@ -55,6 +57,7 @@ impl Service {
         Self::ManageSieve,
         Self::Ldap,
         Self::Console,
+        Self::Api,
         Self::Web,
         Self::MtaSts,
     ];
@@ -74,6 +77,7 @@ impl Service {
             Self::ManageSieve => "Filters (ManageSieve)",
             Self::Ldap => "Address book (LDAP)",
             Self::Console => "Console",
+            Self::Api => "API",
             Self::Web => "Service page",
             Self::MtaSts => "TLS policy (MTA-STS)",
         }
@@ -89,7 +93,7 @@ impl Service {
             Self::Smtp => (Listener::Smtp, None),
             Self::ManageSieve => (Listener::ManageSieve, None),
             Self::Ldap => (Listener::Ldap, Some(Listener::Ldaps)),
-            Self::Web | Self::Jmap | Self::Push | Self::Webmail | Self::Console | Self::CardDav => {
+            Self::Web | Self::Jmap | Self::Push | Self::Webmail | Self::Console | Self::Api | Self::CardDav => {
                 (Listener::Http, Some(Listener::Https))
             }
             Self::MtaSts => (Listener::Smtp, Some(Listener::Https)),
@@ -154,7 +158,7 @@ impl Port {
                     ports.extend(Self::for_names(config, node, service, &config.service.webmail_names));
                     continue;
                 }
-                Service::Console => {
+                Service::Console | Service::Api => {
                     ports.extend(Self::for_names(config, node, service, &config.service.console.names));
                     continue;
                 }

@@ -164,6 +164,11 @@ async fn run_session(
             results.push((webmail::probe(stream, &port.name).await?, None));
             return Ok(());
         }
+        Service::Api => {
+            let stream = tls_handshake(stream, port, tls).await?;
+            results.push((console::probe_api(stream, &port.name).await?, None));
+            return Ok(());
+        }
         Service::Console => {
             let stream = tls_handshake(stream, port, tls).await?;
             results.push((console::probe(stream, &port.name).await?, None));
@@ -299,7 +304,7 @@ pub(super) async fn tls_handshake(
                 "there is no trusted certificate for the name of webmail"
             }
             CertificateError::NotValidForNameContext { .. } | CertificateError::UnknownIssuer
-                if port.service == Service::Console =>
+                if matches!(port.service, Service::Console | Service::Api) =>
             {
                 "there is no trusted certificate for the name of the console"
             }

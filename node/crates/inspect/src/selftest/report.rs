@@ -140,6 +140,7 @@ impl Report {
             Service::CardDav,
             Service::Webmail,
             Service::Console,
+            Service::Api,
             Service::Push,
         ];
         let is_outage = |service| !dispensable.contains(&service) && is_down(service, &checks);

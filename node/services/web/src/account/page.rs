@@ -9,6 +9,7 @@ use axum::response::{AppendHeaders, Html, IntoResponse, Response};
 use mail_model::{Level, SendRight};
 use tokio::time::timeout;
 
+use super::activity::ActivityRow;
 use super::deleted::Found;
 use super::filters::FilterForms;
 use super::form::{Action, Effect, Fields};
@@ -65,6 +66,7 @@ struct Page {
     recovery: Option<RecoverySection>,
     app_passwords: Option<Vec<AppPasswordRow>>,
     sessions: Option<Vec<SessionRow>>,
+    activity: Option<Vec<ActivityRow>>,
 }
 
 /// Where a notice stands. Forms lead to it, so that the page stays at the form that was sent.
@@ -242,12 +244,13 @@ impl Owner {
 
     async fn page(&self, notice: Option<Notice>, typed: Fields, found: Option<Found>) -> Page {
         let (context, account) = (&self.state.context, &self.account);
-        let (overview, filters, rules, sharing, sessions) = tokio::join!(
+        let (overview, filters, rules, sharing, sessions, activity) = tokio::join!(
             in_time(Overview::read(context, self.user.account, account)),
             in_time(self.filter_forms(Some(&typed))),
             in_time(self.rule_rows()),
             in_time(self.sharing_section()),
             in_time(self.session_rows()),
+            in_time(self.activity_rows()),
         );
         let recovery = in_time(self.recovery_section()).await;
         let is_setting_up = matches!(typed.action, Action::BeginSecondFactor | Action::ConfirmSecondFactor)
@@ -290,6 +293,7 @@ impl Owner {
             recovery,
             app_passwords: (self.level >= Level::APP_PASSWORDS).then(|| app_passwords.collect()),
             sessions,
+            activity,
             typed,
         }
     }

@@ -1,5 +1,6 @@
 //! Tests of the account page against an in-memory node.
 
+mod activity;
 mod password_reset;
 mod sessions;
 mod sharing;

@@ -179,6 +179,7 @@ impl Visit {
         if visit.privileges.is_empty() || lacks_factor {
             return Err(visit.turn_away().into());
         }
+        visit.console.dispatcher.record_sign_in(&visit.caller, &session.id());
         Ok(visit)
     }
 

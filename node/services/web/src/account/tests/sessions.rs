@@ -49,7 +49,7 @@ impl Browser {
         self.send(services, Request::post("/account"), form).await
     }
 
-    async fn send(
+    pub(super) async fn send(
         &mut self,
         services: &TestServices,
         request: axum::http::request::Builder,
