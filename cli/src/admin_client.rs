@@ -1,4 +1,5 @@
-//! Calls to the nodes of a running cluster: HTTP/1.1 under mutual TLS, one connection per call.
+//! Calls to the nodes of a running cluster: HTTP/1.1 under mutual TLS, one connection per call. With a token, `token`
+//! sends them to the HTTP API instead.
 //!
 //! Invariants
 //! - The client trusts only nodes of this cluster: the certificate must be a node certificate from the cluster's CA, issued for
@@ -9,11 +10,13 @@
 //!
 //! Must not know: what calls mean.
 
+mod token;
+
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use admin_api::{Call, Failure, FailureKind, Page};
+use admin_api::{Call, Failure, FailureKind, Page, Place};
 use anyhow::{Context, anyhow};
 use cluster_config::keys::KnownKeys;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, Listener, NodeConfig, tls};
@@ -27,6 +30,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
+pub(crate) use self::token::TokenEndpoint;
 use crate::bootstrap;
 use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, CONNECT_TIMEOUT, REPLY_TIMEOUT};
 
@@ -87,7 +91,7 @@ fn failure_message(failure: &Failure) -> String {
     }
 }
 
-/// Calls nodes with the administrator's certificate.
+/// Calls nodes with the administrator's certificate, or with a token.
 #[derive(Clone)]
 pub struct AdminClient {
     /// The cluster file as written.
@@ -98,6 +102,7 @@ pub struct AdminClient {
     /// The valid node keys from `inventory`.
     keys: KnownKeys,
     tls: Arc<ClientConfig>,
+    token: Option<Arc<TokenEndpoint>>,
 }
 
 impl AdminClient {
@@ -119,12 +124,34 @@ impl AdminClient {
             inventory,
             keys,
             tls,
+            token: None,
         })
+    }
+
+    /// Creates a client that needs neither the cluster file nor a certificate.
+    pub(crate) async fn with_token(endpoint: TokenEndpoint) -> anyhow::Result<Self> {
+        let config = endpoint.cluster().await?;
+        Ok(Self {
+            file_config: config.clone(),
+            config,
+            inventory: None,
+            keys: KnownKeys::default(),
+            tls: endpoint.tls.clone(),
+            token: Some(Arc::new(endpoint)),
+        })
+    }
+
+    /// Whether the client has a token. Then [`Self::config`] has little more than the names of nodes and shelves.
+    pub(crate) fn has_token(&self) -> bool {
+        self.token.is_some()
     }
 
     /// Merges `received` into the client's inventory, and saves the result for later commands. Returns warnings, such as
     /// differences from the cluster file.
     pub(crate) fn merge_inventory(&mut self, received: &Inventory) -> Vec<String> {
+        if self.has_token() {
+            return Vec::new();
+        }
         let current = self
             .inventory
             .as_ref()
@@ -165,12 +192,18 @@ impl AdminClient {
     /// # Errors
     /// See [`CallError`].
     pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> Result<C::Reply, CallError> {
+        if let Some(endpoint) = &self.token {
+            return Box::pin(endpoint.call_json(node, call)).await;
+        }
         self.exchange(node, C::IS_CHANGE, |stream| post(&node.host, stream, C::PATH, call))
             .await
     }
 
     /// Like [`Self::call`], for a call that is not JSON.
     pub(crate) async fn call_raw(&self, node: &NodeConfig, call: RawCall, is_change: bool) -> Result<Bytes, CallError> {
+        if let Some(endpoint) = &self.token {
+            return Box::pin(endpoint.call(node, call, is_change)).await;
+        }
         self.exchange(node, is_change, |stream| post_raw(&node.host, stream, call))
             .await
     }
@@ -240,6 +273,8 @@ impl AdminClient {
         for node in nodes {
             match self.call(node, call).await {
                 Ok(reply) => return Ok(reply),
+                // The same node of the API would get it again.
+                Err(error) if self.has_token() && C::INFO.place == Place::AnyNode => return Err(error),
                 Err(error) if error.had_no_effect() => errors.push(error),
                 Err(error) => return Err(error),
             }

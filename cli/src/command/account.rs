@@ -217,8 +217,7 @@ pub(super) enum Account {
 }
 
 pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode> {
-    let config = global.cluster()?;
-    let client = AdminClient::new(config)?;
+    let client = global.strict_client()?;
     let result = match account {
         Account::Add {
             address,

@@ -29,7 +29,7 @@ pub(super) struct Announce {
 }
 
 pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     let (number, done) = match (announce.text.clone(), announce.withdraw) {
         (Some(text), _) => (global.block_on(client.call_any(&AddAnnouncement { text }))??, "added"),
         (None, Some(number)) => {

@@ -36,7 +36,7 @@ pub(super) enum Certificate {
 }
 
 pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     let rows = match certificate {
         Certificate::List => global.block_on(client.call_any(&ListCertificates {}))??,
         Certificate::Renew { names } => {

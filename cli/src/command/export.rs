@@ -42,7 +42,7 @@ enum Format {
 }
 
 pub(super) fn run(global: &Global, export: &Export) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     let people = transfer::select_accounts_and_lists(global, &client, std::slice::from_ref(&export.accounts))?;
     ensure_distinct(&people, |person| person.fill(&export.directory))?;
     let format = match export.format {

@@ -51,7 +51,7 @@ pub(super) struct Import {
 }
 
 pub(super) fn run(global: &Global, import: &Import) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     let mut people = transfer::select_accounts(global, &client, std::slice::from_ref(&import.accounts))?;
     let is_public = import.rights.public;
     anyhow::ensure!(

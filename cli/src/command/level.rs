@@ -8,6 +8,10 @@ use crate::admin_client::{AdminClient, CallError};
 
 /// Whether the cluster has reached `level`.
 pub(crate) async fn has_reached(client: &AdminClient, level: Level) -> Result<bool, CallError> {
+    // Tokens exist from that level on, and need not be allowed to ask.
+    if client.has_token() && level <= Level::ADMIN_ROLES {
+        return Ok(true);
+    }
     Ok(client.call_any(&GetUpgrade {}).await?.allowed.level >= level.0)
 }
 

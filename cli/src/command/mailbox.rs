@@ -53,7 +53,7 @@ pub(super) enum Mailbox {
 }
 
 pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     match command {
         Mailbox::List { address } => list(global, &client, address.clone())?,
         Mailbox::Use {

@@ -4,6 +4,8 @@
 pub(crate) mod account;
 mod alias;
 mod announce;
+mod api;
+mod audit;
 mod backup;
 mod ca;
 mod capacity;
@@ -56,6 +58,8 @@ mod size;
 mod spam_rule;
 pub(crate) mod status;
 mod team;
+mod token;
+mod token_options;
 mod trace;
 mod transfer;
 mod upgrade;
@@ -111,6 +115,8 @@ struct Global {
     /// When to use colors; auto means on a terminal, unless NO_COLOR is set
     #[arg(long, global = true, value_name = "WHEN", default_value_t = ColorChoice::Auto, help_heading = GLOBAL_OPTIONS_HEADING)]
     color: ColorChoice,
+    #[command(flatten)]
+    token_options: token_options::TokenOptions,
 }
 
 const HELP: &str = "\
@@ -189,6 +195,11 @@ enum Command {
     SpamRule(spam_rule::SpamRule),
     Queue(queue::Queue),
     Events(events::Events),
+    Audit(Box<audit::Audit>),
+    #[command(subcommand)]
+    Token(token::Token),
+    #[command(subcommand)]
+    Api(api::Api),
     #[command(subcommand)]
     Shelf(shelf::Shelf),
     #[command(subcommand)]
@@ -251,6 +262,11 @@ fn color_choice_from_args(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
 impl Global {
     /// The path of the cluster file.
     fn cluster_file(&self) -> anyhow::Result<PathBuf> {
+        if self.token_options.is_wanted() {
+            bail!(
+                "this command needs the cluster file and the certificate, so it does not work with --token or HOLDFAST_TOKEN"
+            );
+        }
         let local_file = Path::new("cluster.toml");
         match (&self.config, &self.dir) {
             (Some(file), _) => Ok(file.clone()),
@@ -273,6 +289,9 @@ impl Global {
     /// A client for a command that takes nothing from the cluster file but the nodes' addresses and the certificates. Other
     /// mistakes in that file are only warnings, so that they do not lock the administrator out.
     fn client(&self) -> anyhow::Result<AdminClient> {
+        if self.token_options.is_wanted() {
+            return self.block_on(AdminClient::with_token(self.token_options.endpoint()?))?;
+        }
         let (config, problems) = ClusterConfig::load_leniently(&self.cluster_file()?, SYNTAX)?;
         if let Some(problems) = problems {
             problems
@@ -282,6 +301,14 @@ impl Global {
             note("warning: this command ignores the invalid keys, but no node starts with this file");
         }
         AdminClient::new(config)
+    }
+
+    /// Like [`Self::client`], but any mistake in the cluster file is an error.
+    fn strict_client(&self) -> anyhow::Result<AdminClient> {
+        if self.token_options.is_wanted() {
+            return self.client();
+        }
+        AdminClient::new(self.cluster()?)
     }
 
     /// Reports a completed change: `text` for humans, `value` as JSON.
@@ -408,6 +435,9 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Sieve(command) => self::sieve::run(global, command),
         Command::Queue(queue) => queue::run(global, queue),
         Command::Events(events) => events::run(global, events).map(|()| ExitCode::SUCCESS),
+        Command::Audit(audit) => audit::run(global, audit),
+        Command::Token(token) => token::run(global, token).map(|()| ExitCode::SUCCESS),
+        Command::Api(api) => api::run(api).map(|()| ExitCode::SUCCESS),
         Command::Shelf(shelf) => shelf::run(global, shelf),
         Command::Node(node) => node::run(global, node),
         Command::Upgrade(upgrade) => upgrade::run(global, upgrade),

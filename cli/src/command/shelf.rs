@@ -142,7 +142,7 @@ struct NodeShelf {
 }
 
 pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     let result = match shelf {
         Shelf::List => list(global, &client),
         Shelf::Show(shelf_arg) => show(global, &fetch_report(global, &client, shelf_arg)?),

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use admin_api::{AccountRow, AccountSettings, ChangeAccount, PosixFields, PosixNumber};
+use admin_api::{AccountRow, AccountSettings, ChangeAccount, PosixFields, PosixNumber, UnlockAccount};
 use anyhow::ensure;
 use mail_model::Level;
 use user_files::date;
@@ -175,6 +175,13 @@ pub(super) fn set_locked(
     } else {
         ("unlocked", "is unlocked")
     };
+    // The help desk may make only this call, which older nodes lack.
+    if client.has_token() && !is_locked {
+        let ((done, text), advice) = (result, None);
+        return selection.change(global, client, &Wording { done, text, advice }, |address| {
+            UnlockAccount { address }
+        });
+    }
     change_each(global, client, selection, result, &settings)
 }
 

@@ -200,7 +200,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
             file.display()
         );
     }
-    let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.label_request()?);
+    let (client, archive) = (global.strict_client()?, restore.label_request()?);
     let (node, label) = global.block_on(find_node_for_archive(&client, &archive))??;
     let call = StartRestore {
         archive,

@@ -14,7 +14,6 @@ mod undo;
 use std::process::ExitCode;
 
 use super::Global;
-use crate::admin_client::AdminClient;
 
 /// Import, merge and export people's address books, and restore deleted cards
 #[derive(clap::Subcommand)]
@@ -33,7 +32,7 @@ pub(super) enum Contacts {
 }
 
 pub(super) fn run(global: &Global, command: &Contacts) -> anyhow::Result<ExitCode> {
-    let client = &AdminClient::new(global.cluster()?)?;
+    let client = &global.strict_client()?;
     match command {
         Contacts::Import(import) => import::run(global, client, import),
         Contacts::Undo(undo) => undo::run(global, client, undo),

@@ -32,6 +32,7 @@ const HEADINGS: &[(&str, &[&str])] = &[
             "team",
             "shared",
             "role",
+            "token",
             "mailing-list",
             "ldap",
             "posix",
@@ -47,14 +48,17 @@ const HEADINGS: &[(&str, &[&str])] = &[
     (
         "Monitor the cluster",
         &[
-            "status", "events", "selftest", "check", "capacity", "index", "sign-in", "announce",
+            "status", "events", "audit", "selftest", "check", "capacity", "index", "sign-in", "announce",
         ],
     ),
     (
         "Grow, repair and upgrade the cluster",
         &["node", "shelf", "group", "class", "rebalance", "plan", "upgrade"],
     ),
-    ("Work in the shell", &["completion", "man", "read-list", HELP_COMMAND]),
+    (
+        "Work in the shell",
+        &["api", "completion", "man", "read-list", HELP_COMMAND],
+    ),
 ];
 
 /// Makes the help of `tool` list its commands under [`HEADINGS`].

@@ -55,6 +55,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
             "role add",
             "role limit",
             "role remove",
+            "token revoke",
             "shared add",
             "shared convert",
             "shared grant",
@@ -548,6 +549,26 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
         &["queue summary"],
         "Array of the `name` of domain or sender, `reason`, `deliveries`, `oldest_ms`, `last`; one for each kind of \
          last reply.",
+    ),
+    (
+        &["audit"],
+        "Array of `number`, `time_ms`, `logged_ms` (when it was committed), `node`, `kind`, `actor`, `via` (`certificate`, \
+         `console`, `token`, `cluster`), `client`, `call`, the first `accounts` of `account_count`, `arguments` (JSON text; \
+         null after an erasure), `outcome` (`done`, or the code of the failure), `hash`.",
+    ),
+    (
+        &["audit verify"],
+        "Array of `node`, the `first` and the `last` entry, the `hash` of the last, the numbers of `gaps`, and `faults`.",
+    ),
+    (
+        &["audit retention"],
+        "The `first` and the `last` entry, the `hash` of the last, `oldest_ms`, `bytes`, `bytes_max`, `days`.",
+    ),
+    (&["token create"], "`name`, `token`, `end_date`."),
+    (
+        &["token list"],
+        "Array of `name`, `account` (null: a program), `permissions`, `domains` (null: all), `networks`, `end_date`, \
+         `is_expired`, `created_ms`, `created_by`, `used_ms`, `used_from`.",
     ),
     (
         &["events"],

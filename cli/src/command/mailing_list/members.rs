@@ -295,7 +295,7 @@ fn change_many(
     }
     let domain = |address: &str| Some(address.rsplit_once('@')?.1.to_lowercase());
     let is_elsewhere = |(_, member): &(_, NewMember)| domain(&member.address) != domain(&list);
-    if done == ADDED && client.config().outbound.is_none() && entries.iter().any(is_elsewhere) {
+    if done == ADDED && !client.has_token() && client.config().outbound.is_none() && entries.iter().any(is_elsewhere) {
         note("members at other sites get no mail, because the cluster file has no [outbound]");
     }
     let count = |wanted: MemberOutcome| outcomes.iter().filter(|outcome| **outcome == wanted).count();

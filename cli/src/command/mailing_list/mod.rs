@@ -104,7 +104,7 @@ pub(super) struct Named {
 }
 
 pub(super) fn run(global: &Global, command: &MailingList) -> anyhow::Result<ExitCode> {
-    let client = &AdminClient::new(global.cluster()?)?;
+    let client = &global.strict_client()?;
     let result = match command {
         MailingList::Add(create) => settings::create(global, client, create),
         MailingList::List => return list(global, client),

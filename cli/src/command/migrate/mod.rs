@@ -94,7 +94,7 @@ Exits with status 3 if a message of the old server is not here."))]
 }
 
 pub(super) fn run(global: &Global, command: &Migrate) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     match command {
         Migrate::Server {
             url: Some(url),

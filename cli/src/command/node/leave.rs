@@ -35,7 +35,7 @@ pub(in crate::command) struct Remove {
 }
 
 pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
-    let (client, node_name) = (AdminClient::new(global.cluster()?)?, &drain.node);
+    let (client, node_name) = (global.strict_client()?, &drain.node);
     let call = DrainNode {
         node: node_name.clone(),
         drained: !drain.cancel,

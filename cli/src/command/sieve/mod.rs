@@ -89,7 +89,7 @@ pub(super) enum Sieve {
 }
 
 pub(super) fn run(global: &Global, command: &Sieve) -> anyhow::Result<ExitCode> {
-    let client = || global.cluster().and_then(AdminClient::new);
+    let client = || global.strict_client();
     let report = |what: &str, done: &str| {
         global.report_done(&output::escaped(&format!("{what}: {done}")), &Changed { what, done })
     };
