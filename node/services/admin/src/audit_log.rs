@@ -121,20 +121,21 @@ impl AuditLog {
 
     /// Commits `item`, or else queues it durably after a short wait. Returns false if the cluster has no audit log yet.
     pub(crate) async fn commit_or_queue(&self, item: AuditItem) -> bool {
-        let attempt = async {
-            let is_on = self.is_on(Read::Local).await?;
-            if is_on {
-                self.commit(vec![item.clone()]).await?;
-            }
-            Ok::<bool, ApiError>(is_on)
-        };
         let is_stalled = lock(&self.0.queue).is_stalled;
-        if !is_stalled && let Ok(Ok(is_on)) = timeout(AUDIT_COMMIT_TIMEOUT, attempt).await {
+        if !is_stalled && let Ok(Ok(is_on)) = timeout(AUDIT_COMMIT_TIMEOUT, self.commit_if_on(item.clone())).await {
             return is_on;
         }
         self.enqueue(item);
         self.stall().await;
         true
+    }
+
+    async fn commit_if_on(&self, item: AuditItem) -> Result<bool, ApiError> {
+        let is_on = self.is_on(Read::Local).await?;
+        if is_on {
+            self.commit(vec![item]).await?;
+        }
+        Ok(is_on)
     }
 
     /// Queues an item for the worker.
