@@ -19,7 +19,7 @@ TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
 .PHONY: help packages deps deps-test deps-micro deps-bench webmail webmail-release webmail-check lint build build-all \
-	release install tarball deb demo build-tests test test-long release-check
+	release install tarball deb api-docs demo build-tests test test-long release-check
 
 help:
 	@echo "make demo               build, and run a three-node cluster on this machine with accounts ready to use"
@@ -30,6 +30,7 @@ help:
 	@echo "make release            build them as make install, tarball and deb ship them"
 	@echo "make webmail            build only webmail; a running demo serves the new files at once"
 	@echo "make webmail-check      check its types, lints and formatting"
+	@echo "make api-docs           update the OpenAPI file and the page of calls, after a change of an admin call"
 	@echo "make install            build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
 	@echo "make tarball            the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
 	@echo "make deb                the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
@@ -118,6 +119,7 @@ install:
 		sed -i 's|/usr/local/share/holdfast|$(DATADIR)/holdfast|g' $(DESTDIR)$(DOCDIR)/$$page || exit 1; \
 	done
 	install -m 644 docs/*.png $(DESTDIR)$(DOCDIR)/docs
+	install -m 644 docs/reference/openapi.json $(DESTDIR)$(DOCDIR)/docs/reference
 	install -d $(addprefix $(DESTDIR),$(MANDIR)/man1 $(MANDIR)/man8 $(BASHDIR) $(ZSHDIR) $(FISHDIR))
 	$(BUILT)/holdfast --quiet man --out $(DESTDIR)$(MANDIR)/man1
 	$(BUILT)/holdfast-node --man >$(DESTDIR)$(MANDIR)/man8/holdfast-node.8
@@ -137,6 +139,13 @@ deb:
 	umask 022 && stage=$$(mktemp -d) && trap 'rm -rf "$$stage"' EXIT && \
 	$(MAKE) --no-print-directory install DESTDIR="$$stage/debian/holdfast" PREFIX=/usr ZSHDIR=/usr/share/zsh/vendor-completions && \
 	node/packaging/deb/build "$$stage" $(DEB)
+
+# The list of fields only grows, so that a test notices when one has gone.
+API_FIELDS := node/crates/admin-api/released-fields.txt
+api-docs: build
+	$(DEBUG)/holdfast api openapi >docs/reference/openapi.json
+	$(DEBUG)/holdfast api reference >docs/reference/api.md
+	$(DEBUG)/holdfast api fields | LC_ALL=C sort -u -o $(API_FIELDS) $(API_FIELDS) -
 
 demo: build
 	@exec $(CARGO_TARGET_DIR)/debug/holdfast demo --sample-mail
@@ -300,6 +309,18 @@ sharing-clients.build = build
 sharing-clients.packages = sharing
 sharing-clients.root = yes
 sharing-clients.run = /usr/bin/python3 -B $(CLIENTS)/sharing_clients.py $(DEBUG) $(SEED)
+
+API_TOOLS = $(CARGO_TARGET_DIR)/api-tools
+SCENARIOS += api-test
+api-test.help = use the HTTP API with schemathesis, a generated client and the tool, and kill nodes between audit record and outcome
+api-test.build = build
+api-test.packages = api
+api-test.root = yes
+define api-test.run
+python3 -m venv $(API_TOOLS)
+$(API_TOOLS)/bin/pip install --quiet 'schemathesis==4.32.*' 'openapi-spec-validator==0.9.*' 'openapi-python-client==0.29.*'
+python3 -B $(CLIENTS)/api.py $(DEBUG) $(API_TOOLS)/bin/python
+endef
 
 SCENARIOS += migration-campaign
 migration-campaign.help = migrate from Dovecot while owners work and either side fails

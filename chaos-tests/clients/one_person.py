@@ -107,6 +107,7 @@ def give_by_tool(demo: Demo, work: Path) -> None:
         f"alias add @demo.test {ANN}",
         f"policy set --postmaster {ANN}",
         f"role add auditor {ANN}",
+        f"token create reports --account {ANN} --permission audit",
         "team add lab",
         f"team member add lab {ANN} {BOB}",
         f"mailing-list add {LIST} --owner {ANN}",
@@ -252,8 +253,8 @@ def secure(demo: Demo, app_password: str, token: str) -> None:
     assert can_open(demo, NEW, CID)
     items = items_of(demo, NEW)
     ended = {"app_password", "session", "ssh_key", "push_subscription", "own_forwarding", "suspicion"}
-    ended.add("recovery_address")
-    assert not items["recovery_address"], items
+    ended |= {"recovery_address", "api_token"}
+    assert not items["recovery_address"] and not items["api_token"], items
     assert before - kinds_in(items) <= ended and not items["push_subscription"], "nothing else is deleted"
     assert items["script"]["rules"].startswith("not active") and not items["own_forwarding"], items
     assert items["vacation"] == {"off": "Away"} and "Bcc bcc@example.net" in items["identity"][NEW], items
@@ -324,6 +325,10 @@ def check_audit(demo: Demo) -> None:
     for part in [*commands, f"make {NEW} the primary address", "remove from the team lab"]:
         assert part in text, (part, text)
     assert "preview" not in text and NEW_PASSWORD not in text, text
+    records = demo.told("audit --limit 0")
+    erased = {row["call"] for row in records if row["arguments"] is None}
+    assert {"account/rename", "account/secure", "account/erase"} <= erased, records
+    demo.tool("audit verify")
 
 
 def main(programs: str) -> None:
