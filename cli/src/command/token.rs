@@ -1,6 +1,6 @@
 //! `holdfast token`: the tokens of the HTTP API.
 
-use admin_api::{CreateToken, ListTokens, Permission, RevokeToken, Role, TokenRow};
+use admin_api::{CreateToken, ListTokens, Permission, RevokeToken, Role, TOKEN_PREFIX, TokenRow};
 use serde_json::json;
 
 use super::{Changed, Global, note};
@@ -99,6 +99,11 @@ pub(super) fn run(global: &Global, command: &Token) -> anyhow::Result<()> {
             })?)
         }
         Token::Revoke { name } => {
+            // The audit log would record it.
+            anyhow::ensure!(
+                !name.starts_with(TOKEN_PREFIX),
+                "give the token's name, not the token itself: holdfast token list shows all"
+            );
             let result = global.block_on(client.call_any(&RevokeToken { name: name.clone() }))?;
             result.map_err(|error| error.with_advice("holdfast token list shows all"))?;
             global.report_done(

@@ -194,7 +194,9 @@ pub use teams::{
     AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, GetTeam, ListApplications, ListTeams, NamedMembers,
     RemoveApplication, RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamReport, TeamRow,
 };
-pub use tokens::{CreateToken, ListTokens, RevokeToken, SessionNode, TokenCreated, TokenRow, TokenSession};
+pub use tokens::{
+    CreateToken, ListTokens, RevokeToken, SessionNode, TOKEN_PREFIX, TokenCreated, TokenRow, TokenSession,
+};
 pub use trace::{ClusterTrace, LogStart, Trace, TraceCluster, TraceReply, TraceRow};
 pub use upgrade::{
     GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport, level_needed,

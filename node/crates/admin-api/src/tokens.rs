@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Password, Permission, Privileges};
 
+/// The beginning of every token, by which people and scanners for leaked secrets recognize one.
+pub const TOKEN_PREFIX: &str = "hfapi_";
+
 /// Creates a token. Its secret is shown only in the reply.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CreateToken {

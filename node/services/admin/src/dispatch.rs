@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use admin_api::{Call, CallInfo, Failure, NodeReplies, Place, Privileges, Role, Scope};
+use admin_api::{Call, CallInfo, Failure, FailureCode, NodeReplies, Place, Privileges, Role, Scope};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use serde::de::DeserializeOwned;
@@ -81,6 +81,10 @@ impl Dispatcher {
             let (administrator, call) = (&caller.name, path);
             match &outcome {
                 Ok(_) => tracing::debug!(administrator, call, "admin call succeeded"),
+                // The message quotes the malformed value, which may be a password.
+                Err(error) if error.code() == FailureCode::Invalid => {
+                    tracing::info!(administrator, call, "admin call is malformed")
+                }
                 Err(error) => tracing::info!(administrator, call, %error, "admin call failed"),
             }
             outcome.map_err(ApiError::into_failure)

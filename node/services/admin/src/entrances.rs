@@ -7,7 +7,7 @@ mod tests;
 
 use std::net::IpAddr;
 
-use admin_api::{Failure, FailureCode, Permission, SessionNode, TokenSession};
+use admin_api::{Failure, FailureCode, Permission, SessionNode, TOKEN_PREFIX, TokenSession};
 use cluster_config::{Network, NodeConfig};
 use cluster_directory::{ApiToken, ChangeApiToken, Read};
 use node_base::clock::now_ms;
@@ -42,7 +42,7 @@ impl Dispatcher {
 
     async fn caller_of_token(&self, secret: &str, client: IpAddr) -> Result<Caller, ApiError> {
         let unauthorized = |reason: &str| ApiError::new(FailureCode::Unauthorized, reason);
-        if !secret.starts_with(tokens::SECRET_PREFIX) {
+        if !secret.starts_with(TOKEN_PREFIX) {
             return Err(unauthorized("this is not a token from holdfast token create"));
         }
         let (directory, hash) = (&self.node.directory, tokens::hash_of(secret));

@@ -5,7 +5,8 @@
 use std::collections::BTreeSet;
 
 use admin_api::{
-    CreateToken, Done, ListTokens, Password, Permission, Privileges, RevokeToken, Scope, TokenCreated, TokenRow,
+    CreateToken, Done, ListTokens, Password, Permission, Privileges, RevokeToken, Scope, TOKEN_PREFIX, TokenCreated,
+    TokenRow,
 };
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
@@ -21,9 +22,6 @@ use crate::failure::{ApiError, domain};
 use crate::limits::{API_TOKEN_DAYS_DEFAULT, API_TOKEN_NAME_BYTES_MAX};
 use crate::view::addresses_of;
 use crate::{CallContext, privileges};
-
-/// Lets people and scanners for leaked secrets recognize a token.
-pub(super) const SECRET_PREFIX: &str = "hfapi_";
 
 /// The secret is random, so a fast hash is enough.
 pub(super) fn hash_of(secret: &str) -> ApiTokenHash {
@@ -56,7 +54,7 @@ pub(super) async fn create(node: CallContext, call: CreateToken) -> Result<Token
     if let Some(address) = &call.account {
         token.owner = Some(checked_owner(&node, address, &wanted).await?);
     }
-    let secret = format!("{SECRET_PREFIX}{}", URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>()));
+    let secret = format!("{TOKEN_PREFIX}{}", URL_SAFE_NO_PAD.encode(rand::random::<[u8; 32]>()));
     let end_date = node.delivery.zone.day_ending_at(token.expires_ms);
     node.directory
         .change(ChangeApiToken::Add(hash_of(&secret), Box::new(token)))
