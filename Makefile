@@ -199,6 +199,13 @@ webmail-test.environment = HOLDFAST_PROGRAMS=$(abspath $(DEBUG))
 webmail-test.paths = SCREENSHOTS CORPUS
 webmail-test.run = $(NPM) test -- tests/browser/*.test.ts
 
+SCENARIOS += console-test
+console-test.help = use the console in Chromium, and time its pages with ACCOUNTS=50000; SCREENSHOTS=DIR saves pictures
+console-test.build = deps-test build
+console-test.environment = HOLDFAST_PROGRAMS=$(abspath $(DEBUG))
+console-test.paths = SCREENSHOTS
+console-test.run = $(NPM) test -- tests/console/*.test.ts
+
 SCENARIOS += webmail-bench
 webmail-bench.help = measure webmail beside Roundcube with MESSAGES=100000 RUNS=7; CLUSTER=DIR keeps the mail for the next run
 webmail-bench.build = release

@@ -113,10 +113,10 @@ export function useSite(options: ClusterOptions = {}): Site {
 }
 
 /** Checks what the page shows with axe, and saves a picture of it if that is asked for. */
-export async function inspect(page: Page, name: string): Promise<void> {
+export async function inspect(page: Page, name: string, fullPage = false): Promise<void> {
   if (process.env.SCREENSHOTS) {
     mkdirSync(process.env.SCREENSHOTS, { recursive: true });
-    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`), animations: 'disabled' });
+    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`), animations: 'disabled', fullPage });
   }
   await page.evaluate(axe.source);
   // What is in a frame is somebody's message, or a page of its own.
