@@ -2,6 +2,9 @@
 
 use std::time::Duration;
 
+/// How long a reader's shares and teams are used without reading them again, if the directory has not changed at all.
+pub const ACTOR_CACHE_TTL_MS: u64 = 1_000;
+
 /// A page of rows is read as one range if it has at most this many messages per requested message.
 pub const ROWS_READ_PER_REQUESTED_MAX: usize = 8;
 /// Fewest messages for which sorting, threading and fetching open the index.
@@ -69,4 +72,5 @@ mail_model::limits_table!("node: imap":
     THREAD_MISSING_MAX, THREAD_STEPS_MAX, LIGHT_MESSAGES_MAX, HEAVY_PERMIT_TIMEOUT as "TURN_WITHIN",
     CANCEL_CHECK_INTERVAL as "TURN_CHECKED_EVERY", CATALOG_CACHE_EMAILS_MAX, CATALOG_EMAILS_MIN,
     CATALOG_LOAD_ATTEMPTS_MAX, SHARE_NOTIFICATION_TIMEOUT,
+    ACTOR_CACHE_TTL_MS,
 );

@@ -13,6 +13,13 @@ impl Directory {
         self.client.level(GroupId::SYSTEM) >= Level::SHARING
     }
 
+    /// A number that grows with each change that this node applies. While it stays the same, so does a [`Read::Local`]. `None` if
+    /// the node has no replica. Reads nothing.
+    #[must_use]
+    pub fn local_version(&self) -> Option<u64> {
+        self.client.local_applied_index(GroupId::SYSTEM).map(|token| token.0)
+    }
+
     /// What `person` may do in the account of `owner`. `None` if nothing, and for the person's own account.
     ///
     /// # Errors

@@ -1,12 +1,12 @@
 //! Opens accounts for the protocols. It finds out who asks; the store then decides what that person may do.
 //!
-//! Invariant: a handle of another's account reads the person's shares and teams before each request. Once nothing is shared any
-//! more, the account seems empty through that handle.
+//! Invariant: a handle of another's account uses the person's current shares and teams in each request. Once nothing is shared
+//! any more, the account seems empty through that handle.
 
 mod grants;
 mod notifications;
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use cluster_directory::{Directory, Read, Standing, Unavailable};
 use futures::future::BoxFuture;
@@ -15,8 +15,10 @@ use mailstore::front::ActorSource;
 use mailstore::limits::ACTOR_GRANTEES_MAX;
 use mailstore::{Account, Actor, Mailstore, StoreError};
 use node_base::clock::now_ms;
+use node_base::lock;
 
 pub use self::grants::{Grant, GrantError};
+use crate::limits::ACTOR_CACHE_TTL_MS;
 
 /// The only way by which IMAP, JMAP and CardDAV get an [`Account`]. Cheap to clone and to create.
 #[derive(Clone)]
@@ -40,22 +42,52 @@ struct DirectoryActor {
     person: AccountId,
     owner: AccountId,
     is_owner_a_person: bool,
+    cache: Mutex<Option<CachedActor>>,
+}
+
+/// An actor that is valid while the directory has this version, and at most until this time.
+struct CachedActor {
+    actor: Actor,
+    directory_version: u64,
+    expires_ms: u64,
+}
+
+impl DirectoryActor {
+    fn cached(&self, version: Option<u64>) -> Option<Actor> {
+        let cache = lock(&self.cache);
+        let is_valid = |it: &&CachedActor| version == Some(it.directory_version) && now_ms() < it.expires_ms;
+        cache.as_ref().filter(is_valid).map(|it| it.actor.clone())
+    }
+
+    /// `version` is from before this read.
+    async fn read(&self, version: Option<u64>) -> Result<Actor, StoreError> {
+        let read_ms = now_ms();
+        let standing = self.directory.standing(self.person, self.owner, read_ms, Read::Local);
+        let Some(standing) = standing.await.map_err(unavailable)? else {
+            return Ok(Actor::stranger(self.person));
+        };
+        let actor = Actor {
+            account: self.person,
+            grantees: standing.grantees.into_iter().take(ACTOR_GRANTEES_MAX).collect(),
+            rights: standing.rights,
+            send: standing.send,
+        };
+        *lock(&self.cache) = version.map(|directory_version| CachedActor {
+            actor: actor.clone(),
+            directory_version,
+            expires_ms: (read_ms + ACTOR_CACHE_TTL_MS).min(standing.changes_ms.unwrap_or(u64::MAX)),
+        });
+        Ok(actor)
+    }
 }
 
 impl ActorSource for DirectoryActor {
     fn actor(&self) -> BoxFuture<'_, Result<Actor, StoreError>> {
-        Box::pin(async move {
-            let standing = self.directory.standing(self.person, self.owner, now_ms(), Read::Local);
-            let Some(standing) = standing.await.map_err(unavailable)? else {
-                return Ok(Actor::stranger(self.person));
-            };
-            Ok(Actor {
-                account: self.person,
-                grantees: standing.grantees.into_iter().take(ACTOR_GRANTEES_MAX).collect(),
-                rights: standing.rights,
-                send: standing.send,
-            })
-        })
+        let version = self.directory.local_version();
+        match self.cached(version) {
+            Some(actor) => Box::pin(std::future::ready(Ok(actor))),
+            None => Box::pin(self.read(version)),
+        }
     }
 
     fn is_owner_a_person(&self) -> bool {
@@ -122,6 +154,7 @@ impl Access {
             person: person.own_account().id(),
             owner: standing.owner,
             is_owner_a_person: standing.kind.is_person(),
+            cache: Mutex::default(),
         };
         let account = self.store.account(standing.owner, standing.group);
         SharedAccount {
