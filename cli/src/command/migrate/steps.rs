@@ -33,8 +33,8 @@ struct Outcome {
     missing: Vec<String>,
 }
 
-/// How a node begins the error of a finish that mail or filters keep from ending the migration.
-const INCOMPLETE_ERRORS: [&str; 2] = ["mail may be missing", "filters may be missing"];
+/// How a node begins the error of a finish that mail, filters or rights keep from ending the migration.
+const INCOMPLETE_ERRORS: [&str; 3] = ["mail may be missing", "filters may be missing", "rights may be missing"];
 
 impl Outcome {
     /// Whether the step has left mail, rights or an active script behind, or has stopped for that reason.

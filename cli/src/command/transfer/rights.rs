@@ -9,7 +9,7 @@ use anyhow::Context;
 use cluster_config::text;
 use mail_model::{AclGrantee, Address, FolderGrants, ImportedRights};
 use mail_transfer::source::Problem;
-use mail_transfer::{CopyOptions, Error, Findings, GlobalAcl, Report, read_rights, rights_outcome};
+use mail_transfer::{CopyOptions, Error, Findings, FolderReport, GlobalAcl, Report, read_rights, rights_outcome};
 
 use super::accounts::Person;
 use super::endpoint::from_call_error;
@@ -89,7 +89,7 @@ impl<'i> RightsImport<'i> {
         if self.options.no_rights {
             return;
         }
-        let outcome = Box::pin(self.import(person, copy)).await;
+        let outcome = Box::pin(self.import(person, copy, &report.folders)).await;
         let outcome = outcome.unwrap_or_else(|error| ImportedRights {
             missing: vec![format!(
                 "the rights on folders ({error}); repeat the import, or add --no-rights"
@@ -106,7 +106,12 @@ impl<'i> RightsImport<'i> {
         }
     }
 
-    async fn import(&self, person: &Person, copy: &CopyOptions) -> Result<ImportedRights, Error> {
+    async fn import(
+        &self,
+        person: &Person,
+        copy: &CopyOptions,
+        copied: &[FolderReport],
+    ) -> Result<ImportedRights, Error> {
         let (mut unmapped, map) = (Report::default(), &copy.map);
         let prefix = self.options.acl_prefix.as_ref().map(|prefix| person.fill(prefix));
         let prefix = prefix
@@ -129,6 +134,14 @@ impl<'i> RightsImport<'i> {
                 notes: Vec::from_iter(is_shared.then(|| "--into leaves out the rights on folders".to_owned())),
                 ..ImportedRights::default()
             });
+        }
+        // Only a folder that has had mail of its own does not take the numbers of its source.
+        let merged = copied
+            .iter()
+            .filter(|folder| folder.uid_validity.is_some() && !folder.has_source_numbers);
+        let merged = BTreeSet::from_iter(merged.map(|folder| &folder.name));
+        for folder in &mut folders {
+            folder.has_other_mail = merged.contains(&folder.folder);
         }
         self.old_names.translate(&mut folders, &person.address, &mut unmapped);
         let mut imported = Some(ImportedRights::default());
@@ -201,7 +214,7 @@ impl OldNames {
     /// Replaces the names that a node would take for another person, or for nobody.
     fn translate(&self, folders: &mut [FolderGrants], owner: &Address, report: &mut Report) {
         let mut findings = Findings::default();
-        for FolderGrants { folder, grants } in folders {
+        for FolderGrants { folder, grants, .. } in folders {
             grants.retain_mut(|grant| {
                 let AclGrantee::User(name) = &grant.grantee else {
                     return true;
@@ -244,6 +257,7 @@ mod tests {
         FolderGrants {
             folder: "Work".to_owned(),
             grants: users.iter().map(grant).collect(),
+            has_other_mail: false,
         }
     }
 

@@ -89,6 +89,9 @@ pub struct FolderGrants {
     pub folder: String,
     /// Empty if the folder is not shared.
     pub grants: Vec<NamedGrant>,
+    /// Whether it had mail before the import, which these grantees could not read. It then gets no new grantee.
+    #[serde(default)]
+    pub has_other_mail: bool,
 }
 
 /// What an import of rights has done.

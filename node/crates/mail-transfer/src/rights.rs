@@ -60,7 +60,11 @@ pub async fn read_rights(
     let merged = folders.into_iter().filter_map(|(folder, sources)| {
         let grants = common_grants(sources, &folder, &mut findings)?.into_iter();
         let grants = grants.map(|(grantee, rights)| NamedGrant { grantee, rights }).collect();
-        Some(FolderGrants { folder, grants })
+        Some(FolderGrants {
+            folder,
+            grants,
+            has_other_mail: false,
+        })
     });
     let merged = merged.collect();
     findings.record_in(report);

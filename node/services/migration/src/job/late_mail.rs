@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_directory::{CopyResult, TransferReport};
 use mail_model::{MailboxName, Uid, UidValidity};
-use mail_transfer::{CopyOptions, Error, FolderMap, Mirror, Progress, Report, Sameness, Verifier, name_folders};
+use mail_transfer::{
+    CopyOptions, Error, FolderMap, MISSING_RIGHTS, Mirror, Progress, Report, Sameness, Verifier, name_folders,
+};
 
 use super::Job;
 use crate::cursors::Cursors;
@@ -61,15 +63,26 @@ impl Job<'_> {
             copy.messages += Mirror::add_absent(self.source, self.endpoint, &comparison.absent).await?;
         }
         self.fetch_scripts_again(&copy).await?;
-        // Grantees may have got their accounts since the switch, which has named the rights that it left behind.
-        Box::pin(migrate_rights(
+        self.fetch_rights_again(&copy).await?;
+        self.report(TransferReport::Finished).await
+    }
+
+    /// Grantees may have got their accounts since the switch. If that has left rights behind, the tool compares them afterwards.
+    async fn fetch_rights_again(&mut self, copy: &CopyResult) -> Result<(), Error> {
+        let outcome = Box::pin(migrate_rights(
             self.directory,
             &self.endpoint.account,
             self.source,
             false,
         ))
-        .await?;
-        self.report(TransferReport::Finished).await
+        .await;
+        if copy.missing > 0 || copy.notes.iter().any(|note| note.starts_with(MISSING_RIGHTS)) {
+            return Ok(());
+        }
+        match outcome?.missing.first() {
+            Some(first) => Err(Error::Permanent(format!("rights may be missing ({first})"))),
+            None => Ok(()),
+        }
     }
 
     /// Merges what the folders with these names, or all folders, have beyond their cursors, and advances the cursors. Also returns

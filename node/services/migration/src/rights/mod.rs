@@ -65,7 +65,11 @@ pub(crate) async fn migrate_rights(
     is_dry_run: bool,
 ) -> Result<ImportedRights, Error> {
     let mut unmapped = Report::default();
-    let folders = read_rights(source, &FolderMap::default(), None, &mut unmapped).await?;
+    let folders = match read_rights(source, &FolderMap::default(), None, &mut unmapped).await {
+        // They could only have been named.
+        Err(_) if !directory.has_sharing() => Vec::new(),
+        folders => folders?,
+    };
     let imported = Box::pin(import_rights(directory, account, &folders, is_dry_run)).await?;
     Ok(mail_transfer::rights_outcome(&folders, unmapped, imported))
 }
@@ -167,9 +171,14 @@ impl<'i> Import<'i> {
                 let text = format!("the rights of {who} were changed here, and stay so");
                 self.findings.add(false, text, name.as_str());
             }
-            if rights != here
-                && let Err(cause) = self.set(mailbox, grantee, rights).await?
-            {
+            let outcome = if rights == here {
+                Ok(())
+            } else if folder.has_other_mail && here.is_empty() {
+                Err("the folder has other mail here too, so only holdfast shared grant gives them".to_owned())
+            } else {
+                self.set(mailbox, grantee, rights).await?
+            };
+            if let Err(cause) = outcome {
                 self.findings
                     .add(true, format!("the rights of {who}: {cause}"), name.as_str());
                 grants.retain(|grant| grant.grantee != grantee);

@@ -65,10 +65,10 @@ impl<'d> Names<'d> {
             by_address
         } else if let Some(id) = self.migrating_as(name).await? {
             Ok(id)
+        } else if let Some(other) = login.filter(|login| !is_local_part(login, name) && !is_local_part(name, login)) {
+            Err(format!("the account with that address was {other:?} on the old server"))
         } else if has_domain {
             by_address
-        } else if let Some(other) = login.filter(|login| !login.starts_with(&format!("{name}@"))) {
-            Err(format!("the account with that address was {other:?} on the old server"))
         } else {
             match (by_address, self.owner(Identifier::Uid(name.to_owned())).await?) {
                 (Ok(id), Some(other)) if id != other => {
@@ -129,4 +129,8 @@ impl<'d> Names<'d> {
         }
         Ok(self.logins.as_ref().and_then(|logins| logins.get(name).copied()))
     }
+}
+
+fn is_local_part(name: &str, address: &str) -> bool {
+    address.rsplit_once('@').is_some_and(|(local, _)| local == name)
 }

@@ -1,14 +1,14 @@
 //! The rights on folders, in repeated imports and in a migration.
 
 use cluster_directory::{AddAddress, ChangeTeam, ChangeTransfer, RemoveShare, TransferRequest, TransferStep};
-use mail_model::{AclIdentifier, AclScope, Grantee, ImportedRights, Rights};
+use mail_model::{AclGrantee, AclIdentifier, AclScope, FolderGrants, Grantee, ImportedRights, NamedGrant, Rights};
 use mail_transfer::{CopyOptions, MISSING_RIGHTS, Progress};
 use mailstore::record::Collection;
 use node_testing::node_at_latest_level;
 
 use super::switch::Migration;
 use super::*;
-use crate::rights::migrate_rights;
+use crate::rights::{import_rights, migrate_rights};
 
 impl FakeServer {
     /// Each entry is a name and letters. `$` begins the name of a group.
@@ -134,11 +134,13 @@ async fn the_switch_and_the_finish_give_rights_by_the_user_names_of_the_old_serv
     };
     migration.node.services.directory.change(as_robert).await.unwrap();
     migration.server.share("Work", &[("robert", "lr"), ("$office", "l")]);
-    migration.server.share("Archive", &[("user2", "lr")]);
+    migration
+        .server
+        .share("Archive", &[("user2", "lr"), ("user2@demo.test", "lr")]);
     migration.request(TransferRequest::Switch).await.unwrap();
     let copy = migration.transfer().await.unwrap().copy.unwrap().0;
     let left = copy.notes.iter().filter(|note| note.starts_with(MISSING_RIGHTS));
-    assert_eq!((left.count(), copy.missing), (2, 0), "{:?}", copy.notes);
+    assert_eq!((left.count(), copy.missing), (3, 0), "{:?}", copy.notes);
     assert_eq!(grants(&migration.node).await, ["Work user2@demo.test lr"]);
 
     add_team(&migration.node, "office").await;
@@ -155,4 +157,24 @@ async fn below_the_level_of_sharing_rights_are_only_named() {
     server.share("Work", &[("user2", "lr"), ("nobody", "lr")]);
     let outcome = import(&node, &mut server).await;
     assert_eq!((outcome.changed, outcome.notes.len(), outcome.missing.len()), (0, 1, 0));
+}
+
+#[tokio::test]
+async fn a_folder_with_other_mail_gets_no_new_grantee() {
+    let node = node_at_latest_level(2).await;
+    let grant = NamedGrant {
+        grantee: AclGrantee::User("user2".to_owned()),
+        rights: Rights::PRESET_READ,
+    };
+    let folders = [FolderGrants {
+        folder: "INBOX".to_owned(),
+        grants: vec![grant],
+        has_other_mail: true,
+    }];
+    let account = endpoint(&node, 1).await.account;
+    for _ in 0..2 {
+        let outcome = Box::pin(import_rights(&node.services.directory, &account, &folders, false)).await;
+        assert_eq!(outcome.unwrap().unwrap().missing.len(), 1);
+    }
+    assert_eq!(grants(&node).await, [""; 0]);
 }
