@@ -73,7 +73,7 @@ pub(super) enum Shared {
 /// Commands such as holdfast account quota, account vacation and sieve work on a shared account as on any other.
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast shared add office@example.org --team office\n  \
-    holdfast shared add news@example.org --everyone --rights read --send none")]
+    holdfast shared add news@example.org --everyone --member ann@example.org")]
 pub(super) struct Add {
     /// The address of the account
     address: String,
@@ -86,10 +86,10 @@ pub(super) struct Add {
     /// Give access to everybody who can log in
     #[arg(long)]
     everyone: bool,
-    /// What they may do: read, write, manage, or letters of RFC 4314 [default: write]
+    /// What they may do: read, write, manage, or letters of RFC 4314 [default: write; for --everyone, read]
     #[arg(long)]
     rights: Option<Rights>,
-    /// How they may send from the address [default: as]
+    /// How they may send from the address [default: as; for --everyone, none]
     #[arg(long, value_name = "HOW")]
     send: Option<Sending>,
     /// The name that address books and mail clients show

@@ -61,10 +61,10 @@ pub struct AddSharedAccount {
     /// Who gets access to all of it.
     #[serde(default)]
     pub members: Vec<GranteeName>,
-    /// Their rights; `write` if absent.
+    /// Their rights; if absent `write`, and for everyone `read`.
     #[serde(default)]
     pub rights: Option<Rights>,
-    /// Their right to send; `as` if absent.
+    /// Their right to send; if absent `as`, and for everyone `none`.
     #[serde(default)]
     pub send: Option<SendRight>,
 }

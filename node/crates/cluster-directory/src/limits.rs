@@ -88,6 +88,9 @@ pub const SHARES_OF_OWNER_MAX: usize = 1_000;
 /// Accounts that are shared with one person, with one team, or with everyone.
 pub const SHARES_OF_GRANTEE_MAX: usize = 1_000;
 
+/// A person shares with a grantee only while that has fewer shares, so that room is left for administrators.
+pub const PERSONAL_SHARES_UP_TO: usize = 800;
+
 /// Other accounts that are listed for one person. The person's own shares come first, then those of teams, then those for everyone.
 pub const VISIBLE_OWNERS_MAX: usize = 2_000;
 
@@ -100,7 +103,7 @@ pub const SHARE_WATCH_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Longest wait for an end date before the clock is read again, because it may have been set.
 pub const SHARE_WATCH_SLEEP_MAX: Duration = Duration::from_secs(60);
 
-const _: () = assert!(SHARES_OF_GRANTEE_MAX < VISIBLE_OWNERS_MAX);
+const _: () = assert!(PERSONAL_SHARES_UP_TO < SHARES_OF_GRANTEE_MAX && SHARES_OF_GRANTEE_MAX < VISIBLE_OWNERS_MAX);
 
 /// Accounts whose logins one command records.
 pub const LOGINS_BATCH_MAX: usize = 1_000;
@@ -390,7 +393,7 @@ mail_model::limits_table!("mailstore: directory":
     ROLE_DOMAINS_MAX, TEAM_ROLES_MAX,
     OPENID_BINDINGS_MAX, OPENID_TEXT_BYTES_MAX, SSH_KEYS_MAX, SSH_KEY_BYTES_MAX, POSIX_RECOVERY_GAP,
     SHARES_OF_OWNER_MAX, SHARES_OF_GRANTEE_MAX, VISIBLE_OWNERS_MAX, SHARE_EVENTS_MAX, SHARE_WATCH_RETRY_DELAY,
-    SHARE_WATCH_SLEEP_MAX,
+    SHARE_WATCH_SLEEP_MAX, PERSONAL_SHARES_UP_TO,
     RECOVERY_CODES_MAX, WRONG_CODES_FREE, WRONG_CODE_WAIT_MS_MIN, WRONG_CODE_WAIT_MS_MAX, SOURCE_DN_BYTES_MAX,
     SYNC_REPORT_BYTES_MAX, PERSONAL_RULES_UP_TO, PREVIOUS_PASSWORD_GRACE_MS,
 );

@@ -12,7 +12,7 @@ use mail_model::{AccountId, Grantee};
 use replication::{KeyRange, ShelfError, StateTxn};
 
 use crate::key;
-use crate::limits::{SHARE_EVENTS_MAX, SHARES_OF_GRANTEE_MAX, SHARES_OF_OWNER_MAX};
+use crate::limits::{PERSONAL_SHARES_UP_TO, SHARE_EVENTS_MAX, SHARES_OF_GRANTEE_MAX, SHARES_OF_OWNER_MAX};
 use crate::record::{self, Share, Team};
 use crate::rejection::{CommandError, Rejection, ShareRejection};
 use crate::rows::{self, Rows};
@@ -77,8 +77,9 @@ pub(crate) fn put(
         if given(txn, owner)?.len() >= SHARES_OF_OWNER_MAX {
             return Err(Rejection::too_many("persons and teams with access to an account", SHARES_OF_OWNER_MAX).into());
         }
-        if owners(txn, grantee)?.len() >= SHARES_OF_GRANTEE_MAX {
-            return Err(Rejection::too_many("accounts shared with a person or a team", SHARES_OF_GRANTEE_MAX).into());
+        let limit = share.set_by.map_or(SHARES_OF_GRANTEE_MAX, |_| PERSONAL_SHARES_UP_TO);
+        if owners(txn, grantee)?.len() >= limit {
+            return Err(Rejection::too_many("accounts shared with one person, one team or everyone", limit).into());
         }
         if let Grantee::Team(uuid) = grantee {
             index_team(txn, uuid)?;

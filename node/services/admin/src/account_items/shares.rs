@@ -1,5 +1,7 @@
 //! Who has access to an account, and the accounts that a person has access to.
 
+use std::collections::BTreeSet;
+
 use accounts::shares::{ListedShare, give, revoke, unavailable_owners};
 use admin_api::{AccessRow, GranteeName};
 use async_trait::async_trait;
@@ -138,8 +140,9 @@ fn secure<'a>(node: &'a CallContext, summary: &ShareSummary) -> Option<Step<'a>>
         },
         keeps_existing: false,
     };
-    let text =
-        format!("suspend the access of {name}; holdfast shared grant {address} {argument} --until none resumes it");
+    let text = format!(
+        "suspend the access of {name} to {address}; holdfast shared grant {address} {argument} --until none resumes it"
+    );
     Some(Step::command(text, node, command))
 }
 
@@ -155,7 +158,13 @@ impl ItemKind for ReceivedShares {
             GranteeName::Account(_) => Item::new(&row.owner, row.describe()),
             _ => Item::new(&row.owner, format!("{}, through {}", row.describe(), row.grantee)),
         };
-        let rows = complete_rows(node, &rows::received(node, person.id).await?)?;
+        let mut shares = node
+            .directory
+            .received_shares(Grantee::Account(person.id), Read::Fresh)
+            .await?;
+        // What is shared with everyone says nothing about this person.
+        shares.retain(|summary| summary.grantee != Grantee::Everyone);
+        let rows = complete_rows(node, &rows::with_visible_grants(node, shares).await?)?;
         Ok(rows.iter().map(item).collect())
     }
 
@@ -181,11 +190,38 @@ impl ItemKind for ReceivedShares {
                     }));
                 }
             }
-            Event::Secure { .. } => steps.extend(shares().await?.iter().filter_map(exposure)),
+            Event::Secure { .. } => {
+                let shares = shares().await?;
+                let given = given_elsewhere(node, person, &shares).await?;
+                steps.extend(given.iter().filter_map(|summary| secure(node, summary)));
+                steps.extend(shares.iter().filter_map(exposure));
+            }
             Event::Rename { .. } | Event::Erase => {}
+        }
+        if matches!(event, Event::Leave { .. }) {
+            for summary in given_elsewhere(node, person, &shares().await?).await? {
+                let (name, owner) = (grantee_name(&summary), &summary.owner_address);
+                steps.push(Step::review(format!(
+                    "{name} keeps the access to {owner} that this person has given"
+                )));
+            }
         }
         Ok(steps)
     }
+}
+
+/// The shares that a person has made in the accounts of `received`, and that have not expired.
+async fn given_elsewhere(
+    node: &CallContext,
+    person: &Person,
+    received: &[ShareSummary],
+) -> Result<Vec<ShareSummary>, ApiError> {
+    let mut found = Vec::new();
+    for owner in BTreeSet::from_iter(received.iter().map(|summary| summary.owner)) {
+        found.extend(node.directory.given_shares(owner, Read::Local).await?);
+    }
+    found.retain(|summary| summary.share.set_by == Some(person.id) && !summary.share.is_expired(now_ms()));
+    Ok(found)
 }
 
 /// What the thief could do in another account. What everyone may read is left out.

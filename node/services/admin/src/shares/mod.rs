@@ -5,6 +5,8 @@ pub(crate) mod rows;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
+
 use admin_api::{
     AccessChanged, AccountCreated, AccountDetails, AccountSettings, AddSharedAccount, ConvertAccount, GranteeName,
     ListSharedAccounts, Page, SharedAccountRow,
@@ -21,15 +23,19 @@ use crate::{CallContext, domain_limits};
 /// The account becomes active last, so a repeated call finds it unfinished and does the rest.
 pub(super) async fn add(node: CallContext, call: AddSharedAccount) -> Result<AccountCreated, ApiError> {
     let (directory, address) = (&node.directory, new_address(&call.address)?);
-    let share = Share {
-        rights: call.rights.unwrap_or(Rights::PRESET_WRITE),
-        send: call.send.unwrap_or(SendRight::As),
-        ..Share::default()
-    };
-    access::ensure_useful(&share)?;
-    let mut grantees = Vec::new();
+    let mut members = BTreeMap::new();
     for member in &call.members {
-        grantees.push(access::find_grantee(&node, member).await?);
+        let (rights, send) = match member {
+            GranteeName::Account(_) | GranteeName::Team(_) => (Rights::PRESET_WRITE, SendRight::As),
+            GranteeName::Everyone => (Rights::PRESET_READ, SendRight::None),
+        };
+        let share = Share {
+            rights: call.rights.unwrap_or(rights),
+            send: call.send.unwrap_or(send),
+            ..Share::default()
+        };
+        access::ensure_useful(&share)?;
+        members.insert(access::find_grantee(&node, member).await?, share);
     }
     let settings = AccountSettings {
         name: call.name,
@@ -43,7 +49,7 @@ pub(super) async fn add(node: CallContext, call: AddSharedAccount) -> Result<Acc
     if naming.person.is_some() {
         directory.change(naming.to_command(account)).await?;
     }
-    set_members(&node, account, &grantees, share).await?;
+    set_members(&node, account, members).await?;
     accounts::activate(directory, &node.store, account, group, quota_bytes).await?;
     // A concurrent policy change skips accounts that are still being created.
     if let Err(error) = set_store_quota(directory, &node.store, account).await {
@@ -57,9 +63,9 @@ pub(super) async fn add(node: CallContext, call: AddSharedAccount) -> Result<Acc
 }
 
 /// Also removes the members of an interrupted attempt that this call does not name.
-async fn set_members(node: &CallContext, owner: AccountId, grantees: &[Grantee], share: Share) -> Result<(), ApiError> {
+async fn set_members(node: &CallContext, owner: AccountId, members: BTreeMap<Grantee, Share>) -> Result<(), ApiError> {
     for earlier in node.directory.given_shares(owner, Read::Fresh).await? {
-        if !grantees.contains(&earlier.grantee) {
+        if !members.contains_key(&earlier.grantee) {
             let command = cluster_directory::RemoveShare {
                 owner,
                 grantee: earlier.grantee,
@@ -68,10 +74,10 @@ async fn set_members(node: &CallContext, owner: AccountId, grantees: &[Grantee],
             node.directory.change(command).await?;
         }
     }
-    for grantee in grantees {
+    for (grantee, share) in members {
         let command = cluster_directory::SetShare {
             owner,
-            grantee: *grantee,
+            grantee,
             share,
             keeps_existing: false,
         };

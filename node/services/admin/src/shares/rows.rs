@@ -15,7 +15,13 @@ pub(crate) async fn show(node: CallContext, call: GetShares) -> Result<SharesRep
     let (id, account) = find_person(&node, &call.address).await?;
     let given = given(&node, id).await?;
     let received = match account.kind.is_person() {
-        true => received(&node, id).await?,
+        true => {
+            let shares = node
+                .directory
+                .received_shares(Grantee::Account(id), Read::Fresh)
+                .await?;
+            with_visible_grants(&node, shares).await?
+        }
         false => Vec::new(),
     };
     let unavailable = &unavailable_owners(&given) | &unavailable_owners(&received);
@@ -34,13 +40,12 @@ pub(crate) async fn given(node: &CallContext, owner: AccountId) -> Result<Vec<Li
 }
 
 /// The folders of an account outside the caller's domains are not shown.
-pub(crate) async fn received(node: &CallContext, person: AccountId) -> Result<Vec<ListedShare>, ApiError> {
+pub(crate) async fn with_visible_grants(
+    node: &CallContext,
+    shares: Vec<ShareSummary>,
+) -> Result<Vec<ListedShare>, ApiError> {
     let (mut visible, mut others) = (Vec::new(), Vec::new());
-    for summary in node
-        .directory
-        .received_shares(Grantee::Account(person), Read::Fresh)
-        .await?
-    {
+    for summary in shares {
         match node.view.has_account(&node.directory, summary.owner).await? {
             true => visible.push(summary),
             false => others.push(summary),

@@ -89,11 +89,11 @@ async fn refusal<C: Call>(node: &AdminNode, call: C) -> String {
     }
 }
 
-/// A share that the owner has made.
-async fn delegate(node: &AdminNode, owner: AccountId, grantee: AccountId) {
+/// A share that the person `author` has made.
+async fn delegate(node: &AdminNode, author: AccountId, owner: AccountId, grantee: AccountId) {
     let mut command =
         cluster_directory::testing::set_share(owner, Grantee::Account(grantee), Rights::PRESET_READ, SendRight::None);
-    command.share.set_by = Some(owner);
+    command.share.set_by = Some(author);
     node.node.services.directory.change(command).await.unwrap();
 }
 
@@ -251,7 +251,7 @@ fn leave_for(successor: &str) -> LeaveAccount {
 async fn leave_ends_delegations_and_hands_the_mailbox_over() {
     let (node, [ann, bob, _]) = node().await;
     node.call(add_call(vec![person(ANN)])).await;
-    delegate(&node, ann, bob).await;
+    delegate(&node, ann, ann, bob).await;
     assert!(
         refusal(&node, leave_for(OFFICE))
             .await
@@ -267,7 +267,10 @@ async fn leave_ends_delegations_and_hands_the_mailbox_over() {
 #[tokio::test]
 async fn secure_suspends_delegations_until_an_administrator_resumes_them() {
     let (node, [ann, bob, _]) = node().await;
-    delegate(&node, ann, bob).await;
+    let office = AccountId(node.call(add_call(vec![person(ANN)])).await.account);
+    for owner in [ann, office] {
+        delegate(&node, ann, owner, bob).await;
+    }
     node.call(GrantAccess {
         collection: folder("Sent"),
         ..grant(ANN, CY)
@@ -281,6 +284,7 @@ async fn secure_suspends_delegations_until_an_administrator_resumes_them() {
     };
     assert!(node.call(secure).await.is_complete());
     assert!(given(&node, ANN).await.is_empty());
+    assert_eq!(given(&node, OFFICE).await, [format!("{ANN}: write, send as")]);
     for grantee in [BOB, CY] {
         node.call(GrantAccess {
             end_date: Some(String::new()),
