@@ -154,18 +154,18 @@ macro_rules! calls {
 }
 
 calls! {
-    read GetAccountItems, "account/items" -> AccountItems, needs ViewAccounts, on [account(address)];
+    private GetAccountItems, "account/items" -> AccountItems, needs ViewAccounts, on [shown(address)];
     change RenameAccount, "account/rename" -> EventReport,
         needs Accounts, on [account(address), address(new_address)], level ACCOUNT_ITEMS, retry safe;
-    read PreviewRename, "account/rename/preview" -> EventReport,
+    private PreviewRename, "account/rename/preview" -> EventReport,
         needs Accounts, on [account(0.address), address(0.new_address)], level ACCOUNT_ITEMS;
     change LeaveAccount, "account/leave" -> EventReport,
         needs Accounts, on [account(address), party(colleague), party(successor), redirect(successor)], level ACCOUNT_ITEMS, retry safe;
-    read PreviewLeave, "account/leave/preview" -> EventReport,
+    private PreviewLeave, "account/leave/preview" -> EventReport,
         needs Accounts, on [account(0.address), party(0.colleague), party(0.successor)], level ACCOUNT_ITEMS;
     change SecureAccount, "account/secure" -> EventReport,
         needs Accounts, on [account(address), login], level ACCOUNT_ITEMS, retry safe;
-    read PreviewSecure, "account/secure/preview" -> EventReport,
+    private PreviewSecure, "account/secure/preview" -> EventReport,
         needs Accounts, on [account(0.address)], level ACCOUNT_ITEMS;
 
     change StartAccountMoves, "account/move/start" -> Vec<MoveStart>, needs Operate, level ACCOUNT_MOVES;
@@ -396,7 +396,7 @@ calls! {
     change ChangeScheduled, "queue/scheduled/change" -> QueueChanged, needs Queue, level SCHEDULED_MAIL_HOLDS;
 
     change RemoveAccount, "account/remove" -> EventReport, needs Accounts, on [account(address)];
-    read PreviewRemove, "account/remove/preview" -> EventReport, needs Accounts, on [account(0.address)];
+    private PreviewRemove, "account/remove/preview" -> EventReport, needs Accounts, on [account(0.address)];
     read ListRemoved, "account/removed" -> Page<RemovedRow>, needs ViewAccounts, on [rows];
     read FindRemoved, "account/removed/find" -> RemovedRow, needs ViewAccounts, on [rows];
     change RestoreAccount, "account/restore" -> AccountCreated, needs Accounts, on [account_id(account), login];

@@ -10,6 +10,8 @@ pub enum Subject {
     Account(String),
     /// Like [`Self::Account`], by id. The account may be removed.
     AccountId(u64),
+    /// Like [`Self::Account`], for an overview that gives no access to the account. The caller does not need its privileges.
+    Shown(String),
     /// An account that the call names but does not change, such as a colleague or a grantee. The caller needs its domains.
     Party(String),
     /// An address that the call creates or changes. The caller needs its domain. An account whose address it is counts as a
@@ -78,8 +80,12 @@ impl Subjects {
     #[must_use]
     pub fn needs_cluster(&self) -> bool {
         use Subject::*;
-        let has_domains =
-            |subject: &Subject| matches!(subject, Account(_) | AccountId(_) | Address(_) | Domain(_) | Rows);
+        let has_domains = |subject: &Subject| {
+            matches!(
+                subject,
+                Account(_) | AccountId(_) | Shown(_) | Address(_) | Domain(_) | Rows
+            )
+        };
         let is_cluster_wide = |subject: &Subject| matches!(subject, Team(_) | Cluster | Everybody);
         !self.0.iter().any(has_domains) || self.0.iter().any(is_cluster_wide)
     }
@@ -94,6 +100,10 @@ impl Subjects {
 
     pub(crate) fn account_id(&mut self, field: &impl Values<u64>) {
         self.0.extend(field.values().iter().copied().map(Subject::AccountId));
+    }
+
+    pub(crate) fn shown(&mut self, field: &impl Values<String>) {
+        self.add(Subject::Shown, field);
     }
 
     pub(crate) fn party(&mut self, field: &impl Values<String>) {

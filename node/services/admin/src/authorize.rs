@@ -124,18 +124,7 @@ impl Check<'_> {
     /// Refuses an account that opens another whole account, or sends as an address, that the caller could not touch. What is
     /// shared with everyone, and single folders, do not count.
     async fn access_to_others(&self, id: AccountId) -> Result<(), ApiError> {
-        let mut is_allowed = true;
-        for summary in self
-            .directory
-            .received_shares(Grantee::Account(id), Read::Local)
-            .await?
-        {
-            let share = &summary.share;
-            if summary.grantee != Grantee::Everyone && !share.is_only_for_grants() && !share.is_expired(now_ms()) {
-                is_allowed &= self.view.has_account(self.directory, summary.owner).await?;
-                is_allowed &= self.is_covered(RoleHolder::Account(summary.owner)).await?;
-            }
-        }
+        let mut is_allowed = self.covers_shares_of(Grantee::Account(id)).await?;
         for right in self.directory.send_as_state(id, Read::Local).await?.rights {
             is_allowed &= !self.view.hides(match &right {
                 SendAs::Address(address) => address.domain(),
@@ -150,10 +139,29 @@ impl Check<'_> {
         ))
     }
 
+    /// Whether the caller could touch each account that `grantee` opens as a whole.
+    async fn covers_shares_of(&self, grantee: Grantee) -> Result<bool, ApiError> {
+        let mut is_covered = true;
+        for summary in self.directory.received_shares(grantee, Read::Local).await? {
+            let share = &summary.share;
+            if summary.grantee != Grantee::Everyone && !share.is_only_for_grants() && !share.is_expired(now_ms()) {
+                is_covered &= self.view.has_account(self.directory, summary.owner).await?;
+                is_covered &= self.is_covered(RoleHolder::Account(summary.owner)).await?;
+            }
+        }
+        Ok(is_covered)
+    }
+
     async fn subject(&mut self, subject: &Subject) -> Result<(), ApiError> {
         match subject {
             Subject::Account(text) => self.account(text, true).await,
             Subject::Party(text) => self.account(text, false).await,
+            Subject::Shown(text) => {
+                let privileges = self.privileges.take();
+                let outcome = self.account(text, true).await;
+                self.privileges = privileges;
+                outcome
+            }
             Subject::AccountId(id) => {
                 let account = AccountId(*id);
                 let is_in_view = self.admit(account).await?;
@@ -223,10 +231,14 @@ impl Check<'_> {
         // A call that creates a team compares names exactly, and the others ignore the case of all letters.
         let exact = cluster_directory::text::entry_name(name)?;
         let found = teams::look_up(self.directory, name).await?;
-        for name in [Some(exact), found.map(|summary| summary.team.name)]
-            .into_iter()
-            .flatten()
-        {
+        for name in BTreeSet::from([found.map_or_else(|| exact.clone(), |summary| summary.team.name), exact]) {
+            for uuid in teams::with_ancestors(self.directory, &name).await? {
+                if !self.covers_shares_of(Grantee::Team(uuid)).await? {
+                    return Err(ApiError::forbidden(
+                        "the team has access to an account that you may not change: ask an administrator",
+                    ));
+                }
+            }
             self.ensure_covered(RoleHolder::Team(name), "team").await?;
         }
         Ok(())

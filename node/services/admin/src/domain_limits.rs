@@ -3,12 +3,13 @@
 //! A node admits one account at a time. Requests that reach several nodes in the same instant can exceed the limit by one account
 //! for each further node.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use admin_api::{DomainLimitsRow, Done, ListDomainLimits, SetDomainLimits};
 use cluster_directory::{ChangeRoles, DomainLimits, LimitedDomain, Read};
 use inspect::amounts::bytes;
-use mail_model::Address;
+use mail_model::{Address, Domain};
 use tokio::sync::OwnedMutexGuard;
 
 use crate::CallContext;
@@ -72,20 +73,22 @@ pub(crate) async fn reserve(node: &CallContext, current: &[Address], new: &[Addr
     if node.view.is_cluster() || entered.is_empty() {
         return Ok(Reservation { _turn: None });
     }
-    let turn = node.account_creation.clone().lock_owned().await;
-    let mut is_limited = false;
-    for limited in limits_of(node, &entered).await? {
-        is_limited |= limited.limits.accounts_max.is_some();
-        if let Some(limit) = limited.limits.accounts_max.filter(|limit| limited.accounts >= *limit) {
+    let mut turn = None;
+    for (domain, limits) in limits_of(node, &entered).await? {
+        let Some(limit) = limits.accounts_max else {
+            continue;
+        };
+        if turn.is_none() {
+            turn = Some(node.account_creation.clone().lock_owned().await);
+        }
+        let counted = node.directory.limited_domain(domain.clone(), Read::Fresh).await?;
+        if counted.is_some_and(|counted| counted.accounts >= limit) {
             return Err(ApiError::forbidden(format_args!(
-                "{} has reached its limit of {limit} accounts: remove one, or ask an administrator",
-                limited.domain
+                "{domain} has reached its limit of {limit} accounts: remove one, or ask an administrator"
             )));
         }
     }
-    Ok(Reservation {
-        _turn: is_limited.then_some(turn),
-    })
+    Ok(Reservation { _turn: turn })
 }
 
 /// The quota to store for an account with these addresses. Where the default quota is above the limit, the limit takes its place.
@@ -98,7 +101,7 @@ pub(crate) async fn allowed_quota(
         return Ok(wanted);
     }
     let limits = limits_of(node, addresses).await?;
-    let Some(limit) = limits.iter().filter_map(|limited| limited.limits.quota_bytes_max).min() else {
+    let Some(limit) = limits.values().filter_map(|limits| limits.quota_bytes_max).min() else {
         return Ok(wanted);
     };
     // 0 is no quota at all.
@@ -116,12 +119,15 @@ pub(crate) async fn allowed_quota(
     }
 }
 
-async fn limits_of(node: &CallContext, addresses: &[Address]) -> Result<Vec<LimitedDomain>, ApiError> {
-    let (mut domains, mut limits) = (BTreeSet::new(), Vec::new());
+async fn limits_of(node: &CallContext, addresses: &[Address]) -> Result<BTreeMap<Domain, DomainLimits>, ApiError> {
+    let mut limits = BTreeMap::new();
     for address in addresses {
-        if domains.insert(address.domain()) {
-            let limited = node.directory.limited_domain(address.domain().clone(), Read::Fresh);
-            limits.extend(limited.await?);
+        if let Entry::Vacant(entry) = limits.entry(address.domain().clone()) {
+            entry.insert(
+                node.directory
+                    .domain_limits(address.domain().clone(), Read::Local)
+                    .await?,
+            );
         }
     }
     Ok(limits)

@@ -1,17 +1,16 @@
 //! Lists the cluster's journal, which every node has, and the events that this node has not submitted to the journal yet.
 
-use admin_api::{EventRow, ListEvents, ListPendingEvents, Page};
+use admin_api::{EventRow, ListEvents, ListPendingEvents, Page, Permission, Scope};
 use cluster_directory::{Event, Read, Subject};
-use node_base::names::Names;
+use node_base::events::EventKind;
 
 use super::CallContext;
 use super::failure::ApiError;
 
 pub(super) async fn list(node: CallContext, call: ListEvents) -> Result<Page<EventRow>, ApiError> {
     let page = node.directory.events(call.after, call.limit, Read::Local).await?;
-    let names = &node.local.names;
     let rows = page.rows.into_iter();
-    let rows = rows.map(|entry| row(names, Some(entry.number), entry.event));
+    let rows = rows.map(|entry| row(&node, Some(entry.number), entry.event));
     Ok(Page {
         rows: rows.collect(),
         more: page.has_more,
@@ -21,10 +20,17 @@ pub(super) async fn list(node: CallContext, call: ListEvents) -> Result<Page<Eve
 pub(super) async fn list_pending(node: CallContext, _: ListPendingEvents) -> Result<Vec<EventRow>, ApiError> {
     node.local.journal.end_series();
     let events = node.local.journal.pending().into_iter();
-    Ok(events.map(|event| row(&node.local.names, None, event)).collect())
+    Ok(events.map(|event| row(&node, None, event)).collect())
 }
 
-fn row(names: &Names, number: Option<u64>, event: Event) -> EventRow {
+fn row(node: &CallContext, number: Option<u64>, mut event: Event) -> EventRow {
+    // What administrators have changed is the subject of the audit log, which has its own permission.
+    if event.kind == EventKind::AdminChange.as_str()
+        && node.privileges.scope(Permission::Audit) != Some(&Scope::Cluster)
+    {
+        event.evidence.clear();
+    }
+    let names = &node.local.names;
     let (about, subject) = match event.subject {
         Subject::Node(node) => ("node", names.node(node)),
         Subject::Shelf(shelf) => ("shelf", names.qualified_shelf(shelf)),

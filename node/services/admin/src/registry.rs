@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 
 use admin_api::mailing_lists::{ChangeMember, CreateList, GetList};
-use admin_api::{Call, CallInfo, CallKind, ListRules, RemoveRule, SetRule, Subjects};
+use admin_api::{
+    Call, CallInfo, CallKind, GetAccountItems, ListRules, PreviewLeave, PreviewRemove, PreviewRename, PreviewSecure,
+    RemoveRule, SetRule, Subjects,
+};
 use bytes::Bytes;
 use cluster_config::limits::CALL_BYTES_MAX;
 use futures::future::BoxFuture;
@@ -21,6 +24,15 @@ const VERBATIM_REPLIES: [&str; 6] = [
     SetRule::PATH,
     RemoveRule::PATH,
     ListRules::PATH,
+];
+
+/// The private reads that also show what refers to the account from elsewhere.
+const REDACTED_PRIVATE_REPLIES: [&str; 5] = [
+    GetAccountItems::PATH,
+    PreviewRename::PATH,
+    PreviewLeave::PATH,
+    PreviewSecure::PATH,
+    PreviewRemove::PATH,
 ];
 
 /// The encoded reply to a successful call.
@@ -48,7 +60,8 @@ pub(super) async fn execute(node: CallContext, info: &CallInfo, execution: Execu
     ensure_level(&node, info.level).await?;
     let view = node.view.clone();
     // A private reply is the account's own data, in which other domains are like other sites.
-    let is_verbatim = info.kind == CallKind::Private || VERBATIM_REPLIES.contains(&info.path);
+    let is_own_data = info.kind == CallKind::Private && !REDACTED_PRIVATE_REPLIES.contains(&info.path);
+    let is_verbatim = is_own_data || VERBATIM_REPLIES.contains(&info.path);
     match execution(node).await {
         outcome if view.is_cluster() => outcome,
         Ok(Reply::Json(json)) if !is_verbatim => {

@@ -95,6 +95,32 @@ pub(super) async fn look_up(directory: &Directory, text: &str) -> Result<Option<
     }
 }
 
+/// The UUIDs of the team of this name, and of all teams that contain it. Reads all teams, if one contains it.
+pub(super) async fn with_ancestors(directory: &Directory, name: &str) -> Result<Vec<[u8; 16]>, ApiError> {
+    let Some(TeamSummary { team, parent, .. }) = directory.team(name, Read::Local).await? else {
+        return Ok(Vec::new());
+    };
+    let (mut others, mut after, mut has_more) = (Vec::new(), None, parent.is_some());
+    while has_more {
+        let page = directory.teams(after, Read::Local).await?;
+        (after, has_more) = (page.rows.last().map(|last| last.team.name.clone()), page.has_more);
+        let nesting = page
+            .rows
+            .into_iter()
+            .map(|row| row.team)
+            .filter(|team| !team.members.teams.is_empty());
+        others.extend(nesting.map(|team| (team.name, team.uuid, team.members.teams)));
+    }
+    let (mut uuids, mut pending) = (vec![team.uuid], vec![team.name]);
+    while let Some(inner) = pending.pop() {
+        for (name, uuid, _) in others.extract_if(.., |(_, _, nested)| nested.contains(&inner)) {
+            uuids.push(uuid);
+            pending.push(name);
+        }
+    }
+    Ok(uuids)
+}
+
 /// Looks up a team that has to exist.
 pub(super) async fn find(directory: &Directory, name: &str) -> Result<TeamSummary, ApiError> {
     let found = look_up(directory, name).await?;

@@ -4,7 +4,7 @@ use mail_model::{AccountId, Domain, Level};
 
 use super::{Directory, Read, Unavailable, unexpected_reply};
 use crate::query::{LimitedDomain, Reply, Request};
-use crate::record::{RoleAssignment, RoleHolder};
+use crate::record::{DomainLimits, RoleAssignment, RoleHolder};
 
 impl Directory {
     /// The roles of an account, with those of its teams. A removed account keeps those of its teams.
@@ -48,7 +48,18 @@ impl Directory {
         }
     }
 
-    /// The limits of a domain, if it has any. Needs level 25.
+    /// The limits of a domain. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn domain_limits(&self, domain: Domain, read: Read) -> Result<DomainLimits, Unavailable> {
+        match self.query(&Request::DomainLimits(domain), read).await? {
+            Reply::DomainLimits(limits) => Ok(limits.unwrap_or_default()),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The limits of a domain, if it has any, and the number of its accounts. Reads all its addresses. Needs level 25.
     ///
     /// # Errors
     /// When the directory cannot answer.

@@ -275,7 +275,7 @@ pub(super) enum Request {
     /// Lists the applications after this name.
     #[n(144)]
     Applications(#[n(0)] Option<String>),
-    /// This and the next three queries exist from level 25 on.
+    /// This and the next four queries exist from level 25 on.
     #[n(555)]
     RolesOf(#[n(0)] record::RoleHolder),
     /// Lists the assignments after this one.
@@ -283,6 +283,8 @@ pub(super) enum Request {
     Roles(#[n(0)] Option<(record::RoleHolder, record::Role)>),
     #[n(557)]
     LimitedDomain(#[n(0)] Domain),
+    #[n(559)]
+    DomainLimits(#[n(0)] Domain),
     /// Lists the domains with limits after this one.
     #[n(558)]
     LimitedDomains(#[n(0)] Option<Domain>),
@@ -430,6 +432,8 @@ pub(super) enum Reply {
     Roles(#[n(0)] Page<record::RoleAssignment>),
     #[n(557)]
     LimitedDomain(#[n(0)] Option<LimitedDomain>),
+    #[n(559)]
+    DomainLimits(#[n(0)] Option<record::DomainLimits>),
     #[n(558)]
     LimitedDomains(#[n(0)] Page<LimitedDomain>),
     #[n(430)]
@@ -521,6 +525,7 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::RolesOf(holder) => Reply::RolesOf(roles::of_holder(view, holder)?),
         Request::Roles(after) => Reply::Roles(roles::list(view, after.as_ref())?),
         Request::LimitedDomain(domain) => Reply::LimitedDomain(roles::limited_domain(view, domain)?),
+        Request::DomainLimits(domain) => Reply::DomainLimits(rows::read(view, &key::domain_limits(domain))?),
         Request::LimitedDomains(after) => Reply::LimitedDomains(roles::limited_domains(view, after.as_ref())?),
         Request::PosixState => Reply::PosixState(posix::state(view)?),
         Request::TryPosixChange(trial) => Reply::TryPosixChange(posix::try_change(view, trial)?),

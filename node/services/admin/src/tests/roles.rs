@@ -185,6 +185,39 @@ async fn nobody_takes_over_an_account_that_has_access_to_another_domain() {
 }
 
 #[tokio::test]
+async fn nobody_joins_a_team_that_reads_the_mail_of_an_administrator() {
+    let (admin, _) = two_domains().await;
+    admin
+        .person("boss@b.org", &[(Role::Administrator, Scope::Cluster)])
+        .await;
+    let caller = admin
+        .person("all@b.org", &[(Role::DomainAdministrator, Scope::Cluster)])
+        .await;
+    let calls = [
+        new_team("board"),
+        new_team("office"),
+        ("team/member/add", members("board", &[], &["office"])),
+        (
+            "shared/grant",
+            json!({"address": "boss@b.org", "grantee": {"team": "board"}}),
+        ),
+    ];
+    admin.set_up(&calls).await;
+    let join = |team| (FORBIDDEN, "team/member/add", members(team, &["all@b.org"], &[]));
+    admin.expect(&caller, &[join("board"), join("office")]).await;
+}
+
+#[tokio::test]
+async fn events_do_not_show_an_operator_what_was_changed() {
+    let (admin, _) = two_domains().await;
+    for (role, is_shown) in [(Role::Operator, false), (Role::Auditor, true)] {
+        let caller = admin.person(&format!("{role}@a.org"), &[(role, Scope::Cluster)]).await;
+        let events = admin.send(&caller, "events/untold", &json!({})).await.unwrap();
+        assert_eq!(events.to_string().contains("alias.org"), is_shown, "{events}");
+    }
+}
+
+#[tokio::test]
 async fn privileges_end_with_the_role_the_team_and_the_login() {
     let (admin, _) = two_domains().await;
     let eve = admin.person("eve@a.org", &[]).await;
