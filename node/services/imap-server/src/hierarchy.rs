@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use futures::stream::{self, StreamExt as _, TryStreamExt as _};
+use imap_wire::command::Coverage;
 use imap_wire::{ListPattern, MailboxPath};
 use mailbox::SharedAccount;
 use mailstore::front::Freshness;
@@ -14,6 +15,7 @@ use mailstore::{Account, StoreError};
 use super::error::Failure;
 use super::limits::OWNER_CONCURRENCY;
 use super::prefix::{Prefix, level_listing};
+use super::resolve::CoverageOf;
 use super::session::Session;
 
 /// The mailboxes of one account that the client may list.
@@ -27,13 +29,10 @@ pub(super) struct AccountList {
 pub(super) struct Hierarchy(pub(super) Vec<AccountList>);
 
 impl Session {
-    /// Lists the client's own account, and the others whose level is wanted.
-    pub(super) async fn hierarchy(
-        &self,
-        is_wanted: &(dyn Fn(&MailboxPath) -> bool + Sync),
-    ) -> Result<Hierarchy, Failure> {
+    /// Lists the client's own account, and the others that a command may concern.
+    pub(super) async fn hierarchy(&self, coverage: &CoverageOf<'_>) -> Result<Hierarchy, Failure> {
         let mut lists = vec![read_list(self.account()?.clone(), Prefix::default()).await?];
-        let owners = self.other_accounts(is_wanted).await?;
+        let owners = self.other_accounts(coverage).await?;
         if !owners.is_empty() {
             lists.extend(Box::pin(read_lists(owners)).await?);
             lists.sort_by(|a, b| a.prefix.cmp(&b.prefix));
@@ -42,14 +41,18 @@ impl Session {
     }
 }
 
-/// Whether the answer to `patterns` depends on the mailboxes below `level`. A level is listed only if it has some.
-pub(super) fn is_needed_for(patterns: &[ListPattern], level: &MailboxPath) -> bool {
+/// The mailboxes below `level` on which the answer to `patterns` depends. A level is listed only if it has some.
+pub(super) fn coverage_of(patterns: &[ListPattern], only_subscribed: bool, level: &MailboxPath) -> Coverage {
     let reaches = |pattern: &ListPattern| {
         pattern.may_match_below(level.as_str())
             || pattern.matches(level.as_str())
             || level.parent().is_some_and(|root| pattern.matches(root.as_str()))
     };
-    patterns.iter().any(reaches)
+    match patterns.iter().any(reaches) {
+        false => Coverage::None,
+        true if only_subscribed => Coverage::Subscribed,
+        true => Coverage::Any,
+    }
 }
 
 async fn read_list(account: Account, prefix: Prefix) -> Result<AccountList, StoreError> {

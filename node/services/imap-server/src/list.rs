@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use bytes::BytesMut;
-use imap_wire::command::{EntryRequest, ListCommand, ListOptions, ListTarget};
+use imap_wire::command::{Coverage, EntryRequest, ListCommand, ListOptions, ListTarget};
 use imap_wire::response::{
     ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_my_rights, write_separator,
 };
@@ -17,7 +17,7 @@ use mailstore::{Account, Rejection};
 use tokio::task::yield_now;
 
 use super::error::Failure;
-use super::hierarchy::{AccountList, Hierarchy, is_needed_for};
+use super::hierarchy::{AccountList, Hierarchy, coverage_of};
 use super::limits::NAMES_PER_YIELD;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
@@ -50,8 +50,11 @@ impl Session {
         if options.my_rights {
             self.check_sharing()?;
         }
-        let is_wanted = |level: &MailboxPath| !options.only_special && is_needed_for(&patterns, level);
-        let hierarchy = self.hierarchy(&is_wanted).await?;
+        let coverage = |level: &MailboxPath| match options.only_special {
+            true => Coverage::None,
+            false => coverage_of(&patterns, options.only_subscribed, level),
+        };
+        let hierarchy = self.hierarchy(&coverage).await?;
         let listed = if options.only_subscribed {
             matching_subscriptions(&hierarchy, &patterns, &options).await
         } else {

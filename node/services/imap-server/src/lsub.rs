@@ -7,7 +7,7 @@ use imap_wire::response::{ListAttribute, write_lsub, write_separator};
 use imap_wire::{ListPattern, MailboxPath};
 use tokio::task::yield_now;
 
-use super::hierarchy::is_needed_for;
+use super::hierarchy::coverage_of;
 use super::limits::NAMES_PER_YIELD;
 use super::list::attributes;
 use super::outcome::{CommandResult, Done};
@@ -19,8 +19,8 @@ impl Session {
             write_separator(&mut self.channel.out, "LSUB");
             return Ok(Done::new("that is all"));
         };
-        let is_wanted = |level: &MailboxPath| is_needed_for(&patterns, level);
-        let hierarchy = self.hierarchy(&is_wanted).await?;
+        let coverage = |level: &MailboxPath| coverage_of(&patterns, true, level);
+        let hierarchy = self.hierarchy(&coverage).await?;
         for (path, is_subscribed) in matching_names(hierarchy.subscriptions(), &patterns[0]).await {
             // A subscription outlives its mailbox, and the name is then not selectable.
             let attributes = if is_subscribed && hierarchy.find(&path).is_some() {

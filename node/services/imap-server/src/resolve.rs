@@ -6,8 +6,9 @@
 
 use cluster_directory::{Read, ShareWatch};
 use imap_wire::MailboxPath;
+use imap_wire::command::Coverage;
 use imap_wire::response::Code;
-use mail_model::{InvalidName, MailboxName, Rights};
+use mail_model::{Grantee, InvalidName, MailboxName, Rights};
 use mailbox::SharedAccount;
 use mailstore::front::Freshness;
 use mailstore::{Account, Rejection, StoreError};
@@ -16,6 +17,9 @@ use node_base::clock::now_ms;
 use super::error::Failure;
 use super::handle::MailboxHandle;
 use super::session::Session;
+
+/// Says what a command may concern below the shared root, or below the level of an owner.
+pub(super) type CoverageOf<'a> = dyn Fn(&MailboxPath) -> Coverage + Sync + 'a;
 
 impl Session {
     /// Whether the account and the directory both have the level of sharing.
@@ -93,17 +97,22 @@ impl Session {
         }
     }
 
-    /// The other accounts whose level is wanted. If the root's is not, nothing is read.
-    pub(super) async fn other_accounts(
-        &self,
-        is_wanted: &(dyn Fn(&MailboxPath) -> bool + Sync),
-    ) -> Result<Vec<SharedAccount>, Failure> {
-        if !self.has_shared_namespace() || !is_wanted(&MailboxPath::shared_root()) {
-            return Ok(Vec::new());
+    /// The other accounts that a command may concern. It asks none of their groups.
+    pub(super) async fn other_accounts(&self, coverage: &CoverageOf<'_>) -> Result<Vec<SharedAccount>, Failure> {
+        let mut covered = Vec::new();
+        if !self.has_shared_namespace() || coverage(&MailboxPath::shared_root()) == Coverage::None {
+            return Ok(covered);
         }
-        let mut owners = self.context.access().owners(self.account()?).await?;
-        owners.retain(|owner| is_wanted(&MailboxPath::shared(&owner.standing.address, None)));
-        Ok(owners)
+        let owners = self.context.access().owners(self.account()?).await?;
+        for owner in owners {
+            let is_covered = match coverage(&MailboxPath::shared(&owner.standing.address, None)) {
+                Coverage::None => false,
+                Coverage::Subscribed => Box::pin(may_have_subscriptions(&owner)).await?,
+                Coverage::Any => true,
+            };
+            covered.extend(is_covered.then_some(owner));
+        }
+        Ok(covered)
     }
 
     /// Watches the shares of the person who has logged in.
@@ -111,4 +120,13 @@ impl Session {
         let person = self.account()?.own_account().id();
         Ok(Box::new(self.context.directory.watch_shares(person, now_ms)))
     }
+}
+
+/// Anybody can share a mailbox with everyone, so there may be many such owners. Only a reader's choice subscribes to their mailboxes.
+async fn may_have_subscriptions(owner: &SharedAccount) -> Result<bool, StoreError> {
+    if owner.standing.grantees != [Grantee::Everyone] {
+        return Ok(true);
+    }
+    let choices = owner.account.reader_settings(Freshness::Seen).await?.choices;
+    Ok(choices.values().any(|choice| choice.is_subscribed == Some(true)))
 }

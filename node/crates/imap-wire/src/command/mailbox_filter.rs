@@ -19,6 +19,17 @@ pub struct MailboxFacts<'a> {
     pub is_hidden: bool,
 }
 
+/// Which mailboxes below a level of the shared namespace a command may concern.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Coverage {
+    /// None of them.
+    None,
+    /// Only subscribed ones.
+    Subscribed,
+    /// Any of them.
+    Any,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Filter {
     Selected,
@@ -86,12 +97,17 @@ impl<T: Copy + Default> MailboxFilters<T> {
         }
     }
 
-    /// Whether a filter may cover `level` or a mailbox below it. `level` is in the shared namespace.
-    pub(super) fn may_cover_below(&self, level: &MailboxPath) -> bool {
-        self.0.keys().any(|(filter, name)| match name {
-            Some(name) => !name.is_personal() && (level.owner().zip(name.owner())).is_none_or(|(a, b)| a == b),
-            None => *filter == Filter::Subscribed,
-        })
+    /// Which mailboxes below `level` the filters may cover. `level` is the shared root or the level of an owner.
+    pub(super) fn coverage(&self, level: &MailboxPath) -> Coverage {
+        let is_related =
+            |name: &MailboxPath| !name.is_personal() && (level.owner().zip(name.owner())).is_none_or(|(a, b)| a == b);
+        if self.0.keys().any(|(_, name)| name.as_ref().is_some_and(is_related)) {
+            Coverage::Any
+        } else if self.0.contains_key(&(Filter::Subscribed, None)) {
+            Coverage::Subscribed
+        } else {
+            Coverage::None
+        }
     }
 
     /// Returns the values of the filters that cover `mailbox`, narrowest first.

@@ -46,7 +46,7 @@ pub use fetch::{Fetch, FetchItem, SectionForm, SectionItem};
 pub use id::IdPairs;
 pub use list::{ListCommand, ListOptions, ListTarget};
 pub use login::Login;
-pub use mailbox_filter::MailboxFacts;
+pub use mailbox_filter::{Coverage, MailboxFacts};
 pub use metadata::{EntryRequest, GetMetadata, SetMetadata};
 pub use multisearch::MultiSearch;
 pub use notify::{Events, Notify, SelectedEvents};

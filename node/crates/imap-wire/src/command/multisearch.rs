@@ -1,7 +1,7 @@
 //! ESEARCH (MULTISEARCH, RFC 7377 2): a UID SEARCH in several mailboxes.
 
 use super::Numbering;
-use super::mailbox_filter::{Filter, MailboxFacts, MailboxFilters};
+use super::mailbox_filter::{Coverage, Filter, MailboxFacts, MailboxFilters};
 use super::search::{self, ReturnOptions, Search};
 use crate::path::MailboxPath;
 use crate::refusal::{Parse, Refusal};
@@ -24,10 +24,10 @@ impl MultiSearch {
         !self.sources.covering(mailbox).is_empty()
     }
 
-    /// Whether a source option may cover mailboxes below `level`, which is the shared root or the level of an owner.
+    /// What the source options may cover below `level`, which is the shared root or the level of an owner.
     #[must_use]
-    pub fn may_cover_below(&self, level: &MailboxPath) -> bool {
-        self.sources.may_cover_below(level)
+    pub fn coverage(&self, level: &MailboxPath) -> Coverage {
+        self.sources.coverage(level)
     }
 }
 

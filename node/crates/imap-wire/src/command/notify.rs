@@ -1,7 +1,7 @@
 //! NOTIFY (RFC 5465 3.1, 5, 6): the events that a client subscribes to, and for which mailboxes.
 
 use super::fetch::{self, FetchItem};
-use super::mailbox_filter::{Filter, MailboxFacts, MailboxFilters};
+use super::mailbox_filter::{Coverage, Filter, MailboxFacts, MailboxFilters};
 use crate::path::MailboxPath;
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
@@ -77,10 +77,10 @@ impl Notify {
         events
     }
 
-    /// Whether an event group may cover mailboxes below `level`, which is the shared root or the level of an owner.
+    /// What the event groups may cover below `level`, which is the shared root or the level of an owner.
     #[must_use]
-    pub fn may_cover_below(&self, level: &MailboxPath) -> bool {
-        self.groups.may_cover_below(level)
+    pub fn coverage(&self, level: &MailboxPath) -> Coverage {
+        self.groups.coverage(level)
     }
 
     /// Whether the client asks for metadata changes.

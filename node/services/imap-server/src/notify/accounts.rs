@@ -3,7 +3,7 @@
 //! To the client, a mailbox that it may now list is created, and one that it may no longer list is deleted (RFC 5465, section 5.4).
 
 use imap_wire::MailboxPath;
-use imap_wire::command::Notify;
+use imap_wire::command::{Coverage, Notify};
 use imap_wire::response::Code;
 use mailstore::front::Freshness;
 use mailstore::query::Listing;
@@ -29,10 +29,20 @@ async fn watch(account: Account, prefix: Prefix, request: &Notify) -> Result<Acc
     })
 }
 
+/// Keeps a failure of the store in `outcome`, and returns any other.
+fn defer_store_error(outcome: &mut Result<(), Failure>, result: Result<(), Failure>) -> Result<(), Failure> {
+    if !matches!(result, Err(Failure::Store(_))) {
+        return result;
+    }
+    *outcome = result;
+    Ok(())
+}
+
 impl Session {
     pub(super) async fn start_watches(&self, request: &Notify) -> Result<Watches, Failure> {
         let own = self.account()?;
-        let covers_others = self.has_shared_namespace() && request.may_cover_below(&MailboxPath::shared_root());
+        let covers_others =
+            self.has_shared_namespace() && request.coverage(&MailboxPath::shared_root()) != Coverage::None;
         let mut reader = None;
         if covers_others || own.is_shared() {
             reader = Some(ReaderWatch {
@@ -50,8 +60,8 @@ impl Session {
 
     /// The other accounts that `request` covers now.
     async fn covered_accounts(&self, request: &Notify) -> Result<Vec<(Prefix, Account)>, Failure> {
-        let is_wanted = |level: &MailboxPath| request.may_cover_below(level);
-        let owners = self.other_accounts(&is_wanted).await?;
+        let coverage = |level: &MailboxPath| request.coverage(level);
+        let owners = self.other_accounts(&coverage).await?;
         if owners.len() > NOTIFIED_OWNERS_MAX {
             return Err(Failure::no(Code::NotificationOverflow, TOO_MANY_OWNERS));
         }
@@ -90,22 +100,26 @@ impl Session {
             reader.poll().await;
             is_stale = reader.is_stale;
         }
-        if is_stale {
-            self.follow_shares(request, accounts).await?;
-        }
-        for watched in accounts.iter_mut() {
+        let (mut outcome, mut index) = (Ok(()), 0);
+        // One group that does not answer must not keep back the events of the others.
+        while let Some(watched) = accounts.get_mut(index) {
             if is_stale {
                 watched.watch.reread_for_reader();
             }
             let has_news = watched.watch.idle_modseq().is_none() || watched.has_pending(self.selected_in(watched));
             if has_news || is_stale || freshness == Freshness::Latest {
-                self.report_changes(request, watched, freshness).await?;
+                defer_store_error(&mut outcome, self.report_changes(request, watched, freshness).await)?;
             }
+            if index == 0 && is_stale {
+                self.channel.flush().await?;
+                defer_store_error(&mut outcome, self.follow_shares(request, accounts).await)?;
+            }
+            index += 1;
         }
         if let Some(reader) = reader {
-            reader.is_stale = false;
+            reader.is_stale &= outcome.is_err();
         }
-        Ok(())
+        outcome
     }
 
     /// Ends and starts watches, so that there is one for each covered account. An owner with a new address counts as another.

@@ -33,8 +33,8 @@ impl Session {
 
     /// Sends all responses. Returns the positions of the matches in the selected mailbox.
     async fn search_sources(&mut self, tag: &Tag, command: &MultiSearch) -> Result<Vec<usize>, Failure> {
-        let is_wanted = |level: &MailboxPath| command.may_cover_below(level);
-        let hierarchy = self.hierarchy(&is_wanted).await?;
+        let coverage = |level: &MailboxPath| command.coverage(level);
+        let hierarchy = self.hierarchy(&coverage).await?;
         let selected_path = self.selected_source(&hierarchy, command).await?;
         let (selected, own) = (self.selected.as_deref(), self.account()?.clone());
         let mut run = Run {

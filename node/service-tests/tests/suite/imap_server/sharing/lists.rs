@@ -118,19 +118,23 @@ async fn list_fails_instead_of_omitting_an_owner_whose_group_is_down() {
     let (address, group) = remote.expect("the accounts are spread over the groups");
     log_in(&fixture.node.services, address)
         .await
-        .command("SETACL INBOX user2 lr")
+        .command("SETACL INBOX anyone lr")
         .await;
     let faulty = with_faults(fixture.node);
     let mut reader = log_in(&faulty.services, READER).await;
     faulty.groups.set(group, Fault::Unreadable);
-    let script = r#"C: a LIST "" *
+    let script = r##"C: a LIST "" *
         S: a NO [UNAVAILABLE] …
-        C: b LSUB "" *
-        S: b NO [UNAVAILABLE] …
+        C: b LSUB "" #*
+        S: b OK …
         C: c LIST "" INBOX*
         S: * LIST (\HasNoChildren) "/" INBOX
-        S: c OK …"#;
+        S: c OK …"##;
     reader.run(script).await;
+    faulty.groups.clear_faults();
+    reader.command(&format!("SUBSCRIBE #shared/{address}/INBOX")).await;
+    faulty.groups.set(group, Fault::Unreadable);
+    reader.run("C: d LSUB \"\" *\nS: d NO [UNAVAILABLE] …").await;
 }
 
 #[tokio::test]
