@@ -7,7 +7,7 @@
 //! | 1.6.2 | no failure gives the same data other ids. A restore begins a new epoch of the change log instead |
 //! | 1.7, 2.2, 3.1, 8.1, 8.3 | the HTTP layer: TLS, authentication, discovery, content types |
 //! | the URL templates of 2, 6.1, 6.2 and 7.3; the headers of 6.2 | the HTTP layer |
-//! | 5.4 after the check of the accounts, and the same in 6.3 | a session has one account, so nothing can be copied |
+//! | 5.4 after the check of the accounts, and the same in 6.3 | `sharing` has them |
 //! | the lifetime and the quota of blobs in 6 | `mailstore` decides them |
 //!
 //! `isolation.rs` has 8.4 and 8.5, and the access to blobs of 6.1. `push_subscription` has 7.2, 8.6 and 8.7.

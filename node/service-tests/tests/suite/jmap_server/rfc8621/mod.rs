@@ -3,10 +3,10 @@
 //! | sections without a test here | why |
 //! |---|---|
 //! | 1.5 | push is tested with RFC 8620 7 |
-//! | 2, `isSubscribed` for each user | no mailbox is shared |
+//! | 2, `isSubscribed` for each user | `sharing` has it |
 //! | 3, merging threads | threads never merge |
 //! | 4.1.2 to 4.1.4, the constraints of 4.6 | the tests of `jmap-email` have them |
-//! | 4.7, a successful copy | a session has one account |
+//! | 4.7, a successful copy | `sharing` has it |
 //! | 4.8, `alreadyExists` and repaired messages | duplicates are allowed, and no message is changed |
 //! | 2.5 (children first), 6 (`email`, `htmlSignature`), 9 | these MUSTs bind clients |
 

@@ -1,4 +1,4 @@
-//! Contacts. No book is shared and the default book is fixed, so the rules for those have only the tests of their refusal.
+//! Contacts. The default book is fixed, and `sharing` tests shared books.
 //! The crate `jscontact` tests the conversion.
 
 mod books;
