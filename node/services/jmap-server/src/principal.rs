@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use cluster_directory::Standing;
+use futures::future::join_all;
 use jmap_wire::{
     Arguments, Comparator, FilterTree, MethodError, Object, Operator, QueryChangesArguments, SetArguments, SetError,
     SetResponse, Window, into_object,
@@ -16,11 +17,12 @@ use mail_model::{AccountId, Address, Grantee};
 use mailstore::front::Freshness;
 use people_book::{Principal, PrincipalKind, Principals};
 use serde_json::json;
+use tokio::time::timeout;
 
 use crate::call::Call;
 use crate::changes::{ChangesArguments, no_changes};
 use crate::error::{Failure, Result};
-use crate::limits::{JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD};
+use crate::limits::{JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD, JMAP_SHARED_ACCOUNT_TIMEOUT};
 use crate::list_query::any_id;
 use crate::share_with::{grantees, parse_principal_id, principal_id};
 use crate::state;
@@ -135,12 +137,22 @@ async fn remove_sharing_partners(call: &Call<'_>, listing: &Listing, unknown: &m
         partners.extend(notification.changed_by.map(Grantee::Account));
     }
     unknown.retain(|grantee| !partners.contains(grantee));
-    for standing in listing.standings.values() {
-        if unknown.is_empty() {
-            break;
-        }
-        let shared = call.jmap.access.open_standing(&call.account, standing.clone());
-        let partners = grantees(&call.jmap.access.all_grants(&shared.account, Freshness::Seen).await?);
+    if unknown.is_empty() {
+        return Ok(());
+    }
+    let access = &call.jmap.access;
+    let shared = (listing.standings.values()).map(|it| access.open_standing(&call.account, it.clone()).account);
+    let shared = Vec::from_iter(shared);
+    let mut reads = Vec::new();
+    for account in &shared {
+        reads.push(timeout(
+            JMAP_SHARED_ACCOUNT_TIMEOUT,
+            access.all_grants(account, Freshness::Seen),
+        ));
+    }
+    // An account whose group does not answer shows no `shareWith` either.
+    for grants in join_all(reads).await.into_iter().flatten().flatten() {
+        let partners = grantees(&grants);
         unknown.retain(|grantee| !partners.contains(grantee));
     }
     Ok(())

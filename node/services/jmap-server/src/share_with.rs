@@ -1,7 +1,7 @@
 //! The properties `shareWith` and `myRights` (RFC 9670 4), and the ids of principals.
 //!
 //! Invariant: a change of `shareWith` touches only the rights that it names. So it keeps the letters that an IMAP client has set
-//! and that JMAP cannot show.
+//! and that JMAP cannot show, unless it ends the last right that JMAP shows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,6 +71,14 @@ fn invalid(cause: String) -> SetError {
     SetError::invalid([SHARE_WITH], cause)
 }
 
+/// IMAP can open a mailbox with `r` alone, so such a grant must not look as if it gave no access.
+fn shown(granted: Rights) -> Rights {
+    match granted.contains(Rights::READ) {
+        true => granted | Rights::LOOKUP,
+        false => granted,
+    }
+}
+
 impl RightNames {
     pub(crate) fn object(&self, rights: Rights) -> Value {
         let property = |(name, needed): &(&str, Rights)| {
@@ -81,7 +89,7 @@ impl RightNames {
     }
 
     pub(crate) fn share_with(&self, grants: &[Grant]) -> Value {
-        let entry = |grant: &Grant| (principal_id(grant.grantee), self.object(grant.rights));
+        let entry = |grant: &Grant| (principal_id(grant.grantee), self.object(shown(grant.rights)));
         match grants.is_empty() {
             true => Value::Null,
             false => Value::Object(grants.iter().map(entry).collect()),
@@ -107,7 +115,12 @@ impl RightNames {
                 _ => {}
             }
         }
-        Ok((old - removed) | added)
+        let ends_all = !removed.is_empty() && new.values().all(|value| *value == false);
+        Ok(if ends_all {
+            Rights::NONE
+        } else {
+            (old - removed) | added
+        })
     }
 
     /// What turns the grants `old` into those of the value `new`; `None` if they are the same.

@@ -238,7 +238,7 @@ async fn s2_4_one_large_script_is_too_large_and_too_many_are_over_quota() {
     let client = Client::new(&node.services, 2).await;
     let script = json!({"blobId": client.upload(b"keep;").await});
     let scripts =
-        Value::from_iter((0..limit(&client, "maxNumberScripts")).map(|it| (format!("k{it}"), script.clone())));
+        Value::from_iter((0..limit(&client, "maxNumberScripts").await).map(|it| (format!("k{it}"), script.clone())));
     assert_eq!(
         set(&client, json!({"create": scripts})).await["notCreated"],
         json!(null)

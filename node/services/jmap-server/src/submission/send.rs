@@ -1,7 +1,8 @@
 //! One attempt to hand a submission to the delivery pipeline, which checks, signs, stores and queues it like mail from SMTP.
 //!
 //! Invariant: duplicate detection covers every later attempt (DESIGN M14). The deliveries are never closed, and only the own
-//! group of the person who has submitted it queues the message for other sites.
+//! group of the person who has submitted it queues the message for other sites. If a delegate moves to another group between two
+//! attempts, those sites may get it twice.
 
 use std::fmt;
 use std::net::Ipv4Addr;

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use mail_model::{AccountId, Rights, SendRight};
 
 use super::Script;
-use super::builders::ensure;
 use super::log::Machine::Mail;
 use super::recorder::{EncodedCommand, Recorder};
 use crate::command::{Acting, AnyCommand, ChangeShareNotifications, ObjectsChanged, Operation, SubmissionStep};

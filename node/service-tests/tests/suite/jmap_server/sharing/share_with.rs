@@ -1,5 +1,9 @@
 //! `shareWith`, `myRights` and `isSubscribed`, and the notifications of their changes (RFC 9670 3, 4).
 
+use mail_model::MailboxObjectId;
+use mailbox::Access;
+use mailstore::command::{GrantChange, GrantUpdate};
+
 use super::*;
 
 /// The names of the rights that are true.
@@ -41,6 +45,33 @@ async fn s4_grant_shows_in_share_with_and_in_the_rights_of_its_reader() {
     }
     owner.update("Mailbox", &folder, json!({"shareWith": null})).await;
     assert_eq!(reader.error("Mailbox/get", json!({})).await, "accountNotFound");
+}
+
+#[tokio::test]
+async fn s4_letters_that_jmap_cannot_show_stay_until_the_last_right_ends() {
+    let (_node, office) = start().await;
+    let (owner, id) = (&office.owner, office.person.account_id());
+    let folder = new_folder(owner, "Orders").await;
+    let collection = MailboxObjectId::parse(owner.user.account, &folder).unwrap().into();
+    let access = Access::new(office.services.store.clone(), office.services.directory.clone());
+    let letters = GrantChange::Replace(Rights::from_letters("rt").unwrap());
+    let update = GrantUpdate::of(Grantee::Account(office.person.user.account), letters);
+    access.change_grants(&owner.account, collection, update).await.unwrap();
+    assert_eq!(
+        granted(&owner.get("Mailbox", &folder).await["shareWith"][&id]),
+        ["mayReadItems"]
+    );
+    for (rights, expected) in [
+        (json!({"mayReadItems": true, "maySetSeen": true}), "rst"),
+        (json!({}), ""),
+    ] {
+        grant(owner, "Mailbox", &folder, &office.person, rights).await;
+        let grants = access.grants(&owner.account, collection).await.unwrap();
+        assert_eq!(
+            String::from_iter(grants.iter().map(|it| it.rights.to_string())),
+            expected
+        );
+    }
 }
 
 #[tokio::test]
