@@ -171,7 +171,7 @@ pub(super) fn routes(
 async fn serve(console: Arc<Console>, handler: Handler, request: Request) -> Response {
     let response = match Box::pin(begin(console, request)).await {
         Ok(visit) => handler(visit).await,
-        Err(refusal) => refusal.into_response(),
+        Err(refusal) => Err::<Response, _>(refusal).into_response(),
     };
     let status = response.status().as_u16().to_string();
     metrics::counter!("holdfast_console_requests_total", "status" => status).increment(1);
