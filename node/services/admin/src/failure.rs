@@ -111,7 +111,7 @@ fn code_of(rejection: &Rejection) -> FailureCode {
         | NoSuchNode { .. }
         | NoSuchGroup { .. }
         | NoSuchListRule { .. }
-        | NoSuchAppPassword { .. }
+        | NoSuchAppPassword
         | NoSuchTeam { .. }
         | NoSuchApplication { .. }
         | NoSuchAnnouncement { .. }
