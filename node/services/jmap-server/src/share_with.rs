@@ -107,7 +107,7 @@ impl RightNames {
         let (mut added, mut removed) = (Rights::NONE, Rights::NONE);
         for (name, needed) in self.0 {
             match (
-                old.contains(*needed),
+                shown(old).contains(*needed),
                 new.get(*name).is_some_and(|value| *value == true),
             ) {
                 (false, true) => added |= *needed,
