@@ -9,7 +9,7 @@ import { openDialog } from '../ui/dialog';
 import { DialogForm } from '../ui/dialog-form';
 import { Select } from '../ui/select';
 import { BookSelect } from './book-select';
-import { announceCards, loadWritableBooks, type Book, type Place } from './store';
+import { announceCards, loadBooks, type Book } from './store';
 
 interface Report {
   created: number;
@@ -25,15 +25,15 @@ interface Report {
 
 const messages = text.contacts.import;
 
-export async function importContacts({ account, bookId }: Place): Promise<void> {
-  const books = await loadWritableBooks(account);
+export async function importContacts(bookId?: Id): Promise<void> {
+  const books = await loadBooks();
   const report = await openDialog<Report>(messages.title, (close) => (
-    <ImportForm account={account} books={books} initialBook={bookId ?? books[0]?.id ?? ''} close={close} />
+    <ImportForm books={books} initialBook={bookId ?? books[0]?.id ?? ''} close={close} />
   ));
   if (report) await openDialog(messages.title, (close) => <Result report={report} close={close} />);
 }
 
-function ImportForm(props: { account: Id; books: Book[]; initialBook: Id; close: (report?: Report) => void }) {
+function ImportForm(props: { books: Book[]; initialBook: Id; close: (report?: Report) => void }) {
   const [file, setFile] = useState<File>();
   const [bookId, setBookId] = useState(props.initialBook);
   const [dateOrder, setDateOrder] = useState<keyof typeof messages.dateOrders>('');
@@ -51,7 +51,6 @@ function ImportForm(props: { account: Id; books: Book[]; initialBook: Id; close:
     if (uploaded.current?.file !== file) uploaded.current = { file, blobId: (await upload(file)).blobId };
     // A repeated import changes nothing, so the request may be retried.
     const report = await call<Report>('ContactCard/import', {
-      accountId: props.account,
       blobId: uploaded.current.blobId,
       addressBookId: bookId,
       fileName: file.name,

@@ -51,7 +51,8 @@ export function ListPane({ openReference }: { openReference?: string }) {
     if (cardId && target !== place) change({ place: target });
     if (cardId) navigate({ view: 'contacts', cardId });
   };
-  const startImport = () => run(importContacts(target));
+  // The server imports only into the user's own books.
+  const startImport = () => run(importContacts(place.account === accountId() ? place.bookId : undefined));
   return (
     <>
       <h1 class="visually-hidden">{text.common.contacts}</h1>

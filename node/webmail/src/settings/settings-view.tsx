@@ -39,7 +39,7 @@ const TABS: { tab: Tab; icon: LucideIcon; page?: () => ComponentChildren }[] = [
   { tab: 'vacation', icon: TreePalm },
   { tab: 'forwarding', icon: Forward },
   { tab: 'senders', icon: Ban },
-  { tab: 'access', icon: Users, page: () => <AccessOverview /> },
+  { tab: 'shared', icon: Users, page: () => <AccessOverview /> },
   { tab: 'sharing', icon: UserCheck },
   { tab: 'deleted', icon: ArchiveRestore },
   { tab: 'storage', icon: HardDrive, page: () => <StorageSettings /> },
@@ -47,7 +47,7 @@ const TABS: { tab: Tab; icon: LucideIcon; page?: () => ComponentChildren }[] = [
 ];
 
 export function SettingsView(props: { tab?: string }) {
-  const tabs = TABS.filter(({ tab }) => hasSharing() || (tab !== 'access' && tab !== 'sharing'));
+  const tabs = TABS.filter(({ tab }) => hasSharing() || (tab !== 'shared' && tab !== 'sharing'));
   const chosen = tabs.find(({ tab }) => tab === props.tab);
   const shown = chosen ?? TABS[0];
   const panes = usePaneFocus(chosen !== undefined);

@@ -1,7 +1,7 @@
-// The tab of the settings that shows who has access to the user's folders and books, and what is shared with the user.
-import { BookUser, Folder, Users } from 'lucide-preact';
+// The tab of the settings that lists the folders and books that the user shares.
+import { BookUser, Folder } from 'lucide-preact';
 import { accountId, CONTACTS, session } from '../jmap/session';
-import { mailAccount, sharedAccounts, type MailAccount } from '../store/accounts';
+import { mailAccount } from '../store/accounts';
 import { text } from '../text';
 import { Button, Link } from '../ui/button';
 import { ErrorState, LoadingState } from '../ui/states';
@@ -42,15 +42,13 @@ async function loadEntries(): Promise<Entry[]> {
 
 export function AccessOverview() {
   const { value: entries, error, reload } = useLoad(loadEntries, '', ['Mailbox', 'AddressBook'], accountId());
-  const accounts = sharedAccounts();
   if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
   if (!entries) return <LoadingState />;
   return (
     <div class="sharing-overview">
-      <h3>{messages.overview.given}</h3>
       <p class="faint">{entries.length > 0 ? messages.overview.advice : messages.overview.nothingGiven}</p>
       {entries.length > 0 && (
-        <ul aria-label={messages.overview.given}>
+        <ul aria-label={text.settings.tabs.shared}>
           {entries.map((entry) => (
             <GivenRow key={`${entry.collection.type} ${entry.collection.id}`} entry={entry} />
           ))}
@@ -60,16 +58,6 @@ export function AccessOverview() {
         {messages.overview.wholeAccount}{' '}
         <Link to={{ view: 'settings', tab: 'sharing' }}>{text.settings.tabs.sharing}</Link>
       </p>
-      <h3>{messages.sharedWithMe}</h3>
-      {accounts.length === 0 ? (
-        <p class="faint">{messages.overview.nothingReceived}</p>
-      ) : (
-        <ul aria-label={messages.sharedWithMe}>
-          {accounts.map((account) => (
-            <ReceivedRow key={account.id} account={account} />
-          ))}
-        </ul>
-      )}
     </div>
   );
 }
@@ -91,18 +79,6 @@ function GivenRow({ entry: { collection, grants } }: { entry: Entry }) {
       <Button aria-label={messages.overview.changeOf(collection.name)} onClick={() => run(share(collection))}>
         {messages.overview.change}
       </Button>
-    </li>
-  );
-}
-
-function ReceivedRow({ account: { name, isWhole, maySend } }: { account: MailAccount }) {
-  return (
-    <li>
-      <Users aria-hidden />
-      <div>
-        <bdi class="sharing-name">{name}</bdi>
-        <p class="faint">{messages.overview.received(isWhole, maySend)}</p>
-      </div>
     </li>
   );
 }

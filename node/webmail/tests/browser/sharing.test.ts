@@ -156,7 +156,7 @@ describe('sharing', () => {
     await action(reader, 'Flag').click();
     await waitUntil('it is flagged', async () => (await onlyOne(owner, 'Inbox', 'Minutes')).keywords.$flagged);
     await page.getByRole('button', { name: 'Done' }).click();
-    await page.goto(`${site.url}/settings/access`);
+    await page.goto(`${site.url}/settings/shared`);
     await page
       .getByRole('listitem')
       .filter({ hasText: /user5.*: Write/i })
@@ -167,8 +167,9 @@ describe('sharing', () => {
     await reader.getByText('You no longer have access to this mailbox').waitFor();
     assert.equal(await reader.locator('.toast.error').count(), 0);
     await page.getByRole('button', { name: 'Done' }).click();
-    await page.getByRole('link', { name: 'Delegation' }).last().click();
-    await page.frameLocator('.settings-frame').getByRole('button').first().waitFor();
+    await page.getByRole('link', { name: 'Who has access' }).last().click();
+    await page.frameLocator('.settings-frame').getByRole('rowheader', { name: /users/ }).waitFor();
+    await inspect(page, 'sharing-account');
   });
 
   it('shares an address book, whose contacts are suggested and can be changed', async () => {

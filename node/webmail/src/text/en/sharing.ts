@@ -66,14 +66,11 @@ export const sharing = {
   kinds: { Mailbox: 'Folder', AddressBook: 'Address book' },
 
   overview: {
-    given: 'Your folders and address books',
-    advice: 'Others have access to these.',
-    nothingGiven: 'You share none. To share a folder, choose Share in its menu. For an address book, see Contacts.',
-    wholeAccount: 'For those who have access to your whole account, see',
+    advice: 'You share these folders and address books.',
+    nothingGiven:
+      'You share no folder or address book. Choose Share in the menu of a folder, or beside an address book in Contacts.',
+    wholeAccount: 'To delegate your whole account, or to see what is shared with you, go to',
     change: 'Change',
     changeOf: (name: string) => `Change who has access to ${name}`,
-    nothingReceived: 'Nobody shares anything with you.',
-    received: (isWhole: boolean, maySend: boolean) =>
-      `${isWhole ? 'The whole account' : 'Single folders or address books'}${maySend ? ', and you may send from its address' : ''}`,
   },
 };
