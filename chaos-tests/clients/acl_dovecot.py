@@ -1,10 +1,17 @@
 """Sends the same random commands to Holdfast and to Dovecot with its `acl` plug-in, and compares the answers.
 
-The owner changes rights, and two readers try them. `docs/reference/rfc-index.md` lists the known differences, which the
-commands avoid or `summary` removes.
+The owner changes rights, and two readers try them. These differences are known, and are avoided or ignored:
+
+- Dovecot lets an entry for a person replace those for teams and `anyone`. Holdfast adds them up, which RFC 4314 allows too.
+- Dovecot stores `p`, negative rights and unknown identifiers, and lets the owner give up rights.
+- Dovecot does not show the owner in a reader's GETACL.
+- Dovecot 2.3 answers STATUS without `r`, and MYRIGHTS with none of `lrikxa`.
+- Dovecot answers OK to a STORE or EXPUNGE that it does not carry out. Holdfast answers NO.
+- Without `l`, the two refuse with different codes.
 """
 
 import contextlib
+import functools
 import random
 import re
 import shutil
@@ -103,7 +110,8 @@ def summary(reply: list[str], top: str) -> list[str]:
     for line in untagged:
         if found := re.match(r"\* ACL \S+ (.*)", line):
             words = found[1].split()
-            facts += [f"{name} {letters(rights)}" for name, rights in zip(words[::2], words[1::2], strict=True)]
+            entries = zip(words[::2], words[1::2], strict=True)
+            facts += [f"{name} {letters(rights)}" for name, rights in entries if name != ANN]
         elif found := re.match(r"\* MYRIGHTS \S+ (.*)", line):
             facts.append(letters(found[1]))
         elif found := re.match(r"\* LISTRIGHTS \S+ \S+ (.*)", line):
@@ -112,7 +120,7 @@ def summary(reply: list[str], top: str) -> list[str]:
             facts += [found[2]] * (top in found[2] and "\\Noselect" not in found[1])
         elif found := re.match(r"\* OK \[PERMANENTFLAGS \((.*)\)", line):
             facts.append(" ".join(sorted(flag for flag in found[1].split() if flag.startswith("\\"))))
-        elif found := re.match(r"\* (\d+) FETCH \(FLAGS \((.*?)\)", line):
+        elif found := re.match(r"\* (\d+) FETCH \(.*FLAGS \((.*?)\)", line):
             facts.append(" ".join([found[1], *sorted(set(found[2].split()) - {"\\Recent"})]))
         elif found := re.match(r"\* STATUS \S+ (.*)", line):
             facts.append(found[1])
@@ -122,7 +130,7 @@ def summary(reply: list[str], top: str) -> list[str]:
 
 
 class Round:
-    """Commands on a new tree of folders. Each reader has one identifier, because Dovecot does not add up several."""
+    """Commands on a new tree of folders. Each reader has one identifier."""
 
     def __init__(self, ports: list[int], top: str, draw: random.Random, stack: contextlib.ExitStack) -> None:
         self.top, self.draw = top, draw
@@ -133,14 +141,27 @@ class Round:
         self.history: list[str] = []
         self.outcomes: Counter[str] = Counter()
 
-    def ask(self, user: str, command: str, compares_data: bool = True) -> bool:
-        """Sends a command to both servers. Returns whether it has succeeded."""
-        ours, theirs = (summary(client.ask(command), self.top) for client in self.clients[user])
-        self.history.append(f"{user} {command.splitlines()[0]}: {ours}")
-        is_same = ours == theirs if compares_data else ours[-1] == theirs[-1]
-        assert is_same, "\n".join([*self.history, f"Dovecot: {theirs}"])
+    def send(self, user: str, command: str) -> list[list[str]]:
+        """Sends a command to both servers, and returns the summaries of their answers."""
+        summaries = [summary(client.ask(command), self.top) for client in self.clients[user]]
+        self.history.append(f"{user} {command.splitlines()[0]}: {summaries}")
+        return summaries
+
+    def ask(self, user: str, command: str, compares_code: bool = True) -> bool:
+        """Both servers must give the same answer. Returns whether the command has succeeded."""
+        ours, theirs = self.send(user, command)
+        are_refusals = ours[-1].startswith("NO") and theirs[-1].startswith("NO")
+        assert ours == theirs or (are_refusals and not compares_code), "\n".join(self.history)
         self.outcomes[ours[-1]] += 1
         return ours[-1].startswith("OK")
+
+    def rights(self, reader: str, shared: str) -> set[str]:
+        """What Dovecot says, after comparing it with Holdfast's answer."""
+        *found, _ = summary(self.clients[reader][1].ask(f'MYRIGHTS "{shared}"'), self.top)
+        rights = set("".join(found))
+        if not rights or rights & set("lrikxa"):
+            self.ask(reader, f'MYRIGHTS "{shared}"')
+        return rights
 
     def flags(self) -> str:
         return " ".join(self.draw.sample(FLAGS, self.draw.randint(1, 3)))
@@ -154,43 +175,44 @@ class Round:
             self.ask(ANN, f"SETACL {folder} {identifier} {self.draw.choice(['', '', '+', '-'])}{rights}")
         self.ask(ANN, f"GETACL {folder}")
 
-    def use_selected(self, reader: str, folder: str, shared: str) -> None:
-        if not self.ask(reader, f'SELECT "{shared}"'):
-            return
+    def use_selected(self, reader: str, folder: str) -> None:
         action = self.draw.choice(["+FLAGS", "-FLAGS", "FLAGS"])
         commands = [f"UID STORE 1:* {action}.SILENT ({self.flags()})", "UID FETCH 1:* BODY[TEXT]", "EXPUNGE"]
-        self.ask(reader, self.draw.choice(commands), compares_data=False)
-        self.ask(reader, "CLOSE", compares_data=False)
+        self.send(reader, self.draw.choice(commands))
+        self.ask(reader, self.draw.choice(["CLOSE", "UNSELECT"]))
         self.compare_messages(folder)
 
     def compare_messages(self, folder: str) -> None:
-        if self.ask(ANN, f"EXAMINE {folder}") and any(
-            " " in line for line in self.clients[ANN][0].ok("UID FETCH 1:* UID")
-        ):
-            self.ask(ANN, "FETCH 1:* FLAGS")
-        self.ask(ANN, f"STATUS {self.top} (MESSAGES)")
+        self.ask(ANN, f"EXAMINE {folder}")
+        self.ask(ANN, "UID FETCH 1:* (UID FLAGS)")
+        self.ask(ANN, "UNSELECT")
 
     def step(self) -> None:
         reader = self.draw.choice([BOB, CID])
         folder = f"{self.top}/{self.draw.choice(FOLDERS)}"
         shared = f"#shared/{ANN}/{folder}"
-        match self.draw.choice(["rights", "rights", "rights", "read", "read", "list", "select", "append", "child"]):
+        rights = self.rights(reader, shared)
+        ask = functools.partial(self.ask, reader, compares_code="l" in rights)
+        match self.draw.choice(["rights", "rights", "rights", "read", "list", "select", "select", "append", "child"]):
             case "rights":
                 self.change_rights(folder)
             case "read":
-                commands = ["MYRIGHTS {}", "GETACL {}", f"LISTRIGHTS {{}} {BOB}", "STATUS {} (MESSAGES UNSEEN)"]
-                self.ask(reader, self.draw.choice(commands).format(f'"{shared}"'))
+                ask(f'GETACL "{shared}"')
+                ask(f'LISTRIGHTS "{shared}" {BOB}')
+                if "r" in rights:
+                    ask(f'STATUS "{shared}" (MESSAGES UNSEEN)')
             case "list":
-                self.ask(reader, 'LIST "" "*"')
+                ask('LIST "" "*"')
             case "select":
-                self.use_selected(reader, folder, shared)
+                if ask(f'SELECT "{shared}"'):
+                    self.use_selected(reader, folder)
             case "append":
-                self.ask(reader, append_command(shared, message("appended"), flags=self.flags()))
+                ask(append_command(shared, message("appended"), flags=self.flags()))
                 self.compare_messages(folder)
             case "child":
-                if self.ask(reader, f'CREATE "{shared}/new"'):
+                if ask(f'CREATE "{shared}/new"'):
                     self.ask(ANN, f"GETACL {folder}/new")
-                    if not self.ask(reader, f'DELETE "{shared}/new"'):
+                    if not ask(f'DELETE "{shared}/new"'):
                         self.ask(ANN, f"DELETE {folder}/new")
 
     def run(self) -> None:
