@@ -7,7 +7,8 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use mail_model::{
-    BookId, EmailId, EntryName, Grantee, Level, MailboxId, ModSeq, Rights, ScriptName, SpecialUse, SystemFlags, Uid,
+    BookId, EmailId, EntryName, Grantee, Level, MailboxId, ModSeq, Rights, ScriptName, SendRight, SpecialUse,
+    SystemFlags, Uid,
 };
 use replication::StateMachine;
 
@@ -404,6 +405,32 @@ fn each_query_needs_exactly_its_rights() {
     assert!(found.is_empty(), "{found:#?}");
 }
 
+fn sender_with(whole: Rights) -> Actor {
+    Actor {
+        send: SendRight::As,
+        ..bob_with(whole)
+    }
+}
+
+fn list_submissions() -> AnyQuery {
+    let account = ANN;
+    query::ListSubmissions { account, after: None }.into()
+}
+
+#[test]
+fn sending_right_shows_identities_and_with_read_also_submissions() {
+    let (state, account) = (State::new(Rights::ALL), ANN);
+    let identities = AnyQuery::from(query::ListIdentities { account, after: None });
+    assert!(state.is_revealed_by(&sender_with(Rights::NONE), &identities));
+    let actors = [
+        sender_with(Rights::PRESET_READ),
+        sender_with(Rights::NONE),
+        bob_with(Rights::ALL),
+    ];
+    let revealed = actors.map(|actor| state.is_revealed_by(&actor, &list_submissions()));
+    assert_eq!(revealed, [true, false, false]);
+}
+
 /// The number of the variant of a command or query.
 fn number_of(value: &impl minicbor::Encode<()>) -> u32 {
     let bytes = minicbor::to_vec(value).unwrap();
@@ -423,7 +450,7 @@ pub(in crate::tests) fn assert_owner_only_without_a_row(commands: impl Iterator<
     for command in commands.filter(|command| tried.insert(number_of(command))) {
         let wrapped = AnyCommand::Acting(Acting {
             account: command.account().unwrap_or(ANN),
-            actor: bob_with(Rights::ALL),
+            actor: sender_with(Rights::ALL),
             command: codec::encode(&command),
         });
         let reply = state.replica.apply_payload(codec::encode(&wrapped).into(), None).reply;
@@ -472,14 +499,15 @@ fn example_query(number: u16, fields: &[&[u8]]) -> Result<Option<AnyQuery>, mini
 fn queries_without_a_row_are_for_the_owner_only() {
     let state = State::new(Rights::ALL);
     let rows = mail_queries().into_iter().chain(object_queries(&state));
-    let with_row = BTreeSet::from_iter(rows.map(|(_, query)| number_of(&query)));
+    let mut with_row = BTreeSet::from_iter(rows.map(|(_, query)| number_of(&query)));
+    with_row.insert(number_of(&list_submissions()));
     let (mut tried, mut accepted) = (0, Vec::new());
     for number in (0..1_000_u16).filter(|number| !with_row.contains(&u32::from(*number))) {
         let Ok(Some(query)) = example_query(number, &[]) else {
             continue;
         };
         tried += 1;
-        if rejection_in(&state.answer(&bob_with(Rights::ALL), &query)) != Some(Rejection::Forbidden) {
+        if rejection_in(&state.answer(&sender_with(Rights::ALL), &query)) != Some(Rejection::Forbidden) {
             accepted.push(query);
         }
     }
