@@ -57,6 +57,18 @@ pub(super) async fn revoke(node: CallContext, call: RevokeRole) -> Result<RoleCh
         };
         return Err(ApiError::not_found(warnings.pop().unwrap_or_else(unassigned)));
     }
+    if let StoredHolder::Account(id) = holder {
+        let tokens = node.directory.api_tokens(Read::Local).await?;
+        for token in tokens
+            .iter()
+            .filter(|token| token.creator == Some(id) && token.owner != Some(id))
+        {
+            let name = &token.name;
+            warnings.push(format!(
+                "the API token {name}, which this person has created, keeps working: holdfast token revoke {name}"
+            ));
+        }
+    }
     node.directory.change(ChangeRoles::Revoke(holder, role)).await?;
     tracing::info!(role = %call.role, "role revoked");
     Ok(RoleChanged { warnings })

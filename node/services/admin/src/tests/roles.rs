@@ -443,6 +443,19 @@ async fn roles_are_listed_and_a_revocation_says_what_remains() {
 }
 
 #[tokio::test]
+async fn revocation_names_the_tokens_that_outlive_the_role() {
+    let (admin, _) = two_domains().await;
+    let boss = admin
+        .person("boss@b.org", &[(Role::Administrator, Scope::Cluster)])
+        .await;
+    let token = json!({"name": "billing", "permissions": ["accounts"]});
+    admin.expect(&boss, &[(OK, "token/create", token)]).await;
+    let revoke = json!({"holder": {"account": "boss@b.org"}, "role": "administrator"});
+    let reply = admin.send(&certificate(), "role/revoke", &revoke).await.unwrap();
+    assert!(reply.to_string().contains("holdfast token revoke billing"), "{reply}");
+}
+
+#[tokio::test]
 async fn domain_that_is_added_again_has_no_administrator() {
     let (admin, _) = two_domains().await;
     admin.add_domain("c.org", None).await;
