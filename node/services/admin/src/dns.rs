@@ -94,15 +94,13 @@ fn section(section: Section) -> DnsSection {
 /// Without `resolver`, it asks those of the machine.
 async fn check(site: Site, resolver: Option<SocketAddr>) -> Result<Vec<DnsFinding>, ApiError> {
     let deadline = Instant::now() + DNS_CHECK_TIMEOUT;
+    let too_slow = |_| ApiError::unavailable("the DNS answers too slowly: holdfast dns check waits longer");
+    let permit = timeout_at(deadline, CHECK_PERMITS.acquire()).await.map_err(too_slow)?;
     // A thread of its own, because finding the machine's resolvers blocks.
     let checking = spawn_blocking(move || {
-        let network = Network::new(resolver).map_err(ApiError::unavailable)?;
-        let checks = async {
-            let _permit = CHECK_PERMITS.acquire().await;
-            findings(&site, &network).await
-        };
-        let found = Handle::current().block_on(timeout_at(deadline, Box::pin(checks)));
-        found.map_err(|_| ApiError::unavailable("the DNS answers too slowly: holdfast dns check waits longer"))
+        let (_permit, network) = (permit, Network::new(resolver).map_err(ApiError::unavailable)?);
+        let checks = timeout_at(deadline, Box::pin(findings(&site, &network)));
+        Handle::current().block_on(checks).map_err(too_slow)
     });
     Ok(checking
         .await

@@ -11,10 +11,12 @@ use tokio::time::timeout;
 use super::form::{Field, Form, Input};
 use super::view::{Button, Note, Page, Part, Section, Tone, encode, sentence, url};
 use super::visit::{Fault, Visit, sign_in_url};
-use crate::limits::CONSOLE_CHANGE_TIMEOUT;
+use crate::limits::{CONSOLE_CHANGE_TIMEOUT, CONSOLE_RETURN_URL_BYTES_MAX};
 
 /// The field by which a form says that its preview has been seen.
 const CONFIRMED: &str = "confirmed";
+/// The mark of a link that carries a whole form.
+const TYPED: &str = "typed";
 
 /// How much harm a change can do at an unattended browser.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -142,11 +144,13 @@ pub(super) async fn serve(action: &'static dyn AnyAction, mut visit: Visit) -> R
         return visit.respond(Err(Fault::forbidden()));
     }
     if dialog.risk != Risk::Low && !visit.is_recent {
-        // The link keeps what was typed.
-        let fields = dialog.fields.iter().filter(|field| !field.is_secret());
-        let names = dialog.keys.iter().copied().chain(fields.map(|field| field.name));
-        let values = Vec::from_iter(names.map(|name| (name, visit.input.text(name))));
-        return Redirect::to(&sign_in_url(&url(&dialog.path(), &values))).into_response();
+        return ask_to_sign_in_again(action, &visit);
+    }
+    if visit.input.has(TYPED) {
+        // A link leaves out the fields that were emptied, and their stored values must not come back.
+        for field in dialog.fields {
+            visit.input.preset(field.name, "");
+        }
     }
     if let (Extra::Load(load), false) = (action.extra(), visit.is_post)
         && let Err(fault) = load(&mut visit).await
@@ -160,6 +164,25 @@ pub(super) async fn serve(action: &'static dyn AnyAction, mut visit: Visit) -> R
         Err(fault) => form_page(action, &visit.input, Some(fault)),
     };
     visit.respond(Ok(form))
+}
+
+/// Leads through the sign-in back to the form, with what was typed into it.
+fn ask_to_sign_in_again(action: &dyn AnyAction, visit: &Visit) -> Response {
+    let dialog = action.dialog();
+    let mut values = Vec::from_iter(dialog.keys.iter().map(|key| (*key, visit.input.text(key))));
+    let empty_form = url(&dialog.path(), &values);
+    let fields = dialog.fields.iter().filter(|field| !field.is_secret());
+    values.extend(fields.map(|field| (field.name, visit.input.text(field.name))));
+    values.extend(visit.is_post.then_some((TYPED, "yes")));
+    let filled_form = url(&dialog.path(), &values);
+    if filled_form.len() <= CONSOLE_RETURN_URL_BYTES_MAX {
+        return Redirect::to(&sign_in_url(&filled_form)).into_response();
+    }
+    let text = "This change needs a recent sign-in. Copy what you have typed, and sign in again.";
+    let page = form_page(action, &visit.input, Some(Fault::new(StatusCode::FORBIDDEN, text)));
+    visit.respond(Ok(
+        page.buttons([Some(Button::new("Sign in again", &sign_in_url(&empty_form)))])
+    ))
 }
 
 enum Progress {

@@ -74,6 +74,17 @@ impl Field {
         }
     }
 
+    /// The label of a choice, or else the value itself.
+    pub(super) fn display<'a>(&self, value: &'a str) -> &'a str {
+        match self.control {
+            Control::Choice(choices) => choices
+                .iter()
+                .find(|(key, _)| *key == value)
+                .map_or(value, |(_, label)| *label),
+            _ => value,
+        }
+    }
+
     /// No response repeats the value of such a field.
     pub(super) fn is_secret(&self) -> bool {
         self.control == Control::Line("password")
@@ -173,6 +184,16 @@ impl Input {
     pub(super) fn list(&self, name: &str) -> Vec<String> {
         let items = self.text(name).split(['\n', ',']).map(str::trim);
         items.filter(|item| !item.is_empty()).map(str::to_owned).collect()
+    }
+
+    /// Like [`Self::list`], for a field that allows everything if it is empty.
+    pub(super) fn restriction(&self, name: &str) -> Result<Vec<String>, Fault> {
+        match self.list(name) {
+            items if items.is_empty() && self.has(name) => {
+                Err(Fault::invalid(&format!("{:?} names nothing", self.text(name))))
+            }
+            items => Ok(items),
+        }
     }
 
     /// Sets a value, unless the request has one.

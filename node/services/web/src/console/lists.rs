@@ -7,7 +7,7 @@ use admin_api::mailing_lists::{
 };
 
 use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk, done};
-use super::form::{Control, Field, Input};
+use super::form::{Field, Input};
 use super::view::{Button, Cell, Page, Part, Section, Tone, abridged, counted, url};
 use super::visit::{Fault, Visit};
 use super::{Shown, account_events};
@@ -101,14 +101,7 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
     let of_list = [("address", list.address.as_str())];
     let setting = |field: &Field| {
         let value = list.settings.get(field.name).map_or("", String::as_str);
-        let text = match field.control {
-            Control::Choice(choices) => choices
-                .iter()
-                .find(|(key, _)| *key == value)
-                .map_or(value, |(_, label)| *label),
-            _ => value,
-        };
-        (field.label, Cell::from(text.replace('\n', ", ")))
+        (field.label, Cell::from(field.display(value).replace('\n', ", ")))
     };
     let mut facts = Vec::from_iter(SETTINGS.iter().map(setting));
     facts.push((

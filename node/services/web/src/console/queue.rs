@@ -83,7 +83,8 @@ pub(super) async fn show(visit: Visit) -> Shown {
             Cell::short(sum.deliveries),
             Cell::from(reason_title(sum.reason)).detail(sum.last.as_deref().unwrap_or_default()),
             visit.time_cell(sum.oldest_ms),
-            Cell::buttons([visit.button(&CHANGE_ALL, &selection)]),
+            // The form has no field for the text, and would change more than is counted here.
+            Cell::buttons([visit.button(&CHANGE_ALL, &selection).filter(|_| !input.has("q"))]),
         ]
     });
     let sums = Part::table(
@@ -140,6 +141,29 @@ fn action(input: &Input) -> Result<QueueAction, Fault> {
     })
 }
 
+async fn preview(visit: &Visit) -> Result<Vec<Part>, Fault> {
+    let input = &visit.input;
+    action(input)?;
+    let queue = visit
+        .call(&FindQueued {
+            filter: filter(input)?,
+            text: None,
+            limit: 0,
+        })
+        .await?;
+    let total: u64 = queue.sums.iter().map(|sum| sum.deliveries).sum();
+    let at_least = if queue.unread_groups.is_empty() {
+        ""
+    } else {
+        "at least "
+    };
+    let mut facts = vec![("Deliveries", Cell::from(format!("{at_least}{total}")))];
+    facts.extend(
+        [DOMAIN, FROM, REASON, WHAT].map(|field| (field.label, Cell::from(field.display(input.text(field.name))))),
+    );
+    Ok(vec![Part::facts(facts)])
+}
+
 fn outcome(_: &Input, changed: QueueChanged) -> Outcome {
     let counts = [
         (changed.delivered, "delivered"),
@@ -189,14 +213,14 @@ static CHANGE_ALL: Action<ChangeQueues> = Action {
         name: "queued-mail",
         button: "Change all",
         title: "Waiting mail",
-        effect: "This changes all waiting mail that matches these fields. Mail that is given up or deleted cannot be brought back.",
+        effect: "This changes all waiting mail that matches. Mail that is given up or deleted cannot be brought back.",
         keys: &[],
         fields: &[DOMAIN.required(), FROM.hint("Empty for all senders."), REASON, WHAT],
         risk: Risk::Access,
         done: "",
         back: "/queue",
     },
-    extra: Extra::None,
+    extra: Extra::Preview(|visit| Box::pin(preview(visit))),
     call: |input| {
         Ok(ChangeQueues {
             action: action(input)?,

@@ -22,8 +22,8 @@ const RIGHTS: Field = Field::choice(
     "rights",
     "Access",
     &[
-        ("write", "Read and change"),
         ("read", "Only read"),
+        ("write", "Read and change"),
         ("manage", "Read, change, and give access to others"),
     ],
 );
@@ -173,7 +173,8 @@ fn changed(_: &Input, reply: AccessChanged) -> Outcome {
     Outcome::with_warnings("The access is changed.", &reply.warnings)
 }
 
-async fn preset_sending(visit: &mut Visit) -> Result<(), Fault> {
+async fn preset_for_members(visit: &mut Visit) -> Result<(), Fault> {
+    visit.input.preset("rights", "write");
     visit.input.preset("send", "as");
     Ok(())
 }
@@ -188,7 +189,7 @@ static ADD: Action<AddSharedAccount> = Action {
         fields: &[
             Field::text("address", "Address").required(),
             Field::text("name", "Name"),
-            Field::lines("members", "Members").hint("An address or the name of a team on each line."),
+            Field::lines("members", "Members").hint("On each line an address, the name of a team, or everyone."),
             RIGHTS,
             SEND,
             QUOTA_FIELD,
@@ -197,7 +198,7 @@ static ADD: Action<AddSharedAccount> = Action {
         done: "The shared mailbox is added.",
         back: "/shared",
     },
-    extra: Extra::Load(|visit| Box::pin(preset_sending(visit))),
+    extra: Extra::Load(|visit| Box::pin(preset_for_members(visit))),
     call: |input| {
         Ok(AddSharedAccount {
             address: input.string("address"),

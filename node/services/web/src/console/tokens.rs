@@ -89,8 +89,8 @@ fn create(input: &Input) -> Result<CreateToken, Fault> {
         permissions: checked
             .filter_map(|field| field.name.parse::<Permission>().ok())
             .collect(),
-        domains: input.list("domains"),
-        networks: input.list("networks"),
+        domains: input.restriction("domains")?,
+        networks: input.restriction("networks")?,
         end_date: input.optional("until"),
     })
 }

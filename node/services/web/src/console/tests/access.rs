@@ -115,7 +115,7 @@ async fn dangerous_change_needs_a_recent_sign_in_and_keeps_its_input() {
     let seen = old.post("give-role", "who=ann@demo.test&role=administrator").await;
     assert_eq!(
         seen.location,
-        "/account/sign-in?next=%2Fdo%2Fgive-role%3Fwho%3Dann@demo.test%26role%3Dadministrator"
+        "/account/sign-in?next=%2Fdo%2Fgive-role%3Fwho%3Dann@demo.test%26role%3Dadministrator%26typed%3Dyes"
     );
     assert!(!old.get("/roles").await.text.contains("ann@demo.test"));
     assert!(
@@ -124,6 +124,13 @@ async fn dangerous_change_needs_a_recent_sign_in_and_keeps_its_input() {
             .location
             .contains("secret")
     );
+    let long = old
+        .post(
+            "add-alias",
+            &format!("address=all@demo.test&targets={}", "ann@demo.test,".repeat(200)),
+        )
+        .await;
+    long.has(403, "ann@demo.test,ann@demo.test,");
     old.post("lock", "address=ann@demo.test").await.has(200, "is locked");
 }
 
@@ -171,5 +178,25 @@ async fn console_is_served_only_under_its_names_and_to_its_networks() {
     assert_eq!(
         status(Some(Networks::loopback()), "console.a.org", "/api/v1/x").await,
         403
+    );
+}
+
+#[tokio::test]
+async fn field_that_was_emptied_before_the_sign_in_stays_empty() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    site.admin.account("ann@demo.test").await;
+    boss.post("forward", "address=boss@demo.test&targets=ann@demo.test")
+        .await
+        .has(200, "is saved");
+    boss.get("/do/forward?address=boss@demo.test")
+        .await
+        .has(200, "ann@demo.test");
+    assert!(
+        !boss
+            .get("/do/forward?address=boss@demo.test&typed=yes")
+            .await
+            .text
+            .contains("ann@demo.test")
     );
 }

@@ -51,6 +51,7 @@ const FORMS: &[(&str, &str, u16, &str)] = &[
     ("take-role", "who=team inner&role=help-desk", 200, "The role is taken away."),
     ("remove-team", "name=inner", 200, "The team inner is removed."),
     ("create-token", "name=payroll&view-accounts=on", 200, "class=\"secret\""),
+    ("create-token", "name=all&audit=on&domains=,", 422, "names nothing"),
     ("revoke-token", "name=payroll", 200, "There are no tokens."),
     ("add-list", "address=news@demo.test&who-may-post=members&join=confirm&archive=members", 200, "The list is added."),
     ("edit-list", "address=news@demo.test&who-may-post=moderators&join=closed&archive=off", 200, "Only moderators"),
@@ -66,7 +67,8 @@ const FORMS: &[(&str, &str, u16, &str)] = &[
     ("remove-account", "address=ann@demo.test&confirmed=yes", 200, "The account is removed"),
     ("erase", "id=1&address=ann@demo.test", 200, "The mail is being erased"),
     ("queued-message", "id=1&to=a@far.example&what=hold", 200, "No delivery was changed."),
-    ("queued-mail", "domain=far.example&what=retry", 200, "No delivery was changed."),
+    ("queued-mail", "domain=far.example&what=remove", 200, "Delete without telling the sender"),
+    ("queued-mail", "domain=far.example&what=retry&confirmed=yes", 200, "No delivery was changed."),
     // The node in memory has no real shelves and no backup. The scenario `console-test` makes such changes.
     ("moderate", "address=news@demo.test&item=1&decision=approve", 0, ""),
     ("drain-node", "node=n9", 0, ""),
