@@ -15,7 +15,7 @@ use crate::limits::CONSOLE_ROWS_MAX;
 use crate::wording::capitalized;
 
 /// The kinds of item that other sections show.
-const SHOWN_ELSEWHERE: [&str; 3] = ["login", "address", "share"];
+const SHOWN_ELSEWHERE: [&str; 4] = ["login", "address", "given_share", "received_share"];
 
 /// The title of a kind of item.
 pub(super) fn kind_title(kind: &str) -> String {
@@ -23,6 +23,7 @@ pub(super) fn kind_title(kind: &str) -> String {
         "session" => "Signed in",
         "push_subscription" => "Push notifications",
         "ssh_key" => "SSH key",
+        "api_token" => "API token",
         "openid_subject" => "Organisation's sign-in",
         "queued_mail" => "Mail in the queue",
         "admin_forwarding" => "Forwarding",
