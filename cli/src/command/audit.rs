@@ -12,7 +12,7 @@ use super::size::{Size, warn_if_no_unit};
 use super::{Global, moment, note};
 use crate::admin_client::{AdminClient, CallError};
 use crate::exit;
-use crate::limits::AUDIT_ROWS_SHOWN_DEFAULT;
+use crate::limits::{AUDIT_ARGUMENT_CHARS_SHOWN_MAX, AUDIT_ROWS_SHOWN_DEFAULT};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show who has changed something or read private data, and who was refused
@@ -144,7 +144,10 @@ fn row(record: AuditRow) -> Vec<Cell> {
         (AuditKind::Gap, _) => "records may be missing before this one".to_owned(),
         (_, None) => format!("erased with {}", record.accounts.join(", ")),
         (_, Some(arguments)) if arguments == "null" => String::new(),
-        (_, Some(arguments)) => arguments,
+        (_, Some(arguments)) => match arguments.char_indices().nth(AUDIT_ARGUMENT_CHARS_SHOWN_MAX) {
+            Some((end, _)) => format!("{}... (--json shows all)", &arguments[..end]),
+            None => arguments,
+        },
     };
     vec![
         record.number.to_string().into(),

@@ -24,7 +24,8 @@ use crate::CallContext;
 use crate::caller::Identity;
 use crate::failure::ApiError;
 use crate::limits::{
-    AUDIT_ACCOUNTS_MAX, AUDIT_COMMIT_TIMEOUT, AUDIT_DOMAINS_MAX, AUDIT_REPEAT_PERIOD, AUDIT_SIGN_IN_PERIOD,
+    AUDIT_ACCOUNTS_MAX, AUDIT_CHANGE_BYTES_MAX, AUDIT_COMMIT_TIMEOUT, AUDIT_DOMAINS_MAX, AUDIT_REPEAT_PERIOD,
+    AUDIT_SIGN_IN_PERIOD,
 };
 
 /// The outcome of a call that has succeeded.
@@ -61,7 +62,8 @@ impl Audit {
     pub(super) async fn begin(node: &CallContext, info: &CallInfo, request: Value) -> Result<Self, ApiError> {
         let request = without_secrets(info, request);
         let access = repeatable_access(node, info, &request);
-        let request = arguments::shortened(request);
+        let request = arguments::detailed(request);
+        let summary = arguments::summary(&request);
         let mut record = None;
         if !access.is_some_and(|access| node.audit.is_recent(&access)) {
             let kind = if info.kind == CallKind::Change {
@@ -69,7 +71,11 @@ impl Audit {
             } else {
                 AuditKind::Read
             };
-            record = Box::pin(write_record(node, new_record(node, kind, info.path), &request)).await?;
+            let text = match kind {
+                AuditKind::Change => text_of_change(node, &request, &summary)?,
+                _ => arguments::to_text(&summary),
+            };
+            record = Box::pin(write_record(node, new_record(node, kind, info.path), text)).await?;
         }
         // The journal's line for a transfer comes from its handler.
         let is_journaled = info.kind == CallKind::Change && info.path != mail_transfer::protocol::PATH;
@@ -77,7 +83,7 @@ impl Audit {
             node: node.clone(),
             access: access.filter(|_| record.is_some()),
             record,
-            journal_line: is_journaled.then(|| arguments::journal_line(info.path, &request)),
+            journal_line: is_journaled.then(|| arguments::journal_line(info.path, &summary)),
             failure: Some(FailureKind::Uncertain),
         })
     }
@@ -119,7 +125,7 @@ pub(super) fn record_change(journal: &Journal, administrator: &str, line: String
 /// Records a call that has not passed its check, within a rate limit.
 pub(super) fn refused(node: &CallContext, info: &CallInfo, request: Value, error: &ApiError) {
     if matches!(error.code(), FailureCode::Forbidden | FailureCode::NotFound) {
-        let request = arguments::shortened(without_secrets(info, request));
+        let request = arguments::summary(&arguments::detailed(without_secrets(info, request)));
         record_refusal(node, info.path, &request, error.code());
     }
 }
@@ -129,7 +135,7 @@ pub(super) fn record_refusal(node: &CallContext, path: &str, request: &Value, co
     if node.audit.admits_refusal(&node.caller.name) {
         let mut record = new_record(node, AuditKind::Refusal, path);
         record.outcome = Some(code.name().to_owned());
-        node.audit.enqueue(record_item(record, request));
+        node.audit.enqueue(record_item(record, arguments::to_text(request)));
     }
 }
 
@@ -140,13 +146,26 @@ pub(super) fn record_sign_in(node: &CallContext, session: &str) {
         node.audit.remember(access, AUDIT_SIGN_IN_PERIOD);
         let mut record = new_record(node, AuditKind::SignIn, "console");
         record.outcome = Some(DONE.to_owned());
-        node.audit.enqueue(record_item(record, &Value::Null));
+        node.audit.enqueue(record_item(record, Value::Null.to_string()));
+    }
+}
+
+/// A change is recorded with all its rows, so that none can hide among many. Only a certificate may make one that is too large.
+fn text_of_change(node: &CallContext, request: &Value, summary: &Value) -> Result<String, ApiError> {
+    let text = request.to_string();
+    if text.len() <= AUDIT_CHANGE_BYTES_MAX {
+        Ok(text)
+    } else if node.caller.is_certificate() {
+        Ok(arguments::to_text(summary))
+    } else {
+        let reason = format!("the audit log records at most {AUDIT_CHANGE_BYTES_MAX} bytes of one change: split it");
+        Err(ApiError::new(FailureCode::TooLarge, reason))
     }
 }
 
 /// Returns the id of the record, if the cluster has an audit log.
-async fn write_record(node: &CallContext, record: AuditRecord, request: &Value) -> Result<Option<AuditId>, ApiError> {
-    let (id, item) = (record.id, record_item(record, request));
+async fn write_record(node: &CallContext, record: AuditRecord, json: String) -> Result<Option<AuditId>, ApiError> {
+    let (id, item) = (record.id, record_item(record, json));
     if node.caller.is_certificate() {
         return Ok(node.audit.commit_or_queue(item).await.then_some(id));
     }
@@ -195,10 +214,10 @@ fn new_record(node: &CallContext, kind: AuditKind, path: &str) -> AuditRecord {
     }
 }
 
-fn record_item(record: AuditRecord, request: &Value) -> AuditItem {
+fn record_item(record: AuditRecord, json: String) -> AuditItem {
     let arguments = AuditArguments {
         salt: rand::random::<[u8; 16]>().into(),
-        json: arguments::to_text(request),
+        json,
     };
     AuditItem {
         body: AuditBody::Record(Box::new(record)),

@@ -15,7 +15,9 @@ use serde_json::Value;
 use crate::CallContext;
 use crate::audit_log::{api_kind, hex};
 use crate::failure::{ApiError, address};
-use crate::limits::{AUDIT_ACCOUNTS_SHOWN_MAX, AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX};
+use crate::limits::{
+    AUDIT_ACCOUNTS_SHOWN_MAX, AUDIT_REPLY_BYTES_MAX, AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX,
+};
 use crate::view::addresses_of;
 
 async fn head(node: &CallContext) -> Result<AuditHead, ApiError> {
@@ -32,10 +34,11 @@ pub(super) async fn list(node: CallContext, call: ListAudit) -> Result<AuditPage
         .limit
         .map_or(AUDIT_ROWS_DEFAULT, |limit| (limit as usize).clamp(1, AUDIT_ROWS_MAX));
     let (mut rows, mut next, mut names) = (Vec::new(), call.cursor, BTreeMap::new());
+    let mut bytes = 0;
     for _ in 0..AUDIT_SEARCH_PAGES_MAX {
         let page = node.directory.audit_records(account, next).await?;
         for summary in page.rows {
-            if rows.len() == limit {
+            if rows.len() == limit || bytes >= AUDIT_REPLY_BYTES_MAX {
                 let next = Some(summary.number + 1);
                 return Ok(AuditPage { rows, next });
             }
@@ -48,7 +51,10 @@ pub(super) async fn list(node: CallContext, call: ListAudit) -> Result<AuditPage
             }
             if is_candidate(&node, &call, &summary.record) {
                 let row = row(&node, summary, &mut names).await?;
-                rows.extend(Some(row).filter(|row| has_texts(&call, row)));
+                if has_texts(&call, &row) {
+                    bytes += row.arguments.as_ref().map_or(0, String::len);
+                    rows.push(row);
+                }
             }
         }
         next = page.next;

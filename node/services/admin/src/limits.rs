@@ -183,7 +183,9 @@ pub const AUDIT_REFUSAL_REFILL_PERIOD: Duration = Duration::from_secs(3_600);
 pub const AUDIT_ACCOUNTS_MAX: usize = 20_000;
 /// Domains of one audit record. A record with more counts as one about the whole cluster.
 pub const AUDIT_DOMAINS_MAX: usize = 100;
-/// Bytes of the arguments in an audit record.
+/// Bytes of the arguments in the audit record of a change. A token or the console cannot make a larger one.
+pub const AUDIT_CHANGE_BYTES_MAX: usize = 256 << 10;
+/// Bytes of the arguments in other audit records.
 pub const AUDIT_ARGUMENTS_BYTES_MAX: usize = 8 << 10;
 /// Characters of one text among those arguments.
 pub const AUDIT_TEXT_CHARS_MAX: usize = 500;
@@ -191,6 +193,8 @@ pub const AUDIT_TEXT_CHARS_MAX: usize = 500;
 pub const AUDIT_ROWS_DEFAULT: usize = 100;
 /// The most that it can ask for.
 pub const AUDIT_ROWS_MAX: usize = 1_000;
+/// Bytes of arguments after which such a reply ends.
+pub const AUDIT_REPLY_BYTES_MAX: usize = 1 << 20;
 /// Pages of the audit log that one call searches.
 pub const AUDIT_SEARCH_PAGES_MAX: usize = 20;
 /// Accounts of one record whose addresses are shown.
@@ -237,6 +241,6 @@ mail_model::limits_table!("node":
     AUDIT_TRIM_INTERVAL, AUDIT_WARNING_PERCENT, AUDIT_REPEAT_PERIOD, AUDIT_SIGN_IN_PERIOD, AUDIT_REFUSAL_BURST_MAX,
     AUDIT_REFUSAL_REFILL_PERIOD, AUDIT_ACCOUNTS_MAX, AUDIT_DOMAINS_MAX, AUDIT_ARGUMENTS_BYTES_MAX, AUDIT_TEXT_CHARS_MAX,
     AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX, AUDIT_ACCOUNTS_SHOWN_MAX, API_TOKEN_DAYS_DEFAULT,
-    API_TOKEN_NAME_BYTES_MAX, API_TOKEN_USE_INTERVAL_MS,
+    AUDIT_CHANGE_BYTES_MAX, AUDIT_REPLY_BYTES_MAX, API_TOKEN_NAME_BYTES_MAX, API_TOKEN_USE_INTERVAL_MS,
     POSIX_ASSIGN_CONCURRENCY,
 );

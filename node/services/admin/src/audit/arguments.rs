@@ -1,25 +1,23 @@
 //! Shortens a request without secrets for the audit log and the journal.
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use crate::limits::{AUDIT_ADDRESSES_MAX, AUDIT_ARGUMENTS_BYTES_MAX, AUDIT_TEXT_CHARS_MAX};
 
-/// Shortens each long list and text by itself, so that one large field cannot push the others out of the record.
-pub(super) fn shortened(value: Value) -> Value {
+/// Shortens long texts and counts the bookkeeping of imports, but keeps all other items of lists.
+pub(super) fn detailed(value: Value) -> Value {
     match value {
-        Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
-            let [first, last] = [0, rows.len() - 1].map(|index| rows[index]["address"].as_str().unwrap_or_default());
-            shortened(format!("{}, from {first} to {last}", rows.len()).into())
-        }
-        Value::Array(items) if items.len() > AUDIT_ADDRESSES_MAX => items.len().into(),
-        Value::Array(items) => items.into_iter().map(shortened).collect(),
+        Value::Array(items) => items
+            .into_iter()
+            .map(|item| detailed(without_empty_fields(item)))
+            .collect(),
         Value::Object(fields) => fields
             .into_iter()
             .map(|(name, value)| match value {
                 Value::Array(rows) if matches!(&*name, "import_keys" | "old_urls" | "card_changes") => {
                     (name, Value::from(rows.len()))
                 }
-                value => (name, shortened(value)),
+                value => (name, detailed(value)),
             })
             .collect(),
         Value::String(text) => match text.char_indices().nth(AUDIT_TEXT_CHARS_MAX) {
@@ -30,7 +28,37 @@ pub(super) fn shortened(value: Value) -> Value {
     }
 }
 
-/// The request as JSON. If that is still too long, its largest fields are replaced by their size.
+/// Most fields of the rows of an import are null.
+fn without_empty_fields(value: Value) -> Value {
+    let Value::Object(fields) = value else {
+        return value;
+    };
+    let fields = fields
+        .into_iter()
+        .map(|(name, field)| (name, without_empty_fields(field)));
+    fields
+        .filter(|(_, field)| !field.is_null() && !field.as_object().is_some_and(Map::is_empty))
+        .collect()
+}
+
+/// Replaces the long lists of a [`detailed`] request by their length.
+pub(super) fn summary(value: &Value) -> Value {
+    match value {
+        Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
+            let [first, last] = [0, rows.len() - 1].map(|index| rows[index]["address"].as_str().unwrap_or_default());
+            format!("{}, from {first} to {last}", rows.len()).into()
+        }
+        Value::Array(items) if items.len() > AUDIT_ADDRESSES_MAX => items.len().into(),
+        Value::Array(items) => items.iter().map(summary).collect(),
+        Value::Object(fields) => fields
+            .iter()
+            .map(|(name, field)| (name.clone(), summary(field)))
+            .collect(),
+        scalar => scalar.clone(),
+    }
+}
+
+/// A [`summary`] as JSON. If that is still too long, its largest fields are replaced by their size.
 pub(super) fn to_text(request: &Value) -> String {
     let text = request.to_string();
     if text.len() <= AUDIT_ARGUMENTS_BYTES_MAX {
@@ -64,15 +92,15 @@ mod tests {
     #[test]
     fn long_lists_of_addresses_are_counted() {
         let members = |count| json!({"addresses": vec!["bob@a.org"; count]});
-        assert_eq!(shortened(members(2)), members(2));
-        let counted = shortened(members(AUDIT_ADDRESSES_MAX + 1));
+        assert_eq!(summary(&members(2)), members(2));
+        let counted = summary(&members(AUDIT_ADDRESSES_MAX + 1));
         assert_eq!(counted["addresses"], AUDIT_ADDRESSES_MAX + 1);
     }
 
     #[test]
     fn large_field_does_not_hide_a_later_one() {
         let padding = vec!["ä".repeat(2 * AUDIT_TEXT_CHARS_MAX); AUDIT_ADDRESSES_MAX];
-        let text = to_text(&shortened(json!({"a": padding, "target": "eve@b.org"})));
+        let text = to_text(&detailed(json!({"a": padding, "target": "eve@b.org"})));
         assert!(text.len() < 100 && text.contains("eve@b.org"), "{text}");
     }
 }

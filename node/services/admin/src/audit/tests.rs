@@ -206,6 +206,26 @@ async fn record_names_the_created_account_and_the_outcome_but_no_secret() {
 }
 
 #[tokio::test]
+async fn no_target_can_hide_in_a_long_list() {
+    let node = AdminNode::new().await;
+    let ann = node.person(ANN, &[(Role::DomainAdministrator, Scope::Cluster)]).await;
+    let alias = |count: usize| AddAlias {
+        address: "all@demo.test".to_owned(),
+        targets: Vec::from_iter((0..count).map(|number| format!("{number:0>60}@example.net"))),
+    };
+    // The record precedes the checks of the handler.
+    let _ = node.dispatcher.call(&ann, &alias(201)).await;
+    let failure = node
+        .dispatcher
+        .call(&ann, &alias(AUDIT_CHANGE_BYTES_MAX / 60))
+        .await
+        .unwrap_err();
+    assert_eq!(failure.code, FailureCode::TooLarge);
+    let rows = records(&node, "alias/add").await;
+    assert!(rows.len() == 1 && rows[0].arguments.as_ref().unwrap().contains("0150@example.net"));
+}
+
+#[tokio::test]
 async fn repeated_reads_sign_ins_and_refusals_do_not_flood_the_log() {
     let node = AdminNode::new().await;
     node.account(ANN).await;
