@@ -192,7 +192,6 @@ impl Wiring {
             auth: self.session.auth.clone(),
             access: self.session.access.clone(),
             delivery: self.delivery.clone(),
-            origin: https_origin(setup),
             lists: self.lists.clone(),
             mail: self.mail_layer(),
             move_audit: MoveAudit::new(mover(status)),
@@ -229,6 +228,7 @@ impl Wiring {
             screening: delivery.screening.clone(),
             delivery: delivery.clone(),
             settings: delivery.settings.clone(),
+            origin: https_origin(setup),
             lists: self.lists.clone(),
             mail: self.mail_layer(),
             clients: ClientContext {
