@@ -48,10 +48,11 @@ pub struct SharedLogin {
 /// of a person has this form.
 #[must_use]
 pub fn split_login_name(name: &str) -> (Option<&str>, &str) {
-    let separator = name.find('@').and_then(|at| Some(at + name[at..].find('*')?));
-    match separator {
-        Some(index) if Address::new(name.trim()).is_err() => (Some(name[..index].trim()), &name[index + 1..]),
-        _ => (None, name),
+    // A quoted local part may contain both `@` and `*`.
+    let local_end = name.find(if name.starts_with('"') { "\"@" } else { "@" });
+    match local_end.and_then(|end| Some(end + name[end..].find('*')?)) {
+        Some(index) => (Some(name[..index].trim()), &name[index + 1..]),
+        None => (None, name),
     }
 }
 
@@ -170,6 +171,7 @@ mod tests {
             ("o*x@a.org*a*n", (Some("o*x@a.org"), "a*n")),
             ("o*ann@a.org", (None, "o*ann@a.org")),
             ("o*ann", (None, "o*ann")),
+            (r#""o@a.org*ann"@a.org"#, (None, r#""o@a.org*ann"@a.org"#)),
         ] {
             assert_eq!(split_login_name(name), expected);
         }
