@@ -24,12 +24,12 @@ await once(relay.listen(0, '127.0.0.1'), 'listening');
 
 /** Returns what is wrong with the page. */
 async function check(page: Page, name: string, looks: readonly (typeof LOOKS)[number][] = LOOKS): Promise<string[]> {
-  const findings = [];
+  const findings: string[] = [];
   for (const { width, colorScheme } of looks) {
     const label = `${name}-${width}-${colorScheme}`;
     await page.setViewportSize({ width, height: 768 });
     await page.emulateMedia({ colorScheme });
-    await inspect(page, label, true).catch((error: unknown) => findings.push(String(error)));
+    await inspect(page, label, true).catch((error: unknown) => findings.push(String(error).split('+ actual')[0] ?? ''));
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
       findings.push(`${label} is too wide`);
   }
@@ -87,7 +87,7 @@ describe('the pages of the console', () => {
     const findings = await check(page, 'help-desk');
     for (const path of ['/account/sign-in', '/lists', '/lists/demo-list@demo.test']) {
       const url = consoleUrl(site, path);
-      await page.goto(path.startsWith('/lists') ? url.replace('console.localhost', 'localhost') : url);
+      await page.goto(path.startsWith('/lists') ? url.replace('console.localhost', 'lists.localhost') : url);
       findings.push(...(await check(page, `site${path.replaceAll('/', '-')}`)));
     }
     assert.deepEqual(findings, []);

@@ -41,7 +41,11 @@ export async function shows(page: Page, text: string): Promise<void> {
 
 /** Follows links from the first page, and calls `visit` once for each path. Returns the URLs. */
 export async function crawl(page: Page, site: Site, visit?: (path: string) => Promise<void>): Promise<string[]> {
-  const urls = new Map([['/', consoleUrl(site)]]);
+  const urls = new Map([
+    ['/', consoleUrl(site)],
+    // The first account is a mailing list, which has other links than a person.
+    ['/accounts/show', consoleUrl(site, '/accounts/show?address=user4@demo.test')],
+  ]);
   for (const [path, url] of urls) {
     await page.goto(url);
     const links = await page.locator('a').evaluateAll((all) => all.map((link) => (link as HTMLAnchorElement).href));

@@ -13,7 +13,7 @@ const WITHOUT_SCRIPTS = { javaScriptEnabled: false };
 
 async function search(page: Page, text: string): Promise<void> {
   await page.getByRole('searchbox').fill(text);
-  await press(page, 'Search');
+  await page.getByRole('search').getByRole('button').click();
 }
 
 describe('the console', () => {
@@ -95,7 +95,7 @@ describe('the console', () => {
     await press(page, 'Drain node');
     await shows(page, 'cannot be drained');
     await follow(page, 'Audit log');
-    await shows(page, 'shelf/replace');
+    await shows(page, 'shelf: replace');
   });
 
   test('with a node down the console works, and names it', async () => {

@@ -1,6 +1,7 @@
 //! Searches the audit log.
 
 use admin_api::{AuditKind, AuditRow, Call, CallInfo, ListAudit};
+use serde_json::Value;
 
 use super::Shown;
 use super::form::{Field, Form};
@@ -76,13 +77,12 @@ fn row(visit: &Visit, record: AuditRow) -> Vec<Cell> {
     let what = match record.kind {
         AuditKind::SignIn => Cell::from("Signed in"),
         AuditKind::Gap => Cell::from("Records may be missing before this one"),
-        _ => Cell::from(record.call).detail(
-            record
-                .arguments
-                .as_deref()
-                .filter(|text| *text != "{}")
-                .unwrap_or_default(),
-        ),
+        _ => {
+            let arguments = record.arguments.unwrap_or_default();
+            // Shortened arguments are no JSON.
+            let described = serde_json::from_str::<Value>(&arguments).map_or(arguments, |value| describe(&value));
+            Cell::from(record.call.replace('/', ": ").replace('-', " ")).detail(&described)
+        }
     };
     let from = record
         .client
@@ -99,4 +99,38 @@ fn row(visit: &Visit, record: AuditRow) -> Vec<Cell> {
         accounts.into(),
         result,
     ]
+}
+
+/// The arguments of a call without the punctuation of JSON, and without those that are absent.
+fn describe(value: &Value) -> String {
+    let field = |(name, value): (&String, &Value)| {
+        let (name, text) = (name.replace('_', " "), describe(value));
+        match value {
+            Value::Null => None,
+            Value::Object(_) => (!text.is_empty()).then(|| format!("{name} ({text})")),
+            _ if text.is_empty() => Some(format!("{name}: empty")),
+            _ => Some(format!("{name}: {text}")),
+        }
+    };
+    match value {
+        Value::Null => String::new(),
+        Value::Bool(is_true) => if *is_true { "yes" } else { "no" }.to_owned(),
+        Value::Number(number) => number.to_string(),
+        Value::String(text) => text.clone(),
+        Value::Array(items) => Vec::from_iter(items.iter().map(describe)).join(", "),
+        Value::Object(fields) => Vec::from_iter(fields.iter().filter_map(field)).join("; "),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn arguments_read_as_text() {
+        let arguments = json!({"a_b": ["x", "y"], "c": null, "d": {"e": true}, "f": {"g": null}, "h": []});
+        assert_eq!(describe(&arguments), "a b: x, y; d (e: yes); h: empty");
+    }
 }

@@ -32,9 +32,12 @@ pub(super) async fn show(visit: Visit) -> Shown {
         .troubles
         .iter()
         .map(|text| Note::new(Tone::Bad, &sentence(text), ""));
+    let period = match report.schedule.every_days {
+        1 => "day".to_owned(),
+        days => format!("{days} days"),
+    };
     let schedule = format!(
-        "every {} at {} ({})",
-        counted(report.schedule.every_days, "day"),
+        "every {period} at {} ({})",
         time_of_day(&report),
         report.schedule.time_zone
     );

@@ -165,7 +165,7 @@ impl Case<'_> {
         if !self.items("queued_mail").is_empty() {
             notes.push(Note::new(
                 Tone::Warning,
-                "Mail from them waits in the queue",
+                "Mail that they have sent or forwarded is in the queue",
                 "It is listed below.",
             ));
         }

@@ -49,7 +49,7 @@ async fn drained_shelves(visit: &Visit) -> Result<Vec<String>, Fault> {
 
 pub(super) async fn list(visit: Visit) -> Shown {
     let (status, drained) = tokio::try_join!(status(&visit), drained_shelves(&visit))?;
-    let subtitle = format!("What may fail without an interruption: {}.", status.survives_now);
+    let subtitle = format!("At the moment, the cluster survives {}.", status.survives_now);
     let page = Page::new("Nodes and shelves").subtitle(&subtitle);
     Ok(status
         .nodes
@@ -129,10 +129,14 @@ fn state(shelf: &ShelfRow) -> Cell {
 }
 
 fn space(shelf: &ShelfRow) -> Cell {
-    let sizes = shelf.total_bytes.zip(shelf.free_bytes);
-    sizes.map_or_else(Cell::default, |(total, free)| {
-        Cell::space(total.saturating_sub(free), Some(total))
-    })
+    let Some((percent, free_bytes)) = shelf.used_percent.zip(shelf.free_bytes) else {
+        return Cell::default();
+    };
+    let tone = if shelf.is_filling_up { Tone::Warning } else { Tone::Good };
+    Cell {
+        meter: Some((percent.into(), tone.class())),
+        ..Cell::short(format!("{percent}% used, {} free", amounts::bytes(free_bytes)))
+    }
 }
 
 pub(super) async fn shelf(visit: Visit) -> Shown {

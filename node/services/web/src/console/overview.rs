@@ -18,7 +18,7 @@ pub(super) async fn show(visit: Visit) -> Shown {
     }
     let (status, history) = tokio::join!(nodes::status(&visit), history(&visit));
     let status = status?;
-    let survives = format!("What may fail without an interruption: {}.", status.survives_now);
+    let survives = format!("At the moment, the cluster survives {}.", status.survives_now);
     let all_well = Note::new(Tone::Good, "No problems", &survives);
     let problems = Section::plain()
         .with_all(status.problems.iter().map(|problem| problem_note(&visit, problem)))
@@ -98,8 +98,8 @@ fn figures(visit: &Visit, status: &ClusterStatus) -> Part {
         ),
     };
     Part::Tiles(vec![
-        ("Nodes", share(nodes_up, status.nodes.len(), "answer")),
-        ("Shelves", share(in_use, shelves.len(), "in use, on those nodes")),
+        ("Nodes", share(nodes_up, status.nodes.len(), "are up")),
+        ("Shelves", share(in_use, shelves.len(), "of those nodes are in use")),
         ("Fullest shelf", space.leading_to("/space", &[])),
         ("Backup", backup.leading_to("/backup", &[])),
     ])

@@ -9,7 +9,7 @@ use super::visit::{Fault, Visit};
 use crate::limits::CONSOLE_ROWS_MAX;
 
 const FIELDS: &[Field] = &[
-    Field::text("q", "Message-ID, or part of an address"),
+    Field::text("q", "Message-ID or address"),
     Field::text("from", "Sender"),
     Field::text("to", "Recipient"),
     Field::date("since", "Since"),
