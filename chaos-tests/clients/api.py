@@ -122,7 +122,7 @@ def check_tool(demo: Demo, work: Path) -> None:
     demo.tool(f"account lock {CID}")
     assert CID in run("account list") and "is unlocked" in run(f"account unlock {CID}")
     assert "needs the permission" in run(f"account quota {CID} 1G", status=1)
-    assert "does not work with --token" in run(f"--dir {demo.directory} ca issue --admin eve", status=1)
+    assert "does not work with --token" in run(f"--dir {demo.directory} ca issue --admin eve --out eve", status=1)
     everything = create_token(demo, "everything --role administrator")
     demo.submit(1, CID, "exported")
     for command in ["status", "shelf list", f"trace --to {CID}", "audit verify", f"export {CID} {work / 'export'}"]:

@@ -102,7 +102,7 @@ fn build() -> Value {
             "securitySchemes": {"token": {"type": "http", "scheme": "bearer"}},
             "parameters": {"node": node},
             "responses": {"Failure": failure},
-            "schemas": generator.definitions(),
+            "schemas": with_named_variants(generator.definitions().clone()),
         },
     });
     simplify(&mut document);
@@ -156,6 +156,29 @@ fn on_each_node(mut operation: Value, generator: &mut SchemaGenerator) -> Value 
     }));
     operation["operationId"] = format!("{}_each_node", operation["operationId"].as_str().unwrap_or_default()).into();
     operation
+}
+
+/// Gives the fields of each variant of an enum a schema of their own. openapi-python-client drops some of them otherwise.
+fn with_named_variants(mut schemas: Map<String, Value>) -> Map<String, Value> {
+    let mut variants = Map::new();
+    for (owner, schema) in &mut schemas {
+        let choices = schema
+            .get_mut("oneOf")
+            .and_then(Value::as_array_mut)
+            .into_iter()
+            .flatten();
+        let choices = choices.filter_map(|choice| choice.get_mut("properties")?.as_object_mut());
+        for (variant, fields) in choices
+            .flatten()
+            .filter(|(_, fields)| fields.get("properties").is_some())
+        {
+            let name = format!("{owner}_{variant}");
+            let reference = json!({"$ref": format!("#/components/schemas/{name}")});
+            variants.insert(name, std::mem::replace(fields, reference));
+        }
+    }
+    schemas.append(&mut variants);
+    schemas
 }
 
 fn content(schema: Value) -> Value {
