@@ -6,7 +6,6 @@ use admin_api::{
     AccessChanged, AccessRow, AccountCreated, AddSharedAccount, CollectionName, ConvertAccount, GetShares, GrantAccess,
     GranteeName, ListSharedAccounts, RemoveSharedAccount, RevokeAccess, SharedAccountRow,
 };
-use anyhow::ensure;
 use clap::{Subcommand, ValueEnum};
 use mail_model::{Rights, SendRight};
 use serde::Serialize;
@@ -86,8 +85,8 @@ pub(super) struct Add {
     /// Give access to everybody who can log in
     #[arg(long)]
     everyone: bool,
-    /// What they may do: read, write, manage, or letters of RFC 4314 [default: write; for --everyone, read]
-    #[arg(long)]
+    /// What they may do: read, write, manage, or letters of RFC 4314 such as lrs [default: write; for --everyone, read]
+    #[arg(long, value_parser = parse_rights)]
     rights: Option<Rights>,
     /// How they may send from the address [default: as; for --everyone, none]
     #[arg(long, value_name = "HOW")]
@@ -114,8 +113,8 @@ pub(super) struct Add {
 pub(super) struct Grant {
     #[command(flatten)]
     target: Target,
-    /// What they may do: read, write, manage, or letters of RFC 4314 [default for new access: read, unless --send is given]
-    #[arg(long)]
+    /// What they may do: read, write, manage, or letters of RFC 4314 such as lrs [default for new access: read, unless --send is given]
+    #[arg(long, value_parser = parse_rights)]
     rights: Option<Rights>,
     /// How they may send from the account's addresses
     #[arg(long, value_name = "HOW", conflicts_with_all = ["folder", "book"])]
@@ -145,6 +144,15 @@ pub(super) struct Target {
     /// Only this address book
     #[arg(long, value_name = "TITLE")]
     book: Option<String>,
+}
+
+/// Many mistyped presets, such as `wrte` and `all`, consist of letters of rights. So letters must begin with `lr`, or be `l` or none.
+fn parse_rights(text: &str) -> Result<Rights, &'static str> {
+    let is_preset = Rights::PRESETS.iter().any(|(name, _)| *name == text);
+    let is_plausible = is_preset || text.starts_with("lr") || matches!(text, "l" | "");
+    (text.parse().ok())
+        .filter(|_| is_plausible)
+        .ok_or("use read, write, manage, or letters of RFC 4314 that begin with lr, such as lrs")
 }
 
 #[derive(Clone, Copy, ValueEnum)]
@@ -353,7 +361,7 @@ fn convert(
     if is_shared && !is_confirmed {
         let question =
             format!("Delete the password and all other credentials of {address}, and make it a shared account?");
-        ensure!(prompt::is_confirmed(&question)?, "nothing was changed");
+        prompt::confirm(&question)?;
     }
     let call = ConvertAccount {
         address: address.to_owned(),
@@ -375,4 +383,19 @@ fn report(global: &Global, (what, done): (&str, &str), text: &str, reply: &Acces
         note(&format!("warning: {}", output::escaped(warning)));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mistyped_preset_is_not_read_as_letters() {
+        for text in ["wrte", "all", "list", "lrz"] {
+            assert!(parse_rights(text).is_err(), "{text}");
+        }
+        for text in ["write", "lrs", "l", ""] {
+            assert_eq!(parse_rights(text).ok(), text.parse().ok(), "{text}");
+        }
+    }
 }
