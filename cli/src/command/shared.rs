@@ -113,7 +113,7 @@ pub(super) struct Add {
 pub(super) struct Grant {
     #[command(flatten)]
     target: Target,
-    /// What they may do: read, write, manage, or letters of RFC 4314 such as lrs [default for new access: read, unless --send is given]
+    /// What they may do: read, write, manage, or letters of RFC 4314 such as lrs [default for new access without --send: read]
     #[arg(long, value_parser = parse_rights)]
     rights: Option<Rights>,
     /// How they may send from the account's addresses

@@ -3,7 +3,7 @@
 use mail_model::{SASL_TEXT_BYTES_MAX, Secret, login_text};
 
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::Cursor;
+use crate::syntax::{Cursor, is_astring_char};
 
 /// The arguments of LOGIN.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,7 +15,8 @@ pub struct Login {
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Login> {
-    let name = cursor.astring("a user name")?;
+    // Python's imaplib never quotes the name, not even `office@example.org*ann@example.org`.
+    let name = cursor.string_or("a user name", |byte| is_astring_char(byte) || byte == b'*')?;
     cursor.space()?;
     let password = cursor.astring("a password")?;
     if name.len() > SASL_TEXT_BYTES_MAX || password.len() > SASL_TEXT_BYTES_MAX {
@@ -42,6 +43,12 @@ mod tests {
             assert_eq!((login.name.as_str(), login.password.expose()), ("ann", "x]y"));
             assert!(!format!("{login:?}").contains("x]y"));
         }
+    }
+
+    #[test]
+    fn name_with_a_star_needs_no_quotes() {
+        let command = read_for_test("LOGIN o@a.org*ann@a.org x");
+        assert!(matches!(command, Ok(Command::Login(login)) if login.name == "o@a.org*ann@a.org"));
     }
 
     #[test]
