@@ -19,7 +19,7 @@ from rig.host import workplace
 from rig.mail import log_in, message, ok, quoted, subjects_in
 
 READERS = [f"user{number}@demo.test" for number in range(1, 5)]
-GROUPS = {"staff": READERS[:2], "lab": READERS[1:3]}
+GROUPS = {"sales": READERS[:2], "lab": READERS[1:3]}
 BY_FILES, BY_IMAP, BY_MIGRATION = OWNERS = [f"{name}@demo.test" for name in ("files", "imap", "migrates")]
 # A line of the report names at most 20 folders, so each account has no more.
 FOLDERS_PER_ROUND = 15

@@ -15,6 +15,8 @@ const WITH_FILE = [
 
 const section = (page: Page, name: string) => page.getByRole('group', { name });
 const action = (page: Page, name: string) => page.getByRole('group', { name: 'Actions' }).getByRole('button', { name });
+const grant = (page: Page, text: string) =>
+  page.getByRole('list', { name: 'Who has access' }).getByRole('listitem').filter({ hasText: text });
 const toast = (page: Page, text: string) => page.locator('.toast').filter({ hasText: text });
 
 async function openShared(page: Page, account: string, folder: string): Promise<void> {
@@ -137,7 +139,7 @@ describe('sharing', () => {
     await page.getByRole('menuitem', { name: 'Share' }).press('Enter');
     await page.keyboard.type('user');
     await page.getByRole('button', { name: /Share with users/ }).click();
-    await page.getByLabel('Access of users').waitFor();
+    await grant(page, 'users').waitFor();
     await page.keyboard.type('user5@demo.test');
     await page.getByRole('button', { name: /Share with.*user5/ }).waitFor();
     await inspect(page, 'sharing-dialog');
@@ -152,18 +154,15 @@ describe('sharing', () => {
     await inspect(reader, 'sharing-read-only');
     assert.deepEqual((await onlyOne(owner, 'Inbox', 'Minutes')).keywords, {});
 
-    await page.getByLabel(/Access of user5/i).selectOption('write');
+    await grant(page, 'user5').getByRole('combobox').selectOption('write');
     await action(reader, 'Flag').click();
     await waitUntil('it is flagged', async () => (await onlyOne(owner, 'Inbox', 'Minutes')).keywords.$flagged);
     await page.getByRole('button', { name: 'Done' }).click();
     await page.goto(`${site.url}/settings/shared`);
-    await page
-      .getByRole('listitem')
-      .filter({ hasText: /user5.*: Write/i })
-      .waitFor();
+    await page.getByRole('listitem').filter({ hasText: ': Write' }).waitFor();
     await inspect(page, 'sharing-overview');
     await page.getByRole('button', { name: 'Change who has access to Inbox' }).click();
-    await page.getByRole('button', { name: /End the access of user5/i }).click();
+    await grant(page, 'user5').getByRole('button').click();
     await reader.getByText('You no longer have access to this mailbox').waitFor();
     assert.equal(await reader.locator('.toast.error').count(), 0);
     await page.getByRole('button', { name: 'Done' }).click();
@@ -179,7 +178,7 @@ describe('sharing', () => {
     await page.getByLabel('Access to give').selectOption('write');
     await page.getByLabel('Name, address or team').fill('user4@demo.test');
     await page.getByRole('button', { name: /Share with.*user4/ }).click();
-    await page.getByLabel(/Access of user4/i).waitFor();
+    await grant(page, 'user4').getByRole('combobox').waitFor();
 
     await colleague.getByRole('link', { name: 'Contacts' }).click();
     const option = colleague.getByRole('option', { name: /of user3@demo.test/ });
@@ -210,7 +209,7 @@ describe('sharing', () => {
     await page.getByRole('menuitem', { name: 'Share' }).click();
     await page.getByLabel('Name, address or team').fill('user2');
     await page.getByRole('button', { name: /Share with.*user2/ }).click();
-    await page.getByLabel(/Access of user2/i).waitFor();
+    await grant(page, 'user2').getByRole('combobox').waitFor();
     await inspect(page, 'sharing-phone-dialog');
     await page.getByRole('button', { name: 'Done' }).click();
     await section(page, address).getByRole('link', { name: 'Inbox' }).click();
