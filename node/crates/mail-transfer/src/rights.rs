@@ -153,15 +153,20 @@ fn grants_of(acl: &Acl, folder: &str, findings: &mut Findings) -> Grants {
             findings.add(true, text, folder);
             continue;
         }
-        let remaining = |applies: fn(&AclGrantee, &AclGrantee) -> bool| {
-            let applies = |other: &&AclEntry| self::grantee(other).is_some_and(|other| applies(&other, &grantee));
-            let others = entries.iter().filter(applies);
-            others.fold(entry.rights, |rights, other| {
-                rights & left_by(other, entry, acl.is_additive)
-            })
+        let related = |relation: fn(&AclGrantee, &AclGrantee) -> bool| {
+            let applies = |other: &&AclEntry| self::grantee(other).is_some_and(|other| relation(&other, &grantee));
+            Vec::from_iter(entries.iter().filter(applies))
         };
-        *safe.entry(grantee.clone()).or_default() |= remaining(may_overlap);
-        *intended.entry(grantee.clone()).or_default() |= remaining(includes);
+        let remaining = |others: &[&AclEntry]| {
+            let left = others.iter().map(|other| left_by(other, entry, acl.is_additive));
+            left.fold(entry.rights, |rights, left| rights & left)
+        };
+        let (possible, mut certain) = (related(may_overlap), related(includes));
+        // In Dovecot, an entry of a higher rank may lift a negative one.
+        let is_outranked = |entry: &AclEntry| possible.iter().any(|other| rank(other) > rank(entry));
+        certain.retain(|other| acl.is_additive || !other.is_negative || !is_outranked(other));
+        *safe.entry(grantee.clone()).or_default() |= remaining(&possible);
+        *intended.entry(grantee.clone()).or_default() |= remaining(&certain);
         if !entry.unsupported.is_empty() {
             let text = format!("{grantee} had rights that do not exist here: {:?}", entry.unsupported);
             findings.add(false, text, folder);
@@ -339,7 +344,7 @@ mod tests {
         let mut all = Vec::new();
         for scope in [AclScope::Default, AclScope::Folder, AclScope::Global] {
             for identifier in &identifiers {
-                all.extend(["", "r", "-r"].map(|letters| AclEntry {
+                all.extend(["", "r", "-", "-r"].map(|letters| AclEntry {
                     scope,
                     ..entry(identifier.clone(), letters)
                 }));
@@ -347,7 +352,7 @@ mod tests {
         }
         let triples = (0..all.len()).flat_map(|a| (0..=a).flat_map(move |b| (0..=b).map(move |c| [a, b, c])));
         for entries in triples.map(|indexes| indexes.map(|index| all[index].clone())) {
-            let grants = mapped(&entries, false).0;
+            let (grants, missing) = mapped(&entries, false);
             // The bits say whether the person is in a, is in b, and is bob.
             for person in 0..8 {
                 let matches = |grantee: &AclGrantee| match grantee {
@@ -357,8 +362,10 @@ mod tests {
                 };
                 let matching = Vec::from_iter(entries.iter().filter(|entry| matches(&grantee(entry).unwrap())));
                 let before = in_dovecot(&matching);
-                let mut here = grants.iter().filter(|(grantee, _)| matches(grantee));
-                assert!(here.all(|(_, rights)| before.contains(*rights)), "{person} {entries:?}");
+                let own = grants.iter().filter(|(grantee, _)| matches(grantee));
+                let here = own.fold(Rights::NONE, |all, (_, rights)| all | *rights);
+                assert!(before.contains(here), "gained by {person}: {entries:?}");
+                assert!(here == before || missing > 0, "lost by {person}: {entries:?}");
             }
         }
     }
