@@ -192,7 +192,8 @@ fn responses(reply: Value) -> Value {
     })
 }
 
-/// Writes a choice of constants as an `enum`, which code generators understand, and removes Rust's links from descriptions.
+/// Writes a choice of constants as an `enum`, and a tuple as an array of fixed length, because tools fail on the exact forms. Removes
+/// Rust's links from descriptions.
 fn simplify(value: &mut Value) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(simplify),
@@ -212,6 +213,10 @@ fn simplify(value: &mut Value) {
                     "enum".to_owned(),
                     choices.iter().map(|choice| choice["const"].clone()).collect(),
                 );
+            }
+            if let Some(Value::Array(mut items)) = fields.remove("prefixItems") {
+                items.dedup();
+                fields.insert("items".to_owned(), json!({"anyOf": items}));
             }
             for (name, field) in fields {
                 match field {

@@ -168,6 +168,12 @@ impl From<CreateError> for ApiError {
 
 /// Parses a call.
 pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, ApiError> {
+    // serde would take an array for the fields in their order.
+    if body.trim_ascii_start().starts_with(b"[") {
+        return Err(ApiError::invalid(
+            "failed to parse the call: expected an object, not an array",
+        ));
+    }
     serde_json::from_slice(body).map_err(|error| ApiError::invalid(format_args!("failed to parse the call: {error}")))
 }
 
