@@ -2,7 +2,7 @@
 
 The owner changes rights, and two readers try them. These differences are known, and are avoided or ignored:
 
-- Dovecot lets an entry for a person replace those for teams and `anyone`. Holdfast adds them up, which RFC 4314 allows too.
+- In Dovecot an entry for a person replaces those for teams and `anyone`. Holdfast adds them up; RFC 4314 allows both.
 - Dovecot stores `p`, negative rights and unknown identifiers, and lets the owner give up rights.
 - Dovecot does not show the owner in a reader's GETACL.
 - Dovecot 2.3 answers STATUS without `r`, and MYRIGHTS with none of `lrikxa`.
