@@ -3,10 +3,11 @@
 The owner changes rights, and two readers try them. These differences are known, and are avoided or ignored:
 
 - In Dovecot an entry for a person replaces those for teams and `anyone`. Holdfast adds them up; RFC 4314 allows both.
-- Dovecot stores `p`, negative rights and unknown identifiers, and lets the owner give up rights.
+- Dovecot stores `p`, empty and negative rights and unknown identifiers, and lets the owner give up rights.
 - Dovecot does not show the owner in a reader's GETACL.
-- Dovecot 2.3 answers STATUS without `r`, and MYRIGHTS with none of `lrikxa`.
+- Dovecot 2.3 answers STATUS without `r`, LISTRIGHTS without `a`, and MYRIGHTS with none of `lrikxa`.
 - Dovecot answers OK to a STORE or EXPUNGE that it does not carry out. Holdfast answers NO.
+- A session of Dovecot goes on using rights that it has cached, so readers log in again after each change.
 - Without `l`, the two refuse with different codes.
 """
 
@@ -99,19 +100,19 @@ def dovecot(directory: Path) -> Iterator[int]:
 
 
 def letters(rights: str) -> str:
-    """Holdfast does not store `p`."""
-    return "".join(sorted(set(rights) - set('p"')))
+    """Holdfast does not store `p`. `-` stands for no rights."""
+    return "".join(sorted(set(rights) - set("p-")))
 
 
 def summary(reply: list[str], top: str) -> list[str]:
     """What two servers must agree on, without texts, order and numbers that each chooses."""
-    *untagged, status = (line.replace('"', "") for line in reply)
+    *untagged, status = (re.sub(r'"([^"]+)"', r"\1", line.replace(' ""', " -")) for line in reply)
     facts = []
     for line in untagged:
         if found := re.match(r"\* ACL \S+ (.*)", line):
             words = found[1].split()
             entries = zip(words[::2], words[1::2], strict=True)
-            facts += [f"{name} {letters(rights)}" for name, rights in entries if name != ANN]
+            facts += [f"{name} {letters(rights)}" for name, rights in entries if name != ANN and letters(rights)]
         elif found := re.match(r"\* MYRIGHTS \S+ (.*)", line):
             facts.append(letters(found[1]))
         elif found := re.match(r"\* LISTRIGHTS \S+ \S+ (.*)", line):
@@ -133,7 +134,7 @@ class Round:
     """Commands on a new tree of folders. Each reader has one identifier."""
 
     def __init__(self, ports: list[int], top: str, draw: random.Random, stack: contextlib.ExitStack) -> None:
-        self.top, self.draw = top, draw
+        self.top, self.draw, self.stack = top, draw, stack
         self.identifiers = draw.choice([[BOB, f"${TEAM}"], [BOB, f"${TEAM}"], ["anyone"]])
         self.clients = {
             user: [stack.enter_context(LineClient(port, user, PASSWORD)) for port in ports] for user in (ANN, BOB, CID)
@@ -174,6 +175,9 @@ class Round:
         else:
             self.ask(ANN, f"SETACL {folder} {identifier} {self.draw.choice(['', '', '+', '-'])}{rights}")
         self.ask(ANN, f"GETACL {folder}")
+        for reader in (BOB, CID):
+            self.clients[reader][1].ok("LOGOUT")
+            self.clients[reader][1] = self.stack.enter_context(LineClient(DOVECOT_PORT, reader, PASSWORD))
 
     def use_selected(self, reader: str, folder: str) -> None:
         action = self.draw.choice(["+FLAGS", "-FLAGS", "FLAGS"])
@@ -198,7 +202,8 @@ class Round:
                 self.change_rights(folder)
             case "read":
                 ask(f'GETACL "{shared}"')
-                ask(f'LISTRIGHTS "{shared}" {BOB}')
+                if "a" in rights:
+                    ask(f'LISTRIGHTS "{shared}" {BOB}')
                 if "r" in rights:
                     ask(f'STATUS "{shared}" (MESSAGES UNSEEN)')
             case "list":
