@@ -8,15 +8,16 @@ use cluster_directory::{Read, ShareWatch};
 use imap_wire::MailboxPath;
 use imap_wire::command::Coverage;
 use imap_wire::response::Code;
-use mail_model::{Grantee, InvalidName, MailboxName, Rights};
+use mail_model::{Address, Grantee, InvalidName, MailboxName, Rights};
 use mailbox::SharedAccount;
 use mailstore::front::Freshness;
 use mailstore::{Account, Rejection, StoreError};
 use node_base::clock::now_ms;
+use node_base::lock;
 
 use super::error::Failure;
 use super::handle::MailboxHandle;
-use super::session::Session;
+use super::session::{ResolvedOwner, Session};
 
 /// Says what a command may concern below the shared root, or below the level of an owner.
 pub(super) type CoverageOf<'a> = dyn Fn(&MailboxPath) -> Coverage + Sync + 'a;
@@ -41,10 +42,32 @@ impl Session {
         let Some(address) = path.owner().filter(|_| self.has_shared_namespace()) else {
             return Ok(None);
         };
+        let version = self.context.directory.local_version();
+        if let Some(account) = self.cached_owner(address, version) {
+            return Ok(Some(account));
+        }
+        let account = Box::pin(self.open_owner(address)).await?;
+        *lock(&self.last_owner) = account.clone().zip(version).map(|(account, directory_version)| {
+            Box::new(ResolvedOwner {
+                address: address.clone(),
+                directory_version,
+                account,
+            })
+        });
+        Ok(account)
+    }
+
+    fn cached_owner(&self, address: &Address, version: Option<u64>) -> Option<Account> {
+        let cached = lock(&self.last_owner);
+        let last = cached.as_ref()?;
+        (last.address == *address && Some(last.directory_version) == version).then(|| last.account.clone())
+    }
+
+    async fn open_owner(&self, address: &Address) -> Result<Option<Account>, Failure> {
         // The address may be new, so only the leader can say that there is none (DESIGN D16).
         for read in [Read::Local, Read::Fresh] {
-            if let Some(owner) = Box::pin(self.context.directory.account_of(address, read)).await? {
-                let shared = self.context.access().open(own, owner).await?;
+            if let Some(owner) = self.context.directory.account_of(address, read).await? {
+                let shared = self.context.access().open(self.account()?, owner).await?;
                 return Ok(shared.map(|shared| shared.account));
             }
         }

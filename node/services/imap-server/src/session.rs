@@ -5,11 +5,12 @@
 //! - The machine's state agrees with `account` and `selected`: it is Authenticated if there is an account, and Selected if there
 //!   is a mailbox.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use imap_wire::limits::{AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
 use imap_wire::{ImapServer, SessionState, Tag};
+use mail_model::Address;
 use mail_session::channel::{Channel, ChannelLimits};
 use mail_session::sasl::Exchange;
 use mailstore::Account;
@@ -45,6 +46,8 @@ pub(super) struct Session {
     pub(super) context: Arc<ImapContext>,
     /// The account of the personal namespace, after login: the person's own, or the one as which the person has logged in.
     pub(super) account: Option<Account>,
+    /// Saves the look-ups in the directory while commands name the same other account.
+    pub(super) last_owner: Mutex<Option<Box<ResolvedOwner>>>,
     /// Set instead of `account` by the login of an account that is still on the old server.
     pub(super) upstream: Option<Box<mail_session::proxy::ProxiedSession>>,
     /// Boxed, because a session's future stores the session twice.
@@ -65,6 +68,13 @@ pub(super) struct Session {
     pub(super) deadline: Instant,
     /// When the session times out without a login.
     pub(super) login_deadline: Instant,
+}
+
+/// The account that an address leads to at one version of the directory. The handle checks the rights by itself.
+pub(super) struct ResolvedOwner {
+    pub(super) address: Address,
+    pub(super) directory_version: u64,
+    pub(super) account: Account,
 }
 
 /// The command in progress, if it spans several events.
@@ -90,6 +100,7 @@ impl Session {
             machine: ImapServer::new(append_limit),
             context,
             account: None,
+            last_owner: Mutex::default(),
             upstream: None,
             selected: None,
             in_progress: InProgress::Nothing,
