@@ -23,7 +23,7 @@ describe('the console', () => {
     await waitUntil(`${path} shows "${text}"`, async () => {
       await page.goto(consoleUrl(site, path));
       return (await page.getByRole('main').innerText()).includes(text);
-    });
+    }).catch(async () => assert.fail(`no "${text}" at ${path}:\n${await page.getByRole('main').innerText()}`));
   }
 
   test('the help desk finds why somebody cannot log in, and helps, in three clicks', async () => {
@@ -81,6 +81,10 @@ describe('the console', () => {
     await page.getByLabel('Use the directory').check();
     await press(page, 'Replace shelf');
     await shows(page, 'The shelf is replaced');
+    await reloadUntil(page, '/', 'is on probation');
+    await follow(page, 'Examine the shelf');
+    await follow(page, 'End probation');
+    await press(page, 'End probation');
     await reloadUntil(page, '/', 'No problems');
   });
 
