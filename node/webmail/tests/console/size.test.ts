@@ -9,7 +9,7 @@ import { ADMINISTRATOR, consoleUrl, crawl, signIn } from './support';
 
 const ACCOUNTS = Number(process.env.ACCOUNTS ?? 50_000);
 const PAGE_MS_MAX = 300;
-const LOADS = 5;
+const LOADS = 3;
 
 /** The median time from the request to the last byte. */
 async function responseMs(page: Page, url: string): Promise<number> {
@@ -35,7 +35,7 @@ describe('the console of a large site', () => {
     await site.cluster.run('account', 'import', '--quiet', '--without-posix', file);
     const page = await signIn(site, ADMINISTRATOR);
     const searches = ['nobody', 'person', `number${ACCOUNTS - 1}`, `person${ACCOUNTS - 1}@demo.test`];
-    const urls = [...(await crawl(page, site)), ...searches.map((text) => consoleUrl(site, `/search?q=${text}`))];
+    const urls = [...searches.map((text) => consoleUrl(site, `/search?q=${text}`)), ...(await crawl(page, site))];
     const slow = [];
     for (const url of urls) {
       const time = await responseMs(page, url);

@@ -21,6 +21,17 @@ impl Directory {
         }
     }
 
+    /// A page of the shared accounts whose ids are above `after`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn shared_accounts(&self, after: Option<AccountId>, read: Read) -> Result<Page<AccountId>, Unavailable> {
+        match self.query(&Request::SharedAccounts(after), read).await? {
+            Reply::SharedAccounts(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
     /// A page of the matching aliases.
     ///
     /// # Errors

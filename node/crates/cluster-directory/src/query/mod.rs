@@ -184,13 +184,15 @@ pub(super) enum Request {
     /// Lists the states of the accounts after this one.
     #[n(351)]
     Suspicions(#[n(0)] Option<AccountId>),
-    /// This and the next three queries exist from level 25 on.
+    /// This and the next four queries exist from level 25 on.
     #[n(590)]
     Statistics,
     #[n(610)]
     SearchAccounts(#[n(0)] Box<AddressSearch>),
     #[n(611)]
     SearchAliases(#[n(0)] Box<AddressSearch>),
+    #[n(612)]
+    SharedAccounts(#[n(0)] Option<AccountId>),
     #[n(591)]
     AccountRecovery(#[n(0)] AccountId),
     /// This and the next four queries exist from level 25 on.
@@ -358,6 +360,8 @@ pub(super) enum Reply {
     Suspicion(#[n(0)] record::SuspicionState),
     #[n(351)]
     Suspicions(#[n(0)] Page<(AccountId, record::SuspicionState)>),
+    #[n(612)]
+    SharedAccounts(#[n(0)] Page<AccountId>),
     #[n(610)]
     FoundAccounts(#[n(0)] Page<(Address, AccountId)>),
     #[n(590)]
@@ -488,6 +492,7 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Suspicion(id) => Reply::Suspicion(rows::read(view, &key::suspicion(*id))?.unwrap_or_default()),
         Request::Suspicions(after) => Reply::Suspicions(listing::suspicions(view, *after)?),
         Request::SearchAccounts(search) => Reply::FoundAccounts(search::accounts(view, search)?),
+        Request::SharedAccounts(after) => Reply::SharedAccounts(search::shared_accounts(view, *after)?),
         Request::SearchAliases(search) => Reply::Aliases(search::aliases(view, search)?),
         Request::Statistics => Reply::Statistics(listing::statistics(view)?),
         Request::AccountRecovery(id) => {

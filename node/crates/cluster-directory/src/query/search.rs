@@ -1,4 +1,5 @@
-//! Finds accounts and aliases by a part of an address or of a name. It scans keys, and reads an account only if it matches.
+//! Finds accounts and aliases by a part of an address or of a name, and finds the shared accounts. Each search is one scan, which
+//! decodes as little as it can.
 
 use std::collections::HashSet;
 use std::ops::ControlFlow::{Break, Continue};
@@ -10,7 +11,7 @@ use replication::{KeyRange, ShelfError};
 use super::{AliasSummary, Page};
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, SEARCH_ROWS_MAX};
-use crate::record::{AddressOwner, Alias, Person};
+use crate::record::{AccountKind, AddressOwner, Alias, Person};
 use crate::rows::{self, Rows};
 
 /// What to search for. Results are ordered by domain, and then by local part.
@@ -72,6 +73,31 @@ pub(super) fn aliases(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<Al
         let targets = rows::decode::<Alias>(row, value)?.targets;
         Ok(Some(AliasSummary { address, targets }))
     })
+}
+
+/// The one field of an account that says what it is for. Decoding skips the others.
+#[derive(Decode)]
+struct KindOnly {
+    #[n(14)]
+    kind: Option<AccountKind>,
+}
+
+pub(super) fn shared_accounts(rows: &dyn Rows, after: Option<AccountId>) -> Result<Page<AccountId>, ShelfError> {
+    let mut range = KeyRange::prefix(key::ACCOUNTS);
+    if let Some(after) = after {
+        range.from = [key::account(after), vec![0]].concat();
+    }
+    let (mut found, mut has_more, mut failure) = (Vec::new(), false, None);
+    rows.scan_rows(&range, &mut |row, value| {
+        match rows::decode::<KindOnly>(row, value) {
+            Ok(account) if account.kind != Some(AccountKind::Shared) => {}
+            Ok(_) if found.len() == SEARCH_ROWS_MAX => has_more = true,
+            Ok(_) => found.extend(key::last_u64(row).map(AccountId)),
+            Err(error) => failure = Some(error),
+        }
+        if has_more { Break(()) } else { Continue(()) }
+    })?;
+    failure.map_or(Ok(Page { rows: found, has_more }), Err)
 }
 
 fn persons_named(rows: &dyn Rows, text: &str) -> Result<HashSet<AccountId>, ShelfError> {

@@ -90,10 +90,11 @@ async fn set_members(node: &CallContext, owner: AccountId, members: BTreeMap<Gra
 pub(super) async fn list(node: CallContext, call: ListSharedAccounts) -> Result<Page<SharedAccountRow>, ApiError> {
     let (mut after, mut read, mut rows) = (call.after.map(AccountId), Read::Fresh, Vec::new());
     loop {
-        let page = node.directory.accounts(after, read).await?;
-        (after, read) = (page.rows.last().map(|last| last.account), Read::Local);
-        for summary in page.rows {
-            if summary.kind.is_shared() && node.view.has_addresses(&summary.addresses) {
+        let page = node.directory.shared_accounts(after, read).await?;
+        (after, read) = (page.rows.last().copied(), Read::Local);
+        for id in page.rows {
+            let summary = node.directory.account_summary(id, Read::Local).await?;
+            if let Some(summary) = summary.filter(|summary| node.view.has_addresses(&summary.addresses)) {
                 rows.push(row(&node, summary).await?);
             }
         }

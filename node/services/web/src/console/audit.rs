@@ -7,7 +7,7 @@ use super::Shown;
 use super::form::{Field, Form};
 use super::view::{Cell, Page, Part, Section, Tone, abridged};
 use super::visit::Visit;
-use crate::limits::CONSOLE_ROWS_MAX;
+use crate::limits::CONSOLE_AUDIT_ROWS_MAX;
 
 pub(super) const LISTING: CallInfo = ListAudit::INFO;
 
@@ -40,7 +40,7 @@ pub(super) async fn show(visit: Visit) -> Shown {
             .find(|kind| kind.name() == input.text("kind")),
         since_ms: input.time_ms("since")?,
         cursor: input.number("after")?,
-        limit: u32::try_from(CONSOLE_ROWS_MAX).ok(),
+        limit: Some(CONSOLE_AUDIT_ROWS_MAX),
         ..ListAudit::default()
     };
     let page = Page::new("Audit log").subtitle("Who has changed what, and who has read private data.");
