@@ -37,11 +37,12 @@ def with_thunderbird(site: Demo, work: Path, _seed: int) -> None:
     print("Thunderbird finds shared folders, respects read-only access, and deletes to its own Trash", flush=True)
 
 
-def with_neomutt(site: Demo, work: Path, _seed: int) -> None:
-    port = site.port(1, 143)
-    sharing_programs.neomutt_saves(work / "neomutt", site.ca_file, port, BOB, OFFICE_INBOX, "Saved")
-    sharing_programs.neomutt_saves(work / "neomutt-as", site.ca_file, port, f"{OFFICE}*{BOB}", "INBOX", "Archive")
-    print("neomutt saves from a shared folder, also when logged in as the shared account", flush=True)
+def with_mutt(site: Demo, work: Path, _seed: int) -> None:
+    """neomutt cannot open a mailbox whose name has `#`, at any server."""
+    port, save = site.port(1, 143), sharing_programs.mutt_saves
+    save("mutt", work / "mutt", site.ca_file, port, BOB, OFFICE_INBOX, "Saved")
+    save("neomutt", work / "neomutt", site.ca_file, port, f"{OFFICE}*{BOB}", "INBOX", "Archive")
+    print("mutt saves from a shared folder to its own, and neomutt works as the shared account", flush=True)
 
 
 def with_faults(site: Demo, _work: Path, seed: int) -> None:
@@ -50,7 +51,7 @@ def with_faults(site: Demo, _work: Path, seed: int) -> None:
         delays.append(sharing_nodes.revoke_grant(site))
         sharing_nodes.share(site)
         delays.append(sharing_nodes.revoke_share(site))
-    print(f"IDLE and push end at every node at most {max(delays):.2f} s after a revocation", flush=True)
+    print(f"IDLE and push end at every node at most {max(delays):.2f} s after a revocation begins", flush=True)
     assert max(delays) <= REVOCATION_GOAL_S, delays
     sharing_nodes.share_and_move_apart(site)
     print("The owner moves to another group while a reader is in IDLE", flush=True)
@@ -61,7 +62,7 @@ def with_faults(site: Demo, _work: Path, seed: int) -> None:
 PARTS = {
     "roundcube": with_roundcube,
     "thunderbird": with_thunderbird,
-    "neomutt": with_neomutt,
+    "mutt": with_mutt,
     "dovecot": with_dovecot,
     "faults": with_faults,
 }

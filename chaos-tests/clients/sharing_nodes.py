@@ -23,7 +23,7 @@ from rig.web import JmapClient
 
 OWNER, READER = "user4@demo.test", "user5@demo.test"
 SHARED = f"#shared/{OWNER}"
-MESSAGES_PER_MOVE, MOVES_PER_KILL = 5, 6
+MESSAGES_PER_MOVE, MOVES_PER_KILL = 3, 20
 
 
 def connect(site: Demo, node: int, user: str) -> LineClient:
@@ -53,7 +53,7 @@ def wait_for_end_of_account(events: IO[bytes], account: str) -> float:
 
 
 def revoke_during_idle(site: Demo, folder: str, revoke: Callable[[], object], has_push: bool) -> float:
-    """Returns the seconds from the acknowledged revocation to the end of the last IDLE or push."""
+    """Returns the seconds from the start of the revocation to the end of the last IDLE or push."""
     with contextlib.ExitStack() as stack:
         threads, ends = stack.enter_context(ThreadPoolExecutor(2 * len(site.nodes))), []
         for node in site.nodes:
@@ -67,13 +67,13 @@ def revoke_during_idle(site: Demo, folder: str, revoke: Callable[[], object], ha
                 events = stack.enter_context(jmap.open("eventSourceUrl", types="*", closeafter="no", ping=0))
                 ends.append(threads.submit(wait_for_end_of_account, events, account))
         assert not any(end.done() for end in ends)
+        started = time.monotonic()
         revoke()
-        revoked = time.monotonic()
-        seconds = max(end.result() for end in ends) - revoked
+        seconds = max(end.result() for end in ends) - started
     for node in site.nodes:
         with connect(site, node, READER) as client:
             assert client.ask(f'SELECT "{SHARED}/{folder}"')[-1].startswith("NO [NONEXISTENT]")
-    return max(seconds, 0)
+    return seconds
 
 
 def revoke_share(site: Demo) -> float:
@@ -116,9 +116,14 @@ def kill_during_move(site: Demo, name: str, node: int, victim: int, delay_s: flo
             select(reader, f"{SHARED}/{name}")
             if not killer.ident:
                 killer.start()
-            firsts = range(1, len(subjects), MESSAGES_PER_MOVE)
-            commands = (f"UID MOVE {first}:{first + MESSAGES_PER_MOVE - 1} {name}" for first in firsts)
-            return all(reader.ask(command)[-1].startswith("OK") for command in commands)
+            for first in range(1, len(subjects), MESSAGES_PER_MOVE):
+                last = first + MESSAGES_PER_MOVE - 1
+                if last == len(subjects):
+                    # The kill must not come after all moves.
+                    killer.join()
+                if not reader.ask(f"UID MOVE {first}:{last} {name}")[-1].startswith("OK"):
+                    return False
+            return True
         return False
 
     nodes = itertools.chain([node], itertools.repeat(survivor))

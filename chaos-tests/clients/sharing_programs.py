@@ -1,4 +1,4 @@
-"""Roundcube, Thunderbird and neomutt use shared folders at their default settings.
+"""Roundcube, Thunderbird, mutt and neomutt use shared folders at their default settings.
 
 Each function needs Bob to have write access to the whole account `OFFICE`, and takes the port of an IMAP server.
 """
@@ -76,7 +76,7 @@ def thunderbird_reads_and_deletes(home: Path, ca: Path, port: int) -> None:
     assert "for Thunderbird" in subjects(port, "Trash") and "own" in subjects(port, "INBOX")
 
 
-def neomutt_saves(home: Path, ca: Path, port: int, user: str, folder: str, target: str) -> None:
+def mutt_saves(program: str, home: Path, ca: Path, port: int, user: str, folder: str, target: str) -> None:
     """Logs in as `user`, and moves every message of `folder`, which is the INBOX of `OFFICE`, to `target`."""
     with LineClient(port, BOB, PASSWORD) as bob:
         bob.ok(append_command(OFFICE_INBOX, message(f"for {target}")))
@@ -84,12 +84,14 @@ def neomutt_saves(home: Path, ca: Path, port: int, user: str, folder: str, targe
             bob.ok(f"CREATE {target}")
     (home / "Mail").mkdir(parents=True)
     keys = f"<tag-pattern>~A<enter><tag-prefix><save-message><kill-line>={target}<enter><enter><quit><enter>"
+    # By default, mutt takes each dot in a name for a separator.
+    dots = "set imap_delim_chars=/\n" if "." in folder else ""
     (home / "muttrc").write_text(
-        f"set imap_user='{user}' imap_pass={PASSWORD} ssl_ca_certificates_file={ca}\n"
-        f"set folder=imap://localhost:{port}/ spool_file='={folder}'\npush '{keys}'\n"
+        f"{dots}set imap_user='{user}' imap_pass={PASSWORD} ssl_ca_certificates_file={ca}\n"
+        f"set folder=imap://localhost:{port}/\npush '{keys}'\n"
     )
-    # neomutt reads mail only on a terminal.
-    command = ["timeout", str(PATIENCE_S), "script", "-qec", "neomutt -n -F muttrc", "/dev/null"]
+    # Both programs read mail only on a terminal.
+    command = ["timeout", str(PATIENCE_S), "script", "-qec", f"{program} -n -F muttrc -f '={folder}'", "/dev/null"]
     environment = {"PATH": "/usr/bin:/bin", "HOME": str(home), "TERM": "vt100"}
     run = subprocess.run(command, cwd=home, env=environment, stdin=subprocess.DEVNULL, capture_output=True)
     assert run.returncode == 0, run.stdout[-2000:]
