@@ -160,7 +160,8 @@ calls! {
     private PreviewRename, "account/rename/preview" -> EventReport,
         needs Accounts, on [account(0.address), address(0.new_address)], level ACCOUNT_ITEMS;
     change LeaveAccount, "account/leave" -> EventReport,
-        needs Accounts, on [account(address), party(colleague), party(successor), redirect(successor)], level ACCOUNT_ITEMS, retry safe;
+        needs Accounts, on [account(address), party(colleague), party(successor), redirect(successor)],
+        level ACCOUNT_ITEMS, retry safe;
     private PreviewLeave, "account/leave/preview" -> EventReport,
         needs Accounts, on [account(0.address), party(0.colleague), party(0.successor)], level ACCOUNT_ITEMS;
     change SecureAccount, "account/secure" -> EventReport,
@@ -398,7 +399,7 @@ calls! {
     change RemoveAccount, "account/remove" -> EventReport, needs Accounts, on [account(address)];
     private PreviewRemove, "account/remove/preview" -> EventReport, needs Accounts, on [account(0.address)];
     read ListRemoved, "account/removed" -> Page<RemovedRow>, needs ViewAccounts, on [rows];
-    read FindRemoved, "account/removed/find" -> RemovedRow, needs ViewAccounts, on [rows];
+    read FindRemoved, "account/removed/find" -> RemovedRow, needs ViewAccounts, on [rows, shown(account)];
     change RestoreAccount, "account/restore" -> AccountCreated, needs Accounts, on [account_id(account), login];
     change EraseAccount, "account/erase" -> EventReport, needs Accounts, on [account_id(account)], retry safe;
 

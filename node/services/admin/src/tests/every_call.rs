@@ -207,7 +207,7 @@ async fn fill_other_domain(admin: &AdminNode) {
         ("account/set", json!({"address": ann, "settings": {"name": "marker"}})),
         (
             "account/forward",
-            json!({"address": ann, "targets": ["marker@example.net"], "keeps_copy": true}),
+            json!({"address": ann, "targets": ["marker-both@own.test"], "keeps_copy": true}),
         ),
         ("account/vacation", json!({"account": ann, "vacation": vacation})),
         (

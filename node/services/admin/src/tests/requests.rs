@@ -134,6 +134,8 @@ fn text(schema: &Value, name: &str, target: &Target) -> String {
         // These find everything that the caller sees.
         "text" => "@",
         "pattern" => "*",
+        "id" => "00000000-0000-0000-0000-000000000009",
+        "rights" => "lr",
         "script_base64" => "a2VlcDs=",
         "first_day" | "last_day" => "",
         _ => &target.address,
