@@ -205,8 +205,8 @@ fn belongings(items: AccountItems) -> Section {
     );
     let rows = shown.iter().take(CONSOLE_ROWS_MAX).map(|item| {
         let name = match item.kind.as_str() {
-            "alias" => Cell::link(&item.name, "/aliases/show", &[("address", &item.name)]),
-            "list_role" => Cell::link(&item.name, "/lists/show", &[("address", &item.name)]),
+            "alias" => Cell::address(&item.name, "/aliases/show"),
+            "list_role" => Cell::address(&item.name, "/lists/show"),
             _ => item.name.as_str().into(),
         };
         vec![kind_title(&item.kind).into(), name, item.detail.as_str().into()]

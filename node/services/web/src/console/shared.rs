@@ -95,10 +95,7 @@ pub(super) fn access(visit: &Visit, address: &str, report: Result<SharesReport, 
             GranteeName::Account(_) => String::new(),
             other => format!("through {other}"),
         };
-        row(
-            Cell::link(&share.owner, "/accounts/show", &[("address", &share.owner)]).detail(&through),
-            share,
-        )
+        row(Cell::address(&share.owner, "/accounts/show").detail(&through), share)
     });
     let missing = format!("Single folders of {} may be missing", abridged(&report.unavailable));
     let is_cut = report.given.len().max(report.received.len()) > CONSOLE_ROWS_MAX;

@@ -324,6 +324,14 @@ impl Cell {
         Self::from(text).leading_to(path, values)
     }
 
+    /// A link to the page of an address, unless the node has replaced it because it is in another domain.
+    pub(super) fn address(address: &str, path: &str) -> Self {
+        match address.contains('@') {
+            true => Self::link(address, path, &[("address", address)]),
+            false => address.into(),
+        }
+    }
+
     /// A number or a time, which is not broken into lines.
     pub(super) fn short(text: impl ToString) -> Self {
         Self {
