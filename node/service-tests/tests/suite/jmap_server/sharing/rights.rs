@@ -290,7 +290,7 @@ impl Objects {
             set_book("lrx", json!({"update": {book: {"name": "renamed"}}})),
             set_book(
                 "lra",
-                json!({"update": {book: {"shareWith": {&self.third: {"mayRead": true}}}}}),
+                json!({"update": {book: {format!("shareWith/{}", self.third): {"mayRead": true}}}}),
             ),
             set_book("lrx", json!({"destroy": [spare_book]})),
             row("ContactCard/get", read, json!({"ids": [card]}), &self.secret),
