@@ -48,6 +48,7 @@ fn team(name: &str, accounts: &[AccountId], teams: &[&str]) -> ChangeTeam {
 
 fn shares(log: &mut Recorder) {
     let ((ann, _), bob) = (ann(log), account(log, "bob@a.org"));
+    log.expect_changed(ActivateAccount { account: bob });
     let office = add_office(log);
     let share = |owner, grantee| set_share(owner, grantee, Rights::PRESET_WRITE, SendRight::As);
     let remove = |owner, grantee, keeps_rights| RemoveShare {
