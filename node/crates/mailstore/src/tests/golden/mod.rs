@@ -219,6 +219,17 @@ const LOGS: &[(&str, &str)] = &[
     ("level-24/mail-push", "c361330578aa83d5"),
     ("level-24/mail-submission-progress", "f3ee692885bd8883"),
     ("level-24/mail-submissions", "0319738b9b35d5de"),
+    ("level-25/directory-audit-log", "a36db3e12c995373"),
+    ("level-25/directory-api-tokens", "6151676309b401db"),
+    ("level-25/directory-recovery-addresses", "44df4ca53c19f27e"),
+    ("level-25/directory-statistics", "c40faecb121fed2e"),
+    ("level-25/directory-shares", "e6207c62994252f6"),
+    ("level-25/mail-rights", "73fc8c7767df571d"),
+    ("level-25/mail-reader-choices", "b461cac0ac59d01f"),
+    ("level-25/directory-roles", "781a314cd0e842b3"),
+    ("level-25/mail-share-notifications", "8785a73541cf81f3"),
+    ("level-25/mail-delegated-submissions", "dcd33c07753e012e"),
+    ("level-25/mail-imported-grants", "c203dbb3dcd5ecff"),
 ];
 
 /// A script that records a log.
