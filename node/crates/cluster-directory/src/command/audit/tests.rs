@@ -128,8 +128,10 @@ fn oldest_entries_go_by_size_and_by_age_with_all_their_rows() {
 #[test]
 fn recovery_and_restore_record_their_gap() {
     let mut replica = directory();
-    replica.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
     replica.apply_ok(rebootstrap_command());
+    replica.apply_ok(RecoverFromReplica {
+        replica: ReplicaId(100),
+    });
     let check = verify(&replica);
     assert_eq!((check.gaps, check.faults.len()), (vec![1, 2], 0));
 }
