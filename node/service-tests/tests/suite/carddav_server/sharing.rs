@@ -288,7 +288,7 @@ async fn sync_token_of_a_shared_book_reports_only_its_changes() {
     moved.assert(201, "");
     sharing.owner_puts("b").await;
     let changes = reader.send("REPORT", shared, &[], sync_request(&token)).await;
-    assert_eq!(changes.hrefs(), [format!("{shared}a404"), format!("{shared}b")]);
+    assert_eq!(changes.hrefs(), [format!("{shared}a 404"), format!("{shared}b")]);
 }
 
 #[tokio::test]
