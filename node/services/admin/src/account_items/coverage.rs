@@ -23,6 +23,7 @@ const OBJECT_KINDS: &[(&str, Coverage)] = &[
     ("FilterSettings", Kind("vacation")),
     ("WebSession", Kind("session")),
     ("ShareNotification", CONTENT),
+    ("ImportedGrants", BOOKKEEPING),
     ("ListRecord", Kind("list_role")),
     ("Identity", Kind("identity")),
 ];
