@@ -19,6 +19,7 @@ pub(super) const SCRIPTS: &[Script] = &[
     ("level-10/mail-reopened", Mail, mail),
     ("level-10/mail-reopened-queue", Mail, queued_mail),
     ("level-10/directory-refounded", Directory, directory),
+    ("level-25/directory-refounded", Directory, directory),
 ];
 
 fn mail(log: &mut Recorder) {

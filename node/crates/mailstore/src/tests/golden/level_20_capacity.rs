@@ -14,6 +14,7 @@ use super::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-20/directory-classes", Directory, classes),
+    ("level-25/directory-classes", Directory, classes),
     ("level-20/directory-usage", Directory, usage),
 ];
 

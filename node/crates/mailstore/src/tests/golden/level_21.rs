@@ -14,6 +14,7 @@ pub(super) const SCRIPTS: &[Script] = &[
         level_4::seats::seats(log, MAIL_GROUPS_MAX + 1);
     }),
     ("level-21/directory-large-cluster", Directory, large_cluster),
+    ("level-25/directory-large-cluster", Directory, large_cluster),
 ];
 
 fn large_cluster(log: &mut Recorder) {

@@ -18,7 +18,9 @@ use super::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-24/directory-posix", Directory, posix),
+    ("level-25/directory-posix", Directory, posix),
     ("level-24/directory-modifications", Directory, modifications),
+    ("level-25/directory-modifications", Directory, modifications),
 ];
 
 fn bootstrap(log: &mut Recorder) {

@@ -260,6 +260,15 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-4/directory-seats", Level(20)),
     ("level-18/mail-submissions", Level(23)),
     ("level-18/mail-scripts", Level(23)),
+    ("every-level/directory-levels", Level(24)),
+    ("level-0/directory-replicas", Level(24)),
+    ("level-16/directory-random", Level(24)),
+    ("level-10/directory-refounded", Level(24)),
+    ("level-20/directory-classes", Level(24)),
+    ("level-21/directory-large-cluster", Level(24)),
+    ("level-24/directory-posix", Level(24)),
+    ("level-24/directory-modifications", Level(24)),
+    ("level-4/directory-forming", Level(24)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.
@@ -386,15 +395,12 @@ fn every_command_and_every_rejection_is_in_a_log() {
 
 #[test]
 fn coverage_reports_cases_missing_from_the_logs() {
-    // No other log has a mailbox that is moved below itself, or a name that becomes too long.
+    // No other log has a mailbox that is moved below itself.
     let other_logs: Vec<Log> = logs()
         .filter(|(name, _)| !name.ends_with("/mail-mailboxes"))
         .map(|(_, log)| log)
         .collect();
-    let expected = [
-        "no log has Rejection { machine: Mail, rejection: 6 }",
-        "no log has Limit { kind: 7 }",
-    ];
+    let expected = ["no log has Rejection { machine: Mail, rejection: 6 }"];
     assert_eq!(coverage::findings(other_logs.iter()), expected);
 }
 
@@ -448,6 +454,7 @@ fn every_script_has_its_log() {
         .chain(level_23_revoke_sessions::SCRIPTS)
         .chain(level_22_restored_folders::SCRIPTS)
         .chain(level_0::AT_LEVEL_16)
+        .chain(level_0::AT_LEVEL_25)
         .chain(level_20_moves::SCRIPTS)
         .chain(level_23_rename::SCRIPTS)
         .chain(level_21::SCRIPTS)

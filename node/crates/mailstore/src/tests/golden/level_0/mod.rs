@@ -72,3 +72,9 @@ pub(super) const AT_LEVEL_16: &[Script] = &[
     ("level-16/directory-accounts", Directory, directory_accounts::script),
     ("level-16/directory-random", Directory, random_directory::script),
 ];
+
+/// The scripts that recover the directory, which the audit log records.
+pub(super) const AT_LEVEL_25: &[Script] = &[
+    ("level-25/directory-replicas", Directory, directory_replicas::script),
+    ("level-25/directory-random", Directory, random_directory::script),
+];

@@ -14,6 +14,7 @@ use crate::tests::golden::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-4/directory-seats", Directory, |log| seats(log, 1_024)),
     ("level-4/directory-forming", Directory, forming),
+    ("level-25/directory-forming", Directory, forming),
 ];
 
 fn set(replicas: Option<usize>, groups: Option<usize>, accept_risk: bool) -> SetSeats {
