@@ -93,7 +93,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
         return Err(DemoError::Groups);
     }
     let mut text = format!(
-        "# A demo cluster: every node on this machine, nothing reachable from outside.\n{HOLD_LINE}{CONSOLE_LINE}\
+        "# A demo cluster: every node on this machine, nothing reachable from outside.\n{HOLD_LINE}\
          [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\", \"mail.demo.test\"]\n\
          {ZONE_LINE}web = true\nmanagesieve = true\njmap = true\ncarddav = true\npeople_book = \"Staff\"\n\
          webmail_names = [\"webmail.localhost\"]\ndnsbl_from = [\"127.0.0.0/8\", \"::1\"]\n\n\
@@ -101,7 +101,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
          mx = [\"mx.mail.demo.test\", \"mx.demo.test\"]\n\n\
          {EDIT_HEADER_TABLE}\n\
          [ldap]\nbase = \"dc=demo,dc=test\"\nanonymous_from = [\"127.0.0.0/8\", \"::1\"]\n\n\
-         [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n",
+         [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n\n{CONSOLE_LINE}",
         shape.groups
     );
     for node in 1..=shape.nodes {
