@@ -23,7 +23,7 @@ from rig.web import JmapClient
 
 OWNER, READER = "user4@demo.test", "user5@demo.test"
 SHARED = f"#shared/{OWNER}"
-MESSAGES_PER_MOVE, MOVES_PER_KILL = 3, 20
+MESSAGES_PER_MOVE, MOVES_PER_KILL = 3, 8
 
 
 def connect(site: Demo, node: int, user: str) -> LineClient:
@@ -101,28 +101,33 @@ def owner_moves_while_a_folder_is_open(site: Demo) -> None:
         reader.ok("MOVE * Archive")
 
 
-def kill_during_move(site: Demo, name: str, node: int, victim: int, delay_s: float) -> int:
-    """The reader moves all messages of a new folder, first at `node`. Returns how many were doubled."""
+def kill_during_move(site: Demo, name: str, node: int, victim: int, moment: float) -> int:
+    """The reader moves all messages of a new folder, first at `node`. Returns how many were doubled.
+
+    The kill comes in the third MOVE, after the fraction `moment` of the time that the second has taken.
+    """
     subjects = [f"{name} {number}" for number in range(MESSAGES_PER_MOVE * MOVES_PER_KILL)]
     with connect(site, node, OWNER) as owner, connect(site, node, READER) as reader:
         owner.ok(f"CREATE {name}")
         owner.ok(append_command(name, *map(message, subjects)))
         reader.ok(f"CREATE {name}")
     survivor = next(other for other in site.nodes if other != victim)
-    killer = threading.Timer(delay_s, site.kill, [victim])
+    killer = threading.Timer(0, site.kill, [victim])
 
     def move_all(node: int) -> bool:
         with contextlib.suppress(SessionEnded, OSError), connect(site, node, READER) as reader:
             select(reader, f"{SHARED}/{name}")
-            if not killer.ident:
-                killer.start()
             for first in range(1, len(subjects), MESSAGES_PER_MOVE):
                 last = first + MESSAGES_PER_MOVE - 1
                 if last == len(subjects):
                     # The kill must not come after all moves.
                     killer.join()
+                started = time.monotonic()
                 if not reader.ask(f"UID MOVE {first}:{last} {name}")[-1].startswith("OK"):
                     return False
+                if first > 1 and not killer.ident:
+                    killer.interval = moment * (time.monotonic() - started)
+                    killer.start()
             return True
         return False
 
@@ -146,7 +151,7 @@ def kills_during_moves(site: Demo, kills: int, draw: random.Random) -> int:
     doubled = 0
     for number in range(kills):
         node, victim = draw.choices(site.nodes, k=2)
-        doubled += kill_during_move(site, f"kill{number}", node, victim, draw.uniform(0, 0.1))
+        doubled += kill_during_move(site, f"kill{number}", node, victim, draw.random())
         site.recover()
     return doubled
 
@@ -164,4 +169,4 @@ def run(site: Demo, _work: Path) -> None:
     share_and_move_apart(site)
     revoke_share(site)
     share(site)
-    kill_during_move(site, "killed", node=3, victim=3, delay_s=0.02)
+    kill_during_move(site, "killed", node=3, victim=3, moment=0.6)
