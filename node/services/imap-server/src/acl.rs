@@ -40,7 +40,7 @@ struct Entry {
 }
 
 impl Session {
-    pub(super) fn check_sharing(&self) -> Result<(), Failure> {
+    fn check_sharing(&self) -> Result<(), Failure> {
         if self.offers_sharing() {
             return Ok(());
         }

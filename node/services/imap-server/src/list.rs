@@ -47,8 +47,8 @@ impl Session {
         if !options.metadata.is_empty() {
             self.check_metadata()?;
         }
-        if options.my_rights {
-            self.check_sharing()?;
+        if options.my_rights && !self.offers_sharing() {
+            return Err(Failure::Bad("MYRIGHTS needs an upgrade of the server"));
         }
         let coverage = |level: &MailboxPath| match options.only_special {
             true => Coverage::None,

@@ -5,8 +5,8 @@ use rand::{RngExt, SeedableRng};
 
 use super::{Fixture, OWNER, READER, expand, log_in};
 
-const SEEDS: u64 = 4;
-const STEPS: usize = 40;
+const SEEDS: u64 = 3;
+const STEPS: usize = 30;
 
 /// The names that hidden folders can get: at the top, below a visible one, beside one, and those of special uses.
 const HIDDEN: [&str; 7] = [

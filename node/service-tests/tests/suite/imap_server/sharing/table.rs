@@ -45,8 +45,12 @@ const UNSELECTED: &[Row] = &[
     ("LSUB \"\" *", "l", Shows("/f\n")),
     ("SUBSCRIBE ~/f", "l|r|i|k|x|a", Succeeds),
     ("UNSUBSCRIBE ~/f/missing", "", Succeeds),
-    ("ESEARCH IN (subtree ~) SUBJECT secret", "lr", Shows("* ESEARCH")),
-    ("UID ESEARCH IN (subscribed) SUBJECT secret", "lr", Shows("* ESEARCH")),
+    ("ESEARCH IN (subtree ~) SUBJECT secret", "lr", Shows("/f UIDVALIDITY")),
+    (
+        "UID ESEARCH IN (subscribed) SUBJECT secret",
+        "lr",
+        Shows("/f UIDVALIDITY"),
+    ),
     (
         "NOTIFY SET STATUS (subtree ~ (MessageNew MessageExpunge))",
         "lr",
