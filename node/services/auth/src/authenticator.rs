@@ -36,7 +36,7 @@ use super::post_login::PostLoginWrites;
 use super::proof::{Proof, Purpose, SentPassword, VerifiedProof};
 use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
 use super::scram_offer::ScramOffer;
-use super::shared_login::SharedLogin;
+use super::shared_use::SharedLogin;
 use super::success_cache::SuccessCache;
 use super::throttle::{Attempt, LoginTarget, Throttle, TrustLevel};
 use super::{app_password, credential};

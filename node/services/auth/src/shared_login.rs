@@ -6,43 +6,13 @@
 //! - An account that is closed to the person is refused like one that does not exist.
 
 use cluster_directory::{Directory, Read, Standing, Unavailable};
-use mail_model::{AccountId, Address, Rights, SendRight};
+use mail_model::{AccountId, Address};
 use node_base::clock::now_ms;
 use tokio::time::sleep;
 
 use crate::limits::ACCESS_CHECK_RETRY_DELAY;
+use crate::shared_use::{SharedLogin, SharedUse};
 use crate::{Authenticator, LoggedIn, LoginError};
-
-/// What a session does in the other account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SharedUse {
-    /// IMAP: needs the right to read the whole account.
-    Mail,
-    /// Submission. A reader may log in too, because mail clients test it during their setup. Each sender is checked later.
-    Sending,
-    /// ManageSieve: needs all rights.
-    Filters,
-}
-
-impl SharedUse {
-    fn is_allowed(self, standing: &Standing) -> bool {
-        let may_read = standing.rights.contains(Rights::PRESET_READ);
-        match self {
-            Self::Mail => may_read,
-            Self::Sending => may_read || standing.send != SendRight::None,
-            Self::Filters => standing.rights.contains(Rights::PRESET_MANAGE),
-        }
-    }
-}
-
-/// The other account of a login.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SharedLogin {
-    /// The account, and the person's rights at the time of the login. They may change, so a session must not rely on them.
-    pub standing: Standing,
-    /// The session's pass is revoked once the person may no longer do this.
-    pub purpose: SharedUse,
-}
 
 /// Splits `office@example.org*ann@example.org` into the account to open and the person. A domain cannot contain `*`, so no name
 /// of a person has this form.
@@ -136,7 +106,7 @@ mod tests {
     use cluster_directory::{
         ActivateAccount, AddSharedAccount, ChangeTeam, DirectoryCommand, DisableAccount, Members, RemoveAccount,
     };
-    use mail_model::{Grantee, Level};
+    use mail_model::{Grantee, Level, Rights, SendRight};
     use tokio::time::timeout;
 
     use super::*;
