@@ -126,7 +126,12 @@ impl Session {
         if !self.has_shared_namespace() || coverage(&MailboxPath::shared_root()) == Coverage::None {
             return Ok(covered);
         }
+        let version = self.context.directory.local_version();
+        if version.is_some() && version == *lock(&self.version_without_owners) {
+            return Ok(covered);
+        }
         let owners = self.context.access().owners(self.account()?).await?;
+        *lock(&self.version_without_owners) = version.filter(|_| owners.is_empty());
         for owner in owners {
             let is_covered = match coverage(&MailboxPath::shared(&owner.standing.address, None)) {
                 Coverage::None => false,

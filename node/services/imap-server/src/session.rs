@@ -48,6 +48,8 @@ pub(super) struct Session {
     pub(super) account: Option<Account>,
     /// Saves the look-ups in the directory while commands name the same other account.
     pub(super) last_owner: Mutex<Option<Box<ResolvedOwner>>>,
+    /// The last version of the directory in which nothing was shared with the person. It saves LIST a look-up.
+    pub(super) version_without_owners: Mutex<Option<u64>>,
     /// Set instead of `account` by the login of an account that is still on the old server.
     pub(super) upstream: Option<Box<mail_session::proxy::ProxiedSession>>,
     /// Boxed, because a session's future stores the session twice.
@@ -101,6 +103,7 @@ impl Session {
             context,
             account: None,
             last_owner: Mutex::default(),
+            version_without_owners: Mutex::default(),
             upstream: None,
             selected: None,
             in_progress: InProgress::Nothing,
