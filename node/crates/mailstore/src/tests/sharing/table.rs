@@ -120,7 +120,7 @@ impl State {
     }
 
     /// Whether the command changes any row.
-    fn is_changed_by(mut self, actor: &Actor, command: AnyCommand) -> bool {
+    fn changes_by(mut self, actor: &Actor, command: AnyCommand) -> bool {
         let before = self.replica.rows();
         let payload = codec::encode(&acting(actor, command));
         self.replica.apply_payload(payload.into(), blob());
@@ -376,7 +376,7 @@ fn mismatches(needs: &str, what: &str, attempt: impl Fn(Rights, &Actor) -> bool)
 fn assert_commands_need_their_rights(rows: Vec<(&str, AnyCommand)>) {
     let found = Vec::from_iter(rows.into_iter().flat_map(|(needs, command)| {
         mismatches(needs, &format!("{command:?}"), |granted, actor| {
-            State::new(granted).is_changed_by(actor, command.clone())
+            State::new(granted).changes_by(actor, command.clone())
         })
     }));
     assert!(found.is_empty(), "{found:#?}");
@@ -521,7 +521,7 @@ fn a_reader_cannot_name_a_stored_body_or_another_account() {
     let state = State::new(Rights::NONE);
     let body = state.replica.live_blobs()[0].0;
     let by_id = append(WORK, 3, vec![item(stored(body))]);
-    assert!(!state.is_changed_by(&manager, by_id.into()));
+    assert!(!state.changes_by(&manager, by_id.into()));
 
     let mut state = State::new(Rights::NONE);
     state.replica.apply(ensure(BOB, None), None).unwrap();
@@ -532,5 +532,5 @@ fn a_reader_cannot_name_a_stored_body_or_another_account() {
         rejection_in(&state.answer(&manager, &of_other)),
         Some(Rejection::Forbidden)
     );
-    assert!(!state.is_changed_by(&manager, elsewhere.into()));
+    assert!(!state.changes_by(&manager, elsewhere.into()));
 }
