@@ -142,7 +142,7 @@ pub(super) fn entries(privileges: &Privileges, location: &str) -> Vec<Entry> {
             .iter()
             .filter(|(_, _, call, _)| call.is_none_or(|call| call.is_open_to(privileges)));
         entries.extend(open.enumerate().map(|(index, &(title, path, _, icon))| Entry {
-            group: if index == 0 { *group } else { "" },
+            group: if index == 0 { group } else { "" },
             title,
             path,
             icon,
