@@ -51,7 +51,7 @@ def with_faults(site: Demo, _work: Path, seed: int) -> None:
         delays.append(sharing_nodes.revoke_grant(site))
         sharing_nodes.share(site)
         delays.append(sharing_nodes.revoke_share(site))
-    print(f"IDLE and push end at every node at most {max(delays):.2f} s after a revocation begins", flush=True)
+    print(f"IDLE and push end at every node at most {max(delays):.2f} s after a revocation is confirmed", flush=True)
     assert max(delays) <= REVOCATION_GOAL_S, delays
     sharing_nodes.share_and_move_apart(site)
     print("The owner moves to another group while a reader is in IDLE", flush=True)

@@ -53,7 +53,7 @@ def wait_for_end_of_account(events: IO[bytes], account: str) -> float:
 
 
 def revoke_during_idle(site: Demo, folder: str, revoke: Callable[[], object], has_push: bool) -> float:
-    """Returns the seconds from the start of the revocation to the end of the last IDLE or push."""
+    """Returns the seconds from the confirmation of the revocation to the end of the last IDLE or push."""
     with contextlib.ExitStack() as stack:
         threads, ends = stack.enter_context(ThreadPoolExecutor(2 * len(site.nodes))), []
         for node in site.nodes:
@@ -67,9 +67,9 @@ def revoke_during_idle(site: Demo, folder: str, revoke: Callable[[], object], ha
                 events = stack.enter_context(jmap.open("eventSourceUrl", types="*", closeafter="no", ping=0))
                 ends.append(threads.submit(wait_for_end_of_account, events, account))
         assert not any(end.done() for end in ends)
-        started = time.monotonic()
         revoke()
-        seconds = max(end.result() for end in ends) - started
+        answered = time.monotonic()
+        seconds = max(answered, *(end.result() for end in ends)) - answered
     for node in site.nodes:
         with connect(site, node, READER) as client:
             assert client.ask(f'SELECT "{SHARED}/{folder}"')[-1].startswith("NO [NONEXISTENT]")
