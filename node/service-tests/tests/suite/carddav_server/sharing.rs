@@ -401,6 +401,12 @@ async fn what_a_delegate_shares_ends_with_the_delegation() {
         .unwrap();
     let share = directory.share(owner, Grantee::Everyone, Read::Fresh).await.unwrap();
     assert_eq!(share.unwrap().expires_ms, end_ms);
+
+    let permanent = set_share(owner, Grantee::Everyone, Rights::NONE, SendRight::None);
+    directory.change(permanent).await.unwrap();
+    let update = GrantUpdate::of(Grantee::Everyone, GrantChange::Add(Rights::WRITE));
+    let changed = sharing.access.change_grants(&handle, BookId::default().into(), update);
+    assert!(matches!(changed.await, Err(GrantError::Grantee(_))));
 }
 
 #[tokio::test]

@@ -140,7 +140,7 @@ impl Access {
             return Err(GrantError::NeedsUpgrade);
         }
         // Nothing is written to the directory for somebody without `a`.
-        account.stored_grants(collection, Freshness::Latest).await?;
+        let stored = account.stored_grants(collection, Freshness::Latest).await?;
         let gains = |(_, change): &(&Grantee, &GrantChange)| !change.applied_to(Rights::NONE).is_empty();
         let gaining = BTreeSet::from_iter(update.changes.iter().filter(gains).map(|(grantee, _)| *grantee));
         if gaining.len() > GRANTS_PER_COLLECTION {
@@ -148,6 +148,9 @@ impl Access {
         }
         let owner = self.own(account.id(), account.group());
         let new_share = self.new_share(person, owner.id()).await?;
+        if let Some(end_ms) = new_share.expires_ms {
+            self.ensure_no_later_access(account, end_ms, &stored, &update).await?;
+        }
         let changed = async {
             for grantee in &gaining {
                 self.ensure_share(&owner, *grantee, new_share).await?;
@@ -172,6 +175,29 @@ impl Access {
             self.notify_grantees(person, &owner, collection, changed).await;
         }
         changed
+    }
+
+    /// Refuses that a delegate whose access ends at `end_ms` gives more to a grantee that includes the delegate and ends later.
+    async fn ensure_no_later_access(
+        &self,
+        account: &Account,
+        end_ms: u64,
+        stored: &Grants,
+        update: &GrantUpdate,
+    ) -> Result<(), GrantError> {
+        let own_grantees = account.actor().await?.map(|actor| actor.grantees).unwrap_or_default();
+        for (grantee, rights) in update.applied_to(stored) {
+            let old = stored.get(&grantee).copied().unwrap_or_default();
+            if old.contains(rights) || !own_grantees.contains(&grantee) {
+                continue;
+            }
+            let share = self.directory.share(account.id(), grantee, Read::Fresh).await?;
+            if share.is_some_and(|share| share.expires_ms.is_none_or(|other_ms| other_ms > end_ms)) {
+                let text = "this would extend your own access beyond its end date: ask the owner";
+                return Err(GrantError::Grantee(text.to_owned()));
+            }
+        }
+        Ok(())
     }
 
     /// If the collection has too many grants, those that no longer count make room.
