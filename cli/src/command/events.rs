@@ -115,11 +115,11 @@ async fn fetch_new_events(
     call: ListEvents,
     seen_events: &mut SeenEvents,
 ) -> anyhow::Result<(Vec<EventRow>, u64)> {
-    let (journaled, last_number) = fetch_journal(client, call).await?;
-    // An unreachable node reports its events later.
+    // The pending events come first, so that none moves into the journal unseen. An unreachable node reports its events later.
     let pending = client.call_all(&ListPendingEvents {}, STATUS_TIMEOUT).await.into_iter();
-    let pending = pending.filter_map(|(_, answer)| answer.ok()).flatten();
-    Ok((seen_events.filter_new(journaled, pending.collect()), last_number))
+    let pending = Vec::from_iter(pending.filter_map(|(_, answer)| answer.ok()).flatten());
+    let (journaled, last_number) = fetch_journal(client, call).await?;
+    Ok((seen_events.filter_new(journaled, pending), last_number))
 }
 
 /// Returns all journal events from the position in `call` on, and the number to resume after.

@@ -16,16 +16,10 @@ pub(super) fn run_daily_tasks(demo: &Cluster) {
         assert!(added.status.success(), "{added:?}");
     }
     run(demo, &["alias", "add", TEAM, ANN, BOB], 0);
-    let parts = ["administrator founder", "alias add address=\"team@demo.test\""];
-    let has_event = || {
-        let events = run(demo, &["events"], 0);
-        parts
-            .iter()
-            .all(|part| events.contains(part))
-            .then_some(())
-            .ok_or(events)
-    };
-    retry_while_temporary(|_: &String| true, has_event).unwrap();
+    let events = run(demo, &["events"], 0);
+    for part in ["administrator founder", "alias add address=\"team@demo.test\""] {
+        assert!(events.contains(part), "{events}");
+    }
     fill_a_mailbox(demo);
     retry_and_remove(demo);
     list_and_end_sessions(demo);

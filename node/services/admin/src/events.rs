@@ -3,11 +3,15 @@
 use admin_api::{EventRow, ListEvents, ListPendingEvents, Page, Permission, Scope};
 use cluster_directory::{Event, Read, Subject};
 use node_base::events::EventKind;
+use tokio::time::timeout;
 
 use super::CallContext;
 use super::failure::ApiError;
+use super::limits::JOURNAL_CATCH_UP_TIMEOUT;
 
 pub(super) async fn list(node: CallContext, call: ListEvents) -> Result<Page<EventRow>, ApiError> {
+    // An event that has left its node's queue is committed, but this node's replica may lag. Without a quorum, that replica has to do.
+    let _ = timeout(JOURNAL_CATCH_UP_TIMEOUT, node.directory.level(Read::Fresh)).await;
     let page = node.directory.events(call.after, call.limit, Read::Local).await?;
     let rows = page.rows.into_iter();
     let rows = rows.map(|entry| row(&node, Some(entry.number), entry.event));

@@ -154,6 +154,8 @@ const _: () = assert!(cluster_config::limits::GROUPS_MAX as usize == cluster_dir
 const _: () =
     assert!(cluster_config::limits::INITIAL_SHELVES_MAX == cluster_directory::limits::LARGE_BOOTSTRAP_SHELVES_MAX);
 
+/// How long a listing of the journal waits for this node's replica to catch up. After that it shows what the replica has.
+pub const JOURNAL_CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often the journal records that an administrator is still importing or exporting an account's mail.
 pub const TRANSFER_AUDIT_INTERVAL: Duration = Duration::from_secs(600);
 
@@ -242,5 +244,5 @@ mail_model::limits_table!("node":
     AUDIT_REFUSAL_REFILL_PERIOD, AUDIT_ACCOUNTS_MAX, AUDIT_DOMAINS_MAX, AUDIT_ARGUMENTS_BYTES_MAX, AUDIT_TEXT_CHARS_MAX,
     AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX, AUDIT_ACCOUNTS_SHOWN_MAX, API_TOKEN_DAYS_DEFAULT,
     AUDIT_CHANGE_BYTES_MAX, AUDIT_REPLY_BYTES_MAX, API_TOKEN_NAME_BYTES_MAX, API_TOKEN_USE_INTERVAL_MS,
-    POSIX_ASSIGN_CONCURRENCY,
+    POSIX_ASSIGN_CONCURRENCY, JOURNAL_CATCH_UP_TIMEOUT,
 );
