@@ -382,7 +382,7 @@ calls! {
     read GetPolicy, "policy" -> PolicyRow, needs ViewSettings;
     change SetPolicy, "policy/set" -> Done, needs Settings, on [everybody], retry safe;
     change ApplyDefaultQuota, "policy/apply-quota" -> DefaultQuotaProgress, needs Settings, retry safe;
-    change SetSubaddressing, "domain/detail" -> Done, needs Accounts, on [domain(domain)], retry safe;
+    change SetSubaddressing, "domain/detail" -> Done, needs Accounts, on [subaddressing()], retry safe;
 
     read GetPosixSettings, "posix" -> PosixSettingsRow, needs ViewSettings, level POSIX_ACCOUNTS;
     change SetPosixSettings, "posix/set" -> PosixSettingsRow, needs Settings, level POSIX_ACCOUNTS, retry safe;
@@ -435,7 +435,7 @@ calls! {
 
     change ResizeGroups, "group/resize" -> SeatGoalRow, needs Operate, retry safe;
 
-    change SetSendAs, "send-as/set" -> Done, needs Accounts, on [account(account), sender(from)], level ACCOUNT_RULES;
+    change SetSendAs, "send-as/set" -> Done, needs Accounts, on [account(account), sender()], level ACCOUNT_RULES;
     read ListSendAs, "send-as/list" -> Vec<SendAsRow>, needs ViewAccounts, on [rows], level ACCOUNT_RULES;
     read ListForeignFrom, "send-as/missing" -> Vec<ForeignFromRow>, needs ViewAccounts, on [rows], level ACCOUNT_RULES;
 

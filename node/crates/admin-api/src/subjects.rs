@@ -1,6 +1,9 @@
 //! The accounts, addresses and domains that a call is about. `on [...]` in `calls.rs` names methods of [`Subjects`].
 
-use crate::{AccountSettings, GranteeName, ImportRow, ListRules, Permission, PosixFields, RemovalTarget, RoleHolder};
+use crate::{
+    AccountSettings, GranteeName, ImportRow, ListRules, Permission, PosixFields, RemovalTarget, RoleHolder, SetSendAs,
+    SetSubaddressing,
+};
 
 /// Something that a call names, or a further condition for making the call.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,6 +24,8 @@ pub enum Subject {
     Target(String),
     /// A domain.
     Domain(String),
+    /// A domain all of whose addresses the call affects. The caller also needs the privileges of everybody who has one of them.
+    WholeDomain(String),
     /// A team that the call changes. Teams belong to no domain, so the caller needs the whole cluster, and the team's privileges.
     Team(String),
     /// The call may let the caller log in to its accounts. What these may read or send as in other accounts counts as a subject
@@ -83,7 +88,7 @@ impl Subjects {
         let has_domains = |subject: &Subject| {
             matches!(
                 subject,
-                Account(_) | AccountId(_) | Shown(_) | Address(_) | Domain(_) | Rows
+                Account(_) | AccountId(_) | Shown(_) | Address(_) | Domain(_) | WholeDomain(_) | Rows
             )
         };
         let is_cluster_wide = |subject: &Subject| matches!(subject, Team(_) | Cluster | Everybody);
@@ -143,11 +148,22 @@ impl Subjects {
     }
 
     /// An address, or `@domain`.
-    pub(crate) fn sender(&mut self, text: &str) {
-        self.0.push(match text.strip_prefix('@') {
+    pub(crate) fn sender(&mut self, call: &SetSendAs) {
+        self.0.push(match call.from.strip_prefix('@') {
+            Some(domain) if call.allowed => Subject::WholeDomain(domain.to_owned()),
             Some(domain) => Subject::Domain(domain.to_owned()),
-            None => Subject::Address(text.to_owned()),
+            None => Subject::Address(call.from.clone()),
         });
+    }
+
+    /// Without subaddressing, everybody's tagged addresses go to the catch-all, and are free for others.
+    pub(crate) fn subaddressing(&mut self, call: &SetSubaddressing) {
+        let subject: fn(String) -> Subject = if call.enabled {
+            Subject::Domain
+        } else {
+            Subject::WholeDomain
+        };
+        self.add(subject, &call.domain);
     }
 
     /// POSIX numbers and SSH keys give access to machines, which belong to no domain.

@@ -2,6 +2,7 @@
 //!
 //! Invariants
 //! - Nobody changes, or reads the private data of, an account or a team that has a privilege which they lack.
+//! - Nor do they change what gets that account's forwarded mail, or log in to an account that may send as it.
 //! - An account or a domain outside the caller's domains gets the answer of a missing one. That answer repeats only the request.
 //! - The check of a certificate needs no quorum, and never fails for a subject.
 
@@ -9,7 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use admin_api::{CallInfo, FailureKind, Permission, Privileges, Scope, Subject, Subjects};
-use cluster_directory::{Directory, Read, Rejection, RoleHolder, SendAs};
+use cluster_directory::{Directory, Read, Rejection, RoleAssignment, RoleHolder, SendAs, Target};
 use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, Domain, Grantee};
 use node_base::clock::now_ms;
@@ -44,12 +45,13 @@ pub(crate) fn authorize<'a>(
             privileges: info.kind.is_audited().then_some(&*node.privileges),
             checked: Checked::default(),
             seen: BTreeSet::new(),
+            recipients: Vec::new(),
         };
         let outcome = if node.caller.is_certificate() {
             check.for_certificate(subjects).await;
             Ok(())
         } else {
-            check.subjects(subjects).await
+            check.subjects(info, subjects).await
         };
         node.checked = Arc::new(check.checked);
         outcome
@@ -92,6 +94,8 @@ struct Check<'a> {
     checked: Checked,
     /// The same as `checked.accounts`.
     seen: BTreeSet<AccountId>,
+    /// The accounts, addresses and teams whose privileges the caller must cover.
+    recipients: Vec<Target>,
 }
 
 impl Check<'_> {
@@ -109,14 +113,22 @@ impl Check<'_> {
         }
     }
 
-    async fn subjects(&mut self, subjects: &Subjects) -> Result<(), ApiError> {
+    async fn subjects(&mut self, info: &CallInfo, subjects: &Subjects) -> Result<(), ApiError> {
         for subject in subjects.as_slice() {
             self.subject(subject).await?;
         }
-        if self.privileges.is_some() && subjects.as_slice().contains(&Subject::Login) {
+        let is_login = subjects.as_slice().contains(&Subject::Login);
+        if self.privileges.is_some() && is_login {
             for id in &self.checked.accounts {
                 self.access_to_others(*id).await?;
             }
+        }
+        // The help desk's other calls neither open mail nor divert it.
+        let gives_access = is_login || info.permission != Permission::Support;
+        if gives_access && !self.covers_forwarders_to(&self.recipients).await? {
+            return Err(ApiError::forbidden(
+                "the mail of somebody with permissions that you lack is forwarded there: ask an administrator",
+            ));
         }
         Ok(())
     }
@@ -126,10 +138,10 @@ impl Check<'_> {
     async fn access_to_others(&self, id: AccountId) -> Result<(), ApiError> {
         let mut is_allowed = self.covers_shares_of(Grantee::Account(id)).await?;
         for right in self.directory.send_as_state(id, Read::Local).await?.rights {
-            is_allowed &= !self.view.hides(match &right {
-                SendAs::Address(address) => address.domain(),
-                SendAs::Domain(domain) => domain,
-            });
+            is_allowed &= match right {
+                SendAs::Address(address) => self.covers_address(&address).await?,
+                SendAs::Domain(domain) => !self.view.hides(&domain) && self.covers_domain(domain).await?,
+            };
         }
         if is_allowed {
             return Ok(());
@@ -141,15 +153,49 @@ impl Check<'_> {
 
     /// Whether the caller could touch each account that `grantee` opens as a whole.
     async fn covers_shares_of(&self, grantee: Grantee) -> Result<bool, ApiError> {
-        let mut is_covered = true;
+        let (mut is_covered, mut owners) = (true, Vec::new());
         for summary in self.directory.received_shares(grantee, Read::Local).await? {
             let share = &summary.share;
             if summary.grantee != Grantee::Everyone && !share.is_only_for_grants() && !share.is_expired(now_ms()) {
                 is_covered &= self.view.has_account(self.directory, summary.owner).await?;
                 is_covered &= self.is_covered(RoleHolder::Account(summary.owner)).await?;
+                owners.push(Target::Account(summary.owner));
             }
         }
-        Ok(is_covered)
+        Ok(is_covered && self.covers_forwarders_to(&owners).await?)
+    }
+
+    /// Whether the caller could touch the holder of `address`.
+    async fn covers_address(&self, address: &Address) -> Result<bool, ApiError> {
+        if self.view.hides(address.domain()) {
+            return Ok(false);
+        }
+        let Some(id) = self.directory.holder_of(address, Read::Local).await? else {
+            return Ok(true);
+        };
+        Ok(self.view.has_account(self.directory, id).await? && self.is_covered(RoleHolder::Account(id)).await?)
+    }
+
+    /// Whether the caller has the privileges of everybody with an address in `domain`.
+    async fn covers_domain(&self, domain: Domain) -> Result<bool, ApiError> {
+        match self.privileges {
+            Some(ours) => Ok(covers(
+                ours,
+                &self.directory.roles_in_domain(domain, Read::Local).await?,
+            )),
+            None => Ok(true),
+        }
+    }
+
+    /// Whether the caller has the privileges of everybody whose mail is forwarded to one of `targets`.
+    async fn covers_forwarders_to(&self, targets: &[Target]) -> Result<bool, ApiError> {
+        match self.privileges {
+            Some(ours) => Ok(covers(
+                ours,
+                &self.directory.roles_forwarding_to(targets, Read::Local).await?,
+            )),
+            None => Ok(true),
+        }
     }
 
     async fn subject(&mut self, subject: &Subject) -> Result<(), ApiError> {
@@ -170,6 +216,7 @@ impl Check<'_> {
             Subject::Address(text) => self.address(text).await,
             Subject::Target(text) => self.target(text),
             Subject::Domain(text) => self.domain(domain(text)?),
+            Subject::WholeDomain(text) => self.whole_domain(domain(text)?).await,
             Subject::Team(name) => self.team(name).await,
             Subject::Login | Subject::Rows | Subject::Cluster | Subject::Everybody | Subject::Needs(_) => Ok(()),
         }
@@ -191,6 +238,7 @@ impl Check<'_> {
     async fn address(&mut self, text: &str) -> Result<(), ApiError> {
         for address in readings(text) {
             self.domain(address.domain().clone())?;
+            self.recipients.push(Target::Address(address.clone()));
             // Whoever changes an alias or a tagged address of an account gets that account's mail.
             let holder = match self.resolve(&address).await? {
                 None => self.directory.holder_of(&address, Read::Local).await?,
@@ -224,7 +272,17 @@ impl Check<'_> {
         Ok(())
     }
 
-    async fn team(&self, name: &str) -> Result<(), ApiError> {
+    async fn whole_domain(&mut self, domain: Domain) -> Result<(), ApiError> {
+        self.domain(domain.clone())?;
+        if self.covers_domain(domain).await? {
+            return Ok(());
+        }
+        Err(ApiError::forbidden(
+            "this affects the address of somebody with permissions that you lack: ask an administrator",
+        ))
+    }
+
+    async fn team(&mut self, name: &str) -> Result<(), ApiError> {
         if self.privileges.is_none() {
             return Ok(());
         }
@@ -239,6 +297,7 @@ impl Check<'_> {
                     ));
                 }
             }
+            self.recipients.push(Target::Team(name.clone()));
             self.ensure_covered(RoleHolder::Team(name), "team").await?;
         }
         Ok(())
@@ -265,6 +324,7 @@ impl Check<'_> {
         }
         self.seen.insert(id);
         self.checked.accounts.push(id);
+        self.recipients.extend(self.privileges.map(|_| Target::Account(id)));
         for address in addresses {
             self.checked.domains.insert(address.domain().clone());
         }
@@ -287,6 +347,10 @@ impl Check<'_> {
             "the {what} has a role with permissions that you lack: ask an administrator"
         )))
     }
+}
+
+fn covers(ours: &Privileges, theirs: &[RoleAssignment]) -> bool {
+    ours.covers(&Privileges::of_roles(theirs.iter().map(privileges::role_and_scope)))
 }
 
 /// The addresses that handlers may read `text` as: a stored one, a new one, or one in angle brackets. If there is none, the handler

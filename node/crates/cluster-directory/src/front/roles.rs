@@ -3,8 +3,9 @@
 use mail_model::{AccountId, Domain, Level};
 
 use super::{Directory, Read, Unavailable, unexpected_reply};
+use crate::limits::PAGE_ROWS_MAX;
 use crate::query::{LimitedDomain, Reply, Request};
-use crate::record::{DomainLimits, RoleAssignment, RoleHolder};
+use crate::record::{DomainLimits, RoleAssignment, RoleHolder, Target};
 
 impl Directory {
     /// The roles of an account, with those of its teams. A removed account keeps those of its teams.
@@ -27,6 +28,36 @@ impl Directory {
             Reply::RolesOf(roles) => Ok(roles),
             other => Err(unexpected_reply(&other)),
         }
+    }
+
+    /// The roles of the people who have an address in `domain`, each role and scope once. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn roles_in_domain(&self, domain: Domain, read: Read) -> Result<Vec<RoleAssignment>, Unavailable> {
+        match self.query(&Request::RolesInDomain(domain), read).await? {
+            Reply::RolesOf(roles) => Ok(roles),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The roles of the people whose mail is forwarded to one of `targets`, however indirectly. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn roles_forwarding_to(
+        &self,
+        targets: &[Target],
+        read: Read,
+    ) -> Result<Vec<RoleAssignment>, Unavailable> {
+        let mut found = Vec::new();
+        for chunk in targets.chunks(PAGE_ROWS_MAX) {
+            match self.query(&Request::RolesForwardingTo(chunk.to_vec()), read).await? {
+                Reply::RolesOf(roles) => found.extend(roles),
+                other => return Err(unexpected_reply(&other)),
+            }
+        }
+        Ok(found)
     }
 
     /// All assignments, read page by page: first those of accounts, then those of teams. Needs level 25.

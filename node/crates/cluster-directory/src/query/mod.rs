@@ -18,6 +18,7 @@ mod owner;
 mod posix;
 mod referrers;
 mod resolve;
+mod role_mail;
 mod roles;
 mod search;
 mod shares;
@@ -277,9 +278,13 @@ pub(super) enum Request {
     /// Lists the applications after this name.
     #[n(144)]
     Applications(#[n(0)] Option<String>),
-    /// This and the next four queries exist from level 25 on.
+    /// This and the next six queries exist from level 25 on.
     #[n(555)]
     RolesOf(#[n(0)] record::RoleHolder),
+    #[n(640)]
+    RolesInDomain(#[n(0)] Domain),
+    #[n(641)]
+    RolesForwardingTo(#[n(0)] Vec<record::Target>),
     /// Lists the assignments after this one.
     #[n(556)]
     Roles(#[n(0)] Option<(record::RoleHolder, record::Role)>),
@@ -528,6 +533,8 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Application(name) => Reply::Application(rows::read(view, &key::application(name))?),
         Request::Applications(after) => Reply::Applications(listing::applications(view, after.as_deref())?),
         Request::RolesOf(holder) => Reply::RolesOf(roles::of_holder(view, holder)?),
+        Request::RolesInDomain(domain) => Reply::RolesOf(role_mail::in_domain(view, domain)?),
+        Request::RolesForwardingTo(targets) => Reply::RolesOf(role_mail::forwarding_to(view, targets)?),
         Request::Roles(after) => Reply::Roles(roles::list(view, after.as_ref())?),
         Request::LimitedDomain(domain) => Reply::LimitedDomain(roles::limited_domain(view, domain)?),
         Request::DomainLimits(domain) => Reply::DomainLimits(rows::read(view, &key::domain_limits(domain))?),

@@ -185,6 +185,69 @@ async fn nobody_takes_over_an_account_that_has_access_to_another_domain() {
 }
 
 #[tokio::test]
+async fn nobody_gets_to_send_as_an_administrator() {
+    let (admin, caller) = two_domains().await;
+    let right =
+        |account: &str, from: &str, allowed: bool| json!({"account": account, "from": from, "allowed": allowed});
+    let detail = |enabled: bool| json!({"domain": "a.org", "enabled": enabled});
+    let calls = [
+        (OK, "send-as/set", right("ann@a.org", "@a.org", true)),
+        (OK, "domain/detail", detail(false)),
+        (OK, "domain/detail", detail(true)),
+    ];
+    admin.expect(&caller, &calls).await;
+    for address in ["boss@a.org", "cy@a.org"] {
+        admin.account(address).await;
+    }
+    let calls = [
+        new_team("board"),
+        new_team("chair"),
+        ("team/member/add", members("board", &[], &["chair"])),
+        ("team/member/add", members("chair", &["boss@a.org"], &[])),
+        assign(json!({"team": "board"}), "administrator"),
+        ("send-as/set", right("cy@a.org", "boss@a.org", true)),
+    ];
+    admin.set_up(&calls).await;
+    let calls = [
+        (FORBIDDEN, "send-as/set", right("admin@a.org", "boss@a.org", true)),
+        (FORBIDDEN, "send-as/set", right("admin@a.org", "@a.org", true)),
+        (FORBIDDEN, "send-as/set", right("admin@a.org", "@alias.org", true)),
+        (FORBIDDEN, "domain/detail", detail(false)),
+        (FORBIDDEN, "account/password/reset", on("ann@a.org")),
+        (FORBIDDEN, "account/password/reset", on("cy@a.org")),
+        (OK, "send-as/set", right("ann@a.org", "@a.org", false)),
+        (OK, "account/password/reset", on("ann@a.org")),
+    ];
+    admin.expect(&caller, &calls).await;
+}
+
+#[tokio::test]
+async fn nobody_gets_the_mail_that_is_forwarded_from_an_administrator() {
+    let (admin, caller) = two_domains().await;
+    admin
+        .person("boss@b.org", &[(Role::Administrator, Scope::Cluster)])
+        .await;
+    admin.account("cy@a.org").await;
+    let alias = |address: &str, targets: &[&str]| json!({"address": address, "targets": targets});
+    let forward = |address: &str, target: &str| json!({"address": address, "targets": [target], "keeps_copy": true});
+    let calls = [
+        ("alias/add", alias("office@a.org", &["ann@a.org", "bob@b.org"])),
+        ("account/forward", forward("boss@b.org", "office@a.org")),
+    ];
+    admin.set_up(&calls).await;
+    let calls = [
+        (FORBIDDEN, "alias/add", alias("office@a.org", &["admin@a.org"])),
+        (FORBIDDEN, "alias/add", alias("office@alias.org", &["admin@a.org"])),
+        (FORBIDDEN, "account/forward", forward("ann@a.org", "admin@a.org")),
+        (FORBIDDEN, "account/password/reset", on("ann@a.org")),
+        (OK, "account/items", on("ann@a.org")),
+        (OK, "account/sign-out", on("ann@a.org")),
+        (OK, "account/forward", forward("cy@a.org", "admin@a.org")),
+    ];
+    admin.expect(&caller, &calls).await;
+}
+
+#[tokio::test]
 async fn nobody_joins_a_team_that_reads_the_mail_of_an_administrator() {
     let (admin, _) = two_domains().await;
     admin
