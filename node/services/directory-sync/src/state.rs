@@ -4,8 +4,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use cluster_directory::{AccountSummary, Directory, DomainKind, Identifier, Read, TeamSummary, Unavailable};
-use mail_model::{Address, Domain, Level};
+use cluster_directory::{
+    AccountSummary, Directory, DomainKind, Identifier, Read, RoleHolder, TeamSummary, Unavailable,
+};
+use mail_model::{Address, Domain, Grantee, Level};
 
 use crate::schema::SourceId;
 use crate::snapshot::Snapshot;
@@ -15,9 +17,14 @@ pub(crate) struct State {
     pub(crate) level: Level,
     /// Each domain and domain alias, with the domain that holds its addresses.
     pub(crate) domains: HashMap<Domain, Domain>,
+    /// The accounts of people.
     pub(crate) accounts: Vec<AccountSummary>,
+    /// Shared accounts and mailing lists. A copy changes none, but their addresses, uids and UUIDs are taken.
+    pub(crate) other_accounts: Vec<AccountSummary>,
     pub(crate) aliases: Vec<Address>,
     pub(crate) teams: Vec<TeamSummary>,
+    /// The names of the teams that have a share or a role, and no group at the source.
+    pub(crate) teams_with_rights: HashSet<String>,
     /// The ids of people that are the UUID of a removed account.
     pub(crate) reserved_uuids: HashSet<SourceId>,
     /// The uids of people, in lower case, that a removed account has.
@@ -44,6 +51,9 @@ impl State {
         state.read_accounts(directory).await?;
         state.read_aliases(directory).await?;
         state.read_teams(directory).await?;
+        if snapshot.groups.is_some() && directory.has_sharing() {
+            state.read_team_rights(directory, snapshot).await?;
+        }
         if state.read_removed(directory).await? {
             state.read_reserved(directory, snapshot).await?;
         }
@@ -56,7 +66,8 @@ impl State {
             let page = directory.accounts(after, Read::Fresh).await?;
             self.accounts.extend(page.rows);
             if !page.has_more {
-                self.accounts.retain(|account| account.kind.is_person());
+                let all = std::mem::take(&mut self.accounts).into_iter();
+                (self.accounts, self.other_accounts) = all.partition(|account| account.kind.is_person());
                 return Ok(());
             }
         }
@@ -83,6 +94,22 @@ impl State {
         }
     }
 
+    async fn read_team_rights(&mut self, directory: &Directory, snapshot: &Snapshot) -> Result<(), Unavailable> {
+        for TeamSummary { team, .. } in &self.teams {
+            let link = team.source.as_ref();
+            if link.is_some_and(|link| snapshot.group_ids.contains(&link.id)) {
+                continue;
+            }
+            let holder = RoleHolder::Team(team.name.clone());
+            let roles = directory.roles_of_holder(holder.clone(), Read::Local).await?;
+            let shares = directory.received_shares(Grantee::Team(team.uuid), Read::Local).await?;
+            if !shares.is_empty() || roles.iter().any(|role| role.holder == holder) {
+                self.teams_with_rights.insert(team.name.clone());
+            }
+        }
+        Ok(())
+    }
+
     /// Returns whether there is a removed account.
     async fn read_removed(&mut self, directory: &Directory) -> Result<bool, Unavailable> {
         let mut after = None;
@@ -101,7 +128,7 @@ impl State {
     /// No listing has the persons of removed accounts, so this asks for each id and uid that no listed account has.
     async fn read_reserved(&mut self, directory: &Directory, snapshot: &Snapshot) -> Result<(), Unavailable> {
         let (mut ids, mut uids) = (HashSet::new(), HashSet::new());
-        for account in &self.accounts {
+        for account in self.accounts.iter().chain(&self.other_accounts) {
             ids.extend(account.source.as_ref().map(|link| link.entry.id));
             if let Some(person) = &account.person {
                 ids.insert(person.uuid);

@@ -25,7 +25,8 @@ pub(super) struct AddressBook<'a> {
 
 impl<'a> AddressBook<'a> {
     pub(super) fn new(state: &'a State) -> Self {
-        let of_accounts = state.accounts.iter().flat_map(|account| &account.addresses);
+        let accounts = state.accounts.iter().chain(&state.other_accounts);
+        let of_accounts = accounts.flat_map(|account| &account.addresses);
         Self {
             domains: &state.domains,
             taken: of_accounts.chain(&state.aliases).cloned().collect(),

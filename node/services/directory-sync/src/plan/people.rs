@@ -179,6 +179,10 @@ impl<'a> Planner<'a> {
         if needs_uuid && self.state.reserved_uuids.contains(&person.entry.id) {
             return Some("its account was removed here: restore or erase that".to_owned());
         }
+        let has_uuid = |other: &AccountSummary| other.person.as_ref().is_some_and(|it| it.uuid == person.entry.id);
+        if needs_uuid && self.state.other_accounts.iter().any(has_uuid) {
+            return Some("its account was converted to a shared account here".to_owned());
+        }
         match (pair.account, pair.claim.wanted.first()) {
             (None, None) => Some("it has no usable address".to_owned()),
             (None, Some(primary)) if self.addresses.is_taken(primary) => Some(format!(
@@ -190,7 +194,7 @@ impl<'a> Planner<'a> {
 
     pub(super) fn plan_people(&mut self, pairs: &[PersonPair<'a>]) {
         let mut uids = Uids::from_iter(self.state.reserved_uids.iter().map(|uid| (uid.clone(), None)));
-        for account in &self.state.accounts {
+        for account in self.state.accounts.iter().chain(&self.state.other_accounts) {
             let own = account
                 .person
                 .iter()

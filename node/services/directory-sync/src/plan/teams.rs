@@ -223,6 +223,8 @@ impl<'a> Planner<'a> {
         details.extend((added > 0).then(|| format!("+{added} members")));
         details.extend((removed > 0).then(|| format!("-{removed} members")));
         details.extend([signed('+', &new_addresses), signed('-', &old_addresses)].concat());
+        let has_rights = self.state.teams_with_rights.contains(pair.name);
+        details.extend(has_rights.then(|| "the group gets its shares and roles".to_owned()));
         let action = match link {
             _ if team.is_none() => "add",
             Some(link) if *link == source && details.is_empty() => return None,
@@ -278,14 +280,16 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Empties the team of a removed group, and removes it unless a local alias or team refers to it.
+    /// Empties the team of a removed group, and removes it unless something local refers to it. A removal would delete its
+    /// shares and roles, although the group may be missing only for a moment.
     fn plan_removal(&mut self, pair: &TeamPair<'a>, difference: Difference, is_nested: bool) -> Option<TeamStep> {
         let (link, claim) = (pair.stored?.team.source.as_ref()?, &pair.claim);
-        let is_removed = !is_nested && claim.current.len() == claim.copied.len();
+        let has_rights = self.state.teams_with_rights.contains(pair.name);
+        let is_removed = !is_nested && !has_rights && claim.current.len() == claim.copied.len();
         if !is_removed {
             self.skip(
                 pair.name,
-                "its group is gone, but the empty team stays, because an alias or a team refers to it",
+                "its group is gone, but the empty team stays, because an alias, a team, a share or a role refers to it",
             );
         }
         let has_work = is_removed || count(&difference.remove) + link.addresses.len() > 0;

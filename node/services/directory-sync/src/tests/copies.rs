@@ -1,11 +1,13 @@
 //! Plans are carried out on a node in memory.
 
-use cluster_directory::testing::address;
+use cluster_directory::testing::{address, set_share};
 use cluster_directory::{
-    AccountState, AddAccount, AddAlias, Directory, Person, PosixSettings, Read, RemoveAccount, ResolveError,
-    SetPosixSettings, SyncAccount, Target,
+    AccountState, AddAccount, AddAlias, ChangeRoles, ConvertAccount, Directory, Person, PosixSettings, Read,
+    RemoveAccount, ResolveError, Role, RoleAssignment, RoleHolder, SetPosixSettings, SyncAccount, Target,
 };
-use mail_model::{AccountId, Level};
+use mail_model::{AccountId, Grantee, Level, Rights, SendRight};
+use node_base::clock::now_ms;
+use node_testing::shares::add_office;
 use node_testing::{TestNode, node_at_latest_level, node_at_sign_in_level};
 
 use super::{id, snapshot};
@@ -172,6 +174,57 @@ async fn team_of_a_removed_group_stays_empty_while_an_alias_refers_to_it() {
         )
     });
     assert_eq!(Vec::from_iter(teams), [("outer", 0, 1)]);
+}
+
+#[tokio::test]
+async fn shares_and_roles_of_a_team_stop_while_its_group_is_missing_and_return_with_it() {
+    let site = Site(node_at_latest_level(0).await);
+    let all = [
+        ANN,
+        "cn=lab | id: 10 | member: uid=ann",
+        "cn=desk | id: 11 | member: uid=ann",
+    ];
+    site.sync(&all).await;
+    let (directory, ann) = (site.directory(), site.owner("ann").await);
+    let office = add_office(&site.0.services).await.id();
+    let share = set_share(office, Grantee::Team(id(10)), Rights::PRESET_READ, SendRight::None);
+    directory.change(share).await.unwrap();
+    let role = RoleAssignment {
+        holder: RoleHolder::Team("desk".to_owned()),
+        role: Role::HelpDesk,
+        domains: None,
+    };
+    directory.change(ChangeRoles::Assign(role)).await.unwrap();
+    for (entries, skipped, expected) in [(&all[..1], 2, 0), (&all[..], 0, 1)] {
+        assert_eq!(site.sync(entries).await.len(), skipped);
+        let standings = directory.standings(ann, now_ms(), Read::Fresh).await.unwrap();
+        let roles = directory.roles_of(ann, Read::Fresh).await.unwrap();
+        assert_eq!((standings.len(), roles.len()), (expected, expected));
+    }
+    let plan = site.plan(&[ANN, "cn=lab | id: 12 | member: uid=ann", all[2]]).await;
+    assert_eq!(plan.teams[0].change.details, "the group gets its shares and roles");
+}
+
+#[tokio::test]
+async fn address_uid_and_uuid_of_a_shared_account_are_skipped_and_the_rest_is_copied() {
+    let site = Site(node_at_latest_level(0).await);
+    site.sync(&[BOB]).await;
+    let (account, is_shared) = (site.owner("bob").await, true);
+    site.directory()
+        .change(ConvertAccount { account, is_shared })
+        .await
+        .unwrap();
+    let ann = "uid=ann | id: 1 | uid: bob | mail: ann | mail: boss";
+    let expected = [
+        "uid=ann: boss@demo.test belongs to another account, alias or team",
+        "uid=bob: its account was converted to a shared account here",
+        "uid=ann: the uid bob belongs to another account",
+    ];
+    assert_eq!(site.sync(&[ann, BOB]).await, expected);
+    assert_eq!(
+        (site.resolve_error("ann").await, site.owner("boss").await),
+        (None, account)
+    );
 }
 
 #[tokio::test]
