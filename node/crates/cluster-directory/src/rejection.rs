@@ -1,15 +1,20 @@
 //! The reasons for rejecting a command. A rejection is part of the reply, is the same on every replica, and is worded for an
 //! administrator.
 
+mod command_error;
 mod posix;
 mod share;
+#[cfg(test)]
+mod tests;
+mod wording;
 
 use mail_model::{AccountId, Address, ClusterId, Domain, GroupId, Level, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use replication::ShelfError;
 
+pub(crate) use self::command_error::CommandError;
 pub use self::posix::PosixRejection;
 pub use self::share::ShareRejection;
+use self::wording::{describe_stage, format_groups, groups_below_suffix};
 use super::record::{AccountState, Stage, Target};
 
 /// Why a command was rejected. A rejected command has no effect.
@@ -692,127 +697,11 @@ pub enum Rejection {
     },
 }
 
-fn describe_stage(stage: Option<Stage>) -> &'static str {
-    match stage {
-        None => "the account is not being imported or migrated",
-        Some(Stage::Importing) => "the account is being imported",
-        Some(Stage::OnOldServer) => "the account is migrating, and has not been switched yet",
-        Some(Stage::Switching) => "the account is being switched",
-        Some(Stage::Switched) => "the account is migrating, and has been switched already",
-    }
-}
-
 impl Rejection {
     pub(super) fn too_many(what: &str, limit: usize) -> Self {
         Self::TooMany {
             what: what.to_owned(),
             limit: limit as u64,
         }
-    }
-}
-
-fn format_groups(groups: &[GroupId]) -> String {
-    let noun = if groups.len() == 1 { "group" } else { "groups" };
-    let groups: Vec<String> = groups.iter().map(GroupId::to_string).collect();
-    format!("{noun} {}", groups.join(", "))
-}
-
-fn groups_below_suffix(groups: &[GroupId]) -> String {
-    if groups.is_empty() {
-        return String::new();
-    }
-    format!("; and the present one is not in force yet in {}", format_groups(groups))
-}
-
-/// Why `apply` of a command ended early. Nothing has been written in that case.
-#[derive(Debug)]
-pub(super) enum CommandError {
-    /// The command is rejected, which is a normal reply.
-    Rejection(Rejection),
-    /// The shelf cannot be read: the replica stops.
-    Shelf(ShelfError),
-}
-
-impl From<Rejection> for CommandError {
-    fn from(rejection: Rejection) -> Self {
-        Self::Rejection(rejection)
-    }
-}
-
-impl From<PosixRejection> for CommandError {
-    fn from(rejection: PosixRejection) -> Self {
-        Self::Rejection(Rejection::Posix(rejection))
-    }
-}
-
-impl From<ShareRejection> for CommandError {
-    fn from(rejection: ShareRejection) -> Self {
-        Self::Rejection(Rejection::Share(rejection))
-    }
-}
-
-impl From<ShelfError> for CommandError {
-    fn from(error: ShelfError) -> Self {
-        Self::Shelf(error)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::record::golden;
-    use super::*;
-
-    #[test]
-    fn rejection_messages_suggest_a_fix() {
-        let address = Address::new("ann@b.c").unwrap();
-        let text = Rejection::LastAddress {
-            account: AccountId(7),
-            address,
-        }
-        .to_string();
-        assert_eq!(
-            text,
-            "ann@b.c is the last address of account 7; add another one first, or remove the account"
-        );
-    }
-
-    #[test]
-    fn rejections_of_version_1_stay_readable() {
-        golden::check(&Rejection::NotBootstrapped, "01820180");
-        golden::check(&Rejection::too_many("x", 5), "01821682617805");
-        golden::check(&Rejection::AccountRemoved { account: AccountId(7) }, "01820f8107");
-        let groups = vec![GroupId(3), GroupId(7)];
-        golden::check(
-            &Rejection::GroupsBelowLevel { groups: groups.clone() },
-            "0182182381820307",
-        );
-        let nodes = vec!["n".to_owned()];
-        golden::check(
-            &Rejection::LevelUnsupported {
-                nodes: nodes.clone(),
-                groups: Vec::new(),
-            },
-            "018218228181616e",
-        );
-        golden::check(&Rejection::LevelUnsupported { nodes, groups }, "018218228281616e820307");
-        golden::check(&Rejection::NotTheNextLevel { level: Level(1) }, "018218248101");
-    }
-
-    #[test]
-    fn level_rejection_names_all_blocking_nodes_and_groups() {
-        let rejection_text = |nodes: &[&str], groups: &[u32]| {
-            let nodes = nodes.iter().map(|name| (*name).to_owned()).collect();
-            let groups = groups.iter().copied().map(GroupId).collect();
-            Rejection::LevelUnsupported { nodes, groups }.to_string()
-        };
-        let nodes = "a newer release is needed on n1, n2: the one there does not know this level";
-        assert_eq!(rejection_text(&["n1", "n2"], &[]), nodes);
-        let both = format!("{nodes}; and the present one is not in force yet in groups 3, 7");
-        assert_eq!(rejection_text(&["n1", "n2"], &[3, 7]), both);
-        let groups = vec![GroupId(3)];
-        assert_eq!(
-            Rejection::GroupsBelowLevel { groups }.to_string(),
-            "the present level is not in force yet in group 3"
-        );
     }
 }

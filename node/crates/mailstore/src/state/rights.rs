@@ -34,13 +34,13 @@ pub(crate) fn allow_if(is_allowed: bool) -> Result<(), Rejection> {
 pub(crate) fn settable_flags(rights: Rights, flags: &FlagSet) -> FlagSet {
     let keywords = flags.keywords.iter().filter(|_| rights.contains(Rights::WRITE));
     FlagSet {
-        system: changed_within(rights, SystemFlags::NONE, flags.system),
+        system: permitted_system_flags(rights, SystemFlags::NONE, flags.system),
         keywords: keywords.cloned().collect(),
     }
 }
 
 /// `old` with those changes towards `new` that `rights` allow.
-fn changed_within(rights: Rights, old: SystemFlags, new: SystemFlags) -> SystemFlags {
+fn permitted_system_flags(rights: Rights, old: SystemFlags, new: SystemFlags) -> SystemFlags {
     let changeable = rights.changeable_flags();
     old.without(changeable) | new.without(new.without(changeable))
 }
@@ -161,7 +161,7 @@ impl AccountTxn<'_, '_, '_> {
             return Ok(wanted);
         };
         let rights = actor.rights_with(self.mailbox(mailbox)?.grants.as_ref());
-        let flags = changed_within(rights, old.map_or(SystemFlags::NONE, |old| old.flags), wanted.0);
+        let flags = permitted_system_flags(rights, old.map_or(SystemFlags::NONE, |old| old.flags), wanted.0);
         if rights.contains(Rights::WRITE) {
             return Ok((flags, wanted.1));
         }
