@@ -3,7 +3,8 @@
 //!
 //! Invariants
 //! - A message leaves its source only after the target has acknowledged it. A failure in between leaves it in both.
-//! - Each handle brings its own rights, and the target's quota counts. A copy is a new message with a new EMAILID.
+//! - Each handle brings its own rights. The target's quota counts as for APPEND, also in Trash.
+//! - A copy is a new message with a new EMAILID.
 //! - Bodies are streamed, and verified while they are read.
 
 use mail_model::{Keyword, MailboxId, Rights, Uid};
@@ -12,6 +13,7 @@ use super::{Account, Body, Freshness, NewMessage, PendingAppend, StoreError};
 use crate::command::{Copied, RemoveMessages};
 use crate::limits::{APPEND_BYTES_MAX, DETAILS_PER_QUERY, KEYWORDS_PER_MAILBOX, TRANSFER_BATCH_BYTES};
 use crate::query::Details;
+use crate::record::Amount;
 use crate::rejection::Rejection;
 use crate::state::require;
 use crate::uid_set::UidSet;
@@ -182,8 +184,15 @@ impl<'a> Transfer<'a> {
         let last_read = page.last().map(|details| details.summary.uid).filter(|_| is_cut_short);
         page.retain(|details| !details.summary.expunged);
         let (keywords, settable) = self.keywords(&page).await?;
+        let quota = self.target.quota(Freshness::Seen).await?;
         for details in &page {
             let (uid, hot) = (details.summary.uid, &details.summary.hot);
+            let amount = Amount {
+                messages: batch.uids.len() as u64 + 1,
+                bytes: batch.body_bytes + u64::from(hot.size),
+            };
+            // The group lets the last message exceed the quota. It does enforce the count of the mailbox.
+            batch.append.check_capacity(quota, 0, amount).await?;
             let body = match self.target.copy_body_from(self.source, details).await {
                 Err(StoreError::Expunged) => continue,
                 body => body?,

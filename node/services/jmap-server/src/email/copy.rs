@@ -51,6 +51,7 @@ async fn copy_one(
     let (placement, ()) = both(placement, properties.finish_properties())?;
     let details = source.details(&[email]).await?.pop().flatten();
     let details = details.ok_or_else(SetError::not_found)?;
+    Box::pin(placement.check_capacity(call, details.summary.hot.size.into())).await?;
     let body = match Box::pin(call.account.copy_body_from(&source.account, &details)).await {
         Err(StoreError::Expunged) => return Err(SetError::not_found().into()),
         body => body?,

@@ -6,7 +6,8 @@ use jmap_email::Draft;
 use jmap_wire::{Arguments, Object, SetError, UtcDate};
 use mail_model::{FlagSet, InternalDate, MailboxId};
 use mailstore::command::Outcome;
-use mailstore::front::{Body, BodyWriter, NewMessage};
+use mailstore::front::{Body, BodyWriter, Freshness, NewMessage};
+use mailstore::record::Amount;
 use mailstore::{DeliveryId, Rejection, StoreError};
 use serde_json::{Value, json};
 
@@ -39,6 +40,19 @@ impl Placement {
             flags,
             received,
         })
+    }
+
+    /// Checks that a message of this size fits the quota, which the group lets one message exceed.
+    pub(super) async fn check_capacity(&self, call: &Call<'_>, bytes: u64) -> Result<(), Refused> {
+        let quota = call.account.quota(Freshness::Seen).await?;
+        for mailbox in &self.mailboxes {
+            let append = call.account.begin_append(*mailbox);
+            match append.check_capacity(quota, 0, Amount { messages: 1, bytes }).await {
+                Err(StoreError::Rejected(rejection)) => return Err(super::rejected(rejection).into()),
+                checked => checked?,
+            }
+        }
+        Ok(())
     }
 
     /// Stores the message that `writer` has got. Returns the properties that the server has set.

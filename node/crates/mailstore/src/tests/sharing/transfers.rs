@@ -107,3 +107,24 @@ async fn copy_that_exceeds_the_targets_quota_leaves_no_copy() {
     );
     scene.check();
 }
+
+#[tokio::test]
+async fn one_message_that_is_larger_than_the_free_quota_is_refused_also_by_trash() {
+    let scene = Scene::new().await;
+    scene.grant(INBOX, "lrte").await;
+    let large = incompressible_bytes(50_000);
+    let uids = [scene.append(&scene.ann, INBOX, &large, FlagSet::default()).await];
+    scene.bob.set_quota(Some(10_000)).await.unwrap();
+    for target in [INBOX, TRASH] {
+        let copied = scene.reader.copy_to(INBOX, &uids, (&scene.bob, target)).await;
+        assert_rejected(copied, Rejection::OverQuota);
+        let moved = scene.reader.move_to(INBOX, &uids, (&scene.bob, target)).await;
+        assert_rejected(moved.map_err(|(_, error)| error), Rejection::OverQuota);
+        assert_eq!(count_in(&scene.bob, target).await, 0);
+    }
+
+    scene.bob.set_quota(Some(60_000)).await.unwrap();
+    scene.reader.move_to(INBOX, &uids, (&scene.bob, TRASH)).await.unwrap();
+    assert_eq!(count_in(&scene.bob, TRASH).await, 1);
+    scene.check();
+}

@@ -118,6 +118,20 @@ async fn upload_belongs_to_its_uploader_and_a_script_to_managers() {
 }
 
 #[tokio::test]
+async fn copy_must_fit_the_quota_of_its_target() {
+    let (_node, office) = start().await;
+    let (owner, person) = (&office.owner, &office.person);
+    office.share(Rights::PRESET_READ, SendRight::None).await;
+    let email = post_to(owner, &owner.mailbox("inbox").await, "large").await;
+    person.account.set_quota(Some(10)).await.unwrap();
+    let trash = person.mailbox("trash").await;
+    let create = json!({"a": {"id": email, "mailboxIds": {&trash: true}}});
+    let arguments = json!({"fromAccountId": owner.account_id(), "create": create});
+    let response = person.call("Email/copy", arguments).await;
+    assert_eq!(response["notCreated"]["a"]["type"], "overQuota");
+}
+
+#[tokio::test]
 async fn copy_destroys_only_the_originals_that_it_has_copied() {
     let (_node, office) = start().await;
     let (owner, person) = (&office.owner, &office.person);
