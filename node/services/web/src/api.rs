@@ -16,7 +16,7 @@ use axum::extract::{Query, Request, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{any, get};
+use axum::routing::any;
 use axum::{Json, Router};
 use cluster_config::Networks;
 use net::budget::{Client, RateLimiter};
@@ -59,10 +59,6 @@ pub(super) fn routes(dispatcher: Dispatcher, trusted: Networks) -> Router {
         failures: Mutex::new(RateLimiter::new(API_FAILURE_BURST_MAX, API_FAILURE_REFILL_PERIOD)),
     };
     Router::new()
-        .route(
-            DOCUMENT_PATH,
-            get(async || ([(header::CONTENT_TYPE, JSON)], DOCUMENT.as_str())),
-        )
         .route("/api/{*call}", any(handle))
         .with_state(Arc::new(api))
 }
@@ -84,19 +80,23 @@ pub(super) fn refuse(status: StatusCode, text: &str) -> Response {
 fn failure_response(failure: Failure) -> Response {
     metrics::counter!("holdfast_api_requests_total", "outcome" => failure.code.name()).increment(1);
     let status = StatusCode::from_u16(openapi::status_of(failure.code)).unwrap_or(StatusCode::CONFLICT);
-    let mut response = (status, Json(failure)).into_response();
-    if status == StatusCode::UNAUTHORIZED {
-        response
-            .headers_mut()
-            .insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+    (status, Json(failure)).into_response()
+}
+
+/// The header `WWW-Authenticate` of a failure (RFC 6750 section 3). It names no error if the request had no token.
+fn challenge(code: FailureCode, has_token: bool) -> Option<&'static str> {
+    match code {
+        FailureCode::Unauthorized if has_token => Some(r#"Bearer realm="holdfast", error="invalid_token""#),
+        FailureCode::Unauthorized => Some(r#"Bearer realm="holdfast""#),
+        FailureCode::Forbidden => Some(r#"Bearer realm="holdfast", error="insufficient_scope""#),
+        _ => None,
     }
-    response
 }
 
 async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
     let (parts, body) = request.into_parts();
     let (allowed, is_allowed) = match parts.uri.path() {
-        SESSION_PATH => ("GET, HEAD", [Method::GET, Method::HEAD].contains(&parts.method)),
+        DOCUMENT_PATH | SESSION_PATH => ("GET, HEAD", [Method::GET, Method::HEAD].contains(&parts.method)),
         _ => ("POST", parts.method == Method::POST),
     };
     if !is_allowed {
@@ -111,12 +111,22 @@ async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
         )
             .into_response();
     }
+    if parts.uri.path() == DOCUMENT_PATH {
+        return ([(header::CONTENT_TYPE, JSON)], DOCUMENT.as_str()).into_response();
+    }
     match Box::pin(api.answer(&parts, body)).await {
         Ok(response) => {
             metrics::counter!("holdfast_api_requests_total", "outcome" => "done").increment(1);
             response
         }
-        Err(failure) => failure_response(failure),
+        Err(failure) => {
+            let value = challenge(failure.code, bearer_token(&parts).is_some());
+            let mut response = failure_response(failure);
+            if let Some(value) = value.map(HeaderValue::from_static) {
+                response.headers_mut().insert(header::WWW_AUTHENTICATE, value);
+            }
+            response
+        }
     }
 }
 
@@ -202,7 +212,48 @@ fn target<'a>(url_path: &'a str, node: Option<&'a str>) -> (&'a str, Nodes<'a>) 
 
 #[cfg(test)]
 mod tests {
+    use admin::testing::AdminNode;
+    use admin_api::{CreateToken, Permission};
+    use hyper::service::Service;
+    use hyper_util::service::TowerToHyperService;
+
     use super::*;
+
+    #[tokio::test]
+    async fn failure_is_json_and_has_the_challenge_of_rfc_6750() {
+        let node = AdminNode::new().await;
+        let create = CreateToken {
+            name: "tracer".to_owned(),
+            permissions: vec![Permission::Trace],
+            ..CreateToken::default()
+        };
+        let token = node.call(create).await.token.0;
+        let service = TowerToHyperService::new(routes(node.dispatcher.clone(), Networks::default()));
+        for (path, token, status, parameters) in [
+            ("policy", None, 401, Some("")),
+            ("policy", Some("hfapi_a"), 401, Some(r#", error="invalid_token""#)),
+            (
+                "policy",
+                Some(token.as_str()),
+                403,
+                Some(r#", error="insufficient_scope""#),
+            ),
+            ("nothing", Some(token.as_str()), 404, None),
+            ("openapi.json", None, 405, None),
+        ] {
+            let client = ClientAddress([192, 0, 2, 1].into());
+            let mut request = axum::http::Request::post(format!("/api/v1/{path}")).extension(client);
+            if let Some(token) = token {
+                request = request.header(header::AUTHORIZATION, format!("Bearer {token}"));
+            }
+            let response = service.call(request.body(Body::from("{}")).unwrap()).await.unwrap();
+            assert_eq!(response.status().as_u16(), status, "{path}");
+            assert_eq!(response.headers()[header::CONTENT_TYPE], JSON, "{path}");
+            let found = response.headers().get(header::WWW_AUTHENTICATE);
+            let expected = parameters.map(|more| format!("Bearer realm=\"holdfast\"{more}"));
+            assert_eq!(found.map(|value| value.to_str().unwrap()), expected.as_deref());
+        }
+    }
 
     #[test]
     fn token_comes_only_from_the_bearer_scheme() {
