@@ -290,6 +290,12 @@ impl Global {
     /// mistakes in that file are only warnings, so that they do not lock the administrator out.
     fn client(&self) -> anyhow::Result<AdminClient> {
         if self.token_options.is_wanted() {
+            // The token may come from the environment, and belong to another cluster than the one that the command line names.
+            if self.config.is_some() || self.dir.is_some() {
+                bail!(
+                    "--config and --dir do not work with a token, whose URL names the cluster: omit them, or else --token and HOLDFAST_TOKEN"
+                );
+            }
             return self.block_on(AdminClient::with_token(self.token_options.endpoint()?))?;
         }
         let (config, problems) = ClusterConfig::load_leniently(&self.cluster_file()?, SYNTAX)?;
@@ -486,6 +492,15 @@ mod tests {
             assert!(old.0.join(" ").starts_with(name), "{old:?}");
             let command = name.split(' ').try_fold(&tool, clap::Command::find_subcommand);
             assert_eq!(command.unwrap().get_visible_aliases().count(), 0, "{name}");
+        }
+    }
+
+    #[test]
+    fn token_does_not_override_the_cluster_that_the_command_line_names() {
+        for option in ["--dir", "--config"] {
+            let cli = Cli::parse_from(["holdfast", option, "test", "--token", "", "status"]);
+            let error = cli.global.client().err().unwrap().to_string();
+            assert!(error.contains("do not work with a token"), "{error}");
         }
     }
 
