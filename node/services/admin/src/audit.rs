@@ -11,8 +11,8 @@ mod tests;
 
 use admin_api::mailing_lists::{ListMembers, MarkImported};
 use admin_api::{
-    Call, CallInfo, CallKind, ChangeCards, FailureCode, FailureKind, ReadCards, ReadDeletedCards, ReadDeletedEntries,
-    ReadDeletedMail, SUPERSEDED_TRANSFER_PATH, without_secrets,
+    Call, CallInfo, CallKind, ChangeCards, FailureCode, FailureKind, Place, ReadCards, ReadDeletedCards,
+    ReadDeletedEntries, ReadDeletedMail, SUPERSEDED_TRANSFER_PATH, without_secrets,
 };
 use cluster_directory::{AuditArguments, AuditBody, AuditId, AuditItem, AuditKind, AuditOutcome, AuditRecord, Read};
 use mail_model::AccountId;
@@ -22,6 +22,7 @@ use tokio::time::timeout;
 
 use crate::CallContext;
 use crate::caller::Identity;
+use crate::dispatch::Nodes;
 use crate::failure::ApiError;
 use crate::limits::{
     AUDIT_ACCOUNTS_MAX, AUDIT_CHANGE_BYTES_MAX, AUDIT_COMMIT_TIMEOUT, AUDIT_DOMAINS_MAX, AUDIT_REPEAT_PERIOD,
@@ -59,8 +60,13 @@ pub(super) struct Audit {
 
 impl Audit {
     /// Records the call that `node` is authorized for. If this fails, the call must not run.
-    pub(super) async fn begin(node: &CallContext, info: &CallInfo, request: Value) -> Result<Self, ApiError> {
-        let request = without_secrets(info, request);
+    pub(super) async fn begin(
+        node: &CallContext,
+        info: &CallInfo,
+        nodes: Nodes<'_>,
+        request: Value,
+    ) -> Result<Self, ApiError> {
+        let request = recorded_request(node, info, nodes, request);
         let access = repeatable_access(node, info, &request);
         let request = arguments::detailed(request);
         let summary = arguments::summary(&request);
@@ -123,9 +129,9 @@ pub(super) fn record_change(journal: &Journal, administrator: &str, line: String
 }
 
 /// Records a call that has not passed its check, within a rate limit.
-pub(super) fn refused(node: &CallContext, info: &CallInfo, request: Value, error: &ApiError) {
+pub(super) fn refused(node: &CallContext, info: &CallInfo, nodes: Nodes<'_>, request: Value, error: &ApiError) {
     if matches!(error.code(), FailureCode::Forbidden | FailureCode::NotFound) {
-        let request = arguments::summary(&arguments::detailed(without_secrets(info, request)));
+        let request = arguments::summary(&arguments::detailed(recorded_request(node, info, nodes, request)));
         record_refusal(node, info.path, &request, error.code());
     }
 }
@@ -148,6 +154,20 @@ pub(super) fn record_sign_in(node: &CallContext, session: &str) {
         record.outcome = Some(DONE.to_owned());
         node.audit.enqueue(record_item(record, Value::Null.to_string()));
     }
+}
+
+/// The request without its secrets. A record names the node that took the call, so this adds the nodes to which it was passed on.
+fn recorded_request(node: &CallContext, info: &CallInfo, nodes: Nodes<'_>, request: Value) -> Value {
+    let mut request = without_secrets(info, request);
+    let (key, value) = match nodes {
+        Nodes::Named(name) if info.place != Place::AnyNode && name != node.local.name => ("on_node", Value::from(name)),
+        Nodes::Each => ("on_each_node", Value::Bool(true)),
+        Nodes::This | Nodes::Named(_) => return request,
+    };
+    if let Some(fields) = request.as_object_mut() {
+        fields.insert(key.to_owned(), value);
+    }
+    request
 }
 
 /// A change is recorded with all its rows, so that none can hide among many. Only a certificate may make one that is too large.

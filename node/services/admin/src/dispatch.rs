@@ -148,13 +148,13 @@ impl Dispatcher {
         let body = (info.place != Place::AnyNode).then_some(body);
         let mut node = self.node.for_caller(caller.clone());
         if let Err(error) = authorize(&mut node, &info, &subjects).await {
-            audit::refused(&node, &info, request, &error);
+            audit::refused(&node, &info, nodes, request, &error);
             return Err(error);
         }
         if !info.kind.is_audited() {
             return execute_on(node, nodes, &info, body, execution).await;
         }
-        let audit = Audit::begin(&node, &info, request).await?;
+        let audit = Audit::begin(&node, &info, nodes, request).await?;
         let outcome = execute_on(node, nodes, &info, body, execution).await;
         audit.end(outcome.as_ref().err()).await;
         outcome

@@ -1,6 +1,8 @@
 //! Calls that a node passes on.
 
-use admin_api::{Call, FailureCode, FailureKind, GetNode, GetShelf, ListAccounts, RestartNode, Role, Scope};
+use admin_api::{
+    Call, FailureCode, FailureKind, GetNode, GetShelf, ListAccounts, ListAudit, RestartNode, Role, Scope, ScrubShelf,
+};
 use serde_json::json;
 
 use super::log_delivery;
@@ -26,6 +28,28 @@ async fn call_to_each_node_names_the_node_that_does_not_answer() {
     assert_eq!(failure.kind, FailureKind::Unavailable, "{}", failure.error);
     let failure = admin.dispatcher.call_on(&operator, "n4", &shelf).await.unwrap_err();
     assert_eq!(failure.code, FailureCode::NotFound);
+}
+
+#[tokio::test]
+async fn record_names_the_node_to_which_the_call_was_passed_on() {
+    let admin = AdminNode::with_other_nodes().await;
+    let operator = admin.person("op@demo.test", &[(Role::Operator, Scope::Cluster)]).await;
+    let scrub = ScrubShelf { shelf: "x".to_owned() };
+    for node in ["n1", "n2"] {
+        admin.dispatcher.call_on(&operator, node, &scrub).await.unwrap_err();
+    }
+    let search = ListAudit {
+        call: Some("shelf/scrub".to_owned()),
+        ..ListAudit::default()
+    };
+    let mut arguments = Vec::<serde_json::Value>::new();
+    for row in admin.call(search).await.rows {
+        arguments.push(serde_json::from_str(&row.arguments.unwrap()).unwrap());
+    }
+    assert_eq!(
+        arguments,
+        [json!({"on_node": "n2", "shelf": "x"}), json!({"shelf": "x"})]
+    );
 }
 
 #[tokio::test]
