@@ -86,6 +86,21 @@ const _: () = assert!(NAMED_NODE_TIMEOUT.as_secs() < net::limits::ADMIN_REQUEST_
 /// Number of rows after which a listing for some domains stops reading further pages of the directory.
 pub const FILTERED_PAGE_ROWS_MIN: usize = 100;
 
+/// How long a call that needs one of a domain's last accounts waits for later calls at other nodes to finish.
+pub const DOMAIN_LIMIT_FIRST_WAIT: Duration = Duration::from_secs(5);
+/// How long it waits if one of those calls is earlier.
+pub const DOMAIN_LIMIT_LATER_WAIT: Duration = Duration::from_secs(1);
+/// How often it looks meanwhile.
+pub const DOMAIN_LIMIT_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// Milliseconds after which a call without an outcome in the audit log counts as finished.
+pub const UNFINISHED_CALL_AGE_MS_MAX: u64 = 150_000;
+
+const _: () = assert!(DOMAIN_LIMIT_LATER_WAIT.as_secs() < DOMAIN_LIMIT_FIRST_WAIT.as_secs());
+const _: () = assert!(
+    net::limits::ADMIN_REQUEST_TIMEOUT.as_secs() + cluster_directory::limits::CHANGE_TIMEOUT.as_secs()
+        < UNFINISHED_CALL_AGE_MS_MAX / 1_000
+);
+
 /// Groups of four letters in a password that the help desk hands out.
 pub const TEMPORARY_PASSWORD_GROUPS: usize = 4;
 
@@ -234,6 +249,7 @@ mail_model::limits_table!("node":
     TRANSFER_AUDIT_INTERVAL, APPLICATION_PASSWORD_GROUPS, LIST_MEMBER_ROWS_MAX, CARD_CALL_BYTES_MAX,
     EACH_NODE_READ_TIMEOUT, EACH_NODE_TIMEOUT, NAMED_NODE_TIMEOUT, NODE_LIVENESS_POLL_INTERVAL,
     FILTERED_PAGE_ROWS_MIN, TEMPORARY_PASSWORD_GROUPS,
+    DOMAIN_LIMIT_FIRST_WAIT, DOMAIN_LIMIT_LATER_WAIT, DOMAIN_LIMIT_POLL_INTERVAL, UNFINISHED_CALL_AGE_MS_MAX,
     NODE_SESSIONS_TIMEOUT, SCRIPT_ACTIONS_SHOWN_MAX, SCRIPT_READ_CONCURRENCY, DELETED_MAIL_PAGE_BYTES,
     DELETED_MAIL_PAGE_MESSAGES,
     DELETED_CARDS_PER_CALL, ACCOUNT_MOVE_CONCURRENCY, MOVE_PROGRESS_TIMEOUT, MOVE_AUDIT_ATTEMPTS_MAX,

@@ -1,6 +1,8 @@
 //! Tests of the dispatcher, on the node in memory.
 
+mod domain_limits;
 mod every_call;
+mod other_features;
 mod other_nodes;
 mod requests;
 mod roles;
