@@ -213,6 +213,17 @@ pub(super) async fn find_person(node: &CallContext, text: &str) -> Result<(Accou
     }
 }
 
+/// Like [`find_person`], for a call that makes no sense for a shared account either.
+pub(super) async fn find_with_login(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
+    let (id, account) = find_person(node, text).await?;
+    if account.kind.is_shared() {
+        return Err(ApiError::refused(format_args!(
+            "{text} is a shared account without a login: holdfast shared show {text} lists the people who use it"
+        )));
+    }
+    Ok((id, account))
+}
+
 pub(super) fn not_a_person(address: &str) -> ApiError {
     ApiError::refused(format_args!(
         "{address} is a mailing list, not the account of a person: see holdfast mailing-list --help"

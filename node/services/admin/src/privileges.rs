@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use admin_api::{Permission, Privileges, Role, Scope};
-use cluster_directory::{Directory, Read, Role as StoredRole, RoleAssignment, RoleHolder};
+use cluster_directory::{Account, Directory, Read, Role as StoredRole, RoleAssignment, RoleHolder};
 use mail_model::{AccountId, Domain};
 use node_base::clock::now_ms;
 
@@ -42,13 +42,21 @@ pub(crate) async fn roles_of_caller(node: &CallContext, caller: &Caller) -> Resu
         } => AccountId(*account),
     };
     let record = node.directory.account(account, Read::Fresh).await?;
-    // Whoever has set a password that must be changed knows it.
-    if !record.is_some_and(|record| record.allows_sessions(now_ms()) && !record.login_rules.must_change_password) {
+    if !record.is_some_and(|record| may_use_roles(&record, &caller.identity)) {
         return Ok(Vec::new());
     }
     // The read above was fresh, so the local one is too.
     let assignments = node.directory.roles_of(account, Read::Local).await?;
     Ok(assignments.iter().map(role_and_scope).collect())
+}
+
+fn may_use_roles(account: &Account, identity: &Identity) -> bool {
+    // A person whom the LDAP source no longer lists can still prove a password, but a token proves none.
+    let is_missing = account.source.as_ref().is_some_and(|link| link.missing_ms.is_some());
+    let is_suspended = is_missing && matches!(identity, Identity::Token { .. });
+    // Whoever has set a password that must be changed knows it.
+    let can_log_in = account.allows_sessions(now_ms()) && !account.login_rules.must_change_password;
+    account.kind.is_person() && can_log_in && !is_suspended
 }
 
 /// What an account or a team's members may do, whether or not they can log in now.

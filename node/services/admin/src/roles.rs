@@ -6,7 +6,7 @@ use admin_api::{AssignRole, ListRoles, RevokeRole, Role, RoleChanged, RoleHolder
 use cluster_directory::{ChangeRoles, Directory, Read, RoleAssignment, RoleHolder as StoredHolder, Target};
 use mail_model::Domain;
 
-use crate::accounts::find_person;
+use crate::accounts::{find_person, find_with_login};
 use crate::aliases::format_target;
 use crate::failure::{ApiError, domain};
 use crate::privileges::{role_and_scope, stored_role};
@@ -96,7 +96,7 @@ pub(super) async fn list(node: CallContext, call: ListRoles) -> Result<Vec<RoleR
 
 async fn find_holder(node: &CallContext, holder: &RoleHolder) -> Result<StoredHolder, ApiError> {
     Ok(match holder {
-        RoleHolder::Account(address) => StoredHolder::Account(find_person(node, address).await?.0),
+        RoleHolder::Account(address) => StoredHolder::Account(find_with_login(node, address).await?.0),
         RoleHolder::Team(name) => StoredHolder::Team(teams::find(&node.directory, name).await?.team.name),
     })
 }

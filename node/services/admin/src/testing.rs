@@ -49,19 +49,21 @@ pub struct AdminNode {
 impl AdminNode {
     /// A cluster of one node.
     pub async fn new() -> Self {
-        Box::pin(Self::start(1)).await
+        Box::pin(Self::start(1, Level::MAX_SUPPORTED)).await
+    }
+
+    /// A cluster of one node that has not been raised above this level.
+    pub async fn at_level(level: Level) -> Self {
+        Box::pin(Self::start(1, level)).await
     }
 
     /// A cluster of three nodes: `n2` serves its admin port, and `n3` is not running.
     pub async fn with_other_nodes() -> Self {
-        Box::pin(Self::start(3)).await
+        Box::pin(Self::start(3, Level::MAX_SUPPORTED)).await
     }
 
-    async fn start(nodes: u16) -> Self {
-        let (node, dir) = (
-            node_testing::node_at_latest_level(0).await,
-            tempfile::tempdir().unwrap(),
-        );
+    async fn start(nodes: u16, level: Level) -> Self {
+        let (node, dir) = (node_testing::node_at(level, 0).await, tempfile::tempdir().unwrap());
         let mut ports = Vec::from_iter((0..nodes).map(|_| TcpSocket::new_v4().unwrap()));
         let config = cluster_file(&dir, &ports);
         issue_certificates(&config);

@@ -16,7 +16,7 @@ use cluster_directory::{ApiToken, ApiTokenHash, ChangeApiToken, Read, RoleHolder
 use mail_model::AccountId;
 use node_base::clock::now_ms;
 
-use crate::accounts::find;
+use crate::accounts::find_with_login;
 use crate::caller::Identity;
 use crate::failure::{ApiError, domain};
 use crate::limits::{API_TOKEN_DAYS_DEFAULT, API_TOKEN_NAME_BYTES_MAX};
@@ -127,7 +127,7 @@ fn expiry_ms(node: &CallContext, end_date: Option<String>) -> Result<u64, ApiErr
 
 /// Refuses an owner for whom the token could do nothing.
 async fn checked_owner(node: &CallContext, address: &str, wanted: &Privileges) -> Result<AccountId, ApiError> {
-    let (id, _) = find(node, address).await?;
+    let (id, _) = find_with_login(node, address).await?;
     let theirs = privileges::of_holder(&node.directory, RoleHolder::Account(id)).await?;
     if theirs.intersection(wanted).is_empty() {
         return Err(ApiError::refused(format_args!(
@@ -175,4 +175,14 @@ pub(super) async fn owner_name(node: &CallContext, owner: Option<AccountId>) -> 
 pub(super) async fn revoke(node: CallContext, call: RevokeToken) -> Result<Done, ApiError> {
     node.directory.change(ChangeApiToken::Revoke(call.name)).await?;
     Ok(Done {})
+}
+
+/// Revokes the tokens that act for an account.
+pub(super) async fn revoke_owned(node: &CallContext, owner: AccountId) -> Result<(), ApiError> {
+    for token in node.directory.api_tokens(Read::Fresh).await? {
+        if token.owner == Some(owner) {
+            node.directory.change(ChangeApiToken::Revoke(token.name)).await?;
+        }
+    }
+    Ok(())
 }

@@ -14,7 +14,7 @@ use tokio::time::timeout;
 use super::kind::{Event, ItemKind, Person, Successor};
 use super::plan::{Plan, missing_kind};
 use super::{ACCESS_KINDS, ADDRESS_KIND, kinds_of};
-use crate::accounts::{find, find_person};
+use crate::accounts::{find, find_person, find_with_login};
 use crate::audit::record_change;
 use crate::failure::{ApiError, address, new_address};
 use crate::limits::ITEMS_READ_TIMEOUT;
@@ -81,7 +81,7 @@ pub(crate) async fn preview_leave(node: CallContext, call: PreviewLeave) -> Resu
 }
 
 async fn leave_event(node: &CallContext, call: LeaveAccount) -> Result<(Person, Event), ApiError> {
-    let person = find_with_login(node, &call.address).await?;
+    let person = Person::from(find_with_login(node, &call.address).await?);
     let colleague = match &call.colleague {
         Some(address) => Some(Box::new(Person::from(find_person(node, address).await?))),
         None => None,
@@ -108,19 +108,8 @@ async fn leave_event(node: &CallContext, call: LeaveAccount) -> Result<(Person, 
     ))
 }
 
-/// Refuses a shared account, which can neither leave nor be stolen.
-async fn find_with_login(node: &CallContext, address: &str) -> Result<Person, ApiError> {
-    let person = Person::from(find_person(node, address).await?);
-    if person.account.kind.is_shared() {
-        return Err(ApiError::refused(format_args!(
-            "{address} is a shared account without a login: holdfast shared show {address} lists the people who use it"
-        )));
-    }
-    Ok(person)
-}
-
 pub(crate) async fn secure(node: CallContext, call: SecureAccount) -> Result<EventReport, ApiError> {
-    let person = find_with_login(&node, &call.address).await?;
+    let person = Person::from(find_with_login(&node, &call.address).await?);
     if let Some(password) = &call.password {
         weak_passwords::check(&node.local.config, password, &call.address).await?;
     }
@@ -132,7 +121,7 @@ pub(crate) async fn secure(node: CallContext, call: SecureAccount) -> Result<Eve
 }
 
 pub(crate) async fn preview_secure(node: CallContext, call: PreviewSecure) -> Result<EventReport, ApiError> {
-    let person = find_with_login(&node, &call.0.address).await?;
+    let person = Person::from(find_with_login(&node, &call.0.address).await?);
     let event = Event::Secure {
         password: None,
         must_change: call.0.must_change,

@@ -2,7 +2,7 @@
 
 use accounts::shares::{ShareError, give, revoke as revoke_share};
 use admin_api::{AccessChanged, CollectionName, GrantAccess, GranteeName, Permission, RevokeAccess, Scope};
-use cluster_directory::{Account, Read, SetShare, Share};
+use cluster_directory::{Account, Read, SetShare, Share, Stage};
 use delivery::security_notice::{ChangedBy, SecurityChange, report_change};
 use mail_model::{AccountId, Grantee, MailboxName, Rights, SendRight};
 use mailbox::{Access, GrantError};
@@ -106,6 +106,9 @@ pub(crate) async fn grant(node: CallContext, call: GrantAccess) -> Result<Access
             "the end date applies to all access of {} to this account",
             call.grantee
         ));
+    }
+    if current.account.stage.is_some_and(|stage| stage != Stage::Switched) {
+        warnings.push("the access begins when the account's import has ended or its migration is switched".to_owned());
     }
     if call.send > Some(SendRight::None) && !current.account.allows_sessions(now_ms()) {
         warnings.push("nobody can send for the account while it is locked or disabled".to_owned());

@@ -18,7 +18,7 @@ use node_base::clock::now_ms;
 use crate::accounts::{find_person, set_store_quota};
 use crate::failure::{ApiError, new_address};
 use crate::persons::Difference;
-use crate::{CallContext, domain_limits};
+use crate::{CallContext, domain_limits, tokens};
 
 /// The account becomes active last, so a repeated call finds it unfinished and does the rest.
 pub(super) async fn add(node: CallContext, call: AddSharedAccount) -> Result<AccountCreated, ApiError> {
@@ -126,6 +126,10 @@ pub(super) async fn convert(node: CallContext, call: ConvertAccount) -> Result<A
     let (address, is_shared) = (&call.address, call.is_shared);
     let command = cluster_directory::ConvertAccount { account, is_shared };
     node.directory.change(command).await?;
+    // The directory ends all other credentials. A token would work again for the next person who gets the account.
+    if is_shared || record.kind.is_shared() {
+        tokens::revoke_owned(&node, account).await?;
+    }
     tracing::info!(%account, is_shared, "account converted");
     let members = Vec::from_iter(members(&node, account).await?.iter().map(ToString::to_string));
     let mut warnings = Vec::new();
