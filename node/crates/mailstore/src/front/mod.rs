@@ -52,6 +52,7 @@ mod scripts;
 mod sending;
 mod share_notifications;
 mod shared_list;
+mod special_names;
 mod submissions;
 mod sweeper;
 mod transfer;

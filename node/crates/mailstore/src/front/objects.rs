@@ -13,6 +13,7 @@ use crate::id::IdSeed;
 use crate::limits::{APPEND_BYTES_MAX, COMMAND_TIMEOUT, OPERATIONS_PER_COMMAND};
 use crate::query::{GetBlob, ListIdentities};
 use crate::record::{BlobRow, DataKind, LogState, ObjectValue};
+use crate::rejection::Rejection;
 
 /// The state that a kind of data has to be in for a change to take effect.
 pub type Condition = Option<(DataKind, LogState)>;
@@ -57,9 +58,14 @@ impl Account {
     pub async fn change_objects(
         &self,
         condition: Condition,
-        operations: Vec<Operation>,
+        mut operations: Vec<Operation>,
     ) -> Result<ObjectsChanged, StoreError> {
-        self.run_operations(condition, operations, None, &[]).await
+        let refused = self.remove_special_names(&mut operations).await?;
+        let mut changed = self.run_operations(condition, operations, None, &[]).await?;
+        for index in refused {
+            changed.outcomes.insert(index, Outcome::Rejected(Rejection::Forbidden));
+        }
+        Ok(changed)
     }
 
     /// Returns a writer for a new email or an uploaded file.

@@ -13,6 +13,7 @@ impl Account {
     /// # Errors
     /// See [`StoreError`]. `Uncertain` if a large INBOX was only partly moved; each message is then in one of the two mailboxes.
     pub async fn rename(&self, from: MailboxName, to: MailboxName) -> Result<(), StoreError> {
+        self.check_new_name(&to).await?;
         let (account, name) = (self.id(), to.clone());
         match self.run(RenameMailbox { account, from, to }, None).await {
             Err(StoreError::Rejected(Rejection::Limit(LimitKind::Messages))) => {

@@ -87,3 +87,29 @@ async fn sharing_is_offered_from_its_level_on() {
         S: d NO [NONEXISTENT] …"#;
     client.run(script).await;
 }
+
+#[tokio::test]
+async fn reader_of_single_folders_gives_no_name_that_brings_a_special_use() {
+    let mut fixture = Fixture::new().await;
+    fixture
+        .prepare(&[
+            "DELETE Archive",
+            "CREATE Sent/Team",
+            "SETACL INBOX user2 lrkx",
+            "SETACL Sent/Team user2 lrk",
+        ])
+        .await;
+    let script = r#"C: a CREATE ~/INBOX/Archive
+        S: a NO [NOPERM] …
+        C: b CREATE ~/INBOX/Archive/2026
+        S: b NO [NOPERM] …
+        C: c CREATE ~/INBOX/Orders
+        S: c OK …
+        C: d RENAME ~/INBOX/Orders ~/INBOX/archives
+        S: d NO [NOPERM] …
+        C: e CREATE ~/Sent/Team/Archive
+        S: e OK …"#;
+    fixture.run(script).await;
+    fixture.share(Rights::PRESET_WRITE).await;
+    fixture.read("CREATE ~/INBOX/Archive").await;
+}

@@ -171,3 +171,28 @@ async fn s3_grantee_is_notified_of_each_change_and_can_destroy_the_notifications
         assert_eq!(json!([changes["created"], changes["destroyed"]]), expected);
     }
 }
+
+#[tokio::test]
+async fn reader_cannot_make_a_shared_folder_the_owners_sent_by_renaming_it() {
+    let (_node, office) = start().await;
+    let (owner, reader) = (&office.owner, &office.reader);
+    let (folder, other) = (new_folder(owner, "Orders").await, new_folder(owner, "Offers").await);
+    let rights = json!({"mayReadItems": true, "mayCreateChild": true, "mayRename": true, "mayDelete": true});
+    for id in [&folder, &other] {
+        grant(owner, "Mailbox", id, &office.person, rights.clone()).await;
+    }
+    let update = json!({&folder: {"name": "Sent Items"}, &other: {"name": "Quotes"}});
+    let response = reader.call("Mailbox/set", json!({"update": update})).await;
+    assert_eq!(response["notUpdated"][&folder]["type"], "forbidden");
+    assert_eq!(owner.get("Mailbox", &folder).await["name"], "Orders");
+    assert_eq!(owner.get("Mailbox", &other).await["name"], "Quotes");
+
+    reader.update("Mailbox", &folder, json!({"parentId": other})).await;
+    reader.update("Mailbox", &folder, json!({"name": "Sent"})).await;
+    let inbox = owner.mailbox("inbox").await;
+    let rights = json!({"mayReadItems": true, "mayCreateChild": true});
+    grant(owner, "Mailbox", &inbox, &office.person, rights).await;
+    let update = json!({&folder: {"parentId": inbox}});
+    let response = reader.call("Mailbox/set", json!({"update": update})).await;
+    assert_eq!(response["notUpdated"][&folder]["type"], "forbidden");
+}
