@@ -420,6 +420,12 @@ pub(super) fn share(owner: AccountId, grantee: Grantee) -> Vec<u8> {
     [shares_of(owner), grantee_bytes(grantee)].concat()
 }
 
+/// Decodes the owner from a key of [`SHARES`].
+pub(super) fn share_owner_of(key: &[u8]) -> Option<AccountId> {
+    let owner = key.strip_prefix(SHARES)?.first_chunk::<8>()?;
+    Some(AccountId(u64::from_be_bytes(*owner)))
+}
+
 /// Decodes the grantee from a key of [`SHARES`].
 pub(super) fn grantee_of(key: &[u8]) -> Option<Grantee> {
     let (_, grantee) = key.strip_prefix(SHARES)?.split_first_chunk::<8>()?;

@@ -114,6 +114,21 @@ impl Directory {
         self.query_shares(&Request::ReceivedShares(grantee), read).await
     }
 
+    /// The shares that `person` has made in other accounts, and that have not expired. It scans all shares, so it is only for
+    /// administration.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn shares_given_elsewhere(
+        &self,
+        person: AccountId,
+        now_ms: u64,
+        read: Read,
+    ) -> Result<Vec<ShareSummary>, Unavailable> {
+        self.query_shares(&Request::SharesGivenElsewhere { person, now_ms }, read)
+            .await
+    }
+
     async fn query_standings(
         &self,
         person: AccountId,

@@ -163,7 +163,7 @@ pub(super) enum Request {
     /// Lists the outbound settings of the accounts after this account id. From level 7 on.
     #[n(45)]
     OutboundSettingsPage(#[n(0)] Option<AccountId>),
-    /// What a person may do in one other account, or in all. This and the next three queries exist from level 25 on.
+    /// What a person may do in one other account, or in all. This and the next four queries exist from level 25 on.
     #[n(520)]
     Standings {
         #[n(0)]
@@ -179,6 +179,13 @@ pub(super) enum Request {
     GivenShares(#[n(0)] AccountId),
     #[n(523)]
     ReceivedShares(#[n(0)] Grantee),
+    #[n(524)]
+    SharesGivenElsewhere {
+        #[n(0)]
+        person: AccountId,
+        #[n(1)]
+        now_ms: u64,
+    },
     /// This and the next query exist from level 23 on.
     #[n(350)]
     Suspicion(#[n(0)] AccountId),
@@ -494,6 +501,9 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Share(owner, grantee) => Reply::Share(crate::shares::get(view, *owner, *grantee)?),
         Request::GivenShares(owner) => Reply::Shares(shares::given(view, *owner)?),
         Request::ReceivedShares(grantee) => Reply::Shares(shares::received(view, *grantee)?),
+        Request::SharesGivenElsewhere { person, now_ms } => {
+            Reply::Shares(shares::given_elsewhere(view, *person, *now_ms)?)
+        }
         Request::Suspicion(id) => Reply::Suspicion(rows::read(view, &key::suspicion(*id))?.unwrap_or_default()),
         Request::Suspicions(after) => Reply::Suspicions(listing::suspicions(view, *after)?),
         Request::SearchAccounts(search) => Reply::FoundAccounts(search::accounts(view, search)?),

@@ -3,15 +3,16 @@
 //! Invariant: [`standings`] is the only rule for what a share is worth. Rights are not transitive.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow::{Break, Continue};
 
 use mail_model::{AccountId, Address, Grantee, GroupId, Rights, SendRight};
 use minicbor::{Decode, Encode};
-use replication::ShelfError;
+use replication::{KeyRange, ShelfError};
 
 use crate::limits::VISIBLE_OWNERS_MAX;
 use crate::record::{Account, AccountKind, AccountState, Share, Stage};
 use crate::rows::{self, Rows};
-use crate::shares;
+use crate::{key, shares};
 
 /// What one person may do in another account at one time: the union of the shares that include the person and have not expired.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -140,6 +141,35 @@ pub(super) fn given(rows: &dyn Rows, owner: AccountId) -> Result<Vec<ShareSummar
         found.extend(summarize(rows, owner, grantee, share)?);
     }
     Ok(found)
+}
+
+/// No index leads from a person to these shares, and the person may have lost their own access since. So this reads all shares.
+pub(super) fn given_elsewhere(
+    rows: &dyn Rows,
+    person: AccountId,
+    now_ms: u64,
+) -> Result<Vec<ShareSummary>, ShelfError> {
+    let (mut made, mut failure) = (Vec::new(), None);
+    rows.scan_rows(&KeyRange::prefix(key::SHARES), &mut |row, value| {
+        match rows::decode::<Share>(row, value) {
+            Ok(share) if share.set_by != Some(person) || share.is_expired(now_ms) => {}
+            Ok(share) => {
+                let owner = key::share_owner_of(row).filter(|owner| *owner != person);
+                made.extend(owner.zip(key::grantee_of(row)).map(|sides| (sides, share)));
+            }
+            Err(error) => failure = Some(error),
+        }
+        if made.len() < VISIBLE_OWNERS_MAX {
+            Continue(())
+        } else {
+            Break(())
+        }
+    })?;
+    let mut found = Vec::new();
+    for ((owner, grantee), share) in made {
+        found.extend(summarize(rows, owner, grantee, share)?);
+    }
+    failure.map_or(Ok(found), Err)
 }
 
 /// For a person, also the shares of the person's teams and those for everyone.

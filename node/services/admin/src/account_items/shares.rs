@@ -1,6 +1,4 @@
-//! Who has access to an account, and the accounts that a person has access to.
-
-use std::collections::BTreeSet;
+//! The access that a person has given, to the own account and as a manager of others, and the access that they have.
 
 use accounts::shares::{ListedShare, give, revoke, unavailable_owners};
 use admin_api::{AccessRow, GranteeName};
@@ -21,9 +19,12 @@ pub(super) struct GivenShares;
 impl ItemKind for GivenShares {
     async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
         let rows = complete_rows(node, &rows::given(node, person.id).await?)?;
-        Ok(Vec::from_iter(
-            rows.iter().map(|row| Item::new(&row.grantee, row.describe())),
-        ))
+        let mut items = Vec::from_iter(rows.iter().map(|row| Item::new(&row.grantee, row.describe())));
+        let elsewhere = rows::with_visible_grants(node, given_elsewhere(node, person).await?).await?;
+        for row in complete_rows(node, &elsewhere)? {
+            items.push(Item::new(&row.grantee, format!("in {}: {}", row.owner, row.describe())));
+        }
+        Ok(items)
     }
 
     async fn plan<'a>(
@@ -56,7 +57,14 @@ impl ItemKind for GivenShares {
                 };
                 steps.extend(shares().await?.iter().map(text).map(Step::implied));
             }
-            Event::Rename { .. } | Event::Erase => {}
+            Event::Rename { .. } | Event::Erase => return Ok(steps),
+        }
+        // Others may have added grants to such a share, so it is not deleted.
+        for summary in given_elsewhere(node, person).await? {
+            // `ReceivedShares` ends the access of somebody who leaves.
+            if matches!(event, Event::Secure { .. }) || summary.grantee != Grantee::Account(person.id) {
+                steps.push(suspend(node, &summary));
+            }
         }
         Ok(steps)
     }
@@ -113,7 +121,7 @@ fn hand_over<'a>(
     })
 }
 
-/// Lets a share expire that a thief may have made. An administrator can extend it again.
+/// Suspends a share that a thief may have made.
 fn secure<'a>(node: &'a CallContext, summary: &ShareSummary) -> Option<Step<'a>> {
     let (name, address) = (grantee_name(summary), shell_word(&summary.owner_address));
     if summary.share.is_expired(now_ms()) {
@@ -125,6 +133,12 @@ fn secure<'a>(node: &'a CallContext, summary: &ShareSummary) -> Option<Step<'a>>
             "{name} has access from an administrator; holdfast shared show {address} lists any folders that were added"
         )));
     }
+    Some(suspend(node, summary))
+}
+
+/// Lets a share expire. An administrator can extend it again.
+fn suspend<'a>(node: &'a CallContext, summary: &ShareSummary) -> Step<'a> {
+    let (name, address) = (grantee_name(summary), shell_word(&summary.owner_address));
     let argument = match &name {
         GranteeName::Account(address) => shell_word(address),
         GranteeName::Team(team) => format!("--team {}", shell_word(team)),
@@ -143,7 +157,7 @@ fn secure<'a>(node: &'a CallContext, summary: &ShareSummary) -> Option<Step<'a>>
     let text = format!(
         "suspend the access of {name} to {address}; holdfast shared grant {address} {argument} --until none resumes it"
     );
-    Some(Step::command(text, node, command))
+    Step::command(text, node, command)
 }
 
 pub(super) struct ReceivedShares;
@@ -191,49 +205,39 @@ impl ItemKind for ReceivedShares {
                 }
             }
             Event::Secure { .. } => {
-                let shares = shares().await?;
-                let given = given_elsewhere(node, person, &shares).await?;
-                steps.extend(given.iter().filter_map(|summary| secure(node, summary)));
-                steps.extend(shares.iter().filter_map(exposure));
+                let listed = rows::with_visible_grants(node, shares().await?).await?;
+                steps.extend(listed.iter().filter_map(exposure));
             }
             Event::Rename { .. } | Event::Erase => {}
-        }
-        if matches!(event, Event::Leave { .. }) {
-            for summary in given_elsewhere(node, person, &shares().await?).await? {
-                let (name, owner) = (grantee_name(&summary), &summary.owner_address);
-                steps.push(Step::review(format!(
-                    "{name} keeps the access to {owner} that this person has given"
-                )));
-            }
         }
         Ok(steps)
     }
 }
 
-/// The shares that a person has made in the accounts of `received`, and that have not expired.
-async fn given_elsewhere(
-    node: &CallContext,
-    person: &Person,
-    received: &[ShareSummary],
-) -> Result<Vec<ShareSummary>, ApiError> {
-    let mut found = Vec::new();
-    for owner in BTreeSet::from_iter(received.iter().map(|summary| summary.owner)) {
-        found.extend(node.directory.given_shares(owner, Read::Local).await?);
-    }
-    found.retain(|summary| summary.share.set_by == Some(person.id) && !summary.share.is_expired(now_ms()));
-    Ok(found)
+async fn given_elsewhere(node: &CallContext, person: &Person) -> Result<Vec<ShareSummary>, ApiError> {
+    let shares = node.directory.shares_given_elsewhere(person.id, now_ms(), Read::Fresh);
+    Ok(shares.await?)
 }
 
 /// What the thief could do in another account. What everyone may read is left out.
-fn exposure<'a>(summary: &ShareSummary) -> Option<Step<'a>> {
-    let (share, owner) = (summary.share, shell_word(&summary.owner_address));
-    if share.rights.contains(Rights::ADMINISTER) && !share.is_expired(now_ms()) {
-        return Some(Step::review(format!(
+fn exposure<'a>(listed: &ListedShare) -> Option<Step<'a>> {
+    let (share, owner) = (listed.summary.share, shell_word(&listed.summary.owner_address));
+    let mut grants = listed.grants.iter().flatten();
+    let text = if share.is_expired(now_ms()) {
+        return None;
+    } else if share.rights.contains(Rights::ADMINISTER) {
+        format!(
             "the thief could change the filters of {owner} and who has access to it: see holdfast account show {owner}"
-        )));
-    }
-    let is_exposed = summary.grantee != Grantee::Everyone && !share.is_expired(now_ms());
-    is_exposed.then(|| Step::review(format!("the thief had access to {owner}, too")))
+        )
+    } else if grants.any(|grant| grant.rights.contains(Rights::ADMINISTER)) {
+        // A grant does not record who has made it, and one to somebody who had a share already is not suspended.
+        format!("the thief could share folders or address books of {owner}: see holdfast shared show {owner}")
+    } else if listed.summary.grantee == Grantee::Everyone {
+        return None;
+    } else {
+        format!("the thief had access to {owner}, too")
+    };
+    Some(Step::review(text))
 }
 
 /// Fails if the folders of some account are missing.

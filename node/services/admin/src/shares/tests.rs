@@ -1,9 +1,13 @@
 //! The calls for shared accounts and access, and what the events of a person's life do to shares.
 
 use admin_api::{
-    AddTeam, AddTeamMembers, Call, CollectionName, GetShares, GrantAccess, LeaveAccount, ListAccounts, NamedMembers,
-    Password, RemoveSharedAccount, RestoreAccount, RevokeAccess, Role, SecureAccount, SetPassword,
+    AddTeam, AddTeamMembers, Call, CollectionName, GetAccountItems, GetShares, GrantAccess, LeaveAccount, ListAccounts,
+    NamedMembers, Password, RemoveAccount, RemoveSharedAccount, RestoreAccount, RevokeAccess, Role, SecureAccount,
+    SetPassword,
 };
+use mailbox::Access;
+use mailstore::command::{GrantChange, GrantUpdate};
+use mailstore::front::Freshness;
 
 use super::*;
 use crate::testing::{AdminNode, certificate, in_domain};
@@ -294,4 +298,76 @@ async fn secure_suspends_delegations_until_an_administrator_resumes_them() {
     }
     assert_eq!(before.len(), 2);
     assert_eq!(given(&node, ANN).await, before);
+}
+
+/// Ann may manage the folder Sent of the office, and shares it with Bob as a mail client does.
+async fn office_where_ann_shares_sent() -> AdminNode {
+    let (node, [ann, bob, _]) = node().await;
+    let office = AccountId(node.call(add_call(vec![person(CY)])).await.account);
+    node.call(GrantAccess {
+        collection: folder("Sent"),
+        rights: Some(Rights::PRESET_MANAGE),
+        ..grant(OFFICE, ANN)
+    })
+    .await;
+    let (store, directory) = (&node.node.services.store, &node.node.services.directory);
+    let access = Access::new(store.clone(), directory.clone());
+    let own = access.own(ann, directory.account(ann, Read::Fresh).await.unwrap().unwrap().group);
+    let handle = access.open(&own, office).await.unwrap().unwrap().account;
+    let list = handle.list(Freshness::Latest).await.unwrap();
+    let sent = list.by_name("Sent").unwrap().id;
+    let update = GrantUpdate::of(Grantee::Account(bob), GrantChange::Replace(Rights::PRESET_READ));
+    access.change_grants(&handle, sent.into(), update).await.unwrap();
+    node
+}
+
+fn secure_ann() -> SecureAccount {
+    SecureAccount {
+        address: ANN.to_owned(),
+        password: Some(Password("lantern gravel mitten orbit".to_owned())),
+        must_change: false,
+    }
+}
+
+#[tokio::test]
+async fn what_a_manager_has_shared_in_another_account_is_listed_and_suspended() {
+    let of_bob = format!("{BOB}: folder Sent: read");
+    for event in ["secure", "secure after a revocation", "leave", "remove"] {
+        let node = Box::pin(office_where_ann_shares_sent()).await;
+        let address = ANN.to_owned();
+        let mut items = node.call(GetAccountItems { address }).await.items;
+        items.retain(|item| item.kind == "given_share");
+        let listed = Vec::from_iter(items.iter().map(|item| format!("{} {}", item.name, item.detail)));
+        assert_eq!(listed, [format!("{BOB} in {OFFICE}: folder Sent: read")]);
+
+        if event == "secure after a revocation" {
+            node.call(revoke(OFFICE, ANN, None)).await;
+        }
+        assert!(given(&node, OFFICE).await.contains(&of_bob));
+        let address = ANN.to_owned();
+        let report = match event {
+            "leave" => node.call(leave_for(CY)).await,
+            "remove" => node.call(RemoveAccount { address }).await,
+            _ => node.call(secure_ann()).await,
+        };
+        assert!(report.is_complete(), "{event}: {report:?}");
+        let left = given(&node, OFFICE).await;
+        assert!(!left.contains(&of_bob), "{event}");
+        assert!(left.contains(&format!("{CY}: write, send as")), "{event}");
+
+        node.call(GrantAccess {
+            end_date: Some(String::new()),
+            ..grant(OFFICE, BOB)
+        })
+        .await;
+        assert!(given(&node, OFFICE).await.contains(&of_bob), "{event}");
+    }
+}
+
+#[tokio::test]
+async fn secure_names_an_account_in_which_the_person_manages_only_a_folder() {
+    let node = Box::pin(office_where_ann_shares_sent()).await;
+    let steps = node.call(secure_ann()).await.steps;
+    let advice = format!("could share folders or address books of {OFFICE}");
+    assert!(steps.iter().any(|step| step.text.contains(&advice)), "{steps:?}");
 }
