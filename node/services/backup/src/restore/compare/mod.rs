@@ -3,6 +3,7 @@
 //! Invariant: it shares no decision with the copy. It reads both accounts again, identifies things by their content, and takes
 //! from the copy only what the report claims: the folder into which each folder went, and the messages that lack a body.
 
+mod grants;
 mod mail;
 mod members;
 mod objects;
@@ -116,6 +117,7 @@ impl Comparison<'_> {
         let (mut findings, before) = (Findings::default(), self.live.account.list(Freshness::Latest).await?);
         self.compare_mail(&before, &row.folders, &mut findings).await?;
         self.compare_metadata(&before, &row.folders, &mut findings).await?;
+        self.compare_grants(&before, &row.folders, &mut findings).await?;
         row.inactive_script = self.compare_scripts(&mut findings).await?;
         self.compare_cards(&mut findings).await?;
         self.compare_jmap_objects(&mut findings).await?;

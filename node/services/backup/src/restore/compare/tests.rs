@@ -1,8 +1,10 @@
 //! The comparison accepts what a restore has done, and finds what it has not.
 
 use cluster_config::admin::RestoredFolder;
-use mail_model::{GroupId, ScriptName};
-use mailstore::command::{CardCondition, ContactOperation, ContactOutcome, PutCard, ScriptChange};
+use mail_model::{Grantee, GroupId, Rights, ScriptName};
+use mailstore::command::{
+    CardCondition, ContactOperation, ContactOutcome, GrantChange, GrantUpdate, PutCard, ScriptChange,
+};
 use mailstore::front::{RestoreMode, RestoreSpace};
 use mailstore::record::{BookSettings, CardPlace, ObjectValue};
 use mailstore::testing::{ANN, Cluster, ONE, name, uid};
@@ -165,6 +167,23 @@ async fn mail_that_was_only_in_a_restored_folder_is_named() {
         summary(&scene.compare(&all, Place::AnyFolder, &folders).await),
         "2 message!"
     );
+}
+
+#[tokio::test]
+async fn a_restored_folder_has_no_grant_and_is_named_for_that() {
+    let (mut scene, all) = (Fixture::new().await, RestoreFilter::default());
+    let update = GrantUpdate::of(Grantee::Everyone, GrantChange::Replace(Rights::PRESET_READ));
+    scene.ann.store_grants(scene.work.into(), update).await.unwrap();
+    scene.backup = scene.cluster.fork(ONE);
+    let folders = scene.restore(&all, Place::AnyFolder).await;
+    assert_eq!(summary(&scene.compare(&all, Place::AnyFolder, &folders).await), "");
+
+    scene.ann.delete(name("Work")).await.unwrap();
+    let folders = scene.restore(&all, Place::AnyFolder).await;
+    assert!(scene.ann.all_stored_grants(Freshness::Latest).await.unwrap().is_empty());
+    let row = scene.compare(&all, Place::AnyFolder, &folders).await;
+    assert_eq!(summary(&row), "1 grant");
+    assert_eq!(row.left_out[0].names, ["Work"]);
 }
 
 #[tokio::test]
