@@ -223,6 +223,7 @@ def export_and_report(demo: Demo, work: Path) -> None:
     out = work / "report"
     counts = {part["path"]: part["count"] for part in demo.tool_json("account", "report", ANN, "--out", out)["parts"]}
     assert counts["mail"] and counts["events.json"] and counts["delivery-log.json"] > 200, counts
+    assert counts["audit.json"], counts
     assert [subject_of(file.read_bytes()) for file in out.glob("deleted-mail/*.eml")] == ["deleted"]
     assert "Lab 1" in (out / "identities-and-submissions.json").read_text()
 

@@ -1,4 +1,4 @@
-//! The rows of the delivery logs and the events of the journal that concern a person.
+//! The rows of the delivery logs, the events of the journal and the audit records that concern a person.
 //!
 //! Invariants
 //! - A row about somebody else is left out, even if that address contains the person's, as `joann@` contains `ann@`.
@@ -6,14 +6,16 @@
 
 use std::collections::BTreeMap;
 
-use admin_api::{AccountRow, EventRow, ListEvents, ListPendingEvents, Trace, TraceFilter, TraceRow};
+use admin_api::{
+    AccountRow, AuditRow, EventRow, FailureCode, ListAudit, ListEvents, ListPendingEvents, Trace, TraceFilter, TraceRow,
+};
 use anyhow::ensure;
 use cluster_config::NodeConfig;
 use futures::future::join_all;
 use mail_model::Address;
 
 use super::files::{ReportDir, Written};
-use crate::admin_client::AdminClient;
+use crate::admin_client::{AdminClient, CallError};
 use crate::limits::{EVENTS_PER_CALL, REPLY_TIMEOUT, REPORT_EVENTS_LEAD_MS, TRACE_RECORDS_MAX};
 use crate::output;
 
@@ -154,6 +156,34 @@ pub(super) async fn write_events(
         missing,
         ..dir.write_list(path, &Vec::from_iter(events.into_values()))?
     })
+}
+
+/// Oldest first. A cluster that is not upgraded yet has none.
+pub(super) async fn fetch_audit_records(client: &AdminClient, account: &AccountRow) -> anyhow::Result<Vec<AuditRow>> {
+    let mut call = ListAudit {
+        account_id: Some(account.account),
+        ..ListAudit::default()
+    };
+    let mut rows = Vec::new();
+    loop {
+        let page = match client.call_any(&call).await {
+            Err(CallError::Failed { failure }) if failure.code == FailureCode::NeedsUpgrade => break,
+            Err(error) if error.is_unknown_call() && call.cursor.is_none() => break,
+            page => page?,
+        };
+        rows.extend(page.rows);
+        call.cursor = page.next;
+        if call.cursor.is_none() {
+            break;
+        }
+    }
+    // The record of a bulk change has the data of other people.
+    for row in rows.iter_mut().filter(|row| row.account_count > 1) {
+        row.accounts.retain(|address| account.addresses.contains(address));
+        row.arguments = None;
+    }
+    rows.reverse();
+    Ok(rows)
 }
 
 /// Whether `text` has an address or the id of the account as a whole word.

@@ -28,12 +28,14 @@ use crate::output::{self, Cell, Rows, Tone};
 const INDEX_FILE: &str = "index.txt";
 
 /// The data about a person that no report has.
-const NOT_INCLUDED: [&str; 9] = [
+const NOT_INCLUDED: [&str; 11] = [
     "backups, which keep earlier states of the account until they are pruned",
     "passwords, the key of a second factor, and the secrets of sessions",
     "the content of mail that waits in a queue; items.json names such mail",
     "messages in other people's mailboxes, and the text of posts in the archives of mailing lists",
     "hidden folders that a restore or a merge has left, IMAP metadata, and files that were uploaded within the last day",
+    "subscriptions to other people's folders and address books, and the notifications that those were shared",
+    "what the person has done as an administrator, which holdfast audit --actor lists",
     "derived data: the search index, hashes of earlier recipients, and what a spam filter has learned",
     "log rows and events from before the account was created, when its addresses may have had another owner",
     "the system logs of the machines, and the networks from which each node has seen logins",
@@ -43,8 +45,8 @@ const NOT_INCLUDED: [&str; 9] = [
 /// Write all that is stored about a person into a directory, for a data-protection request
 ///
 /// It has the account's data and settings, its mail, scripts and cards, deleted mail and cards that are still retained, its rows of
-/// the delivery logs, the events that name it, and where its posts to mailing lists are. index.txt says what each file is, and what
-/// is not included. The journal records the access.
+/// the delivery logs, the events and audit records that name it, and where its posts to mailing lists are. index.txt says what each
+/// file is, and what is not included. The journal records the access.
 #[derive(clap::Args)]
 #[command(
     after_help = "Example:\n  holdfast account report ann@example.org --out ann-report\n\n\

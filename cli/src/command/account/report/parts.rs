@@ -28,10 +28,11 @@ pub(super) enum Part {
     ListPosts,
     DeliveryLog,
     Events,
+    Audit,
 }
 
 /// Each part with its path and its description. The call for the first one records the report in the journal.
-pub(super) const PARTS: [(Part, &str, &str); 11] = [
+pub(super) const PARTS: [(Part, &str, &str); 12] = [
     (
         Part::ClientData,
         "identities-and-submissions.json",
@@ -45,7 +46,7 @@ pub(super) const PARTS: [(Part, &str, &str); 11] = [
     (
         Part::Items,
         "items.json",
-        "all that belongs to the account: credentials, sessions, forwarding, aliases, teams, roles in lists, waiting mail",
+        "all that belongs to the account: credentials, sessions, forwarding, aliases, teams, shares, roles, waiting mail",
     ),
     (
         Part::Settings,
@@ -86,6 +87,11 @@ pub(super) const PARTS: [(Part, &str, &str); 11] = [
         Part::Events,
         "events.json",
         "the events of the cluster's journal that name the account",
+    ),
+    (
+        Part::Audit,
+        "audit.json",
+        "the records of the audit log about the account: who has changed it, or read its data",
     ),
 ];
 
@@ -138,6 +144,7 @@ impl Part {
             }
             Self::DeliveryLog => logs::write_deliveries(client, account, dir, path).await,
             Self::Events => logs::write_events(client, account, dir, path).await,
+            Self::Audit => dir.write_list(path, &logs::fetch_audit_records(client, account).await?),
         }
     }
 }
