@@ -12,8 +12,8 @@ use cluster_directory::Read;
 use delivery::{Answer, DeliveryContext, Origin, Refusal, Relayer, Transaction, check_sender};
 use mail_message::{FieldReader, Notice, return_path_field};
 use mail_model::{
-    AccountId, Address, ForwardPath, GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath, SendRight, SubmissionId,
-    TypedAddress,
+    AccountId, Address, ForwardPath, GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath, Rights, SendRight,
+    SubmissionId, TypedAddress,
 };
 use mailstore::command::SubmissionStep;
 use mailstore::front::{Freshness, GeneratedMessage, GeneratedRecipient};
@@ -52,6 +52,14 @@ impl Sender {
         request.delegate.map_or(self.account.id(), |delegate| delegate.account)
     }
 
+    /// A client files its own copy in this account's Sent folder, unless its user is a delegate who may not add mail.
+    async fn client_files_copy(&self, request: &SubmissionRequest) -> bool {
+        let Some(delegate) = request.delegate else { return true };
+        let directory = &self.context.directory;
+        let standing = directory.standing(delegate.account, self.account.id(), now_ms(), Read::Local);
+        matches!(standing.await, Ok(Some(standing)) if standing.rights.contains(Rights::INSERT))
+    }
+
     /// Opens a transaction, and returns it with the recipients that it refuses. `group` is that of the submitter.
     pub(super) async fn begin(
         &self,
@@ -80,7 +88,9 @@ impl Sender {
         let mut transaction =
             Transaction::new(self.context.clone(), origin, sender, MessageDsn::default(), Some(bytes));
         transaction.forbid_failover();
-        transaction.skip_shared_sent_copy(self.account.id());
+        if Box::pin(self.client_files_copy(request)).await {
+            transaction.skip_shared_sent_copy(self.account.id());
+        }
         let mut refusals = Vec::new();
         for address in &request.recipients {
             let added = match TypedAddress::parse_bare(address).map(|typed| ForwardPath::Mailbox(typed.mailbox)) {

@@ -57,6 +57,17 @@ async fn reply_is_in_the_common_sent_once_from_whichever_account_it_is_submitted
 }
 
 #[tokio::test]
+async fn server_files_what_a_delegate_sends_who_may_not_add_mail() {
+    let (_node, office) = start().await;
+    office.share(Rights::PRESET_READ, SendRight::As).await;
+    let email = post_to(&office.owner, &office.owner.mailbox("drafts").await, "Answer").await;
+    let identity = shared_identity(&office.reader).await.unwrap();
+    let submission = json!({"identityId": identity["id"], "emailId": email});
+    Box::pin(office.reader.create("EmailSubmission", submission)).await;
+    assert_eq!(sent_count(&office.owner).await, 1);
+}
+
+#[tokio::test]
 async fn identities_of_a_shared_address_name_its_account_and_end_with_the_right() {
     let (_node, office) = start().await;
     let (person, state) = (&office.person, office.person.state("Identity").await);
