@@ -410,6 +410,10 @@ calls! {
         needs Content, on [account(restore.order.accounts), account(restore.order.to), everybody],
         at named, level CONTACTS;
     read GetRestore, "backup/restore/progress" -> RestoreReport, needs Content, on [everybody], at named;
+    read ListRestores, "backup/restore/list" -> Vec<RestoreRow>,
+        needs Content, on [everybody], at each, level ADMIN_ROLES;
+    change StopRestore, "backup/restore/stop" -> Done,
+        needs Content, on [everybody], at named, level ADMIN_ROLES, retry safe;
 
     change AssignRole, "role/assign" -> RoleChanged,
         needs Roles, on [role_holder(holder), everybody], level ADMIN_ROLES, retry safe;

@@ -164,7 +164,7 @@ pub use queue::{
 };
 pub use removed::{EraseAccount, FindRemoved, ListRemoved, PreviewRemove, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};
-pub use restore::{LabelRow, StartContactsRestore, StartRestore};
+pub use restore::{LabelRow, ListRestores, RestoreRow, StartContactsRestore, StartRestore, StopRestore};
 pub use roles::{
     AssignRole, DomainLimitsRow, ListDomainLimits, ListRoles, RevokeRole, RoleChanged, RoleHolder, RoleRow,
     SetDomainLimits,

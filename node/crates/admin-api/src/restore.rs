@@ -18,7 +18,7 @@ pub struct LabelRow {
     pub sealed_authority_key: String,
 }
 
-/// Starts a restore and returns its job number. The node cancels a job that nobody polls.
+/// Starts a restore and returns its job number. The node cancels a job that nobody polls, unless it comes from the console.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StartRestore {
     /// The archive.
@@ -39,4 +39,30 @@ pub struct StartContactsRestore {
     pub restore: StartRestore,
     /// The titles or names that the books had at that time; empty for all.
     pub books: Vec<String>,
+}
+
+/// Lists the restores that were started in the console: those that run, and the latest that have ended since the node started.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ListRestores {}
+
+/// One restore that was started in the console.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RestoreRow {
+    /// The job's number.
+    pub job: u64,
+    /// The account that it restores.
+    pub address: String,
+    /// Who has started it.
+    pub started_by: String,
+    /// When, in milliseconds since 1970.
+    pub started_ms: u64,
+    /// Whether it has ended, in whatever way.
+    pub is_over: bool,
+}
+
+/// Stops a restore. What it has restored so far stays.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct StopRestore {
+    /// The job's number.
+    pub job: u64,
 }

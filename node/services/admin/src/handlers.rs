@@ -210,6 +210,8 @@ pub(super) fn all() -> Handlers {
         .call(restore::start)
         .call(restore::start_contacts)
         .call(restore::report)
+        .call(restore::list)
+        .call(restore::stop)
         .call(dkim::get)
         .call(dkim::rotate)
         .call(backup::get)

@@ -2,16 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use admin_api::{GetLabel, GetRestore, LabelRow, RestoreReport, StartContactsRestore, StartRestore};
-use backup::{Job, LiveArchive};
+use admin_api::{
+    Done, GetLabel, GetRestore, LabelRow, ListRestores, RestoreReport, RestoreRow, StartContactsRestore, StartRestore,
+    StopRestore,
+};
+use backup::{Job, LiveArchive, Unattended};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
 use cluster_config::limits::RESTORED_DAYS_MAX;
 use mail_model::MailboxName;
 use mailstore::front::RestoreFilter;
+use node_base::clock::now_ms;
 
 use super::failure::{ApiError, address};
-use super::{CallContext, accounts};
+use super::{CallContext, Identity, accounts};
 
 pub(super) async fn label(node: CallContext, call: GetLabel) -> Result<LabelRow, ApiError> {
     let label = open(&node, &call).await?.label().clone();
@@ -65,6 +69,15 @@ async fn start_job(node: CallContext, call: StartRestore, only_books: Option<Vec
         .as_ref()
         .map(|configured| &configured.address)
         == destination;
+    // A browser may be closed at any time. The results of one account are small enough to keep.
+    let unattended = match (&node.caller.identity, order.accounts.as_deref()) {
+        (Identity::Person { .. }, Some([address])) => Some(Unattended {
+            address: address.clone(),
+            started_by: node.caller.name.clone(),
+            started_ms: now_ms(),
+        }),
+        _ => None,
+    };
     let job = Job {
         stalled: if is_own_archive {
             snapshot.stalled_groups()
@@ -89,13 +102,32 @@ async fn start_job(node: CallContext, call: StartRestore, only_books: Option<Vec
         store: node.store.clone(),
         spec: order,
     };
-    let started = node.restores.start(job);
+    let started = node.restores.start(job, unattended);
     started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
 }
 
 pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<RestoreReport, ApiError> {
     let report = node.restores.report(call);
-    report.ok_or_else(|| ApiError::refused("the node has ended the restore, or was restarted"))
+    report.ok_or_else(no_such_job)
+}
+
+pub(super) async fn list(node: CallContext, _: ListRestores) -> Result<Vec<RestoreRow>, ApiError> {
+    let row = |(job, origin, is_over): (u64, Unattended, bool)| RestoreRow {
+        job,
+        address: origin.address,
+        started_by: origin.started_by,
+        started_ms: origin.started_ms,
+        is_over,
+    };
+    Ok(node.restores.unattended().into_iter().map(row).collect())
+}
+
+pub(super) async fn stop(node: CallContext, call: StopRestore) -> Result<Done, ApiError> {
+    node.restores.stop(call.job).then_some(Done {}).ok_or_else(no_such_job)
+}
+
+fn no_such_job() -> ApiError {
+    ApiError::refused("the node has ended the restore, or was restarted")
 }
 
 /// Opens the archive. Another node may be able to reach a backup destination that this node cannot.

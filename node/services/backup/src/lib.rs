@@ -31,7 +31,7 @@ pub use self::copy::{CopyError, archive_base, archive_entries};
 pub use self::past::{Past, PastError, PastGroup};
 pub use self::replay::check_by_replay;
 pub use self::report::{BackupSnapshot, without_absent_nodes};
-pub use self::restore::{Job, LiveArchive, Restores};
+pub use self::restore::{Job, LiveArchive, Restores, Unattended};
 pub use self::schedule::{BackupScheduler, next_run_ms};
 pub use self::seed::Seeder;
 pub use self::survey::survey;

@@ -80,6 +80,8 @@ const _: () = assert!(RESTORE_SPACE_DELAY.as_millis() > membership::limits::SPAC
 pub const RESTORE_JOBS_MAX: usize = 16;
 /// A restore is cancelled when the tool has not polled it for this long.
 pub const RESTORE_POLL_TIMEOUT: Duration = Duration::from_secs(30);
+/// Results of earlier restores from the console that a node keeps.
+pub const UNATTENDED_RESULTS_MAX: usize = 20;
 /// A restore report includes no further account once it has this many folders.
 pub const RESTORED_FOLDERS_PER_REPLY: usize = 1_000;
 /// Members of a mailing list that a restore reads in one step, and sends in one report.
@@ -98,7 +100,7 @@ pub const MISSING_BODIES_LISTED_MAX: usize = 100;
 pub const REPLAY_CACHE_BYTES: usize = 64 << 20;
 
 mail_model::limits_table!("node: backup":
-    SCRATCH_SPACE_CHECK_INTERVAL as "SCRATCH_LOOKED_AT_EVERY", RESTORE_JOBS_MAX,
+    SCRATCH_SPACE_CHECK_INTERVAL as "SCRATCH_LOOKED_AT_EVERY", RESTORE_JOBS_MAX, UNATTENDED_RESULTS_MAX,
     RESTORE_POLL_TIMEOUT as "RESTORE_UNASKED_FOR", RESTORED_FOLDERS_PER_REPLY, RESTORED_MEMBERS_PER_REPLY,
     LEFT_OUT_NAMES_MAX, RESTORE_COMPARISONS_MAX, FORMER_OWNER_BASES_MAX, MOVE_SEARCH_PRECISION_MS,
     MISSING_BODIES_LISTED_MAX as "LACKING_NAMED_MAX", RESTORE_SPACE_INTERVAL, RESTORE_SPACE_TIMEOUT,

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A node runs one job at a time. The others wait.
-//! - A job ends when nobody polls it, or when the node stops. Only its scratch shelves need cleanup.
+//! - A job ends when the node stops, or when nobody polls it and it is not [`Unattended`]. Only its scratch shelves need cleanup.
 //! - The backup key exists only in the memory of its job.
 
 mod account_page;
@@ -24,13 +24,17 @@ use cluster_config::admin::{FormerMember, GetRestore, RestoreReport, RestoredAcc
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
 use tokio::sync::Semaphore;
+use tokio::task::{AbortHandle, JoinHandle};
 use tokio::time::{Instant, sleep_until};
 
 pub use self::archive_end::LiveArchive;
 use self::gauge::ClusterGauge;
 pub use self::job::Job;
 use self::space::SpaceGuard;
-use super::limits::{RESTORE_JOBS_MAX, RESTORE_POLL_TIMEOUT, RESTORED_FOLDERS_PER_REPLY, RESTORED_MEMBERS_PER_REPLY};
+use super::limits::{
+    RESTORE_JOBS_MAX, RESTORE_POLL_TIMEOUT, RESTORED_FOLDERS_PER_REPLY, RESTORED_MEMBERS_PER_REPLY,
+    UNATTENDED_RESULTS_MAX,
+};
 use super::scratch::ScratchDisks;
 
 /// The jobs of this node.
@@ -38,7 +42,30 @@ pub struct Restores {
     disks: ScratchDisks,
     gauge: ClusterGauge,
     run_permit: Semaphore,
-    jobs: Mutex<BTreeMap<u64, Arc<JobProgress>>>,
+    jobs: Mutex<BTreeMap<u64, JobHandle>>,
+}
+
+/// Describes a job that runs to its end without being polled. The node keeps its result in memory.
+#[derive(Clone, Debug)]
+pub struct Unattended {
+    /// The account that it restores.
+    pub address: String,
+    /// Who has started it.
+    pub started_by: String,
+    /// When, in milliseconds since 1970.
+    pub started_ms: u64,
+}
+
+struct JobHandle {
+    progress: Arc<JobProgress>,
+    abort: AbortHandle,
+    unattended: Option<Unattended>,
+}
+
+impl JobHandle {
+    fn is_over(&self) -> bool {
+        self.progress.lock().outcome.is_some()
+    }
 }
 
 /// The progress that a job shares with the polling tool.
@@ -66,44 +93,68 @@ impl Restores {
         }
     }
 
-    fn jobs(&self) -> MutexGuard<'_, BTreeMap<u64, Arc<JobProgress>>> {
+    fn jobs(&self) -> MutexGuard<'_, BTreeMap<u64, JobHandle>> {
         self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Starts a job and returns its number, or `None` if too many jobs are unfinished.
-    pub fn start(self: &Arc<Self>, job: Job) -> Option<u64> {
-        let (number, progress) = (rand::random(), Arc::new(JobProgress::new()));
+    pub fn start(self: &Arc<Self>, job: Job, unattended: Option<Unattended>) -> Option<u64> {
+        let (number, progress) = (rand::random::<u64>(), Arc::new(JobProgress::new()));
         let mut jobs = self.jobs();
-        if jobs.values().filter(|other| other.lock().outcome.is_none()).count() >= RESTORE_JOBS_MAX {
+        if jobs.values().filter(|other| !other.is_over()).count() >= RESTORE_JOBS_MAX {
             return None;
         }
-        jobs.insert(number, progress.clone());
+        forget_oldest_results(&mut jobs);
         let (restores, job_progress) = (self.clone(), progress.clone());
         let task = tokio::spawn(async move {
             let _permit = restores.run_permit.acquire().await;
             let space = SpaceGuard::new(restores.gauge.clone());
-            Box::pin(job.run(&restores.disks, space, &job_progress)).await
+            let outcome = Box::pin(job.run(&restores.disks, space, &job_progress)).await;
+            outcome.map_err(|error| error.to_string())
         });
-        let (restores, abort) = (self.clone(), task.abort_handle());
+        let (restores, is_polled) = (self.clone(), unattended.is_none());
+        let handle = JobHandle {
+            progress: progress.clone(),
+            abort: task.abort_handle(),
+            unattended,
+        };
+        jobs.insert(number, handle);
         tokio::spawn(async move {
-            let record_outcome = async {
-                let outcome = task.await.unwrap_or_else(|error| Err(error.into()));
-                progress.lock().outcome = Some(outcome.map_err(|error| error.to_string()));
-            };
-            let abort_when_unpolled = async {
-                progress.wait_unpolled().await;
-                abort.abort();
-            };
-            tokio::join!(record_outcome, abort_when_unpolled);
-            restores.jobs().remove(&number);
+            progress.supervise(task, is_polled).await;
+            if is_polled {
+                restores.jobs().remove(&number);
+            }
         });
         Some(number)
     }
 
     /// Returns the progress of a job, or `None` if there is no such job.
     pub fn report(&self, call: GetRestore) -> Option<RestoreReport> {
-        let progress = self.jobs().get(&call.job)?.clone();
+        let progress = self.jobs().get(&call.job)?.progress.clone();
         Some(progress.report(call.known, call.known_members))
+    }
+
+    /// Stops a job. Returns false if there is no such job.
+    pub fn stop(&self, number: u64) -> bool {
+        self.jobs().get(&number).inspect(|job| job.abort.abort()).is_some()
+    }
+
+    /// The unattended jobs, each with its number and whether it is over.
+    pub fn unattended(&self) -> Vec<(u64, Unattended, bool)> {
+        let jobs = self.jobs();
+        jobs.iter()
+            .filter_map(|(number, job)| Some((*number, job.unattended.clone()?, job.is_over())))
+            .collect()
+    }
+}
+
+fn forget_oldest_results(jobs: &mut BTreeMap<u64, JobHandle>) {
+    let finished = jobs.iter().filter(|(_, job)| job.is_over());
+    let mut results =
+        Vec::from_iter(finished.filter_map(|(number, job)| Some((job.unattended.as_ref()?.started_ms, *number))));
+    results.sort_unstable();
+    for (_, number) in results.into_iter().rev().skip(UNATTENDED_RESULTS_MAX) {
+        jobs.remove(&number);
     }
 }
 
@@ -156,6 +207,26 @@ impl JobProgress {
         }
     }
 
+    /// Records the outcome of `task`. If `is_polled`, it also waits until nobody polls any more, and then aborts the task.
+    async fn supervise(&self, task: JoinHandle<Result<(), String>>, is_polled: bool) {
+        let abort = task.abort_handle();
+        let record_outcome = async {
+            let outcome = match task.await {
+                Ok(outcome) => outcome,
+                Err(error) if error.is_cancelled() => Err("the restore was stopped".to_owned()),
+                Err(error) => Err(error.to_string()),
+            };
+            self.lock().outcome = Some(outcome);
+        };
+        let abort_when_unpolled = async {
+            if is_polled {
+                self.wait_unpolled().await;
+                abort.abort();
+            }
+        };
+        tokio::join!(record_outcome, abort_when_unpolled);
+    }
+
     /// Completes when nobody has polled for a while.
     async fn wait_unpolled(&self) {
         loop {
@@ -180,6 +251,20 @@ mod tests {
         let pages = [0, RESTORED_MEMBERS_PER_REPLY].map(|known| progress.report(0, known));
         let pages = pages.map(|report| (report.members.len(), report.is_over));
         assert_eq!(pages, [(RESTORED_MEMBERS_PER_REPLY, false), (1, true)]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_an_unattended_job_goes_on_without_polls() {
+        for (is_polled, trouble) in [(true, Some("the restore was stopped")), (false, None)] {
+            let task = tokio::spawn(async {
+                tokio::time::sleep(RESTORE_POLL_TIMEOUT * 2).await;
+                Ok(())
+            });
+            let progress = JobProgress::new();
+            progress.supervise(task, is_polled).await;
+            let report = progress.report(0, 0);
+            assert_eq!((report.is_over, report.trouble.as_deref()), (true, trouble));
+        }
     }
 
     #[tokio::test(start_paused = true)]

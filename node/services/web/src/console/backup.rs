@@ -1,8 +1,8 @@
 //! The state of the backup, and restoring one account from it.
 
 use admin_api::{
-    BackupGroupRow, BackupReport, GetBackupStatus, GetLabel, GetNode, GetRestore, Password, RestoreSpec,
-    RestoredAccount, RunBackup, ScheduleBackup, StartRestore,
+    BackupGroupRow, BackupReport, Call, GetBackupStatus, GetLabel, GetNode, GetRestore, ListRestores, Password,
+    RestoreSpec, RestoredAccount, RunBackup, ScheduleBackup, StartRestore, StopRestore,
 };
 use cluster_config::limits::RESTORED_DAYS_DEFAULT;
 use inspect::amounts;
@@ -14,13 +14,14 @@ use super::view::{Button, Cell, Note, Page, Part, Section, Tone, abridged, count
 use super::visit::{Fault, Visit};
 use crate::limits::CONSOLE_ROWS_MAX;
 
-pub(super) static ACTIONS: &[&dyn AnyAction] = &[&RUN, &SCHEDULE, &RESTORE];
+pub(super) static ACTIONS: &[&dyn AnyAction] = &[&RUN, &SCHEDULE, &RESTORE, &STOP];
 
 const NO_BACKUP: &str =
     "The destination needs the administrator's certificate, so it is set with the tool: holdfast backup run --help";
 
 pub(super) async fn show(visit: Visit) -> Shown {
-    let status = visit.call(&GetBackupStatus {}).await?;
+    let (status, restores) = tokio::join!(visit.call(&GetBackupStatus {}), restores(&visit));
+    let status = status?;
     let (report, page) = (
         status.report,
         Page::new("Backup").with(Section::unanswered(&status.unanswered)),
@@ -63,12 +64,40 @@ pub(super) async fn show(visit: Visit) -> Shown {
             visit.button(&RUN, &[]).map(Button::primary),
         ])
         .with(Section::plain().with_all(troubles))
+        .with(restores)
         .with(
             Section::new("Schedule")
                 .buttons([visit.button(&SCHEDULE, &[])])
                 .with(facts),
         )
         .with(Section::new("Groups").with(Part::table(&["Group", "State", "Full copy", "Changes up to"], rows, ""))))
+}
+
+/// The restores of all nodes, newest first, if there are any.
+async fn restores(visit: &Visit) -> Option<Section> {
+    if !visit.allows(&ListRestores::INFO) {
+        return None;
+    }
+    let section = Section::new("Restores");
+    let nodes = match visit.call_each(&ListRestores {}).await {
+        Ok(nodes) => nodes.replies,
+        Err(fault) => return Some(section.with(fault.note())),
+    };
+    let mut all = Vec::new();
+    for node in &nodes {
+        all.extend(node.reply.iter().map(|restore| (node.node.as_str(), restore)));
+    }
+    all.sort_by_key(|(_, restore)| std::cmp::Reverse(restore.started_ms));
+    let rows = all.iter().take(CONSOLE_ROWS_MAX).map(|(node, restore)| {
+        let job = restore.job.to_string();
+        let state = if restore.is_over { "Show the result" } else { "Running" };
+        vec![
+            Cell::from(restore.address.as_str()),
+            visit.time_cell(restore.started_ms).detail(&restore.started_by),
+            Cell::link(state, "/backup/restore", &[("node", *node), ("job", job.as_str())]),
+        ]
+    });
+    (!all.is_empty()).then(|| section.with(Part::table(&["Account", "Started", "State"], rows, "")))
 }
 
 fn time_of_day(report: &BackupReport) -> String {
@@ -166,7 +195,7 @@ fn restore(input: &Input) -> Result<StartRestore, Fault> {
     })
 }
 
-/// The node cancels a restore that nobody asks about, so this page loads itself again until the end.
+/// Loads itself again until the restore has ended.
 pub(super) async fn progress(visit: Visit) -> Shown {
     let call = GetRestore {
         job: visit.input.id("job")?,
@@ -178,11 +207,13 @@ pub(super) async fn progress(visit: Visit) -> Shown {
     if !report.is_over {
         page.is_refreshing = true;
         let text = format!(
-            "{} Keep this page open: closing it stops the restore.",
+            "{} You can close this page. The page Backup leads back to it.",
             sentence(&report.doing)
         );
+        let of_job = ["node", "job"].map(|key| (key, visit.input.text(key)));
         return Ok(page
             .dialog()
+            .buttons([visit.button(&STOP, &of_job)])
             .with(Section::plain().with(Note::new(Tone::Plain, "The restore is running", &text))));
     }
     let nothing = report
@@ -292,6 +323,23 @@ static SCHEDULE: Action<ScheduleBackup> = Action {
     },
     extra: Extra::Load(|visit| Box::pin(load_schedule(visit))),
     call: schedule,
+    outcome: done,
+};
+
+static STOP: Action<StopRestore> = Action {
+    dialog: Dialog {
+        name: "stop-restore",
+        button: "Stop the restore",
+        title: "Stop the restore",
+        effect: "What restore {job} at node {node} has brought back so far stays in the account.",
+        keys: &["node", "job"],
+        fields: &[],
+        risk: Risk::Low,
+        done: "The restore is stopped.",
+        back: "/backup",
+    },
+    extra: Extra::None,
+    call: |input| Ok(StopRestore { job: input.id("job")? }),
     outcome: done,
 };
 

@@ -85,6 +85,7 @@ const FORMS: &[(&str, &str, u16, &str)] = &[
     ("rebalance", "pace=slow", 0, ""),
     ("run-backup", "", 0, ""),
     ("backup-schedule", "at=02:30&days=2", 0, ""),
+    ("stop-restore", "node=n1&job=1", 0, ""),
     ("restore", "node=n1&place=/nowhere&address=rob@demo.test&key=k", 0, ""),
 ];
 
