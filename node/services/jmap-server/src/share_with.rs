@@ -115,6 +115,10 @@ impl RightNames {
                 _ => {}
             }
         }
+        // `x` allows both renaming and deleting, so `mayRename` alone does not give it.
+        if new.get("mayDelete") != Some(&Value::Bool(true)) {
+            added = added - Rights::DELETE_MAILBOX;
+        }
         let ends_all = !removed.is_empty() && new.values().all(|value| *value == false);
         Ok(if ends_all {
             Rights::NONE

@@ -28,6 +28,10 @@ impl SharingChanges {
         {
             let old = id.map(|id| grants_of(grants, id)).unwrap_or_default();
             changes.grants = MAILBOX_RIGHTS.update(old, &new)?;
+            // A new mailbox inherits the grants of its parent. They stay for the default `null`, and for a creator who needs them.
+            if id.is_none() && new.is_object() && all.view.reads_all() {
+                changes.grants.get_or_insert_default().removes_others = true;
+            }
         }
         Ok(changes)
     }

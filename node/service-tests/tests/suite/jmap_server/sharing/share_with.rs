@@ -196,3 +196,29 @@ async fn reader_cannot_make_a_shared_folder_the_owners_sent_by_renaming_it() {
     let response = reader.call("Mailbox/set", json!({"update": update})).await;
     assert_eq!(response["notUpdated"][&folder]["type"], "forbidden");
 }
+
+#[tokio::test]
+async fn s4_share_with_of_a_new_mailbox_replaces_the_inherited_grants() {
+    let (_node, office) = start().await;
+    let (owner, parent) = (&office.owner, office.readable_folder("Orders").await);
+    let (person, third) = (office.person.account_id(), office.third.account_id());
+    for (name, share_with, expected) in [
+        ("default", Value::Null, vec![person.as_str()]),
+        ("nobody", json!({}), vec![]),
+        ("third", json!({&third: {"mayReadItems": true}}), vec![third.as_str()]),
+    ] {
+        let mailbox = json!({"name": name, "parentId": parent, "shareWith": share_with});
+        let id = owner.create("Mailbox", mailbox).await;
+        assert_eq!(keys(&owner.get("Mailbox", &id).await["shareWith"]), expected, "{name}");
+    }
+}
+
+#[tokio::test]
+async fn s4_may_rename_alone_does_not_allow_deleting() {
+    let (_node, office) = start().await;
+    let folder = new_folder(&office.owner, "Orders").await;
+    let rights = json!({"mayReadItems": true, "mayRename": true, "mayDelete": false});
+    grant(&office.owner, "Mailbox", &folder, &office.person, rights).await;
+    let mailbox = office.reader.get("Mailbox", &folder).await;
+    assert_eq!(granted(&mailbox["myRights"]), ["mayReadItems"]);
+}
