@@ -29,6 +29,8 @@ pub enum ListAttribute {
     Subscribed,
     /// No mailbox has this name (RFC 5258).
     NonExistent,
+    /// The client may list the mailbox, but gets no notifications of its messages (RFC 5465).
+    NoAccess,
 }
 
 impl ListAttribute {
@@ -42,6 +44,7 @@ impl ListAttribute {
             Self::HasNoChildren => "\\HasNoChildren",
             Self::Subscribed => "\\Subscribed",
             Self::NonExistent => "\\NonExistent",
+            Self::NoAccess => "\\NoAccess",
             Self::SpecialUse(special) => special.attribute(),
         }
     }

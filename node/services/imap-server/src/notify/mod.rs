@@ -48,8 +48,9 @@ impl Session {
             let started = self.start_watches(&request).await?;
             // The new watch starts before the old one ends, so no event is lost.
             self.report_watched(Freshness::Latest).await?;
-            if request.status {
-                for watched in &started.accounts {
+            for watched in &started.accounts {
+                self.report_unreadable(&request, watched).await?;
+                if request.status {
                     self.report_initial_status(&request, watched).await?;
                 }
             }

@@ -3,14 +3,14 @@
 //! A client's own changes to names, subscriptions and metadata in its personal namespace are suppressed, unless their origin is uncertain.
 
 use imap_wire::command::{Events, Notify, StatusItem};
-use imap_wire::response::write_changed_entries;
+use imap_wire::response::{ListAttribute, write_changed_entries, write_list};
 use imap_wire::{Command, MailboxPath};
 use mail_model::{MailboxId, MailboxName, ModSeq, Rights};
 use mailstore::front::{Change, Freshness};
 use mailstore::query::{MailboxInfo, MailboxList};
 
 use super::super::error::Failure;
-use super::super::list::write_listing;
+use super::super::list::{attributes, write_listing};
 use super::super::selected::ChangeTracking;
 use super::super::session::Session;
 use crate::subscription::{AccountWatchState, OwnChange};
@@ -82,6 +82,28 @@ impl Session {
         if let Some(watched) = self.personal_watch() {
             watched.own_change = Some(own_change);
         }
+    }
+
+    /// Lists the mailboxes whose messages the client has asked for, but may not read (section 3.1).
+    pub(super) async fn report_unreadable(
+        &mut self,
+        request: &Notify,
+        watched: &AccountWatchState,
+    ) -> Result<(), Failure> {
+        let (prefix, list) = (&watched.prefix, watched.watch.list());
+        for info in &list.mailboxes {
+            if !info.no_select
+                && !info.rights().contains(Rights::READ)
+                && let Some(path) = prefix.path(&info.name)
+                && request.events_of(prefix.facts(list, &path)).messages
+            {
+                let mut attributes = attributes(&prefix.listing(list, &info.name));
+                attributes.push(ListAttribute::NoAccess);
+                write_list(&mut self.channel.out, &attributes, &path, self.machine.encoding());
+                self.channel.flush_if_full().await?;
+            }
+        }
+        Ok(())
     }
 
     /// The answer to NOTIFY SET STATUS (section 3.1).

@@ -60,3 +60,17 @@ async fn personal_filter_leaves_out_other_accounts() {
         .await;
     fixture.run("S: * STATUS ~/Sent …\nC: a NOOP\nS: a OK …").await;
 }
+
+#[tokio::test]
+async fn rfc5465_3_1_folder_that_can_be_listed_but_not_read_has_no_access() {
+    let mut fixture = Fixture::new().await;
+    fixture
+        .prepare(&["SETACL Sent user2 l", "SETACL Drafts user2 lr"])
+        .await;
+    let script = r#"C: a NOTIFY SET (subtree ~ (MessageNew MessageExpunge))
+        S: * LIST (\HasNoChildren \NoAccess) "/" ~/Sent
+        S: a OK …
+        C: b NOTIFY SET (subtree ~ (MailboxName))
+        S: b OK …"#;
+    fixture.run(script).await;
+}
