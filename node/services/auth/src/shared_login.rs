@@ -106,7 +106,8 @@ mod tests {
     use cluster_directory::{
         ActivateAccount, AddSharedAccount, ChangeTeam, DirectoryCommand, DisableAccount, Members, RemoveAccount,
     };
-    use mail_model::{Grantee, Level, Rights, SendRight};
+    use mail_model::{Grantee, GroupId, Level, Rights, SendRight};
+    use replication::testing::Fault;
     use tokio::time::timeout;
 
     use super::*;
@@ -170,6 +171,24 @@ mod tests {
         assert_eq!(missing, Err(LoginError::Denied));
         assert_eq!(log_in_as(&cluster, "ann@a.org", None).await.unwrap().shared, None);
         assert_eq!(cluster.log_in("office", "").await, Err(LoginError::Denied));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn without_leader_a_shared_login_works_and_a_missing_right_fails_temporarily() {
+        let (cluster, office) = with_office().await;
+        let share = set_share(
+            office,
+            Grantee::Account(cluster.ann),
+            Rights::PRESET_READ,
+            SendRight::None,
+        );
+        cluster.change(share).await;
+        cluster.client.set(GroupId::SYSTEM, Fault::NoLeader);
+        let user = log_in_as(&cluster, "office@a.org", Some(SharedUse::Mail)).await;
+        let pass = Access::new(cluster.directory.clone()).admit(&user.unwrap(), "imap", HOME_IP);
+        assert!(!is_revoked_in_time(&pass).await);
+        let refused = log_in_as(&cluster, "office@a.org", Some(SharedUse::Filters)).await;
+        assert!(!refused.unwrap_err().is_permanent());
     }
 
     #[tokio::test(start_paused = true)]

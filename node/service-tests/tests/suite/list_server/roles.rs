@@ -6,11 +6,12 @@ use cluster_directory::{
     RemoveAddress, RemoveAlias, RenameAccount, SendAs, SetSendAs, Subject, Target,
 };
 use list_server::{AddOutcome, Principal, Role};
-use mail_model::NodeId;
+use mail_model::{NodeId, Rights, SendRight};
 use mailing_list::MemberState;
 use mailstore::front::{RestoreFilter, RestoreMode};
 use mailstore::record::RolesOrigin;
 use node_base::clock::now_ms;
+use node_testing::shares::{add_office, share_with};
 
 use super::*;
 
@@ -545,4 +546,27 @@ async fn the_account_that_has_logged_in_has_its_roles_under_each_address_that_it
         write(TWO, from, "news-leave@demo.test").await;
         assert_eq!(world.list().await.member_count, 1, "{from}");
     }
+}
+
+#[tokio::test]
+async fn post_from_a_shared_account_has_its_roles_and_those_of_the_person_who_may_send_it() {
+    let world = World::latest(&[], &[GUEST]).await;
+    let (services, list) = (&world.node.services, world.list().await);
+    let office = Box::pin(add_office(services)).await;
+    for user in [TWO, THREE] {
+        share_with(services, &office, user, Rights::PRESET_READ, SendRight::As).await;
+    }
+    let is_distributed = async |user: &str| {
+        let number = rand::random::<u64>();
+        let text = format!("From: office@demo.test\nTo: {LIST}\nSubject: Hello\n\nText {number}.\n");
+        Box::pin(world.offer(user, user, &[LIST], &text)).await;
+        recipients(&Box::pin(world.copies()).await).contains(&GUEST)
+    };
+    list.add_members(&[member(TWO)], false).await.unwrap();
+    assert!(is_distributed(TWO).await);
+    assert!(!is_distributed(THREE).await);
+    share_with(services, &office, TWO, Rights::PRESET_READ, SendRight::None).await;
+    assert!(!is_distributed(TWO).await);
+    list.add_members(&[member("office@demo.test")], false).await.unwrap();
+    assert!(is_distributed(THREE).await);
 }
