@@ -43,8 +43,8 @@ pub(super) enum Shared {
     Revoke(Target),
     /// Turn the account of a person into a shared account, or back
     ///
-    /// Mail, addresses, filters and who has access stay. The password, app passwords, second factor, SSH keys, roles and the link to
-    /// the LDAP source are deleted, and all sessions end.
+    /// Mail, addresses, filters and who has access stay. The password, app passwords, second factor, SSH keys, roles, API tokens and
+    /// the link to the LDAP source are deleted, and all sessions end.
     #[command(after_help = "Example:\n  holdfast shared convert info@example.org")]
     Convert {
         /// An address of the account
