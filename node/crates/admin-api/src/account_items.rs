@@ -44,6 +44,13 @@ pub struct AccountItem {
     pub detail: String,
 }
 
+impl AccountItem {
+    /// The name of an item of the kind `login`, while the policy keeps the password from mail clients and there is no second factor.
+    pub const MISSING_SECOND_FACTOR: &str = "missing second factor";
+    /// The name of an item of the kind `login`, while no code of the second factor is checked.
+    pub const WRONG_CODES: &str = "wrong codes";
+}
+
 /// What an event means for an item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]

@@ -1,8 +1,9 @@
 //! The password of an account, its lock and end date, and its link to the LDAP source.
 
-use admin_api::Password;
+use admin_api::{AccountItem, Password};
 use async_trait::async_trait;
-use cluster_directory::{Account, AccountState, LoginChange, Stage, UpdateAccount};
+use cluster_directory::{Account, AccountState, LoginChange, Read, SecondFactorRule, Stage, UpdateAccount};
+use inspect::amounts;
 use mail_model::AccountId;
 use node_base::clock::now_ms;
 
@@ -24,8 +25,20 @@ impl ItemKind for Login {
             None => Some("set".to_owned()),
         };
         let end_date = rules.expires_ms.map(|end_ms| node.delivery.zone.day_ending_at(end_ms));
+        let is_factor_required =
+            node.directory.policy(Read::Local).await?.second_factor == Some(SecondFactorRule::Required);
+        let lacks_factor = is_factor_required && password.is_some() && account.second_factor.is_none();
+        let wait_ms = account
+            .second_factor
+            .as_ref()
+            .map_or(0, |factor| factor.wait_ms(now_ms()));
         let items = [
             password.map(|state| Item::new("password", state)),
+            lacks_factor.then(|| Item::new(AccountItem::MISSING_SECOND_FACTOR, "the policy requires one")),
+            (wait_ms > 0).then(|| {
+                let wait = amounts::duration(wait_ms.div_ceil(1_000));
+                Item::new(AccountItem::WRONG_CODES, format!("the next code is checked in {wait}"))
+            }),
             rules.is_locked.then(|| Item::new("lock", "by an administrator")),
             rules
                 .is_blocked_by_source

@@ -69,6 +69,7 @@ impl Case<'_> {
             .source_status
             .as_deref()
             .is_some_and(|status| status != "active");
+        let login_item = |name: &str| self.items("login").into_iter().find(|item| item.name == name);
         let notes = [
             (self.account.state == "creating").then(|| Note::new(bad, "The account is incomplete", "Add it again to finish it.")),
             (self.account.state == "disabled").then(|| self.note(bad, "The account is disabled", "Nobody can log in.", &ENABLE)),
@@ -82,6 +83,11 @@ impl Case<'_> {
                 let text = "Mail clients cannot log in until the owner has signed in to the account page and chosen a password.";
                 Note::new(Tone::Warning, "The password must be changed first", text)
             }),
+            login_item(AccountItem::MISSING_SECOND_FACTOR).map(|_| {
+                let text = "Mail clients refuse the usual password. The owner has to set one up on the account page, and make app passwords.";
+                Note::new(Tone::Warning, "The policy requires a second factor", text)
+            }),
+            login_item(AccountItem::WRONG_CODES).map(|item| Note::new(bad, "Too many codes of the second factor were wrong", &sentence(&item.detail))),
             self.usage.is_none().then(|| Note::new(bad, "The mailbox cannot be reached", "This is a problem of the cluster. Tell an operator.")),
         ];
         notes.into_iter().flatten().collect()

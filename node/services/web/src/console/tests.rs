@@ -1,6 +1,7 @@
 //! Tests of the console against an in-memory node.
 
 mod access;
+mod diagnosis;
 mod forms;
 mod pages;
 

@@ -1,0 +1,56 @@
+//! What the page of an account says about its login.
+
+use cluster_directory::limits::WRONG_CODES_FREE;
+use cluster_directory::{CodeAttempt, PolicyChange, SecondFactorRule, SetPolicy, SetSecondFactor, TotpKey, TryCode};
+
+use super::*;
+
+const PAGE: &str = "/accounts/show?address=ann@demo.test";
+
+#[tokio::test]
+async fn page_names_a_second_factor_that_is_required_or_blocked() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    let added = boss
+        .post("add-account", "address=ann@demo.test&password=permanent")
+        .await;
+    added.has(200, "The account is added");
+    // The policy does not apply to this sign-in.
+    let by_openid = SignIn {
+        is_by_openid: true,
+        ..by_password()
+    };
+    let boss = site.sign_in("boss@demo.test", by_openid).await;
+    boss.get(PAGE).await.has(200, "Nothing prevents a login");
+
+    let directory = &site.admin.node.services.directory;
+    let changes = vec![PolicyChange::SecondFactor(Some(SecondFactorRule::Required))];
+    directory.change(SetPolicy { changes }).await.unwrap();
+    let seen = boss.get(PAGE).await;
+    seen.has(200, "The policy requires a second factor");
+    assert!(!seen.text.contains("Nothing prevents a login"), "{seen}");
+
+    let address = Address::new("ann@demo.test").unwrap();
+    let account = directory.account_of(&address, Read::Fresh).await.unwrap().unwrap();
+    let record = directory.account(account, Read::Fresh).await.unwrap().unwrap();
+    let factor = SetSecondFactor {
+        account,
+        version: record.credential_version,
+        key: TotpKey([7; 20]),
+        step: 0,
+        recovery_hashes: Vec::new(),
+    };
+    directory.change(factor).await.unwrap();
+    boss.get(PAGE).await.has(200, "Nothing prevents a login");
+
+    let record = directory.account(account, Read::Fresh).await.unwrap().unwrap();
+    for _ in 0..WRONG_CODES_FREE {
+        let wrong = TryCode {
+            account,
+            version: record.credential_version,
+            attempt: CodeAttempt::Wrong,
+        };
+        directory.change(wrong).await.unwrap();
+    }
+    boss.get(PAGE).await.has(200, "The next code is checked in");
+}
