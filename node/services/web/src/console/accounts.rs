@@ -10,7 +10,7 @@ use inspect::amounts;
 use super::account_actions::{ACCOUNT_PAGE, QUOTA_FIELD};
 use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk};
 use super::form::{Field, Form, Input};
-use super::view::{Button, Cell, Page, Part, Section, Tone, counted, url};
+use super::view::{Button, Cell, Note, Page, Part, Section, Tone, counted, url};
 use super::visit::{Fault, Visit};
 use super::{Shown, account, account_events, backup};
 use crate::limits::CONSOLE_ROWS_MAX;
@@ -176,6 +176,24 @@ pub(super) async fn removed(visit: Visit) -> Shown {
         shown.last().filter(|_| has_more).map(|row| row.account.to_string()),
     );
     Ok(Page::new("Removed accounts").with(Section::plain().with(table).with(next)))
+}
+
+/// Says that `text` is the address of a removed account, if that can still be brought back.
+pub(super) async fn removal(visit: &Visit, text: &str) -> Option<Note> {
+    if !text.contains('@') {
+        return None;
+    }
+    let call = FindRemoved {
+        account: text.to_owned(),
+    };
+    let row = visit.call(&call).await.ok()?;
+    let times = format!(
+        "That was on {}. Its mail is kept until {}.",
+        visit.time(row.removed_ms),
+        visit.time(row.kept_until_ms?)
+    );
+    let bring_back = visit.button(&BRING_BACK, &[("id", &row.account.to_string())]);
+    Some(Note::new(Tone::Warning, "An account with this address was removed", &times).buttons([bring_back]))
 }
 
 /// Takes the address that the form shows from the account that its call names, and not from the link.

@@ -36,8 +36,8 @@ pub(super) async fn show(visit: Visit) -> Shown {
         return Ok(Page::redirect(url("/accounts/show", &[("address", &row.address)])));
     }
     let is_unknown = found.rows.is_empty() && found_aliases.rows.is_empty();
-    // This also finds an address in a domain alias.
-    if is_unknown
+    // This also finds an address in a domain alias, and one that is a part of more others than a page has.
+    if (is_unknown || found.more)
         && text.contains('@')
         && visit
             .call(&FindAccount {
@@ -48,7 +48,8 @@ pub(super) async fn show(visit: Visit) -> Shown {
     {
         return Ok(Page::redirect(url("/accounts/show", &[("address", text)])));
     }
-    let mut page = Page::new(&format!("Search for {text}"));
+    let removal = accounts::removal(&visit, text).await;
+    let mut page = Page::new(&format!("Search for {text}")).with(Section::plain().with_all(removal));
     text.clone_into(&mut page.search);
     if !found.rows.is_empty() {
         page = page.with(Section::new("Accounts").with_all(accounts::table(&visit, found, text)));

@@ -145,6 +145,7 @@ async fn search_finds_any_address_and_name_within_the_domains_of_the_role() {
         ("öZ", "/accounts/show?address=ann@demo.test"),
         ("info", "/aliases/show?address=info@demo.test"),
         ("news@demo.test", "Who may post"),
+        ("Gone@demo.test", "An account with this address was removed"),
         ("<1@far.example>", "No such mail"),
     ] {
         for browser in [&boss, &desk] {
@@ -159,6 +160,18 @@ async fn search_finds_any_address_and_name_within_the_domains_of_the_role() {
         .await
         .has(200, "is added");
     assert!(!desk.get("/accounts").await.text.contains("ann@demo.test"));
+}
+
+#[tokio::test]
+async fn search_opens_the_account_whose_address_is_a_part_of_many_others() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    for number in 0..cluster_directory::limits::SEARCH_ROWS_MAX {
+        site.admin.account(&format!("a{number}.lee@demo.test")).await;
+    }
+    site.admin.account("lee@demo.test").await;
+    let seen = boss.get("/search?q=lee@demo.test").await;
+    assert_eq!(seen.location, "/accounts/show?address=lee@demo.test");
 }
 
 #[tokio::test]
