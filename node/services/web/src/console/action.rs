@@ -270,19 +270,23 @@ fn form_page(action: &dyn AnyAction, input: &Input, fault: Option<Fault>) -> Pag
         (form.submit, form.class) = ("Show what will change", "primary");
     }
     let status = fault.as_ref().map_or(StatusCode::OK, |fault| fault.status);
-    let error = fault.map(|fault| {
-        let consequence = match fault.status {
-            StatusCode::GATEWAY_TIMEOUT => "It may still take effect. Look at the result before you repeat it.",
-            StatusCode::SERVICE_UNAVAILABLE => "Nothing was changed. Try again in a moment.",
-            _ => "Nothing was changed.",
-        };
-        Note::new(Tone::Bad, &fault.text, consequence).alert()
-    });
     let section = Section::plain()
         .with(Part::Text(input.fill(dialog.effect, str::to_owned)))
-        .with_all(error)
+        .with_all(fault.as_ref().map(failure_note))
         .with(form);
     empty_page(dialog, input).status(status).with(section)
+}
+
+/// Says why a change has failed. The node words that for the tool, whose option `--accept-risk` is a check box here.
+fn failure_note(fault: &Fault) -> Note {
+    let consequence = match fault.status {
+        StatusCode::GATEWAY_TIMEOUT => "It may still take effect. Look at the result before you repeat it.",
+        StatusCode::SERVICE_UNAVAILABLE => "Nothing was changed. Try again in a moment.",
+        _ => "Nothing was changed.",
+    };
+    let reason = fault.text.replace(" Nothing was changed.", "");
+    let reason = reason.replace("add --accept-risk", "check the box below");
+    Note::new(Tone::Bad, &reason, consequence).alert()
 }
 
 /// The preview, and a form that sends all values again.
@@ -299,4 +303,20 @@ fn confirmation_page(dialog: &Dialog, input: &Input, preview: Vec<Part>) -> Page
         .with_all(preview)
         .with(form);
     empty_page(dialog, input).with(section)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failure_names_the_check_box_and_not_the_option_of_the_tool() {
+        let text = "is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk";
+        let note = failure_note(&Fault::invalid(text));
+        assert_eq!(
+            note.headline,
+            "Is its disk mounted? To make it there anyway, check the box below."
+        );
+        assert_eq!(note.text, "Nothing was changed.");
+    }
 }

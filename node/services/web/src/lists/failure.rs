@@ -4,6 +4,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use cluster_directory::Unavailable;
 use list_server::ListError;
+use mailing_list::{Setting, SettingError};
 use mailstore::StoreError;
 
 use crate::{ErrorPage, TooManyRequests};
@@ -40,6 +41,9 @@ impl From<ListError> for Notice {
     fn from(error: ListError) -> Self {
         match error {
             ListError::NotFound(what) => Self::new(StatusCode::NOT_FOUND, format!("There is no such {what}.")),
+            ListError::Setting(SettingError::Invalid(key, reason)) => {
+                Self::refused(format!("The setting \"{}\" was refused: {reason}.", setting_title(key)))
+            }
             ListError::Refused(_) | ListError::Setting(_) => Self::refused(format!("This was refused: {error}.")),
             _ if error.is_temporary() => {
                 tracing::debug!(%error, "a page of a mailing list is unavailable");
@@ -54,6 +58,11 @@ impl From<ListError> for Notice {
             }
         }
     }
+}
+
+/// The label of a setting on its form.
+pub(super) fn setting_title(key: &str) -> &str {
+    Setting::named(key).map_or(key, |setting| setting.title)
 }
 
 /// The response to a request that goes no further.

@@ -11,7 +11,7 @@ use cluster_directory::Read;
 use list_server::{ListError, Role};
 use mailing_list::{SETTINGS, Setting, SettingKind};
 
-use super::failure::{Notice, Result};
+use super::failure::{Notice, Result, setting_title};
 use super::form::Fields;
 use super::frame::Frame;
 use super::visit::Visit;
@@ -97,7 +97,8 @@ async fn check(visit: &Visit, fields: &Fields, changes: &[(String, String)]) -> 
         }
         if shown_fingerprint(visit, fields, key) != fingerprint(settings.get(key)) {
             let text = format!(
-                "Nothing was saved: somebody else has changed {key} meanwhile. Save again to replace their value."
+                "Nothing was saved: somebody else has changed \"{}\" meanwhile. Save again to replace their value.",
+                setting_title(key)
             );
             return Err(Notice::new(StatusCode::CONFLICT, text));
         }
