@@ -328,7 +328,7 @@ pub(super) async fn deleted(mut visit: Visit) -> Shown {
     let undelete = visit.button(&UNDELETE, &selection).filter(|_| report.messages > 0);
     let rows = report.latest.iter().rev().map(|row| {
         vec![
-            row.subject.as_str().into(),
+            Cell::subject(&row.subject),
             row.from.as_str().into(),
             row.folder.as_str().into(),
             visit.time_cell(row.deleted_ms),

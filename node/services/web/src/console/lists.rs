@@ -186,7 +186,7 @@ pub(super) async fn held(visit: Visit) -> Shown {
     let posts = held.posts.iter().take(CONSOLE_ROWS_MAX).map(|post| {
         let number = post.number.to_string();
         vec![
-            Cell::from(post.subject.as_str()).detail(&format!("number {number}")),
+            Cell::subject(&post.subject).detail(&format!("number {number}")),
             post.author.clone().into(),
             post.reason.as_str().into(),
             visit.time_cell(post.held_ms),

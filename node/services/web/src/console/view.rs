@@ -332,6 +332,11 @@ impl Cell {
         }
     }
 
+    /// The subject of a message. It heads its row, so screen readers need a text even if there is none.
+    pub(super) fn subject(text: &str) -> Self {
+        Self::from(if text.trim().is_empty() { "(no subject)" } else { text })
+    }
+
     /// A number or a time, which is not broken into lines.
     pub(super) fn short(text: impl ToString) -> Self {
         Self {
