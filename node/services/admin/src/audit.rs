@@ -156,6 +156,23 @@ pub(super) fn record_sign_in(node: &CallContext, session: &str) {
     }
 }
 
+/// Records a failed sign-in at the console. Anybody can cause these, so they share two rate limits: that of the accounts with a role,
+/// and that of all other names.
+pub(super) fn record_failed_sign_in(node: &CallContext, account: Option<AccountId>, has_role: bool, reason: &str) {
+    let limit = if has_role {
+        "sign-in with a role"
+    } else {
+        "sign-in without a role"
+    };
+    if node.audit.admits_refusal(limit) {
+        let mut record = new_record(node, AuditKind::SignIn, "console");
+        record.accounts.extend(account);
+        record.outcome = Some(FailureCode::Unauthorized.name().to_owned());
+        let arguments = serde_json::json!({"reason": reason}).to_string();
+        node.audit.enqueue(record_item(record, arguments));
+    }
+}
+
 /// The request without its secrets. A record names the node that took the call, so this adds the nodes to which it was passed on.
 fn recorded_request(node: &CallContext, info: &CallInfo, nodes: Nodes<'_>, request: Value) -> Value {
     let mut request = without_secrets(info, request);

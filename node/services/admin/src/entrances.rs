@@ -1,4 +1,4 @@
-//! What the HTTP API and the console need from the dispatcher before a call: who has a token, and the record of a sign-in.
+//! What the HTTP API and the console need from the dispatcher before a call: who has a token, and the records of sign-ins.
 //!
 //! Invariant: a token is read with a quorum at each request, so a revoked one works at no later request on any node.
 
@@ -106,6 +106,26 @@ impl Dispatcher {
     /// Records in the audit log that a person uses the console, once for each session and client address.
     pub fn record_sign_in(&self, caller: &Caller, session_id: &str) {
         audit::record_sign_in(&self.node.for_caller(caller.clone()), session_id);
+    }
+
+    /// Records a failed sign-in at the console, within a rate limit. `name` is what was typed. It may be a password, so the record
+    /// has only the address of the account that it names.
+    pub async fn record_failed_sign_in(&self, name: &str, client: IpAddr, reason: &str) {
+        let directory = &self.node.directory;
+        let login = directory.login_record(name, Read::Local).await.ok().flatten();
+        let (account, address) = login.map(|login| (login.account, login.address.to_string())).unzip();
+        let has_role = match account {
+            Some(account) => (directory.roles_of(account, Read::Local).await).is_ok_and(|roles| !roles.is_empty()),
+            None => false,
+        };
+        let caller = Caller {
+            name: address.unwrap_or_else(|| "(unknown)".to_owned()),
+            identity: Identity::Person {
+                account: account.map_or(0, |account| account.0),
+            },
+            client: Some(client),
+        };
+        audit::record_failed_sign_in(&self.node.for_caller(caller), account, has_role, reason);
     }
 }
 

@@ -33,6 +33,7 @@ mod webmail;
 
 use std::sync::Arc;
 
+use admin::Dispatcher;
 use auth::Purpose;
 use axum::Router;
 use axum::extract::State;
@@ -51,7 +52,19 @@ use crate::visitor::Visitor;
 pub(super) struct Routes {
     pub(super) of_site: Router,
     pub(super) of_webmail: Router,
-    pub(super) of_console: Router,
+    common: Router<AccountPageState>,
+    state: AccountPageState,
+}
+
+impl Routes {
+    /// `dispatcher` records the sign-ins that fail.
+    pub(super) fn of_console(&self, dispatcher: Dispatcher) -> Router {
+        self.common.clone().with_state(AccountPageState {
+            is_console: true,
+            dispatcher: Some(dispatcher),
+            ..self.state.clone()
+        })
+    }
 }
 
 /// `refuses_weak_passwords` is the setting `refuse_weak_passwords` of the cluster file.
@@ -70,10 +83,8 @@ pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_
         .route(openid::CALLBACK_PATH, get(openid::finish));
     Routes {
         of_site: routes.clone().with_state(state.clone()),
-        of_console: routes.clone().with_state(AccountPageState {
-            is_console: true,
-            ..state.clone()
-        }),
+        common: routes.clone(),
+        state: state.clone(),
         of_webmail: routes.merge(webmail::routes()).with_state(AccountPageState {
             is_webmail: true,
             ..state

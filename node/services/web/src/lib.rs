@@ -174,8 +174,9 @@ impl Site {
         let shared = common.clone().merge(jmap::routes(&self.context));
         let needs_second_factor = service.console.needs_second_factor;
         let api = api::routes(dispatcher.clone(), service.trusted_from.clone());
+        let account_page = account.of_console(dispatcher.clone());
         let console = console::routes(&self.context, dispatcher, branding.clone(), needs_second_factor);
-        let console = console.merge(api).merge(account.of_console).merge(common);
+        let console = console.merge(api).merge(account_page).merge(common);
         let site = Router::new()
             .route("/", get(service_page::page))
             .route("/ca.crt", get(authority::download))

@@ -85,6 +85,9 @@ pub(super) async fn finish(
             .map(|account| (user, account, login_ms))
     };
     let login = Box::pin(login).await;
+    if let Err(error) = &login {
+        state.audit_denial("", &visitor, error).await;
+    }
     let (user, account, login_ms) = login.map_err(|error| state.refuse_login("", &visitor, &error))?;
     let response = state.admit(&user, &account, Some(login_ms), false, &visitor).await;
     let response = response.map_err(|_| state.try_later())?;

@@ -107,6 +107,9 @@ pub(super) async fn by_code(
         if error == CodeError::Wrong {
             let (refusals, name) = (&state.context.refusals, user.address.to_string());
             report_denial(refusals, PROTOCOL, visitor.client, &name, &LoginError::Denied);
+            state
+                .audit_failure(&name, &visitor, "the code of the second factor is wrong")
+                .await;
         }
         return Err(state
             .code_page(&session, &user, stays_signed_in, Some(code_notice(error)))

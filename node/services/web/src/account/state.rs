@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use accounts::web_sessions::{Session, WebSessions};
+use admin::Dispatcher;
 use askama::Template;
 use auth::{LoggedIn, LoginError, Purpose, report_denial};
 use axum::http::{HeaderName, StatusCode};
@@ -37,6 +38,8 @@ pub(super) struct AccountPageState {
     pub(super) is_webmail: bool,
     /// Whether it is for one of the console's names.
     pub(super) is_console: bool,
+    /// Under the console's names: records the sign-ins that fail.
+    pub(super) dispatcher: Option<Dispatcher>,
     /// The part that a frame of webmail asks for.
     pub(super) tab: Option<Tab>,
     pub(super) undelete_permits: Arc<Semaphore>,
@@ -94,6 +97,7 @@ impl AccountPageState {
             refuses_weak_passwords,
             is_webmail: false,
             is_console: false,
+            dispatcher: None,
             tab: None,
             undelete_permits: Arc::new(Semaphore::new(UNDELETE_CONCURRENCY)),
             reset_requests: Arc::new(Mutex::new(RateLimiter::new(
@@ -147,6 +151,24 @@ impl AccountPageState {
         self.sign_in_page(name, Some(error.into())).into()
     }
 
+    /// Adds a failed sign-in at the console to the audit log.
+    pub(super) async fn audit_failure(&self, name: &str, visitor: &Visitor, reason: &str) {
+        if let Some(dispatcher) = &self.dispatcher {
+            Box::pin(dispatcher.record_failed_sign_in(name, visitor.client, reason)).await;
+        }
+    }
+
+    /// Like [`Self::audit_failure`], unless the failure is the cluster's.
+    pub(super) async fn audit_denial(&self, name: &str, visitor: &Visitor, error: &LoginError) {
+        use LoginError::*;
+        if matches!(
+            error,
+            Denied | BadToken(_) | Disabled | MustChangePassword | NeedsAppPassword | Stopped
+        ) {
+            self.audit_failure(name, visitor, &error.to_string()).await;
+        }
+    }
+
     /// The visitor's session, if there is a valid one. The request then counts against its account.
     pub(super) async fn identify(&self, visitor: &Visitor) -> Result<Option<Identity>> {
         let Some(cookie) = SESSION_COOKIE.get(&visitor.headers) else {
@@ -184,6 +206,9 @@ impl AccountPageState {
             auth.confirm(&user, Read::Fresh).await.map(|account| (user, account))
         };
         let outcome = Box::pin(login).await;
+        if let Err(error) = &outcome {
+            self.audit_denial(&fields.address, visitor, error).await;
+        }
         outcome.map_err(|error| self.refuse_login(&fields.address, visitor, &error))
     }
 

@@ -75,13 +75,17 @@ fn row(visit: &Visit, record: AuditRow) -> Vec<Cell> {
         (_, code) => Tone::Warning.cell("Failed").detail(&code.replace('-', " ")),
     };
     let what = match record.kind {
-        AuditKind::SignIn => Cell::from("Signed in"),
+        AuditKind::SignIn if record.outcome == "done" => Cell::from("Signed in"),
         AuditKind::Gap => Cell::from("Records may be missing before this one"),
         _ => {
             let arguments = record.arguments.unwrap_or_default();
             // Shortened arguments are no JSON.
             let described = serde_json::from_str::<Value>(&arguments).map_or(arguments, |value| describe(&value));
-            Cell::from(record.call.replace('/', ": ").replace('-', " ")).detail(&described)
+            let title = match record.kind {
+                AuditKind::SignIn => "Tried to sign in".to_owned(),
+                _ => record.call.replace('/', ": ").replace('-', " "),
+            };
+            Cell::from(title).detail(&described)
         }
     };
     let from = record

@@ -176,6 +176,10 @@ impl Visit {
             is_recent: session.is_recent(),
             input,
         };
+        if visit.privileges.is_empty() {
+            let (dispatcher, name) = (&visit.console.dispatcher, &visit.caller.name);
+            Box::pin(dispatcher.record_failed_sign_in(name, visitor.client, "the account has no role")).await;
+        }
         if visit.privileges.is_empty() || lacks_factor {
             return Err(visit.turn_away().into());
         }

@@ -52,6 +52,42 @@ async fn only_a_complete_session_of_a_person_with_a_role_opens_the_console() {
 }
 
 #[tokio::test]
+async fn failed_sign_in_is_recorded_without_what_was_typed() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    let context = WebContext::for_tests(&site.admin.node.services);
+    let config = cluster_config::SiteConfig {
+        name: None,
+        contact: None,
+        logo: None,
+    };
+    let branding = Branding::load(&config, &context.settings.host);
+    let account = crate::account::routes(std::sync::Arc::new(context), branding, false);
+    let dispatcher = &site.admin.dispatcher;
+    let stranger = Browser {
+        routes: account.of_console(dispatcher.clone()),
+        cookie: String::new(),
+        token: String::new(),
+    };
+    let try_name = async |name: &str| {
+        let form = format!("address={name}&password=guess");
+        Box::pin(stranger.send(Request::post("/account/sign-in"), form)).await
+    };
+    assert_eq!(try_name("my-password").await.status, 403);
+    // Other names cannot use up the records of an administrator.
+    for _ in 0..admin::limits::AUDIT_REFUSAL_BURST_MAX + 5 {
+        dispatcher.record_failed_sign_in("my-password", CLIENT, "wrong").await;
+    }
+    try_name("BOSS@demo.test").await;
+    let rows = site.admin.call(admin_api::ListAudit::default()).await.rows;
+    let failed = Vec::from_iter(rows.iter().filter(|row| row.outcome == "unauthorized"));
+    assert_eq!(failed.len() as u64, admin::limits::AUDIT_REFUSAL_BURST_MAX + 1);
+    assert_eq!(failed[0].actor, "boss@demo.test");
+    assert!(!format!("{rows:?}").contains("my-password"));
+    boss.get("/audit").await.has(200, "Tried to sign in");
+}
+
+#[tokio::test]
 async fn password_alone_does_not_open_a_console_that_needs_a_second_factor() {
     let site = Site::of(AdminNode::new().await, true);
     let boss = site.administrator().await;
