@@ -247,7 +247,8 @@ calls! {
         needs Content, on [account(account)], level CONTACTS, retry safe;
 
     private ListDeleted, "mailbox/deleted" -> DeletedReport, needs Support, on [account(address)], level UNDELETE;
-    change Undelete, "mailbox/undelete" -> DeletedMailOutcome, needs Support, on [account(address)], level UNDELETE;
+    change Undelete, "mailbox/undelete" -> DeletedMailOutcome,
+        needs Support, on [account(address), redirect(filter.to)], level UNDELETE;
     change ForgetDeleted, "mailbox/forget" -> DeletedMailOutcome,
         needs Content, on [account(address)], level UNDELETE, retry safe;
 

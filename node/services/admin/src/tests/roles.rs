@@ -117,6 +117,21 @@ async fn help_desk_sets_only_a_generated_password_that_must_be_changed() {
     assert!(row["is_locked"] != true && row["lacks_password"] != true, "{row}");
 }
 
+/// The other folder may be one that the owner shares with the help desk.
+#[tokio::test]
+async fn help_desk_undeletes_only_in_place() {
+    let (admin, _) = two_domains().await;
+    let undelete = |filter: Value| json!({"address": "ann@a.org", "filter": filter});
+    for (role, elsewhere) in [(Role::HelpDesk, FORBIDDEN), (Role::Administrator, OK)] {
+        let caller = admin.person(&format!("{role}@a.org"), &[(role, Scope::Cluster)]).await;
+        let calls = [
+            (OK, "mailbox/undelete", undelete(json!({}))),
+            (elsewhere, "mailbox/undelete", undelete(json!({"to": "Projects"}))),
+        ];
+        admin.expect(&caller, &calls).await;
+    }
+}
+
 #[tokio::test]
 async fn nobody_joins_or_takes_over_a_team_with_more_privileges() {
     let (admin, _) = two_domains().await;
