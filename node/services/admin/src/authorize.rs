@@ -251,6 +251,11 @@ impl Check<'_> {
                     "the address {address} is not available"
                 )));
             }
+            if holder.is_none() && self.privileges.is_some() {
+                for name in teams::with_address(self.directory, &address).await? {
+                    self.ensure_covered(RoleHolder::Team(name), "team").await?;
+                }
+            }
         }
         Ok(())
     }

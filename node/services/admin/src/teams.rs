@@ -8,7 +8,7 @@ use admin_api::{
 use cluster_directory::limits::TEAM_ADDRESSES_MAX;
 use cluster_directory::text::{checked_text, entry_name};
 use cluster_directory::{
-    AddAlias, ChangeTeam as ChangeInDirectory, Directory, Identifier, Members, Read, Rejection, RemoveAlias,
+    AddAlias, ChangeTeam as ChangeInDirectory, Directory, Identifier, Members, Owner, Read, Rejection, RemoveAlias,
     RemoveTeam as RemoveFromDirectory, Target, TeamSummary,
 };
 use mail_model::{AccountId, Address, Level};
@@ -119,6 +119,30 @@ pub(super) async fn with_ancestors(directory: &Directory, name: &str) -> Result<
         }
     }
     Ok(uuids)
+}
+
+/// The names of the teams that have `address`, with or without its `+detail`. Reads all teams, if that is an alias.
+pub(super) async fn with_address(directory: &Directory, address: &Address) -> Result<Vec<String>, ApiError> {
+    let mut candidates = vec![address.clone()];
+    candidates.extend(address.split_detail().map(|(base, _)| base));
+    let mut aliases = Vec::new();
+    for candidate in candidates {
+        let identifier = Identifier::Address(candidate.clone());
+        if directory.owner(identifier, Read::Local).await? == Some(Owner::Alias) {
+            aliases.push(candidate);
+        }
+    }
+    let (mut names, mut after, mut has_more) = (Vec::new(), None, !aliases.is_empty());
+    while has_more {
+        let page = directory.teams(after, Read::Local).await?;
+        (after, has_more) = (page.rows.last().map(|last| last.team.name.clone()), page.has_more);
+        for row in page.rows {
+            if row.addresses.iter().any(|own| aliases.contains(own)) {
+                names.push(row.team.name);
+            }
+        }
+    }
+    Ok(names)
 }
 
 /// Looks up a team that has to exist.

@@ -177,6 +177,27 @@ async fn nobody_joins_or_takes_over_a_team_with_more_privileges() {
 }
 
 #[tokio::test]
+async fn nobody_changes_the_address_of_a_team_with_more_privileges() {
+    let (admin, caller) = two_domains().await;
+    let team = |name: &str| {
+        (
+            "team/add",
+            json!({"name": name, "addresses": [format!("{name}@a.org")]}),
+        )
+    };
+    let calls = [team("ops"), team("choir"), assign(json!({"team": "ops"}), "operator")];
+    admin.set_up(&calls).await;
+    let join = |address: &str| json!({"address": address, "targets": ["admin@a.org"]});
+    let calls = [
+        (FORBIDDEN, "alias/add", join("ops@a.org")),
+        (FORBIDDEN, "alias/add", join("ops+bank@a.org")),
+        (FORBIDDEN, "alias/remove", on("ops@a.org")),
+        (OK, "alias/add", join("choir@a.org")),
+    ];
+    admin.expect(&caller, &calls).await;
+}
+
+#[tokio::test]
 async fn nobody_takes_over_an_account_that_has_access_to_another_domain() {
     let (admin, caller) = two_domains().await;
     admin.account("cy@a.org").await;
