@@ -226,7 +226,7 @@ calls! {
     read CheckAccount, "check" -> CheckRow, needs Content, on [account(address)];
     read CheckMail, "check/mail" -> MailCheckRow, needs Content, on [account(address)];
     read CheckGroup, "check/group" -> GroupCheckRow, needs Operate;
-    read CompareGroup, "check/copies" -> CopiesRow, needs Operate;
+    read CompareGroup, "check/copies" -> CopiesRow, needs Operate, at named;
     change RecoverGroup, "group/recover" -> GroupRecoveryReport, needs Certificate;
 
     read GetConfig, "config" -> NodeSettings, needs ViewSettings, at each;
@@ -288,7 +288,7 @@ calls! {
     read CheckNewNode, "node/check" -> Done, needs Certificate;
     change DrainNode, "node/drain" -> DrainReply, needs Operate, retry safe;
     change RemoveNode, "node/remove" -> Removal, needs Operate;
-    change AddShelf, "shelf/add" -> Inventory, needs Operate;
+    change AddShelf, "shelf/add" -> Inventory, needs Operate, at named;
     change RemoveShelf, "shelf/remove" -> Removal, needs Operate;
 
     read lists::ListLists, "mailing-list/list" -> Vec<lists::ListSummary>,

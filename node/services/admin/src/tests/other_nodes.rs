@@ -1,7 +1,8 @@
 //! Calls that a node passes on.
 
 use admin_api::{
-    Call, FailureCode, FailureKind, GetNode, GetShelf, ListAccounts, ListAudit, RestartNode, Role, Scope, ScrubShelf,
+    AddShelf, Call, CompareGroup, FailureCode, FailureKind, GetNode, GetShelf, ListAccounts, ListAudit, RestartNode,
+    Role, Scope, ScrubShelf,
 };
 use serde_json::json;
 
@@ -50,6 +51,28 @@ async fn record_names_the_node_to_which_the_call_was_passed_on() {
         arguments,
         [json!({"on_node": "n2", "shelf": "x"}), json!({"shelf": "x"})]
     );
+}
+
+/// A token reaches only one node, so a call that has to run on a certain node must be declared so.
+#[tokio::test]
+async fn adding_a_shelf_and_comparing_a_group_go_to_the_named_node() {
+    let admin = AdminNode::with_other_nodes().await;
+    let add = AddShelf {
+        node: "n3".to_owned(),
+        shelf: "x".to_owned(),
+        accept_risk: false,
+    };
+    let (dispatcher, root) = (&admin.dispatcher, certificate());
+    let failures = [
+        dispatcher.call_on(&root, "n3", &add).await.unwrap_err(),
+        dispatcher
+            .call_on(&root, "n3", &CompareGroup { group: 1 })
+            .await
+            .unwrap_err(),
+    ];
+    for failure in failures {
+        assert_eq!(failure.error, "node n3 is down, or cannot be reached");
+    }
 }
 
 #[tokio::test]
