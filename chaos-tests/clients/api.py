@@ -19,14 +19,16 @@ from pathlib import Path
 from typing import Any
 
 from rig.demo import ANN, BOB, CID, Demo
-from rig.host import workplace
+from rig.host import is_listening, workplace
 from rig.wait import until
 
 # Not every resolver knows this name, so the clients connect to localhost and send it in the Host header.
 CONSOLE = "console.localhost"
 NEW_PASSWORD = "lantern gravel mitten orbit"
+REQUEST_TIMEOUT_S = 60
 EXAMPLES_PER_CALL = 3
 KILLS = 6
+CLIENTS = 6
 CHANGES_BETWEEN_KILLS = 40
 
 GENERATED_CLIENT = """
@@ -57,7 +59,7 @@ def request(
     """The status and the JSON of the reply. Without a body, the method is GET."""
     context = ssl.create_default_context(cafile=demo.ca_file)
     connection = http.client.HTTPSConnection(
-        "localhost", demo.port(node, 443), context=context, source_address=(source, 0), timeout=60
+        "localhost", demo.port(node, 443), context=context, source_address=(source, 0), timeout=REQUEST_TIMEOUT_S
     )
     headers = {"Host": CONSOLE, **headers} | ({"Authorization": f"Bearer {token}"} if token else {})
     try:
@@ -161,18 +163,19 @@ def tools(programs: str, work: Path, python: Path) -> None:
             "schemathesis",
             *f"run openapi.json --url {url} --tls-verify {demo.ca_file} --phases fuzzing --seed 1 --no-shrink".split(),
             *("-H", f"Host: {CONSOLE}", "-H", f"Authorization: Bearer {token}", "-n", str(EXAMPLES_PER_CALL)),
+            *("--request-timeout", str(REQUEST_TIMEOUT_S)),
             # A string that fits the schema need not be an address.
             *"--exclude-checks positive_data_acceptance --suppress-health-check all --warnings off".split(),
         )
         demo.tool("audit verify")
 
 
-def change_until(is_done: Callable[[], bool], demo: Demo, token: str, client: int, confirmed: set[str]) -> None:
+def change_until(is_done: Callable[[], bool], demo: Demo, token: str, prefix: str, confirmed: set[str]) -> None:
     """Adds aliases through all nodes in turn."""
     for number in itertools.count():
         if is_done():
             return
-        address = f"alias-{client}-{number}@demo.test"
+        address = f"{prefix}-{number}@demo.test"
         try:
             status, _ = request(demo, "alias/add", {"address": address, "targets": [ANN]}, token, node=number % 3 + 1)
         except (OSError, http.client.HTTPException):
@@ -181,24 +184,30 @@ def change_until(is_done: Callable[[], bool], demo: Demo, token: str, client: in
             confirmed.add(address)
 
 
-def kill_during_changes(demo: Demo) -> None:
-    token, done = create_token(demo, "busy --permission accounts"), threading.Event()
-    confirmed: set[str] = set()
+def kill_under_load(demo: Demo, token: str, kill: int, confirmed: set[str]) -> None:
+    """The load ends with the kill, so that the node restarts on an idle machine."""
+    done, goal = threading.Event(), len(confirmed) + CHANGES_BETWEEN_KILLS
     clients = [
-        threading.Thread(target=change_until, args=(done.is_set, demo, token, client, confirmed)) for client in range(6)
+        threading.Thread(target=change_until, args=(done.is_set, demo, token, f"alias-{kill}-{client}", confirmed))
+        for client in range(CLIENTS)
     ]
     for client in clients:
         client.start()
     try:
-        for kill in range(KILLS):
-            goal = len(confirmed) + CHANGES_BETWEEN_KILLS
-            until("changes succeed", lambda goal=goal: len(confirmed) >= goal)
-            demo.kill(kill % 3 + 1)
-            demo.recover()
+        until("changes succeed", lambda: len(confirmed) >= goal)
+        demo.kill(kill % 3 + 1)
     finally:
         done.set()
         for client in clients:
             client.join()
+
+
+def kill_during_changes(demo: Demo) -> None:
+    token = create_token(demo, "busy --permission accounts")
+    confirmed: set[str] = set()
+    for kill in range(KILLS):
+        kill_under_load(demo, token, kill, confirmed)
+        demo.recover()
     demo.wait_until_applied()
     existing = {row["address"] for row in demo.told("alias list") if row["address"].startswith("alias-")}
     outcomes = {
@@ -217,9 +226,11 @@ def act_without_quorum(demo: Demo) -> None:
     token = create_token(demo, "operator --role operator")
     demo.kill(2)
     demo.kill(3)
+    until("n2 and n3 have ended", lambda: not any(is_listening(demo.port(node, 443)) for node in (2, 3)))
     assert failure(request(demo, "shelf/scrub", {"shelf": "shelf1"}, token)) == (503, "unavailable")
     demo.tool("shelf scrub n1/shelf1")
     assert demo.told("audit --call token/create"), "the audit log can be read"
+    assert (demo.directory / "n1/pending-audit").exists()
     demo.kill(1)
     demo.recover()
     [record] = until("the record has followed", lambda: demo.told("audit --call shelf/scrub"))
