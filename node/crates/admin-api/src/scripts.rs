@@ -95,7 +95,7 @@ pub struct PutScript {
     /// Whether it also becomes the active script. It must then be valid.
     #[serde(default)]
     pub activate: bool,
-    /// Whether the script is the owner's own, from an import. The owner then gets no mail about its redirects.
+    /// Whether the script is the owner's own, from an import. With a certificate, the owner then gets no mail about its redirects.
     #[serde(default)]
     pub is_import: bool,
 }

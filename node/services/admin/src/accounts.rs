@@ -8,11 +8,13 @@ use cluster_directory::{
     Account, AccountSummary, AddAddress as AddToAccount, Directory, DisableAccount, EnableAccount, Read,
     RemoveAddress as RemoveFromAccount, SetCredentials, SetQuota as SetQuotaInDirectory,
 };
+use delivery::security_notice::SecurityChange;
 use list_server::Principal;
 use mail_model::{AccountId, Address, Level, Secret};
 use mailstore::Mailstore;
 
 use super::failure::{ApiError, address, new_address};
+use super::owner_notice::tell_owner;
 use super::view::View;
 use super::{CallContext, domain_limits, weak_passwords};
 
@@ -86,6 +88,7 @@ pub(super) async fn replace_password(node: &CallContext, call: &SetPassword) -> 
     weak_passwords::check(&node.local.config, &call.password, &call.address).await?;
     store_password(node, account, &call.password).await?;
     super::queue::scheduled::hold_after_new_password(&node.store.account(account, record.group)).await;
+    tell_owner(node, account, SecurityChange::Password).await;
     Ok(account)
 }
 

@@ -6,11 +6,13 @@ use cluster_directory::{
     SetCatchAll as SetInDirectory, Target,
 };
 use delivery::is_site;
+use delivery::security_notice::SecurityChange;
 use mail_model::{Level, Mailbox};
 
 use super::CallContext;
 use super::failure::{ApiError, address, domain, new_address, typed_address};
 use super::level::ensure_level;
+use super::owner_notice::tell_owner;
 use super::view::View;
 
 pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<AliasRow>, ApiError> {
@@ -145,8 +147,21 @@ pub(super) async fn add(node: CallContext, call: AddAlias) -> Result<Done, ApiEr
         address: new_address(&call.address)?,
         targets: parse_members(&node, &call.targets).await?,
     };
+    // The address may be one person's so far: their alias, or one of their addresses with a tag.
+    let holder = node.directory.holder_of(&command.address, Read::Local).await?;
+    let mut others = Vec::new();
+    if let Some(holder) = holder {
+        for target in &command.targets {
+            if *target != Target::Account(holder) {
+                others.push(format_target(&node, target).await?);
+            }
+        }
+    }
     node.directory.change(command).await?;
     tracing::info!(targets = call.targets.len(), "alias added");
+    if let Some(holder) = holder.filter(|_| !others.is_empty()) {
+        tell_owner(&node, holder, SecurityChange::Forwarding(others)).await;
+    }
     Ok(Done {})
 }
 

@@ -17,6 +17,7 @@ use cluster_directory::{
     FirstPassword, Identifier, NewAccount, OutboundSettings, Owner, PosixTrial, Read, Rejection, SetForwarding,
     SetQuota, Target,
 };
+use delivery::security_notice::SecurityChange;
 use futures::{StreamExt, stream};
 use mail_model::{AccountId, Address, Domain, Level, Secret};
 use tokio::sync::Mutex;
@@ -26,6 +27,7 @@ use super::aliases::{format_target, parse_members};
 use super::failure::{ApiError, address, new_address};
 use super::level::ensure_level;
 use super::limits::IMPORT_CONCURRENCY;
+use super::owner_notice::tell_owner;
 use super::persons::{Difference, details};
 use super::{CallContext, domain_limits, weak_passwords};
 
@@ -341,10 +343,14 @@ impl Importer {
                 (account, group)
             }
         };
-        if first_password.is_some() || !changes.settings.names.is_empty() {
+        let (has_password, has_owner) = (first_password.is_some(), changes.existing.is_some());
+        if has_password || !changes.settings.names.is_empty() {
             let mut command = changes.settings.to_command(account);
             command.first_password = first_password;
             directory.change(command).await?;
+        }
+        if has_password && has_owner {
+            tell_owner(node, account, SecurityChange::Password).await;
         }
         for address in changes.new_aliases.iter().cloned() {
             directory.change(AddAddress { account, address }).await?;
@@ -360,6 +366,9 @@ impl Importer {
                 keeps_copy: *keeps_copy,
             };
             directory.change(command).await?;
+            if has_owner && !targets.is_empty() {
+                tell_owner(node, account, SecurityChange::Forwarding(targets.clone())).await;
+            }
         }
         match &changes.existing {
             None => accounts::activate(directory, &node.store, account, group, quota_bytes).await?,

@@ -63,6 +63,7 @@ mod migrate;
 mod move_audit;
 mod moved;
 mod outbound;
+mod owner_notice;
 mod passwords;
 mod patterns;
 mod personal_data;

@@ -5,11 +5,13 @@ use admin_api::{
     RevokeAppPasswords, WithoutScramPage,
 };
 use cluster_directory::{AppPassword, Read, RemoveAppPasswords};
+use delivery::security_notice::SecurityChange;
 use mail_model::AccountId;
 
 use super::CallContext;
 use super::accounts::{find_person, row};
 use super::failure::ApiError;
+use super::owner_notice::tell_owner;
 
 pub(super) async fn list(node: CallContext, call: ListAppPasswords) -> Result<Vec<AppPasswordRow>, ApiError> {
     let (_, account) = find_person(&node, &call.address).await?;
@@ -41,10 +43,13 @@ pub(super) async fn revoke(node: CallContext, call: RevokeAppPasswords) -> Resul
 }
 
 pub(super) async fn remove_second_factor(node: CallContext, call: RemoveSecondFactor) -> Result<Done, ApiError> {
-    let (account, _) = find_person(&node, &call.address).await?;
+    let (account, record) = find_person(&node, &call.address).await?;
     let command = cluster_directory::RemoveSecondFactor { account, version: None };
     node.directory.change(command).await?;
     tracing::info!(%account, "second factor removed");
+    if record.second_factor.is_some() {
+        tell_owner(&node, account, SecurityChange::SecondFactorRemoved).await;
+    }
     Ok(Done {})
 }
 
@@ -53,6 +58,7 @@ pub(super) async fn reset_openid_subjects(node: CallContext, call: ResetOpenidSu
     let command = cluster_directory::ResetOpenidSubjects { account };
     node.directory.change(command).await?;
     tracing::info!(%account, "OpenID Connect subjects reset");
+    tell_owner(&node, account, SecurityChange::OpenidReset).await;
     Ok(Done {})
 }
 

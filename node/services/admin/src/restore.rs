@@ -10,11 +10,14 @@ use backup::{Job, LiveArchive, Unattended};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
 use cluster_config::limits::RESTORED_DAYS_MAX;
+use cluster_directory::Read;
+use delivery::security_notice::SecurityChange;
 use mail_model::MailboxName;
 use mailstore::front::RestoreFilter;
 use node_base::clock::now_ms;
 
 use super::failure::{ApiError, address};
+use super::owner_notice::tell_owner;
 use super::{CallContext, Identity, accounts};
 
 pub(super) async fn label(node: CallContext, call: GetLabel) -> Result<LabelRow, ApiError> {
@@ -48,11 +51,20 @@ async fn start_job(node: CallContext, call: StartRestore, only_books: Option<Vec
         let text = format_args!("restored folders stay for 1 to {RESTORED_DAYS_MAX} days");
         return Err(ApiError::refused(text));
     }
+    let mut notice = None;
     if let Some(to) = &order.to {
         if order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
             return Err(ApiError::refused("--to takes the mail of one account"));
         }
-        accounts::find(&node, to).await?;
+        let (receiver, _) = accounts::find(&node, to).await?;
+        if let Some([text]) = order.accounts.as_deref()
+            && !order.dry_run
+        {
+            let owner = node.directory.account_of(&address(text)?, Read::Local).await?;
+            notice = owner
+                .filter(|owner| *owner != receiver)
+                .map(|owner| (owner, SecurityChange::RestoredInto(to.clone())));
+        }
     }
     if order.with_members && order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
         return Err(ApiError::refused("a restore reports the members of one list"));
@@ -103,7 +115,11 @@ async fn start_job(node: CallContext, call: StartRestore, only_books: Option<Vec
         spec: order,
     };
     let started = node.restores.start(job, unattended);
-    started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
+    let number = started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))?;
+    if let Some((owner, change)) = notice {
+        tell_owner(&node, owner, change).await;
+    }
+    Ok(number)
 }
 
 pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<RestoreReport, ApiError> {

@@ -131,7 +131,8 @@ pub(super) async fn put(node: CallContext, call: PutScript) -> Result<Done, ApiE
     } else {
         ScriptChange::Put(name, ObjectValue(source))
     };
-    if !call.is_import {
+    // Otherwise any caller could avoid the notice to the owner.
+    if !call.is_import || !node.caller.is_certificate() {
         return change(&node, &call.account, put).await;
     }
     account.change_scripts(put, None).await?;

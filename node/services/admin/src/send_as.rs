@@ -3,11 +3,13 @@
 use admin_api::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 use cluster_directory::{Read, SendAs, SendAsState, SetSendAs as SetInDirectory};
 use delivery::is_send_as_host;
+use delivery::security_notice::SecurityChange;
 use mail_model::{AccountId, Address};
 
 use super::CallContext;
 use super::accounts::find_person;
 use super::failure::{ApiError, address, domain, typed_address};
+use super::owner_notice::tell_owner;
 
 pub(super) async fn set(node: CallContext, call: SetSendAs) -> Result<Done, ApiError> {
     let (directory, allowed) = (&node.directory, call.allowed);
@@ -30,6 +32,10 @@ pub(super) async fn set(node: CallContext, call: SetSendAs) -> Result<Done, ApiE
             call.account
         )));
     }
+    let holder = match &right {
+        SendAs::Address(from) if allowed => directory.holder_of(from, Read::Local).await?,
+        SendAs::Address(_) | SendAs::Domain(_) => None,
+    };
     directory
         .change(SetInDirectory {
             account,
@@ -38,6 +44,9 @@ pub(super) async fn set(node: CallContext, call: SetSendAs) -> Result<Done, ApiE
         })
         .await?;
     tracing::info!(%account, from = call.from, allowed, "send-as right set");
+    if let Some(holder) = holder.filter(|holder| *holder != account) {
+        tell_owner(&node, holder, SecurityChange::SendAs(call.account)).await;
+    }
     Ok(Done {})
 }
 

@@ -37,6 +37,16 @@ pub enum SecurityChange {
     RecoveryAddress(String),
     /// A password that was set by a link to the recovery address.
     PasswordReset,
+    /// A password that an administrator has set.
+    Password,
+    /// The second factor is gone.
+    SecondFactorRemoved,
+    /// Another identity at the OpenID provider can become that of the account.
+    OpenidReset,
+    /// The right of this account to send as the owner.
+    SendAs(String),
+    /// A copy of the mail from the backup, in this account.
+    RestoredInto(String),
 }
 
 /// Who has made a change.
@@ -129,6 +139,31 @@ impl SecurityChange {
                 "A new password was set by a link to your recovery address.".to_owned(),
                 "remove the recovery address there",
             ),
+            Self::Password => (
+                "Your password was changed",
+                "A new password was set for your account. Whoever knows it can read your mail.".to_owned(),
+                "sign out all other sessions there",
+            ),
+            Self::SecondFactorRemoved => (
+                "Your second factor was removed",
+                "The second factor of your account was removed. Your password alone now opens it.".to_owned(),
+                "set up a second factor there",
+            ),
+            Self::OpenidReset => (
+                "The link to your organisation's sign-in was reset",
+                "The next identity that signs in under your name becomes that of your account.".to_owned(),
+                "sign out all other sessions there",
+            ),
+            Self::SendAs(sender) => (
+                "Somebody may send in your name",
+                format!("{sender:?} may now send mail from one of your addresses."),
+                "have that right revoked",
+            ),
+            Self::RestoredInto(address) => (
+                "Your mail is being copied to another account",
+                format!("Your mail or contacts are being restored from the backup into the account {address:?}."),
+                "have that copy removed",
+            ),
             Self::AppPassword(name) => (
                 "An app password was made for your account",
                 format!("An app password with the name {name:?} was made for your account."),
@@ -171,6 +206,11 @@ impl SecurityChange {
             | Self::Delegation(_)
             | Self::RecoveryAddress(_)
             | Self::PasswordReset
+            | Self::Password
+            | Self::SecondFactorRemoved
+            | Self::OpenidReset
+            | Self::SendAs(_)
+            | Self::RestoredInto(_)
             | Self::AppPassword(_) => DeliveryId::random().to_string(),
         };
         OwnerNotice {

@@ -8,6 +8,7 @@ use admin_api::{
 };
 use async_trait::async_trait;
 use cluster_directory::RemovedSummary;
+use delivery::security_notice::SecurityChange;
 use futures::future::join_all;
 use tokio::time::timeout;
 
@@ -18,6 +19,7 @@ use crate::accounts::{find, find_person, find_with_login};
 use crate::audit::record_change;
 use crate::failure::{ApiError, address, new_address};
 use crate::limits::ITEMS_READ_TIMEOUT;
+use crate::owner_notice::tell_owner;
 use crate::shares::access::end_of_day;
 use crate::{CallContext, domain_limits, weak_passwords};
 
@@ -113,11 +115,16 @@ pub(crate) async fn secure(node: CallContext, call: SecureAccount) -> Result<Eve
     if let Some(password) = &call.password {
         weak_passwords::check(&node.local.config, password, &call.address).await?;
     }
+    let has_password = call.password.is_some();
     let event = Event::Secure {
         password: call.password,
         must_change: call.must_change,
     };
-    apply(&node, &person, &event).await
+    let report = apply(&node, &person, &event).await?;
+    if has_password {
+        tell_owner(&node, person.id, SecurityChange::Password).await;
+    }
+    Ok(report)
 }
 
 pub(crate) async fn preview_secure(node: CallContext, call: PreviewSecure) -> Result<EventReport, ApiError> {

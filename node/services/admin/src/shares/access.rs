@@ -90,7 +90,7 @@ pub(crate) async fn grant(node: CallContext, call: GrantAccess) -> Result<Access
     }
     let account = current.mail.id();
     tracing::info!(%account, grantee = ?current.grantee, "access given");
-    if is_personal && current.share().is_none() {
+    if is_personal && (current.share().is_none() || !node.caller.is_certificate()) {
         let change = SecurityChange::Delegation(call.grantee.to_string());
         report_change(
             &node.delivery,
