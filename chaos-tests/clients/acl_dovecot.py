@@ -58,7 +58,7 @@ namespace inbox {{
 namespace shared {{
   type = shared
   separator = /
-  prefix = "#shared/%%u/"
+  prefix = "Shared/%%u/"
   location = sdbox:{dir}/mail/%%u
   list = children
   subscriptions = no
@@ -194,7 +194,7 @@ class Round:
     def step(self) -> None:
         reader = self.draw.choice([BOB, CID])
         folder = f"{self.top}/{self.draw.choice(FOLDERS)}"
-        shared = f"#shared/{ANN}/{folder}"
+        shared = f"Shared/{ANN}/{folder}"
         rights = self.rights(reader, shared)
         ask = functools.partial(self.ask, reader, compares_code="l" in rights)
         match self.draw.choice(["rights", "rights", "rights", "read", "list", "select", "select", "append", "child"]):

@@ -103,7 +103,7 @@ def compare(demo: Demo, account: str, old_prefix: str, folders: list[str], missi
     reduced = set()
     for reader in READERS:
         there = rights(old_server.IMAP, reader, [old_prefix + folder for folder in folders])
-        here = rights(demo.port(1, 143), reader, [f"#shared/{account}/{folder}" for folder in folders])
+        here = rights(demo.port(1, 143), reader, [f"Shared/{account}/{folder}" for folder in folders])
         for folder, before, after in zip(folders, there, here, strict=True):
             assert after <= before, f"{reader} gains {after - before} on {folder} of {account}"
             # Here a folder without `l` or `r` does not show its other rights.
@@ -159,7 +159,7 @@ def random_round(demo: Demo, old: OldServer, dice: random.Random, number: int) -
 
 
 def a_repeat_adds_late_grantees_and_no_revoked_right(demo: Demo, old: OldServer, work: Path) -> None:
-    owner, here = "repeat@demo.test", "#shared/repeat@demo.test/Work"
+    owner, here = "repeat@demo.test", "Shared/repeat@demo.test/Work"
     demo.tool_json("account", "import", "-", line=f"address,password\n{owner},")
     write_folder(old, owner, "Work", ["user=user1 lr", "user=user2 lrw", "user=late lr"])
     assert '"late"' in run_import(demo, owner, old.maildir(owner))["missing"][0]

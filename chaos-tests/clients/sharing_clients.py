@@ -38,11 +38,11 @@ def with_thunderbird(site: Demo, work: Path, _seed: int) -> None:
 
 
 def with_mutt(site: Demo, work: Path, _seed: int) -> None:
-    """neomutt cannot open a mailbox whose name has `#`, at any server."""
     port, save = site.port(1, 143), sharing_programs.mutt_saves
-    save("mutt", work / "mutt", site.ca_file, port, BOB, OFFICE_INBOX, "Saved")
-    save("neomutt", work / "neomutt", site.ca_file, port, f"{OFFICE}*{BOB}", "INBOX", "Archive")
-    print("mutt saves from a shared folder to its own, and neomutt works as the shared account", flush=True)
+    for program in ("mutt", "neomutt"):
+        save(program, work / program, site.ca_file, port, BOB, OFFICE_INBOX, f"Saved-{program}")
+    save("neomutt", work / "as-office", site.ca_file, port, f"{OFFICE}*{BOB}", "INBOX", "Archive")
+    print("mutt and neomutt save from a shared folder to their own, and neomutt works as its account", flush=True)
 
 
 def with_faults(site: Demo, _work: Path, seed: int) -> None:

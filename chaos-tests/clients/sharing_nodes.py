@@ -22,7 +22,7 @@ from rig.wait import until
 from rig.web import JmapClient
 
 OWNER, READER = "user4@demo.test", "user5@demo.test"
-SHARED = f"#shared/{OWNER}"
+SHARED = f"Shared/{OWNER}"
 MESSAGES_PER_MOVE, MOVES_PER_KILL = 3, 8
 
 

@@ -15,7 +15,7 @@ from rig.wait import PATIENCE_S, until
 from roundcube import AclEditor
 
 OFFICE = "office@demo.test"
-OFFICE_INBOX = f"#shared/{OFFICE}/INBOX"
+OFFICE_INBOX = f"Shared/{OFFICE}/INBOX"
 SCRIPT = Path(__file__).resolve().parent / "sharing/with_thunderbird.js"
 
 
@@ -33,7 +33,7 @@ def my_rights(port: int, folder: str) -> str:
 
 
 def roundcube_edits_rights(browser: Chromium, port: int, team: str) -> None:
-    shared = f"#shared/{ANN}/Plans"
+    shared = f"Shared/{ANN}/Plans"
     with LineClient(port, ANN, PASSWORD) as ann:
         ann.ok("CREATE Plans")
     editor = AclEditor(browser, ANN)
@@ -54,7 +54,7 @@ def roundcube_edits_rights(browser: Chromium, port: int, team: str) -> None:
 
 
 def thunderbird_reads_and_deletes(home: Path, ca: Path, port: int) -> None:
-    read_only = f"#shared/{ANN}/Minutes"
+    read_only = f"Shared/{ANN}/Minutes"
     with LineClient(port, ANN, PASSWORD) as ann, LineClient(port, BOB, PASSWORD) as bob:
         ann.ok("CREATE Minutes")
         ann.ok(append_command("Minutes", message("minutes")))
@@ -70,7 +70,7 @@ def thunderbird_reads_and_deletes(home: Path, ca: Path, port: int) -> None:
         assert "for Thunderbird" in bird.call("open", OFFICE_INBOX)
         folders = bird.call("folders")
         assert folders[OFFICE_INBOX] == {"isOfOtherUser": True, "isSpecial": False, "canDelete": True}, folders
-        assert not any(folder["isSpecial"] for path, folder in folders.items() if path.startswith("#")), folders
+        assert not any(folder["isSpecial"] for path, folder in folders.items() if path.startswith("Shared")), folders
         bird.call("remove", OFFICE_INBOX, "for Thunderbird")
         until("it has left the shared INBOX", lambda: "for Thunderbird" not in subjects(port, OFFICE_INBOX))
     assert "for Thunderbird" in subjects(port, "Trash") and "own" in subjects(port, "INBOX")
@@ -84,8 +84,8 @@ def mutt_saves(program: str, home: Path, ca: Path, port: int, user: str, folder:
             bob.ok(f"CREATE {target}")
     (home / "Mail").mkdir(parents=True)
     keys = f"<tag-pattern>~A<enter><tag-prefix><save-message><kill-line>={target}<enter><enter><quit><enter>"
-    # By default, mutt takes each dot in a name for a separator.
-    dots = "set imap_delim_chars=/\n" if "." in folder else ""
+    # By default, mutt takes each dot in a name for a separator. neomutt does not.
+    dots = "set imap_delim_chars=/\n" if program == "mutt" else ""
     (home / "muttrc").write_text(
         f"{dots}set imap_user='{user}' imap_pass={PASSWORD} ssl_ca_certificates_file={ca}\n"
         f"set folder=imap://localhost:{port}/\npush '{keys}'\n"
@@ -95,5 +95,5 @@ def mutt_saves(program: str, home: Path, ca: Path, port: int, user: str, folder:
     environment = {"PATH": "/usr/bin:/bin", "HOME": str(home), "TERM": "vt100"}
     run = subprocess.run(command, cwd=home, env=environment, stdin=subprocess.DEVNULL, capture_output=True)
     assert run.returncode == 0, run.stdout[-2000:]
-    saved = subjects(port, target if user == BOB else f"#shared/{OFFICE}/{target}")
+    saved = subjects(port, target if user == BOB else f"Shared/{OFFICE}/{target}")
     assert f"for {target}" in saved and not subjects(port, OFFICE_INBOX), run.stdout[-2000:]

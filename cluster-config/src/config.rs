@@ -127,6 +127,8 @@ pub struct ServiceConfig {
     pub carddav: bool,
     /// The title of the read-only address book of the site's people; if `None`, there is no such book.
     pub people_book: Option<String>,
+    /// The top folder of other people's mail in IMAP; `None` for `#shared`.
+    pub shared_namespace: Option<String>,
     /// The names under which the listener `https` serves webmail; empty if webmail is off. None is in [`Self::all_names`].
     pub webmail_names: Vec<Domain>,
     /// The directory with the built files of webmail; if `None`, the node looks where they are installed.

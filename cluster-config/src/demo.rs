@@ -21,6 +21,11 @@ const HOLD_LINE: &str = "# With --relay, mail of suspected accounts is held. Rem
 pub const CONSOLE_LINE: &str = "# The console is at console.localhost, for this machine and without a second factor. Remove this line to end that.\n";
 /// The name that [`CONSOLE_LINE`] gives the console. Browsers resolve all names below `localhost` by themselves.
 pub(crate) const CONSOLE_NAME: &str = "console.localhost";
+/// Stands for `shared_namespace`, for the same reason as [`CONSOLE_LINE`].
+pub const SHARED_NAMESPACE_LINE: &str =
+    "# IMAP shows the mail of other people below Shared. Remove this line to get #shared.\n";
+/// The name that [`SHARED_NAMESPACE_LINE`] stands for.
+pub(crate) const SHARED_NAMESPACE: &str = "Shared";
 const EDIT_HEADER_TABLE: &str = "[sieve]\neditheader = true\n";
 /// Markers around the tables of a relay.
 const RELAY_MARKERS: [&str; 2] = [
@@ -101,7 +106,8 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
          mx = [\"mx.mail.demo.test\", \"mx.demo.test\"]\n\n\
          {EDIT_HEADER_TABLE}\n\
          [ldap]\nbase = \"dc=demo,dc=test\"\nanonymous_from = [\"127.0.0.0/8\", \"::1\"]\n\n\
-         [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n\n{CONSOLE_LINE}",
+         [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n\n{CONSOLE_LINE}\
+         {SHARED_NAMESPACE_LINE}",
         shape.groups
     );
     for node in 1..=shape.nodes {
@@ -267,6 +273,7 @@ mod tests {
         assert_eq!(node.state_dir, Path::new("/d/n2"));
         assert_eq!(node.shelves[1].path, Path::new("/d/n2/shelf2"));
         assert_eq!((config.groups, config.replication), (16, 3));
+        assert_eq!(config.service.shared_namespace.as_deref(), Some("Shared"));
         let addresses = config
             .nodes
             .iter()

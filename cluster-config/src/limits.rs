@@ -11,6 +11,8 @@ pub const INVALID_KEYS_MAX: usize = 100;
 pub const NAME_BYTES_MAX: usize = 32;
 /// Maximum length of the title of the site's address book. Phones show it on one line.
 pub const PEOPLE_BOOK_TITLE_CHARS_MAX: usize = 64;
+/// Maximum length of the top folder of other people's mail. It is part of the name of every shared folder.
+pub const SHARED_NAMESPACE_CHARS_MAX: usize = 64;
 
 /// Maximum nodes of one cluster.
 pub const NODES_MAX: usize = 256;
@@ -242,5 +244,5 @@ mail_model::limits_table!("cluster-config":
     RECIPIENTS_PER_HOUR_DEFAULT, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENT_LIMIT_MAX as "RECIPIENTS_HIGH",
     INBOUND_TABLES_MAX, FILTER_TIMEOUT_S_DEFAULT, FILTER_TIMEOUT_S_MAX, RSPAMD_BYTES_DEFAULT, SPAMD_BYTES_DEFAULT,
     CLAMD_BYTES_DEFAULT, LIST_AGE_HOURS_DEFAULT, LIST_AGE_HOURS_MAX, ALERT_RECIPIENTS_MAX, ALERT_DELAY_S_DEFAULT,
-    ALERT_DELAY_S_MAX, LOGO_BYTES_MAX, PEOPLE_BOOK_TITLE_CHARS_MAX,
+    ALERT_DELAY_S_MAX, LOGO_BYTES_MAX, PEOPLE_BOOK_TITLE_CHARS_MAX, SHARED_NAMESPACE_CHARS_MAX,
 );

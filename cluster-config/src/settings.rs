@@ -231,6 +231,9 @@ fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &Cluster
     if let Some(title) = &service.people_book {
         rows.add("service: people_book", title, span(&table.people_book), NONE);
     }
+    if let Some(name) = &table.shared_namespace {
+        rows.add("service: shared_namespace", name.get_ref(), Some(name.span()), DEFAULT);
+    }
     if !service.webmail_names.is_empty() {
         let names = join_with_commas(&service.webmail_names);
         rows.add("service: webmail_names", names, span(&table.webmail_names), NONE);

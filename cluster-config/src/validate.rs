@@ -17,6 +17,7 @@ mod oauth;
 mod outbound;
 mod public;
 mod push;
+mod shared_namespace;
 mod sieve_table;
 mod tables;
 mod web_services;
@@ -368,6 +369,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         carddav: table.carddav.as_ref().is_some_and(|value| *value.get_ref()),
         jmap_cache_messages: table.jmap_cache_messages.as_ref().map(|count| count.get_ref().get()),
         people_book: table.people_book.as_ref().map(|title| title.get_ref().clone()),
+        shared_namespace: shared_namespace::read(report, table),
         webmail_names: service_names(report, webmail::NAMES_KEY, webmail::listed_names(table), &[]),
         webmail_dir: table.webmail_dir.as_ref().map(|dir| report.path(dir.get_ref())),
         console: console::read(report, table),

@@ -23,6 +23,7 @@ pub(crate) fn mail_servers(services: &TestServices) -> MailServers {
                 budgets: services.budgets.clone(),
                 index: Index::default(),
             },
+            shared_root: Default::default(),
         }),
         pop3: Arc::new(Pop3Context {
             session: services.session.clone(),

@@ -127,7 +127,7 @@ def main() -> None:
             return
         for folder in (FOLDER, f"{FOLDER}/New"):
             own.client.ok(f"SETACL {folder} {BOB} lrswite")
-        shared = open_session(stack, site, BOB, f"#shared/{ANN}/{FOLDER}")
+        shared = open_session(stack, site, BOB, f"Shared/{ANN}/{FOLDER}")
         compare("shared, against its owner (goal ≤ 1.1)", own, shared, WORK, options.rounds)
         list_many_owners(site, options.owners)
 

@@ -207,6 +207,7 @@ impl Cluster<'_> {
                 budgets: Arc::default(),
                 index: mailbox::Index::default(),
             },
+            shared_root: Default::default(),
         })
     }
 

@@ -9,4 +9,5 @@ mod ldap;
 mod ldap_source;
 mod mta_sts;
 mod other_servers;
+mod shared_namespace;
 mod webmail;

@@ -14,7 +14,7 @@ use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
 use directory_sync::SourceSync;
 use dkim::Dkim;
-use imap_server::ImapContext;
+use imap_server::{ImapContext, SharedRoot};
 use jmap_server::PushService;
 use ldap_server::LdapContext;
 use list_server::Lists;
@@ -59,6 +59,7 @@ pub(super) struct Wiring {
     pub(super) ldap_source: Option<Arc<SourceSync>>,
     /// `None` without the table `[push]`.
     pub(super) push: Option<Arc<PushService>>,
+    shared_root: SharedRoot,
 }
 
 impl Wiring {
@@ -133,6 +134,11 @@ impl Wiring {
             ldap,
             ldap_source,
             push: setup.config.push.as_ref().and_then(super::push::service),
+            shared_root: service
+                .shared_namespace
+                .as_deref()
+                .map(SharedRoot::new)
+                .unwrap_or_default(),
         })
     }
 
@@ -159,6 +165,7 @@ impl Wiring {
                 store: delivery.store.clone(),
                 directory: delivery.directory.clone(),
                 mail: self.mail_layer(),
+                shared_root: self.shared_root.clone(),
             }),
             pop3: Arc::new(Pop3Context {
                 session: session.clone(),

@@ -30,6 +30,8 @@ pub(super) fn generate(options: &Quickstart, targets: &[Target], groups: Option<
          [service]\n# The name for mail clients and the MX record.\nnames = [\"{}\"]\n\
          # The service page, and automatic configuration of mail clients.\nweb = true\n\
          # Mail clients can edit filters and vacation replies.\nmanagesieve = true\n\
+         # Mail clients show the folders of other people below this one. They store the name, so do not change it later.\n\
+         shared_namespace = \"Shared\"\n\
          # Mail clients can use JMAP on the port of the service page.\njmap = true\n\
          # Webmail needs JMAP, and a host name of its own.\nwebmail_names = [\"{}\"]\n\
          # Administration in the browser, and the HTTP API. console_from limits both to some networks.\nconsole_names = [\"{}\"]\n\

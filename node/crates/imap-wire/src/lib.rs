@@ -24,7 +24,7 @@ mod syntax;
 mod tag;
 
 pub use command::{Append, AppendMessage, AuthResponse, Command, Numbering, Tagged};
-pub use path::{MailboxPath, SHARED_ROOT};
+pub use path::{MailboxPath, SharedRoot};
 pub use refusal::{Refusal, RefusalKind, Rejected};
 pub use server::{Event, ImapServer};
 pub use state::SessionState;

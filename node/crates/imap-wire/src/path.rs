@@ -1,19 +1,40 @@
-//! Mailbox names as a client sees them: its own without a prefix, and those of other accounts as `#shared/ADDRESS/NAME`
-//! (RFC 2342).
+//! Mailbox names as a client sees them: its own without a prefix, and those of other accounts as `ROOT/ADDRESS/NAME` (RFC 2342).
+//! A site may choose the root, and `#shared` is accepted beside it.
+//!
+//! A root without `#` is also a valid name of an own mailbox:
+//!
+//! | with the root `Shared`, the path | is |
+//! |---|---|
+//! | `Shared` | the own mailbox of that name, if there is one, and the level above other accounts |
+//! | `Shared/Trips` | an own mailbox |
+//! | `Shared/a@b/Trips` | the mailbox `Trips` of `a@b` |
+//! | `Shared/a@b=/Trips` | the own mailbox `Shared/a@b/Trips`; an own `Shared/a@b=` gets a second `=` |
 //!
 //! Invariants
-//! - Equal paths have equal text: the address and the name are normalized.
+//! - Equal paths have equal text: the address and the name are normalized. A path keeps the root that the client has used.
 //! - The address is exactly one level and has no wildcard. `/`, `%`, `*` and `=` in it are written as `=` and two hexadecimal digits.
+//! - Every own mailbox has exactly one path, whatever the root and the shares are.
 
+use std::borrow::Cow;
 use std::fmt;
+use std::sync::Arc;
 
 use mail_model::{Address, Domain, InvalidName, MailboxName, SEPARATOR};
+use unicode_normalization::UnicodeNormalization as _;
 
-/// The level above all accounts of other people.
-pub const SHARED_ROOT: &str = "#shared";
+use crate::syntax::ListPattern;
+
+const DEFAULT_ROOT: &str = "#shared";
 
 /// `=` comes first, so that escaping does not change an escape.
 const ESCAPES: [(&str, &str); 4] = [("=", "=3D"), ("/", "=2F"), ("%", "=25"), ("*", "=2A")];
+
+/// Ends a level of an own mailbox that would be read as an address. No domain has this character.
+const OWN_MARK: char = '=';
+
+/// The level above all accounts of other people. The default is `#shared`. Cheap to clone.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct SharedRoot(Option<Arc<str>>);
 
 /// A name in either namespace. The client's own mailboxes sort first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -22,88 +43,175 @@ pub struct MailboxPath(Namespace);
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Namespace {
     Personal(MailboxName),
-    Shared(Box<SharedPath>),
+    /// An own mailbox whose path has [`OWN_MARK`].
+    Marked(Box<PathBelowRoot>),
+    Shared(Box<PathBelowRoot>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct SharedPath {
+struct PathBelowRoot {
     text: String,
+    root: SharedRoot,
     owner: Option<Address>,
     name: Option<MailboxName>,
 }
 
-impl MailboxPath {
-    /// Reads and normalizes a path. A separator at its end is dropped.
+impl SharedRoot {
+    /// `name` is one level without wildcards, and not INBOX. The checks of the cluster file ensure that.
+    #[must_use]
+    pub fn new(name: &str) -> Self {
+        Self((name != DEFAULT_ROOT).then(|| Arc::from(name.nfc().collect::<String>())))
+    }
+
+    /// Its name.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        self.0.as_deref().unwrap_or(DEFAULT_ROOT)
+    }
+
+    /// Whether `path` is the root itself.
+    #[must_use]
+    pub fn is_at(&self, path: &MailboxPath) -> bool {
+        path.as_str() == self.as_str()
+    }
+
+    /// The root under which a pattern lists other accounts: `#shared` if it begins with that level, and otherwise this one.
+    #[must_use]
+    pub fn for_pattern(&self, pattern: &ListPattern) -> Self {
+        if pattern.begins_with_level(DEFAULT_ROOT) {
+            return Self::default();
+        }
+        self.clone()
+    }
+
+    /// Like [`MailboxPath::new`], and also reads the paths below this root.
     ///
     /// # Errors
-    /// Fails if the mailbox name is invalid, or the level below [`SHARED_ROOT`] is no address.
-    pub fn new(text: &str) -> Result<Self, InvalidName> {
-        let rest = match text.strip_prefix(SHARED_ROOT) {
-            Some("" | "/") => return Ok(Self::shared_root()),
-            rest => rest.and_then(|rest| rest.strip_prefix(SEPARATOR)),
-        };
-        let Some(rest) = rest else {
-            return MailboxName::new(text).map(Self::from);
-        };
-        let (owner, name) = rest.split_once(SEPARATOR).unwrap_or((rest, ""));
-        let owner = read_owner(owner).ok_or(InvalidName::Reserved)?;
-        let name = (!name.is_empty()).then(|| MailboxName::new(name)).transpose()?;
-        Ok(Self::shared(&owner, name))
+    /// As [`MailboxPath::new`].
+    pub fn parse(&self, text: &str) -> Result<MailboxPath, InvalidName> {
+        let ((top, rest), root) = (split_level(text), self.as_str());
+        if top == root || (!top.is_ascii() && top.nfc().eq(root.chars())) {
+            return self.parse_below(rest);
+        }
+        MailboxPath::new(text)
+    }
+
+    fn parse_below(&self, text: &str) -> Result<MailboxPath, InvalidName> {
+        if text.is_empty() {
+            return Ok(self.path());
+        }
+        let (root, (level, name)) = (self.as_str(), split_level(text));
+        if let Some(owner) = read_owner(level) {
+            let name = (!name.is_empty()).then(|| MailboxName::new(name)).transpose()?;
+            return Ok(self.shared(owner, name));
+        }
+        if root.starts_with('#') {
+            return Err(InvalidName::Reserved);
+        }
+        let unmarked = level.strip_suffix(OWN_MARK).filter(|_| needs_mark(level));
+        let name = format!("{root}{SEPARATOR}{}{}", unmarked.unwrap_or(level), &text[level.len()..]);
+        MailboxName::new(&name).map(|name| self.personal(name))
+    }
+
+    /// The path of the root itself. It is personal if an own mailbox can have this name.
+    #[must_use]
+    pub fn path(&self) -> MailboxPath {
+        match MailboxName::new(self.as_str()) {
+            Ok(name) => name.into(),
+            Err(_) => MailboxPath(Namespace::Shared(self.below(self.as_str().to_owned(), None, None))),
+        }
     }
 
     /// The path of a mailbox of `owner`, or without `name` the level above them.
     #[must_use]
-    pub fn shared(owner: &Address, name: Option<MailboxName>) -> Self {
-        let escape = |text: String, (plain, escaped): &(&str, &str)| text.replace(plain, escaped);
-        let level = ESCAPES.iter().fold(owner.to_string(), escape);
-        let text = match &name {
-            Some(name) => format!("{SHARED_ROOT}{SEPARATOR}{level}{SEPARATOR}{name}"),
-            None => format!("{SHARED_ROOT}{SEPARATOR}{level}"),
+    pub fn shared(&self, owner: Address, name: Option<MailboxName>) -> MailboxPath {
+        let text = {
+            let (local, domain) = (escape(owner.local()), owner.domain().as_str());
+            let (separator, last) = name.as_ref().map_or(("", ""), |name| ("/", name.as_str()));
+            [self.as_str(), "/", &*local, "@", domain, separator, last].concat()
         };
-        let owner = Some(owner.clone());
-        Self(Namespace::Shared(Box::new(SharedPath { text, owner, name })))
+        MailboxPath(Namespace::Shared(self.below(text, Some(owner), name)))
     }
 
-    /// [`SHARED_ROOT`] itself.
+    /// The path of an own mailbox.
     #[must_use]
-    pub fn shared_root() -> Self {
-        Self(Namespace::Shared(Box::new(SharedPath {
-            text: SHARED_ROOT.to_owned(),
-            owner: None,
-            name: None,
-        })))
-    }
-
-    /// The path of another mailbox of the same account.
-    #[must_use]
-    pub fn with_name(&self, name: MailboxName) -> Self {
-        match self.owner() {
-            Some(owner) => Self::shared(owner, Some(name)),
+    pub fn personal(&self, name: MailboxName) -> MailboxPath {
+        match self.marked_text(name.as_str()) {
+            Some(text) => MailboxPath(Namespace::Marked(self.below(text, None, Some(name)))),
             None => name.into(),
+        }
+    }
+
+    /// The text of [`Self::personal`], if it differs from the name.
+    #[must_use]
+    pub fn marked_text(&self, name: &str) -> Option<String> {
+        let root = self.as_str();
+        let rest = name.strip_prefix(root)?.strip_prefix(SEPARATOR)?;
+        let (level, _) = split_level(rest);
+        needs_mark(level).then(|| format!("{root}{SEPARATOR}{level}{OWN_MARK}{}", &rest[level.len()..]))
+    }
+
+    fn below(&self, text: String, owner: Option<Address>, name: Option<MailboxName>) -> Box<PathBelowRoot> {
+        Box::new(PathBelowRoot {
+            text,
+            root: self.clone(),
+            owner,
+            name,
+        })
+    }
+}
+
+impl MailboxPath {
+    /// Reads and normalizes an own name, or a path below `#shared`. A separator at its end is dropped.
+    ///
+    /// # Errors
+    /// Fails if the mailbox name is invalid, or the level below a root with `#` is no address.
+    pub fn new(text: &str) -> Result<Self, InvalidName> {
+        match split_level(text) {
+            (DEFAULT_ROOT, rest) => SharedRoot::default().parse_below(rest),
+            _ => MailboxName::new(text).map(Self::from),
+        }
+    }
+
+    /// The same mailbox or level, with `#shared` as its root if it is not personal.
+    pub(crate) fn with_default_root(&self) -> Self {
+        match self.owner() {
+            Some(owner) => SharedRoot::default().shared(owner.clone(), self.name().cloned()),
+            None if self.is_personal() => self.clone(),
+            None => SharedRoot::default().path(),
         }
     }
 
     /// Whether it is in the client's own account.
     #[must_use]
     pub fn is_personal(&self) -> bool {
-        matches!(self.0, Namespace::Personal(_))
+        !matches!(self.0, Namespace::Shared(_))
     }
 
-    /// The address of the other account. `None` for the client's own mailboxes, and for [`SHARED_ROOT`].
+    /// The root with which it begins. `None` for the client's own mailboxes.
+    #[must_use]
+    pub fn root(&self) -> Option<&SharedRoot> {
+        match &self.0 {
+            Namespace::Personal(_) | Namespace::Marked(_) => None,
+            Namespace::Shared(path) => Some(&path.root),
+        }
+    }
+
+    /// The address of the other account. `None` for the client's own mailboxes, and for the root.
     #[must_use]
     pub fn owner(&self) -> Option<&Address> {
         match &self.0 {
-            Namespace::Personal(_) => None,
+            Namespace::Personal(_) | Namespace::Marked(_) => None,
             Namespace::Shared(path) => path.owner.as_ref(),
         }
     }
 
-    /// The name within its account. `None` for the levels above the mailboxes of other accounts.
+    /// The name within its account. `None` for the levels that are only above the mailboxes of other accounts.
     #[must_use]
     pub fn name(&self) -> Option<&MailboxName> {
         match &self.0 {
             Namespace::Personal(name) => Some(name),
-            Namespace::Shared(path) => path.name.as_ref(),
+            Namespace::Marked(path) | Namespace::Shared(path) => path.name.as_ref(),
         }
     }
 
@@ -112,17 +220,20 @@ impl MailboxPath {
     pub fn as_str(&self) -> &str {
         match &self.0 {
             Namespace::Personal(name) => name.as_str(),
-            Namespace::Shared(path) => &path.text,
+            Namespace::Marked(path) | Namespace::Shared(path) => &path.text,
         }
     }
 
     /// The path without its last level; `None` at the top.
     #[must_use]
     pub fn parent(&self) -> Option<Self> {
-        match (self.owner(), self.name()) {
-            (None, name) => name?.parent().map(Self::from),
-            (Some(owner), Some(name)) => Some(Self::shared(owner, name.parent())),
-            (Some(_), None) => Some(Self::shared_root()),
+        match &self.0 {
+            Namespace::Personal(name) => name.parent().map(Self::from),
+            Namespace::Marked(path) => Some(path.root.personal(path.name.as_ref()?.parent()?)),
+            Namespace::Shared(path) => Some(match (path.owner.as_ref()?, &path.name) {
+                (owner, Some(name)) => path.root.shared(owner.clone(), name.parent()),
+                (_, None) => path.root.path(),
+            }),
         }
     }
 
@@ -144,11 +255,34 @@ impl fmt::Display for MailboxPath {
     }
 }
 
+/// The first level, and the text after its separator.
+fn split_level(text: &str) -> (&str, &str) {
+    text.split_once(SEPARATOR).unwrap_or((text, ""))
+}
+
+fn needs_mark(level: &str) -> bool {
+    read_owner(level.trim_end_matches(OWN_MARK)).is_some()
+}
+
+fn escape(local: &str) -> Cow<'_, str> {
+    if !local.contains(['=', '/', '%', '*']) {
+        return Cow::Borrowed(local);
+    }
+    let replace = |text: String, (plain, escaped): &(&str, &str)| text.replace(plain, escaped);
+    Cow::Owned(ESCAPES.iter().fold(local.to_owned(), replace))
+}
+
+fn unescape(local: &str) -> Cow<'_, str> {
+    if !local.contains('=') {
+        return Cow::Borrowed(local);
+    }
+    let replace = |text: String, (plain, escaped): &(&str, &str)| text.replace(escaped, plain);
+    Cow::Owned(ESCAPES.iter().rev().fold(local.to_owned(), replace))
+}
+
 fn read_owner(level: &str) -> Option<Address> {
     let (local, domain) = level.rsplit_once('@')?;
-    let unescape = |text: String, (plain, escaped): &(&str, &str)| text.replace(escaped, plain);
-    let local = ESCAPES.iter().rev().fold(local.to_owned(), unescape);
-    Address::of(&local, Domain::new(domain).ok()?).ok()
+    Address::of(&unescape(local), Domain::new(domain).ok()?).ok()
 }
 
 #[cfg(test)]
@@ -185,11 +319,53 @@ mod tests {
         }
     }
 
+    #[test]
+    fn only_an_address_below_a_chosen_root_is_another_account() {
+        let root = SharedRoot::new("Shared");
+        for (text, owner, name) in [
+            ("Shared", None, Some("Shared")),
+            ("Shared/Trips/a@b.org", None, Some("Shared/Trips/a@b.org")),
+            ("Shared/Trips=", None, Some("Shared/Trips=")),
+            ("shared/a@b.org", None, Some("shared/a@b.org")),
+            ("Shared/A@b.org=/Trips", None, Some("Shared/A@b.org/Trips")),
+            ("Shared/a@b.org==", None, Some("Shared/a@b.org=")),
+            ("Shared/a@b.org", Some("a@b.org"), None),
+            ("Shared/a@b.org/Trips", Some("a@b.org"), Some("Trips")),
+            ("#shared/a@b.org/Trips", Some("a@b.org"), Some("Trips")),
+        ] {
+            let path = root.parse(text).unwrap();
+            assert_eq!(path.as_str(), text);
+            assert_eq!(path.owner().map(Address::to_string).as_deref(), owner, "{text}");
+            assert_eq!(path.name().map(MailboxName::as_str), name, "{text}");
+        }
+    }
+
+    #[test]
+    fn chosen_root_may_have_a_hash_or_accents() {
+        let root = SharedRoot::new("#Users");
+        assert!(!root.parse("#Users/").unwrap().is_personal());
+        assert_eq!(root.parse("#Users/Trips"), Err(InvalidName::Reserved));
+        assert_eq!(root.parse("#Users/a@b.org").unwrap().parent(), Some(root.path()));
+        let path = SharedRoot::new("Partag\u{e9}").parse("Partage\u{301}/a@b.org").unwrap();
+        assert_eq!((path.as_str(), path.is_personal()), ("Partag\u{e9}/a@b.org", false));
+    }
+
     proptest! {
+        #[test]
+        fn any_own_name_and_its_ancestors_read_back(text in "Shared(/[aA@=.]{1,5}){0,3}") {
+            let (root, name) = (SharedRoot::new("Shared"), MailboxName::new(&text).unwrap());
+            let path = root.personal(name.clone());
+            prop_assert_eq!(path.name(), Some(&name));
+            for level in path.ancestors().chain([path.clone()]) {
+                prop_assert!(level.is_personal() && path.as_str().starts_with(level.as_str()));
+                prop_assert_eq!(root.parse(level.as_str()), Ok(level.clone()));
+            }
+        }
+
         #[test]
         fn any_address_is_one_level_and_reads_back(local in "[a/%*=2f3d@\"]{1,12}") {
             let owner = Address::of(&local, Domain::new("example.org").unwrap()).unwrap();
-            let path = MailboxPath::shared(&owner, Some(MailboxName::inbox()));
+            let path = SharedRoot::default().shared(owner, Some(MailboxName::inbox()));
             prop_assert_eq!(path.as_str().split(SEPARATOR).count(), 3);
             prop_assert!(!path.as_str().contains(['%', '*']));
             prop_assert_eq!(MailboxPath::new(path.as_str()), Ok(path));

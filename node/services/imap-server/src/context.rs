@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use cluster_directory::Directory;
+use imap_wire::SharedRoot;
 use mail_session::SessionContext;
 use mailbox::{Access, MailLayer};
 use mailstore::Mailstore;
@@ -17,6 +18,8 @@ pub struct ImapContext {
     pub directory: Directory,
     /// Searches, sorts, copies and moves messages.
     pub mail: MailLayer,
+    /// The top folder of other people's mail.
+    pub shared_root: SharedRoot,
 }
 
 impl ImapContext {

@@ -54,7 +54,7 @@ impl Session {
 
     /// Handles all pending events, then waits for more.
     async fn step(&mut self) -> Result<(), End> {
-        while let Some(event) = self.machine.poll() {
+        while let Some(event) = self.next_event() {
             self.channel.check()?;
             self.on_event(event).await?;
             if let Some(upstream) = self.upstream.take() {
@@ -90,6 +90,11 @@ impl Session {
             }
             WakeReason::Timeout => Err(End::Bye(None, "no command for too long".into())),
         }
+    }
+
+    fn next_event(&mut self) -> Option<Event> {
+        self.update_namespace();
+        self.machine.poll()
     }
 
     /// Waits for the next wake-up. The caller must flush first. Every branch is cancel safe.

@@ -6,15 +6,14 @@ use std::collections::BTreeSet;
 
 use futures::stream::{self, StreamExt as _, TryStreamExt as _};
 use imap_wire::command::Coverage;
-use imap_wire::{ListPattern, MailboxPath};
-use mailbox::SharedAccount;
+use imap_wire::{ListPattern, MailboxPath, SharedRoot};
 use mailstore::front::Freshness;
 use mailstore::query::{Listing, MailboxInfo, MailboxList};
 use mailstore::{Account, StoreError};
 
 use super::error::Failure;
 use super::limits::OWNER_CONCURRENCY;
-use super::prefix::{Prefix, level_listing};
+use super::prefix::{Prefix, level_listing, root_listing};
 use super::resolve::CoverageOf;
 use super::session::Session;
 
@@ -25,19 +24,39 @@ pub(super) struct AccountList {
     pub(super) list: MailboxList,
 }
 
-/// Some accounts, ordered by prefix. The client's own is the first.
-pub(super) struct Hierarchy(pub(super) Vec<AccountList>);
+/// Some accounts, and the root below which the others appear.
+pub(super) struct Hierarchy {
+    root: SharedRoot,
+    /// Ordered by owner. The client's own is the first.
+    pub(super) accounts: Vec<AccountList>,
+}
 
 impl Session {
-    /// Lists the client's own account, and the others that a command may concern.
-    pub(super) async fn hierarchy(&self, coverage: &CoverageOf<'_>) -> Result<Hierarchy, Failure> {
-        let mut lists = vec![read_list(self.account()?.clone(), Prefix::default()).await?];
-        let owners = self.other_accounts(coverage).await?;
+    /// Lists the client's own account, and below `root` the others that a command may concern.
+    pub(super) async fn hierarchy(&self, root: SharedRoot, coverage: &CoverageOf<'_>) -> Result<Hierarchy, Failure> {
+        let personal = Prefix::personal(self.machine.shared_root());
+        let mut accounts = vec![read_list(self.account()?.clone(), personal).await?];
+        let owners = self.other_accounts(&root, coverage).await?;
         if !owners.is_empty() {
-            lists.extend(Box::pin(read_lists(owners)).await?);
-            lists.sort_by(|a, b| a.prefix.cmp(&b.prefix));
+            accounts.extend(Box::pin(read_lists(owners)).await?);
+            accounts.sort_by(|a, b| a.prefix.owner().cmp(&b.prefix.owner()));
         }
-        Ok(Hierarchy(lists))
+        Ok(Hierarchy { root, accounts })
+    }
+
+    /// Completes the attributes of a name for an unsolicited LIST. An own mailbox with the name of the shared root also has other
+    /// accounts below it, and they remain when it is deleted.
+    pub(super) async fn with_other_accounts(&self, path: &MailboxPath, listing: Listing) -> Listing {
+        let root = self.machine.shared_root();
+        if !root.is_at(path) {
+            return listing;
+        }
+        let coverage = |_: &MailboxPath| Coverage::Any;
+        let owners = Box::pin(self.other_accounts(root, &coverage)).await;
+        if owners.is_ok_and(|owners| owners.is_empty()) {
+            return listing;
+        }
+        root_listing(listing)
     }
 }
 
@@ -60,10 +79,10 @@ async fn read_list(account: Account, prefix: Prefix) -> Result<AccountList, Stor
     Ok(AccountList { account, prefix, list })
 }
 
-async fn read_lists(owners: Vec<SharedAccount>) -> Result<Vec<AccountList>, StoreError> {
+async fn read_lists(owners: Vec<(Prefix, Account)>) -> Result<Vec<AccountList>, StoreError> {
     let mut reads = Vec::new();
-    for owner in owners {
-        reads.push(read_list(owner.account, Prefix::of_owner(&owner.standing.address)));
+    for (prefix, account) in owners {
+        reads.push(read_list(account, prefix));
     }
     let lists = stream::iter(reads).buffer_unordered(OWNER_CONCURRENCY);
     lists.try_collect().await
@@ -71,9 +90,9 @@ async fn read_lists(owners: Vec<SharedAccount>) -> Result<Vec<AccountList>, Stor
 
 impl Hierarchy {
     fn account_of(&self, path: &MailboxPath) -> Option<&AccountList> {
-        let prefix = Prefix::of_path(path);
-        let index = self.0.binary_search_by(|other| other.prefix.cmp(&prefix));
-        self.0.get(index.ok()?)
+        let (accounts, owner) = (&self.accounts, path.owner());
+        let index = accounts.binary_search_by(|other| other.prefix.owner().cmp(&owner));
+        accounts.get(index.ok()?)
     }
 
     /// The mailbox that has this path.
@@ -85,31 +104,34 @@ impl Hierarchy {
     /// The attributes of a path.
     pub(super) fn listing(&self, path: &MailboxPath) -> Listing {
         let has_mailboxes = |other: &AccountList| other.prefix.level().is_some() && !other.list.mailboxes.is_empty();
-        match (path.name(), self.account_of(path)) {
+        let listing = match (path.name(), self.account_of(path)) {
             (Some(name), Some(found)) => found.prefix.listing(&found.list, name.as_str()),
             (None, Some(found)) if has_mailboxes(found) => level_listing(),
-            (None, _) if path.owner().is_none() && self.0.iter().any(has_mailboxes) => level_listing(),
             _ => Listing::default(),
+        };
+        if self.root.is_at(path) && self.accounts.iter().any(has_mailboxes) {
+            return root_listing(listing);
         }
+        listing
     }
 
     /// All subscribed paths.
     pub(super) fn subscriptions(&self) -> Vec<MailboxPath> {
         let mut paths = Vec::new();
-        for AccountList { prefix, list, .. } in &self.0 {
+        for AccountList { prefix, list, .. } in &self.accounts {
             paths.extend(list.subscriptions.iter().filter_map(|name| prefix.path(name)));
         }
         paths
     }
 
-    /// The levels above the mailboxes of other accounts that are no mailboxes themselves.
+    /// The levels above the mailboxes of other accounts that are no mailboxes themselves. Only the root may also be an own mailbox.
     pub(super) fn levels(&self) -> BTreeSet<MailboxPath> {
         let mut levels = BTreeSet::new();
-        for AccountList { prefix, list, .. } in &self.0 {
+        for AccountList { prefix, list, .. } in &self.accounts {
             let Some(level) = prefix.level().filter(|_| !list.mailboxes.is_empty()) else {
                 continue;
             };
-            levels.extend([MailboxPath::shared_root(), level.clone()]);
+            levels.extend([self.root.path(), level.clone()]);
             let ancestors = list.mailboxes.iter().flat_map(|info| {
                 let ends = info.name.match_indices(mail_model::SEPARATOR);
                 ends.map(|(end, _)| &info.name[..end])

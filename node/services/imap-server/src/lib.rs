@@ -71,6 +71,8 @@ use futures::future::BoxFuture;
 use net::connection::Connection;
 use session::Session;
 
+pub use imap_wire::SharedRoot;
+
 pub use self::context::ImapContext;
 
 /// Serves IMAP to one client until it logs out, disconnects or times out, or the node stops.

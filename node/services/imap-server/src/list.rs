@@ -10,7 +10,7 @@ use imap_wire::command::{Coverage, EntryRequest, ListCommand, ListOptions, ListT
 use imap_wire::response::{
     ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_my_rights, write_separator,
 };
-use imap_wire::{Encoding, ListPattern, MailboxPath};
+use imap_wire::{Encoding, ListPattern, MailboxPath, SharedRoot};
 use mail_model::Rights;
 use mailstore::query::{Listing, MailboxInfo};
 use mailstore::{Account, Rejection};
@@ -50,15 +50,36 @@ impl Session {
         if options.my_rights && !self.offers_sharing() {
             return Err(Failure::Bad("MYRIGHTS needs an upgrade of the server"));
         }
+        let root = self.machine.shared_root().clone();
+        let (below_configured, below_default): (Vec<_>, Vec<_>) = patterns
+            .into_iter()
+            .partition(|pattern| root.for_pattern(pattern) == root);
+        if !below_configured.is_empty() {
+            self.list_matching(root, &below_configured, &options).await?;
+        }
+        if !below_default.is_empty() {
+            self.list_matching(SharedRoot::default(), &below_default, &options)
+                .await?;
+        }
+        Ok(Done::new("that is all"))
+    }
+
+    /// Sends the names that match `patterns`, with other accounts below `root`.
+    async fn list_matching(
+        &mut self,
+        root: SharedRoot,
+        patterns: &[ListPattern],
+        options: &ListOptions,
+    ) -> Result<(), Failure> {
         let coverage = |level: &MailboxPath| match options.only_special {
             true => Coverage::None,
-            false => coverage_of(&patterns, options.only_subscribed, level),
+            false => coverage_of(patterns, options.only_subscribed, level),
         };
-        let hierarchy = self.hierarchy(&coverage).await?;
+        let hierarchy = self.hierarchy(root, &coverage).await?;
         let listed = if options.only_subscribed {
-            matching_subscriptions(&hierarchy, &patterns, &options).await
+            matching_subscriptions(&hierarchy, patterns, options).await
         } else {
-            matching_mailboxes(&hierarchy, &patterns, &options).await
+            matching_mailboxes(&hierarchy, patterns, options).await
         };
         for (path, reason) in listed {
             let (mut listing, found) = (hierarchy.listing(&path), hierarchy.find(&path));
@@ -74,12 +95,12 @@ impl Session {
             };
             write(&mut self.channel.out, &attributes, &path, self.machine.encoding());
             if let Some(mailbox) = found.filter(|_| reason.is_selected) {
-                self.report_returned_data(&path, mailbox, &options, !listing.no_select)
+                self.report_returned_data(&path, mailbox, options, !listing.no_select)
                     .await?;
             }
             self.channel.flush_if_full().await?;
         }
-        Ok(Done::new("that is all"))
+        Ok(())
     }
 
     /// Sends what the return options ask for about one mailbox.
@@ -122,8 +143,8 @@ async fn matching_mailboxes(
         patterns,
         match_count: 0,
     };
-    let mut listed = Vec::new();
-    for AccountList { prefix, list, .. } in &hierarchy.0 {
+    let mut listed: Vec<(MailboxPath, Match)> = Vec::new();
+    for AccountList { prefix, list, .. } in &hierarchy.accounts {
         for info in &list.mailboxes {
             let hidden_top = list.hidden_top(&info.name).map(|top| prefix.text(top));
             if (!options.only_special || list.uses_of(info).next().is_some())
@@ -137,13 +158,13 @@ async fn matching_mailboxes(
         }
     }
     for level in hierarchy.levels() {
-        if matcher.matches(level.as_str()).await {
+        let is_listed = level.is_personal() && listed.iter().any(|(path, _)| *path == level);
+        if !is_listed && matcher.matches(level.as_str()).await {
             listed.push((level, Match::SELECTED));
         }
     }
-    // Some clients need a parent before its children.
-    let personal = listed.partition_point(|(path, _)| path.is_personal());
-    listed[personal..].sort_by(|a, b| a.0.cmp(&b.0));
+    // Some clients need a parent before its children. Own mailboxes come first, and keep their order.
+    listed.sort_by(|(a, _), (b, _)| (!a.is_personal()).then_some(a).cmp(&(!b.is_personal()).then_some(b)));
     listed
 }
 

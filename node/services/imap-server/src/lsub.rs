@@ -20,7 +20,8 @@ impl Session {
             return Ok(Done::new("that is all"));
         };
         let coverage = |level: &MailboxPath| coverage_of(&patterns, true, level);
-        let hierarchy = self.hierarchy(&coverage).await?;
+        let root = self.machine.shared_root().for_pattern(&patterns[0]);
+        let hierarchy = self.hierarchy(root, &coverage).await?;
         for (path, is_subscribed) in matching_names(hierarchy.subscriptions(), &patterns[0]).await {
             // A subscription outlives its mailbox, and the name is then not selectable.
             let attributes = if is_subscribed && hierarchy.find(&path).is_some() {

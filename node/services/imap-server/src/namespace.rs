@@ -7,8 +7,8 @@ use super::session::Session;
 
 impl Session {
     pub(super) fn namespace(&mut self) -> CommandResult {
-        let has_others = self.has_shared_namespace();
-        write_namespace(&mut self.channel.out, has_others);
+        let root = self.has_shared_namespace.then_some(self.machine.shared_root());
+        write_namespace(&mut self.channel.out, root, self.machine.encoding());
         Ok(Done::new("that is all"))
     }
 }

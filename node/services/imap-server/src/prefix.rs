@@ -7,34 +7,55 @@
 
 use std::borrow::Cow;
 
-use imap_wire::MailboxPath;
 use imap_wire::command::MailboxFacts;
+use imap_wire::{MailboxPath, SharedRoot};
 use mail_model::{Address, MailboxName, SEPARATOR, SpecialUse};
 use mailstore::query::{Listing, MailboxList};
 
-/// The level below which the mailboxes of an account appear. The default is the personal namespace, which sorts first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Prefix(Option<MailboxPath>);
+/// The level below which the mailboxes of an account appear.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Prefix {
+    /// The personal namespace has it too, because own names must not be mistaken for those of other accounts.
+    root: SharedRoot,
+    level: Option<MailboxPath>,
+}
 
 impl Prefix {
-    pub(super) fn of_owner(address: &Address) -> Self {
-        Self(Some(MailboxPath::shared(address, None)))
+    /// `root` is that of the session.
+    pub(super) fn personal(root: &SharedRoot) -> Self {
+        let root = root.clone();
+        Self { root, level: None }
     }
 
-    /// The prefix of the account in which `path` lies.
-    pub(super) fn of_path(path: &MailboxPath) -> Self {
-        path.owner().map(Self::of_owner).unwrap_or_default()
+    pub(super) fn of_owner(root: &SharedRoot, address: &Address) -> Self {
+        Self {
+            root: root.clone(),
+            level: Some(root.shared(address.clone(), None)),
+        }
+    }
+
+    /// The prefix of the account in which `path` lies, as `path` spells it. `root` is that of the session.
+    pub(super) fn of_path(root: &SharedRoot, path: &MailboxPath) -> Self {
+        match path.root().zip(path.owner()) {
+            Some((spelled_root, owner)) => Self::of_owner(spelled_root, owner),
+            None => Self::personal(root),
+        }
     }
 
     /// `None` for the personal namespace.
     pub(super) fn level(&self) -> Option<&MailboxPath> {
-        self.0.as_ref()
+        self.level.as_ref()
+    }
+
+    /// `None` for the personal namespace.
+    pub(super) fn owner(&self) -> Option<&Address> {
+        self.level.as_ref()?.owner()
     }
 
     pub(super) fn join(&self, name: &MailboxName) -> MailboxPath {
-        match &self.0 {
-            Some(level) => level.with_name(name.clone()),
-            None => name.clone().into(),
+        match self.owner() {
+            Some(owner) => self.root.shared(owner.clone(), Some(name.clone())),
+            None => self.root.personal(name.clone()),
         }
     }
 
@@ -45,15 +66,15 @@ impl Prefix {
 
     /// The text of [`Self::path`], which is cheaper to build.
     pub(super) fn text<'a>(&self, name: &'a str) -> Cow<'a, str> {
-        match &self.0 {
+        match &self.level {
             Some(level) => format!("{level}{SEPARATOR}{name}").into(),
-            None => name.into(),
+            None => self.root.marked_text(name).map_or(Cow::Borrowed(name), Cow::Owned),
         }
     }
 
     /// Removes from a listing what the client must not see under this prefix.
     pub(super) fn filter(&self, mut listing: Listing) -> Listing {
-        if self.0.is_some() {
+        if self.level.is_some() {
             listing.uses.clear();
         }
         listing
@@ -75,7 +96,7 @@ impl Prefix {
         let receives_mail = path.name().is_some_and(MailboxName::is_inbox) || listing.uses.contains(&SpecialUse::Junk);
         MailboxFacts {
             name: path,
-            is_inbox: receives_mail && self.0.is_none(),
+            is_inbox: receives_mail && self.level.is_none(),
             is_subscribed: listing.is_subscribed,
             is_hidden: list.hidden_top(name).is_some(),
         }
@@ -89,6 +110,16 @@ pub(super) fn level_listing() -> Listing {
         no_select: true,
         has_children: true,
         ..Listing::default()
+    }
+}
+
+/// The attributes of the shared root while other accounts are below it. `own` are those of the own mailbox of that name.
+pub(super) fn root_listing(own: Listing) -> Listing {
+    Listing {
+        exists: true,
+        no_select: own.no_select || !own.exists,
+        has_children: true,
+        ..own
     }
 }
 

@@ -1,6 +1,6 @@
 //! GETQUOTA, GETQUOTAROOT and SETQUOTA (RFC 9208, section 4.1). The quota is that of the account, and an administrator sets it.
 //!
-//! The root of the personal namespace is the empty string. The root of another account is `#shared/ADDRESS`.
+//! The root of the personal namespace is the empty string. The root of another account is its level in the shared namespace.
 
 use imap_wire::MailboxPath;
 use imap_wire::command::QuotaCommand;
@@ -28,7 +28,7 @@ impl Session {
                     Some(account) => storage_of(&account).await?,
                     None => None,
                 };
-                let prefix = Prefix::of_path(&path);
+                let prefix = Prefix::of_path(self.machine.shared_root(), &path);
                 let root = prefix.level().map_or("", MailboxPath::as_str);
                 write_quota_root(&mut self.channel.out, &path, root, storage, self.machine.encoding());
             }
@@ -38,7 +38,7 @@ impl Session {
     }
 
     async fn account_of_root(&self, root: &str) -> Result<Option<Account>, Failure> {
-        match MailboxPath::new(root) {
+        match self.machine.shared_root().parse(root) {
             _ if root.is_empty() => Ok(Some(self.account()?.clone())),
             Ok(level) if level.name().is_none() => self.resolve_account(&level).await,
             _ => Ok(None),

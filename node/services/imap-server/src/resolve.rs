@@ -5,9 +5,9 @@
 //! - An account that is not shared with the client answers like one that does not exist.
 
 use cluster_directory::{Read, ShareWatch};
-use imap_wire::MailboxPath;
 use imap_wire::command::Coverage;
 use imap_wire::response::Code;
+use imap_wire::{MailboxPath, SharedRoot};
 use mail_model::{Address, Grantee, InvalidName, MailboxName, Rights};
 use mailbox::SharedAccount;
 use mailstore::front::Freshness;
@@ -17,6 +17,7 @@ use node_base::lock;
 
 use super::error::Failure;
 use super::handle::MailboxHandle;
+use super::prefix::Prefix;
 use super::session::{ResolvedOwner, Session};
 
 /// Says what a command may concern below the shared root, or below the level of an owner.
@@ -28,9 +29,14 @@ impl Session {
         self.account().is_ok_and(Account::supports_sharing) && self.context.directory.has_sharing()
     }
 
-    /// Whether the client sees other accounts. A login as a shared account sees only that one: its client has the others already.
-    pub(super) fn has_shared_namespace(&self) -> bool {
-        self.offers_sharing() && self.account().is_ok_and(|account| !account.is_shared())
+    /// Opens the shared namespace once the cluster offers it; levels never fall. Until then all names without `#` are personal.
+    /// A login as a shared account sees only that one: its client has the others already.
+    pub(super) fn update_namespace(&mut self) {
+        let is_owner = self.account.as_ref().is_some_and(|account| !account.is_shared());
+        if !self.has_shared_namespace && is_owner && self.offers_sharing() {
+            self.has_shared_namespace = true;
+            self.machine.set_shared_root(self.context.shared_root.clone());
+        }
     }
 
     /// The account in which `path` lies, if the client can see it.
@@ -39,7 +45,7 @@ impl Session {
         if path.is_personal() {
             return Ok(Some(own.clone()));
         }
-        let Some(address) = path.owner().filter(|_| self.has_shared_namespace()) else {
+        let Some(address) = path.owner().filter(|_| self.has_shared_namespace) else {
             return Ok(None);
         };
         let version = self.context.directory.local_version();
@@ -93,7 +99,7 @@ impl Session {
 
     /// Refuses a name in the shared namespace if the session has none.
     pub(super) fn check_namespace(&self, path: &MailboxPath) -> Result<(), Failure> {
-        if path.is_personal() || self.has_shared_namespace() {
+        if path.is_personal() || self.has_shared_namespace {
             return Ok(());
         }
         Err(Failure::no(Code::Cannot, InvalidName::Reserved.to_string()))
@@ -120,10 +126,14 @@ impl Session {
         }
     }
 
-    /// The other accounts that a command may concern. It asks none of their groups.
-    pub(super) async fn other_accounts(&self, coverage: &CoverageOf<'_>) -> Result<Vec<SharedAccount>, Failure> {
+    /// The other accounts that a command may concern, with their prefixes below `root`. It asks none of their groups.
+    pub(super) async fn other_accounts(
+        &self,
+        root: &SharedRoot,
+        coverage: &CoverageOf<'_>,
+    ) -> Result<Vec<(Prefix, Account)>, Failure> {
         let mut covered = Vec::new();
-        if !self.has_shared_namespace() || coverage(&MailboxPath::shared_root()) == Coverage::None {
+        if !self.has_shared_namespace || coverage(&root.path()) == Coverage::None {
             return Ok(covered);
         }
         let version = self.context.directory.local_version();
@@ -133,12 +143,13 @@ impl Session {
         let owners = self.context.access().owners(self.account()?).await?;
         *lock(&self.version_without_owners) = version.filter(|_| owners.is_empty());
         for owner in owners {
-            let is_covered = match coverage(&MailboxPath::shared(&owner.standing.address, None)) {
+            let prefix = Prefix::of_owner(root, &owner.standing.address);
+            let is_covered = match prefix.level().map_or(Coverage::None, coverage) {
                 Coverage::None => false,
                 Coverage::Subscribed => Box::pin(may_have_subscriptions(&owner)).await?,
                 Coverage::Any => true,
             };
-            covered.extend(is_covered.then_some(owner));
+            covered.extend(is_covered.then_some((prefix, owner.account)));
         }
         Ok(covered)
     }

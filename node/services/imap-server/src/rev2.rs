@@ -40,8 +40,11 @@ impl Session {
         }
     }
 
-    async fn listing_of(&self, path: &MailboxPath) -> Result<Listing, Failure> {
+    /// The attributes of one name.
+    pub(super) async fn listing_of(&self, path: &MailboxPath) -> Result<Listing, Failure> {
         let (account, name) = self.resolve(path).await?;
-        Ok(Prefix::of_path(path).filter(account.listing(&name).await?))
+        let listing = account.listing(&name).await?;
+        let listing = Prefix::of_path(self.machine.shared_root(), path).filter(listing);
+        Ok(self.with_other_accounts(path, listing).await)
     }
 }

@@ -59,13 +59,16 @@ impl Session {
             Some(watch) => Some(watch),
             None => Some(self.watch_shares()?),
         };
-        let (zone, prefix) = (self.context.mail.zone.clone(), Prefix::of_path(path));
-        let mut selected = Selected::open(&account, name.clone(), mode, zone, self.is_rev2).await?;
+        let zone = self.context.mail.zone.clone();
+        let mut selected = Selected::open(&account, name, mode, zone, self.is_rev2).await?;
         let listing = match self.is_rev2 {
-            true => Some(prefix.filter(account.listing(&name).await?)),
+            true => Some(Box::pin(self.listing_of(path)).await?),
             false => None,
         };
-        selected.shared = shares.map(|shares| Box::new(SharedSelection::new(prefix, shares)));
+        if let Some(shares) = shares {
+            let prefix = Prefix::of_path(self.machine.shared_root(), path);
+            selected.shared = Some(Box::new(SharedSelection::new(prefix, shares)));
+        }
         selected.set_tracking(self.tracking);
         selected.always_sends_uid |= self.notify_state.is_some();
         Ok((selected, listing))

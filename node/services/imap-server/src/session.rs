@@ -46,6 +46,8 @@ pub(super) struct Session {
     pub(super) context: Arc<ImapContext>,
     /// The account of the personal namespace, after login: the person's own, or the one as which the person has logged in.
     pub(super) account: Option<Account>,
+    /// Whether the client sees other accounts; see [`Session::update_namespace`].
+    pub(super) has_shared_namespace: bool,
     /// Saves the look-ups in the directory while commands name the same other account.
     pub(super) last_owner: Mutex<Option<Box<ResolvedOwner>>>,
     /// The last version of the directory in which nothing was shared with the person. It saves LIST a look-up.
@@ -102,6 +104,7 @@ impl Session {
             machine: ImapServer::new(append_limit),
             context,
             account: None,
+            has_shared_namespace: false,
             last_owner: Mutex::default(),
             version_without_owners: Mutex::default(),
             upstream: None,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::path::MailboxPath;
+use crate::path::{MailboxPath, SharedRoot};
 use crate::refusal::{Parse, RefusalKind};
 use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
@@ -53,11 +53,11 @@ const COMMON_FILTERS: [(&str, Filter); 6] = [
 
 impl Filter {
     /// Parses a filter and its names. `extra` is the filter that only this command has.
-    pub(super) fn read(cursor: &mut Cursor<'_>, extra: (&'static str, Self)) -> Parse<(Self, Vec<MailboxPath>)> {
+    pub(super) fn read(cursor: &mut Cursor<'_>, extra: (&'static str, Self)) -> Parse<(Self, FilterNames)> {
         let mut choices = COMMON_FILTERS.to_vec();
         choices.push(extra);
         let filter = cursor.one_of(&choices)?;
-        let mut names = Vec::new();
+        let mut names = FilterNames::default();
         if filter.has_names() {
             cursor.space()?;
             match cursor.peek() {
@@ -73,37 +73,68 @@ impl Filter {
     }
 }
 
+/// The mailboxes that one filter names.
+#[derive(Default)]
+pub(super) struct FilterNames {
+    /// Those of other accounts are below `#shared`, so that a filter matches whichever root the client has used.
+    paths: Vec<MailboxPath>,
+    /// Whether the client has written `#shared`.
+    has_default_root: bool,
+}
+
 /// Parses a mailbox name and adds it to `names`. Skips a string that is not a valid mailbox name.
-fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxPath>) -> Parse<()> {
-    match read_mailbox(cursor, NameUsage::Existing) {
-        Err(refusal) if refusal.kind == RefusalKind::No => {}
-        result => names.push(result?),
+fn add_name(cursor: &mut Cursor<'_>, names: &mut FilterNames) -> Parse<()> {
+    let path = match read_mailbox(cursor, NameUsage::Existing) {
+        Err(refusal) if refusal.kind == RefusalKind::No => return Ok(()),
+        result => result?,
+    };
+    let default_root = SharedRoot::default();
+    names.has_default_root |= path.root() == Some(&default_root);
+    names.paths.push(path.with_default_root());
+    if path.is_personal() && cursor.shared_root.is_at(&path) {
+        names.paths.push(default_root.path());
     }
     Ok(())
 }
 
 /// The filters of a command, other than those for the selected mailbox, each with a value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct MailboxFilters<T>(BTreeMap<(Filter, Option<MailboxPath>), T>);
+pub(super) struct MailboxFilters<T> {
+    values: BTreeMap<(Filter, Option<MailboxPath>), T>,
+    has_default_root: bool,
+}
 
 impl<T: Copy + Default> MailboxFilters<T> {
     /// Adds a filter if it is new, and calls `update` on its value for each name.
-    pub(super) fn add(&mut self, filter: Filter, names: Vec<MailboxPath>, update: impl Fn(&mut T)) {
+    pub(super) fn add(&mut self, filter: Filter, names: FilterNames, update: impl Fn(&mut T)) {
+        self.has_default_root |= names.has_default_root;
         if !filter.has_names() {
-            update(self.0.entry((filter, None)).or_default());
+            update(self.values.entry((filter, None)).or_default());
         }
-        for name in names {
-            update(self.0.entry((filter, Some(name))).or_default());
+        for name in names.paths {
+            update(self.values.entry((filter, Some(name))).or_default());
         }
+    }
+
+    /// The root of other accounts in the responses: `#shared` if a filter has used it, and otherwise `configured`.
+    pub(super) fn shared_root(&self, configured: &SharedRoot) -> SharedRoot {
+        if self.has_default_root {
+            return SharedRoot::default();
+        }
+        configured.clone()
     }
 
     /// Which mailboxes below `level` the filters may cover. `level` is the shared root or the level of an owner.
     pub(super) fn coverage(&self, level: &MailboxPath) -> Coverage {
         let is_related =
             |name: &MailboxPath| !name.is_personal() && (level.owner().zip(name.owner())).is_none_or(|(a, b)| a == b);
-        if self.0.keys().any(|(_, name)| name.as_ref().is_some_and(is_related)) {
+        if self
+            .values
+            .keys()
+            .any(|(_, name)| name.as_ref().is_some_and(is_related))
+        {
             Coverage::Any
-        } else if self.0.contains_key(&(Filter::Subscribed, None)) {
+        } else if self.values.contains_key(&(Filter::Subscribed, None)) {
             Coverage::Subscribed
         } else {
             Coverage::None
@@ -118,8 +149,8 @@ impl<T: Copy + Default> MailboxFilters<T> {
             (Filter::SubtreeOne, 2),
             (Filter::Subtree, usize::MAX),
         ] {
-            let names = std::iter::successors(Some(mailbox.name.clone()), MailboxPath::parent).take(levels);
-            values.extend(names.filter_map(|name| self.0.get(&(filter, Some(name))).copied()));
+            let names = std::iter::successors(Some(mailbox.name.with_default_root()), MailboxPath::parent).take(levels);
+            values.extend(names.filter_map(|name| self.values.get(&(filter, Some(name))).copied()));
         }
         if mailbox.is_hidden && !mailbox.is_subscribed && values.is_empty() {
             return values;
@@ -130,7 +161,7 @@ impl<T: Copy + Default> MailboxFilters<T> {
             mailbox.name.is_personal().then_some(Filter::Personal),
         ];
         let classes = classes.into_iter().flatten();
-        values.extend(classes.filter_map(|filter| self.0.get(&(filter, None)).copied()));
+        values.extend(classes.filter_map(|filter| self.values.get(&(filter, None)).copied()));
         values
     }
 }

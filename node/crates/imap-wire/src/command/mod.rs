@@ -62,7 +62,7 @@ pub use store::{Store, StoreAction};
 pub use thread::Thread;
 pub use window::Window;
 
-use crate::path::MailboxPath;
+use crate::path::{MailboxPath, SharedRoot};
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::{Cursor, Encoding, GivenName, NameUsage, SequenceSet, read_given_name, read_mailbox};
 use crate::tag::Tag;
@@ -220,9 +220,14 @@ pub(crate) struct CommandHead<'a> {
 ///
 /// # Errors
 /// Returns the tag, if it could be parsed, and the reason for the failure.
-pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<CommandHead<'_>, (Option<Tag>, Refusal)> {
+pub(crate) fn read_head(
+    bytes: &[u8],
+    encoding: Encoding,
+    shared_root: SharedRoot,
+) -> Result<CommandHead<'_>, (Option<Tag>, Refusal)> {
     let mut cursor = Cursor::new(bytes);
     cursor.encoding = encoding;
+    cursor.shared_root = shared_root;
     let tag = cursor
         .take_while("a tag", |byte| byte != b' ')
         .map_err(|refusal| (None, refusal))?;
@@ -330,7 +335,8 @@ fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
 #[cfg(test)]
 pub(crate) fn read_for_test(text: &str) -> Parse<Command> {
     let head = format!("a {text}");
-    let mut head = read_head(head.as_bytes(), Encoding::Ascii).map_err(|(_, refusal)| refusal)?;
+    let head = read_head(head.as_bytes(), Encoding::Ascii, SharedRoot::default());
+    let mut head = head.map_err(|(_, refusal)| refusal)?;
     read_arguments(&head.verb, &mut head.arguments)
 }
 

@@ -3,7 +3,7 @@
 use super::Numbering;
 use super::mailbox_filter::{Coverage, Filter, MailboxFacts, MailboxFilters};
 use super::search::{self, ReturnOptions, Search};
-use crate::path::MailboxPath;
+use crate::path::{MailboxPath, SharedRoot};
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
@@ -28,6 +28,12 @@ impl MultiSearch {
     #[must_use]
     pub fn coverage(&self, level: &MailboxPath) -> Coverage {
         self.sources.coverage(level)
+    }
+
+    /// The root of other accounts in the responses: `#shared` if the command has used it, and otherwise `configured`.
+    #[must_use]
+    pub fn shared_root(&self, configured: &SharedRoot) -> SharedRoot {
+        self.sources.shared_root(configured)
     }
 }
 

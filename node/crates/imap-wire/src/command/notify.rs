@@ -1,8 +1,8 @@
 //! NOTIFY (RFC 5465 3.1, 5, 6): the events that a client subscribes to, and for which mailboxes.
 
 use super::fetch::{self, FetchItem};
-use super::mailbox_filter::{Coverage, Filter, MailboxFacts, MailboxFilters};
-use crate::path::MailboxPath;
+use super::mailbox_filter::{Coverage, Filter, FilterNames, MailboxFacts, MailboxFilters};
+use crate::path::{MailboxPath, SharedRoot};
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
@@ -83,6 +83,12 @@ impl Notify {
         self.groups.coverage(level)
     }
 
+    /// The root of other accounts in the events: `#shared` if the command has used it, and otherwise `configured`.
+    #[must_use]
+    pub fn shared_root(&self, configured: &SharedRoot) -> SharedRoot {
+        self.groups.shared_root(configured)
+    }
+
     /// Whether the client asks for metadata changes.
     #[must_use]
     pub fn wants_metadata(&self) -> bool {
@@ -152,7 +158,7 @@ fn read_group(cursor: &mut Cursor<'_>, notify: &mut Notify) -> Parse<Filter> {
     Ok(filter)
 }
 
-fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxPath>, parsed: ParsedGroup) -> Parse<()> {
+fn add_group(notify: &mut Notify, filter: Filter, names: FilterNames, parsed: ParsedGroup) -> Parse<()> {
     let ParsedGroup { events, items, .. } = parsed;
     if events.messages != parsed.expunges || (events.flags && !events.messages) {
         return Err(Refusal::bad(

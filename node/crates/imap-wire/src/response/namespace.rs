@@ -1,22 +1,26 @@
 //! NAMESPACE (RFC 2342): the personal namespace without a prefix, and that of other users.
 
-use bytes::BytesMut;
+use bytes::{BufMut as _, BytesMut};
 use mail_model::SEPARATOR;
 
 use super::put;
-use crate::path::SHARED_ROOT;
+use super::string::put_quoted;
+use crate::path::SharedRoot;
+use crate::syntax::{Encoding, encode_mutf7};
 
-/// Appends the untagged NAMESPACE. Only with `sharing` does it have the namespace of other users.
-pub fn write_namespace(out: &mut BytesMut, sharing: bool) {
-    let others = if sharing {
-        format!("((\"{SHARED_ROOT}{SEPARATOR}\" \"{SEPARATOR}\"))")
-    } else {
-        "NIL".to_owned()
+/// Appends the untagged NAMESPACE. Only with a root does it have the namespace of other users.
+pub fn write_namespace(out: &mut BytesMut, shared_root: Option<&SharedRoot>, encoding: Encoding) {
+    put(out, format_args!("* NAMESPACE ((\"\" \"{SEPARATOR}\")) "));
+    let Some(root) = shared_root else {
+        return out.put_slice(b"NIL NIL\r\n");
     };
-    put(
-        out,
-        format_args!("* NAMESPACE ((\"\" \"{SEPARATOR}\")) {others} NIL\r\n"),
-    );
+    let prefix = format!("{}{SEPARATOR}", root.as_str());
+    out.put_slice(b"((");
+    match encoding {
+        Encoding::Ascii => put_quoted(out, encode_mutf7(&prefix).as_bytes()),
+        Encoding::Utf8 => put_quoted(out, prefix.as_bytes()),
+    }
+    put(out, format_args!(" \"{SEPARATOR}\")) NIL\r\n"));
 }
 
 #[cfg(test)]
@@ -26,8 +30,11 @@ mod tests {
 
     #[test]
     fn other_users_are_listed_only_with_sharing() {
-        let line = |sharing| output_of(|out| write_namespace(out, sharing));
-        assert_eq!(line(false), "* NAMESPACE ((\"\" \"/\")) NIL NIL\r\n");
-        assert_eq!(line(true), "* NAMESPACE ((\"\" \"/\")) ((\"#shared/\" \"/\")) NIL\r\n");
+        let line = |root: Option<SharedRoot>| output_of(|out| write_namespace(out, root.as_ref(), Encoding::Ascii));
+        assert_eq!(line(None), "* NAMESPACE ((\"\" \"/\")) NIL NIL\r\n");
+        for (name, prefix) in [("#shared", "#shared/"), ("Partag\u{e9}", "Partag&AOk-/")] {
+            let expected = format!("* NAMESPACE ((\"\" \"/\")) ((\"{prefix}\" \"/\")) NIL\r\n");
+            assert_eq!(line(Some(SharedRoot::new(name))), expected);
+        }
     }
 }

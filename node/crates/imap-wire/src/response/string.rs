@@ -18,7 +18,7 @@ pub fn write_string(out: &mut BytesMut, octets: &[u8]) {
     out.extend(octets.iter().filter(|byte| **byte != 0));
 }
 
-fn put_quoted(out: &mut BytesMut, octets: &[u8]) {
+pub(super) fn put_quoted(out: &mut BytesMut, octets: &[u8]) {
     out.put_u8(b'"');
     for byte in octets {
         if matches!(byte, b'"' | b'\\') {

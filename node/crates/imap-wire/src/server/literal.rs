@@ -22,7 +22,7 @@ const LITERAL_TOO_LARGE_TEXT: &str = "the literal is too large";
 impl ImapServer {
     /// Handles a command line that ends in `marker`.
     pub(super) fn step_marker(&mut self, marker: LiteralMarker) -> Step {
-        let mut head = match read_head(&self.command, self.encoding) {
+        let mut head = match read_head(&self.command, self.encoding, self.shared_root.clone()) {
             Ok(head) => head,
             Err((tag, _)) => return self.step_buffered_literal(marker, tag),
         };

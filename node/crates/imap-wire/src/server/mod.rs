@@ -26,6 +26,7 @@ use crate::limits::{
     AppendLimit, COMMAND_BYTES_MAX, ERRORS_MAX, ERRORS_MAX_BEFORE_LOGIN, INPUT_BYTES_MAX, LINE_BYTES_MAX,
     LINE_BYTES_MAX_BEFORE_LOGIN, SETMETADATA_BYTES_MAX,
 };
+use crate::path::SharedRoot;
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::SessionState;
 use crate::syntax::{Encoding, literal_marker};
@@ -39,6 +40,7 @@ pub struct ImapServer {
     /// The command buffered so far: its lines, separated by CRLF, and its literals.
     command: Vec<u8>,
     encoding: Encoding,
+    shared_root: SharedRoot,
     mode: Mode,
     /// The number of consecutive bad commands.
     consecutive_errors: u32,
@@ -107,6 +109,7 @@ impl ImapServer {
             input: Input::default(),
             command: Vec::new(),
             encoding: Encoding::Ascii,
+            shared_root: SharedRoot::default(),
             mode: Mode::Line,
             consecutive_errors: 0,
         }
@@ -162,6 +165,17 @@ impl ImapServer {
     /// The client has enabled UTF8=ACCEPT or IMAP4rev2, for the rest of the connection.
     pub fn enable_utf8(&mut self) {
         self.encoding = Encoding::Utf8;
+    }
+
+    /// The root of other accounts in the names of commands. `#shared` is accepted beside it.
+    #[must_use]
+    pub fn shared_root(&self) -> &SharedRoot {
+        &self.shared_root
+    }
+
+    /// Sets [`Self::shared_root`] for later commands.
+    pub fn set_shared_root(&mut self, root: SharedRoot) {
+        self.shared_root = root;
     }
 
     /// Accepts the announced message: its octets follow as events.
@@ -272,13 +286,13 @@ impl ImapServer {
 
     /// Whether the buffered command is a SETMETADATA that is allowed in this state.
     fn is_setmetadata(&self) -> bool {
-        let head = read_head(&self.command, self.encoding);
+        let head = read_head(&self.command, self.encoding, self.shared_root.clone());
         self.state.is_authenticated() && head.is_ok_and(|head| head.verb == command::metadata::SET_VERB)
     }
 
     fn step_command_end(&mut self) -> Step {
         let octets = std::mem::take(&mut self.command);
-        let mut head = match read_head(&octets, self.encoding) {
+        let mut head = match read_head(&octets, self.encoding, self.shared_root.clone()) {
             Ok(head) => head,
             Err((tag, refusal)) => return self.reject(tag, refusal),
         };

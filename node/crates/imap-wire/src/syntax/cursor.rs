@@ -13,6 +13,7 @@ use std::num::NonZeroU32;
 use mail_model::ModSeq;
 
 use super::{Encoding, is_astring_char, is_atom_char};
+use crate::path::SharedRoot;
 use crate::refusal::{Parse, Refusal};
 
 /// The end of a line that announces a literal (RFC 3501 4.3, RFC 7888).
@@ -55,14 +56,17 @@ pub(crate) struct Cursor<'a> {
     offset: usize,
     /// The encoding of mailbox names.
     pub(crate) encoding: Encoding,
+    /// Decides which mailbox names belong to other accounts.
+    pub(crate) shared_root: SharedRoot,
 }
 
 impl<'a> Cursor<'a> {
-    pub(crate) const fn new(bytes: &'a [u8]) -> Self {
+    pub(crate) fn new(bytes: &'a [u8]) -> Self {
         Self {
             bytes,
             offset: 0,
             encoding: Encoding::Ascii,
+            shared_root: SharedRoot::default(),
         }
     }
 

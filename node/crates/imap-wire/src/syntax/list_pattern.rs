@@ -99,6 +99,12 @@ impl ListPattern {
         text.chars().all(|letter| pattern_chars.next() == Some(&letter))
     }
 
+    /// Whether the pattern begins with `level` literally, and no further letter of that level follows.
+    pub(crate) fn begins_with_level(&self, level: &str) -> bool {
+        let next = self.text.get(level.chars().count());
+        self.begins_with(level) && next.is_none_or(|c| matches!(*c, SEPARATOR | '%' | '*'))
+    }
+
     /// Whether a name below `level` can match. If not, those names need not be read.
     #[must_use]
     pub fn may_match_below(&self, level: &str) -> bool {

@@ -62,7 +62,8 @@ pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, usage: NameUsage) -> Pars
         .encoding
         .decode(&wire)
         .map_err(|error| Refusal::no(code.clone(), error))?;
-    let name = MailboxPath::new(&text).map_err(|error: InvalidName| Refusal::no(code, error.to_string()))?;
+    let name = cursor.shared_root.parse(&text);
+    let name = name.map_err(|error: InvalidName| Refusal::no(code, error.to_string()))?;
     let is_normal = text.strip_suffix(SEPARATOR).unwrap_or(&text) == name.as_str();
     let spelling = (!is_normal).then(|| text.into());
     Ok(GivenName { name, spelling })

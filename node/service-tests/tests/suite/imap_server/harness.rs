@@ -11,8 +11,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use imap_server::ImapContext;
-use imap_server::serve;
+use imap_server::{ImapContext, SharedRoot, serve};
 use mail_model::Secret;
 use mailbox::MailLayer;
 use mailstore::Account;
@@ -50,6 +49,14 @@ impl Client {
     pub(super) fn connect_with(services: &TestServices, connect: impl FnOnce(DuplexStream) -> Connection) -> Self {
         let (client_end, server_end) = tokio::io::duplex(STREAM_BYTES);
         tokio::spawn(serve(connect(server_end), context(services)));
+        Self::from_stream(Box::new(client_end))
+    }
+
+    /// Connects a client to a context that the sessions of other clients may use too, as those of one node do.
+    pub(super) fn connect_to(context: &Arc<ImapContext>) -> Self {
+        let (client_end, server_end) = tokio::io::duplex(STREAM_BYTES);
+        let connection = Connection::plain(server_end, Peer::Ip([127, 0, 0, 1].into()), None);
+        tokio::spawn(serve(connection, context.clone()));
         Self::from_stream(Box::new(client_end))
     }
 
@@ -281,6 +288,10 @@ pub(super) async fn assert_store_consistent(node: &TestNode) {
 }
 
 pub(super) fn context(services: &TestServices) -> Arc<ImapContext> {
+    context_with_root(services, SharedRoot::default())
+}
+
+pub(super) fn context_with_root(services: &TestServices, shared_root: SharedRoot) -> Arc<ImapContext> {
     Arc::new(ImapContext {
         session: services.session.clone(),
         store: services.store.clone(),
@@ -291,5 +302,6 @@ pub(super) fn context(services: &TestServices) -> Arc<ImapContext> {
             budgets: services.budgets.clone(),
             index: mailbox::Index::default(),
         },
+        shared_root,
     })
 }

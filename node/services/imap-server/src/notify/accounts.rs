@@ -41,8 +41,8 @@ fn defer_store_error(outcome: &mut Result<(), Failure>, result: Result<(), Failu
 impl Session {
     pub(super) async fn start_watches(&self, request: &Notify) -> Result<Watches, Failure> {
         let own = self.account()?;
-        let covers_others =
-            self.has_shared_namespace() && request.coverage(&MailboxPath::shared_root()) != Coverage::None;
+        let root = self.machine.shared_root();
+        let covers_others = self.has_shared_namespace && request.coverage(&root.path()) != Coverage::None;
         let mut reader = None;
         if covers_others || own.is_shared() {
             reader = Some(ReaderWatch {
@@ -51,7 +51,7 @@ impl Session {
                 is_stale: false,
             });
         }
-        let mut accounts = vec![watch(own.clone(), Prefix::default(), request).await?];
+        let mut accounts = vec![watch(own.clone(), Prefix::personal(root), request).await?];
         for (prefix, account) in self.covered_accounts(request).await? {
             accounts.push(watch(account, prefix, request).await?);
         }
@@ -61,14 +61,12 @@ impl Session {
     /// The other accounts that `request` covers now.
     async fn covered_accounts(&self, request: &Notify) -> Result<Vec<(Prefix, Account)>, Failure> {
         let coverage = |level: &MailboxPath| request.coverage(level);
-        let owners = self.other_accounts(&coverage).await?;
+        let root = request.shared_root(self.machine.shared_root());
+        let owners = self.other_accounts(&root, &coverage).await?;
         if owners.len() > NOTIFIED_OWNERS_MAX {
             return Err(Failure::no(Code::NotificationOverflow, TOO_MANY_OWNERS));
         }
-        let owners = owners.into_iter();
-        Ok(Vec::from_iter(owners.map(|owner| {
-            (Prefix::of_owner(&owner.standing.address), owner.account)
-        })))
+        Ok(owners)
     }
 
     /// Reports the changes that the watches find, if there are any watches.

@@ -177,6 +177,19 @@ impl Session {
         Ok(())
     }
 
+    async fn report_name(&mut self, watched: &AccountWatchState, name: &MailboxName, old_name: Option<&str>) {
+        let path = watched.prefix.join(name);
+        let listing = watched.prefix.listing(watched.watch.list(), name.as_str());
+        let listing = self.with_other_accounts(&path, listing).await;
+        write_listing(
+            &mut self.channel.out,
+            &listing,
+            &path,
+            old_name,
+            self.machine.encoding(),
+        );
+    }
+
     async fn report_change(
         &mut self,
         request: &Notify,
@@ -185,17 +198,8 @@ impl Session {
     ) -> Result<(), Failure> {
         let (prefix, list, encoding) = (&watched.prefix, watched.watch.list(), self.machine.encoding());
         let wants_name = |name: &MailboxName| watched.events_of(request, name).names;
-        let mut write_name = |name: &MailboxName, old_name: Option<&str>| {
-            write_listing(
-                &mut self.channel.out,
-                &prefix.listing(list, name.as_str()),
-                &prefix.join(name),
-                old_name,
-                encoding,
-            );
-        };
         match change {
-            Change::Name(name) if wants_name(&name) => write_name(&name, None),
+            Change::Name(name) if wants_name(&name) => self.report_name(watched, &name, None).await,
             Change::Renamed {
                 from,
                 to,
@@ -203,7 +207,8 @@ impl Session {
             } if wants_name(&from) || wants_name(&to) => {
                 let mut parents = from.parent().into_iter().chain(to.parent());
                 if !(follows_parent && parents.any(|parent| wants_name(&parent))) {
-                    write_name(&to, Some(&prefix.text(from.as_str())));
+                    let old_name = prefix.text(from.as_str());
+                    self.report_name(watched, &to, Some(&old_name)).await;
                 }
             }
             Change::Subscription(name) => {
@@ -212,7 +217,7 @@ impl Session {
                 let mut facts = prefix.facts(list, &path);
                 facts.is_subscribed = true;
                 if request.events_of(facts).subscriptions {
-                    write_name(&name, None);
+                    self.report_name(watched, &name, None).await;
                 }
             }
             Change::Entries { mailbox, names } => {

@@ -34,7 +34,8 @@ impl Session {
     /// Sends all responses. Returns the positions of the matches in the selected mailbox.
     async fn search_sources(&mut self, tag: &Tag, command: &MultiSearch) -> Result<Vec<usize>, Failure> {
         let coverage = |level: &MailboxPath| command.coverage(level);
-        let hierarchy = self.hierarchy(&coverage).await?;
+        let root = command.shared_root(self.machine.shared_root());
+        let hierarchy = self.hierarchy(root, &coverage).await?;
         let selected_path = self.selected_source(&hierarchy, command).await?;
         let (selected, own) = (self.selected.as_deref(), self.account()?.clone());
         let mut run = Run {
@@ -51,7 +52,7 @@ impl Session {
             found = run.search_in(&selected.view, selected_path, &selected.saved).await?;
         }
         let nothing_saved = NumberRanges::default();
-        for source in &hierarchy.0 {
+        for source in &hierarchy.accounts {
             let others = other_sources(source, command, selected.map(Selected::key));
             run.folders.continue_with(&source.account, &others);
             while let Some(mut view) = run.open_next().await? {
@@ -75,7 +76,10 @@ impl Session {
             return Ok(None);
         };
         let (account, mailbox) = (selected.view.account(), selected.view.mailbox());
-        if let Some(source) = hierarchy.0.iter().find(|source| source.account.id() == account.id())
+        if let Some(source) = hierarchy
+            .accounts
+            .iter()
+            .find(|source| source.account.id() == account.id())
             && let Some(info) = source.list.mailboxes.iter().find(|info| info.id == mailbox)
         {
             let is_searched = command.includes_selected || is_covered(source, info, command);

@@ -218,7 +218,7 @@ impl Session {
             Command::Fetch(fetch) => self.on_fetch(&fetch),
             Command::Store(store) => self.on_store(&store),
             Command::Enable(enable) => response::write_enabled(&mut self.out, enable),
-            Command::Namespace => response::write_namespace(&mut self.out, false),
+            Command::Namespace => response::write_namespace(&mut self.out, None, imap_wire::Encoding::Ascii),
             Command::Id(pairs) => response::write_id(&mut self.out, &[("fields", &pairs.0.len().to_string())]),
             Command::Expunge => response::write_expunge(&mut self.out, SeqNum::MIN),
             Command::UidExpunge(set) => {

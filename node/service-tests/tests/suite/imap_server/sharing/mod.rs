@@ -7,15 +7,19 @@ mod lists;
 mod messages;
 mod notify;
 mod revocation;
+mod root;
 mod table;
+
+use std::sync::Arc;
 
 use cluster_directory::testing::set_share;
 use cluster_directory::{ChangeTeam, Members, Read, RemoveShare};
+use imap_server::ImapContext;
 use mail_model::{AccountId, Address, Grantee, Rights, Secret, SendRight};
 use mailstore::Account;
 use node_testing::{PASSWORD, TestNode, TestServices, node_at_latest_level};
 
-use super::harness::{Client, run};
+use super::harness::{Client, context, run};
 
 const OWNER: &str = "user1@demo.test";
 const READER: &str = "user2@demo.test";
@@ -26,7 +30,11 @@ fn expand(text: &str) -> String {
 }
 
 async fn log_in(services: &TestServices, name: &str) -> Client {
-    let mut client = Client::connect(services);
+    log_in_to(&context(services), name).await
+}
+
+async fn log_in_to(context: &Arc<ImapContext>, name: &str) -> Client {
+    let mut client = Client::connect_to(context);
     client.line().await.expect("a greeting");
     client.command(&format!("LOGIN \"{name}\" {PASSWORD}")).await;
     client
