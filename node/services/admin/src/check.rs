@@ -10,9 +10,9 @@ use mailstore::Account;
 use mailstore::front::Retained;
 use mailstore::query::BodyHolder;
 
-use super::CallContext;
 use super::accounts::find;
 use super::failure::ApiError;
+use super::{CallContext, groups};
 use crate::limits::COMPARISON_TIMEOUT;
 
 pub(super) async fn check(node: CallContext, call: CheckAccount) -> Result<CheckRow, ApiError> {
@@ -87,6 +87,7 @@ async fn check_retained(account: &Account, address: &str, cursor: &[u8]) -> Resu
 }
 
 pub(super) async fn check_group(node: CallContext, call: CheckGroup) -> Result<GroupCheckRow, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     let group = GroupId(call.group);
     if group == GroupId::SYSTEM {
         return Err(ApiError::refused("the system group holds no mail"));
@@ -104,6 +105,7 @@ pub(super) async fn check_group(node: CallContext, call: CheckGroup) -> Result<G
 }
 
 pub(super) async fn compare_group(node: CallContext, call: CompareGroup) -> Result<CopiesRow, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     let group = GroupId(call.group);
     let began = Instant::now();
     let comparison = loop {

@@ -1,7 +1,7 @@
-//! Recovers groups that have permanently lost a majority of their replicas.
+//! Checks that a group exists, and recovers groups that have permanently lost a majority of their replicas.
 
 use admin_api::{GroupRecoveryReport, RecoverGroup};
-use cluster_directory::Subject;
+use cluster_directory::{Rejection, Subject};
 use mail_model::{GroupId, ShelfId};
 use membership::context::NodeContext;
 use membership::upkeep::retire_all_but;
@@ -10,6 +10,20 @@ use replication::RecoveryError;
 
 use super::CallContext;
 use super::failure::ApiError;
+
+/// Refuses the number of a group that the cluster lacks. A read of it would time out, and count as a temporary failure.
+pub(super) async fn ensure_exists(node: &CallContext, number: u32) -> Result<(), ApiError> {
+    let group = GroupId(number);
+    let is_known = node.local.directory_view.borrow().groups.contains_key(&group);
+    if is_known {
+        return Ok(());
+    }
+    let topology = Box::pin(crate::plan::topology(node)).await?;
+    if topology.groups.iter().any(|info| info.id == group) {
+        return Ok(());
+    }
+    Err(ApiError::not_found(Rejection::NoSuchGroup { group }))
+}
 
 pub(super) async fn recover(node: CallContext, call: RecoverGroup) -> Result<GroupRecoveryReport, ApiError> {
     let (group, local) = (GroupId(call.group), &node.local);

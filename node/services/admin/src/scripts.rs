@@ -21,7 +21,7 @@ use super::accounts::find_person;
 use super::failure::ApiError;
 use super::limits::SCRIPT_READ_CONCURRENCY;
 use super::queue::mail_group;
-use super::{CallContext, script_outline, usage};
+use super::{CallContext, groups, script_outline, usage};
 
 async fn account(node: &CallContext, address: &str) -> Result<Account, ApiError> {
     let (id, account) = find_person(node, address).await?;
@@ -207,6 +207,7 @@ pub(super) async fn list_forwarding(
     node: CallContext,
     call: ListOwnForwarding,
 ) -> Result<Vec<OwnForwardingRow>, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     let group = mail_group(call.group)?;
     // One read for the whole batch tells which accounts have ever had a script or settings.
     let mut usage = usage::read(&node.store, group, call.accounts.into_iter().map(AccountId).collect()).await?;

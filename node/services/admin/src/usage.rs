@@ -9,7 +9,7 @@ use mailstore::{Mailstore, Rejection, StoreError};
 
 use super::failure::ApiError;
 use super::queue::mail_group;
-use super::{CallContext, accounts};
+use super::{CallContext, accounts, groups};
 
 pub(super) async fn find(node: CallContext, call: FindAccount) -> Result<AccountRow, ApiError> {
     let (id, _) = accounts::find(&node, &call.address).await?;
@@ -17,6 +17,7 @@ pub(super) async fn find(node: CallContext, call: FindAccount) -> Result<Account
 }
 
 pub(super) async fn get(node: CallContext, call: GetUsage) -> Result<Vec<(u64, UsageRow)>, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     let accounts = call.accounts.into_iter().map(AccountId).collect();
     let usage = read(&node.store, mail_group(call.group)?, accounts).await?;
     let rows = usage.into_iter().map(|(account, Usage { quota, deleted })| {

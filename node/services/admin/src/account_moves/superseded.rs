@@ -9,15 +9,16 @@ use mailstore::record::MoveState;
 use mailstore::{Mailstore, StoreError};
 use migration::LocalEndpoint;
 
-use crate::CallContext;
 use crate::accounts::find;
 use crate::failure::ApiError;
 use crate::level::ensure_level;
 use crate::queue::mail_group;
 use crate::registry::ParsedCall;
 use crate::transfer::{answer, declare, record_access};
+use crate::{CallContext, groups};
 
 pub(crate) async fn list(node: CallContext, call: ListSupersededCopies) -> Result<Vec<SupersededCopyRow>, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     copies_in(&node.directory, &node.store, mail_group(call.group)?).await
 }
 

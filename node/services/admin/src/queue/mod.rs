@@ -24,11 +24,12 @@ use mailstore::{Mailstore, StoreError};
 
 pub use self::held::{HeldMail, HeldMailMonitor};
 use self::scan::Scan;
-use super::CallContext;
 use super::failure::ApiError;
+use super::{CallContext, groups};
 use crate::limits::QUEUE_ROWS_MAX;
 
 pub(super) async fn list(node: CallContext, call: ListQueue) -> Result<QueuePage, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     page(&node.delivery, call).await
 }
 
@@ -57,6 +58,7 @@ async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, A
 }
 
 pub(super) async fn sum(node: CallContext, call: SumQueue) -> Result<Vec<QueueSum>, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     Ok(sums(
         &node.store,
         &node.directory,
@@ -88,6 +90,7 @@ pub async fn sums(
 }
 
 pub(super) async fn change(node: CallContext, call: ChangeQueue) -> Result<QueueChanged, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     change_all(&node.delivery, &call).await
 }
 

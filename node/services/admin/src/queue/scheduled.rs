@@ -22,11 +22,12 @@ use tokio::time::{Instant, timeout};
 use super::change::{record, skip};
 use super::mail_group;
 use super::rows::RowBuilder;
-use crate::CallContext;
 use crate::failure::ApiError;
 use crate::limits::{QUEUE_ROWS_MAX, SCHEDULED_MAIL_HOLD_TIMEOUT};
+use crate::{CallContext, groups};
 
 pub(crate) async fn list(node: CallContext, call: ListScheduled) -> Result<QueuePage, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     page(&node.delivery, &call).await
 }
 
@@ -68,6 +69,7 @@ fn queue_of(context: &DeliveryContext, group: u32) -> Result<OutboundQueue, ApiE
 }
 
 pub(crate) async fn change(node: CallContext, call: ChangeScheduled) -> Result<QueueChanged, ApiError> {
+    groups::ensure_exists(&node, call.group).await?;
     Box::pin(change_all(&node.delivery, &call)).await
 }
 

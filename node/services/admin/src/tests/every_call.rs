@@ -4,7 +4,9 @@
 
 use std::time::Duration;
 
-use admin_api::{CALLS, CallInfo, CallKind, Failure, FailureCode, ListAudit, Privileges, Role, Scope, Subject};
+use admin_api::{
+    CALLS, CallInfo, CallKind, Failure, FailureCode, ListAudit, Permission, Privileges, Role, Scope, Subject,
+};
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
@@ -279,6 +281,21 @@ async fn every_call_as(role: Role, scope: Scope) {
     assert!(records.contains("caller@own.test"), "nothing was recorded");
     assert!(!records.contains(SECRET), "a record has a secret: {records}");
     assert!(site.findings.is_empty(), "as {role}:\n{}", site.findings.join("\n"));
+}
+
+#[tokio::test]
+async fn group_that_does_not_exist_is_not_found() {
+    let (admin, ann) = (AdminNode::new().await, target("ann@demo.test", 1));
+    let mut calls = Vec::new();
+    for info in CALLS.iter().filter(|info| info.permission != Permission::Certificate) {
+        let mut request = Requests::of(info).minimal(&ann);
+        if let Some(group) = request.get_mut("group") {
+            *group = json!(9_999);
+            calls.push((Some(FailureCode::NotFound), &info.path["/v1/".len()..], request));
+        }
+    }
+    assert!(!calls.is_empty());
+    admin.expect(&certificate(), &calls).await;
 }
 
 macro_rules! role_tests {
