@@ -80,7 +80,12 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
         super::mailing_lists::wake(&node, account, group).await;
     }
     // The policy may have changed since the account was removed.
-    set_store_quota(&node.directory, &node.store, account).await?;
+    let outcome = set_store_quota(&node.directory, &node.store, account).await;
+    outcome.map_err(|error| {
+        ApiError::uncertain(format_args!(
+            "the account is restored, but may have its former quota; holdfast account quota sets it: {error}"
+        ))
+    })?;
     tracing::info!(%account, "account restored");
     Ok(AccountCreated {
         account: account.0,
