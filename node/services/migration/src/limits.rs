@@ -35,6 +35,9 @@ pub const LOST_MAIL_LIFETIME_MS: u64 = 30 * 86_400_000;
 /// Comparisons at the end of a migration. Between two of them, the messages that are absent are fetched.
 pub const FINISH_ROUNDS_MAX: usize = 4;
 
+/// Members of a team as whom a migration logs in to check its rights. A larger team does not get them.
+pub const CHECKED_TEAM_MEMBERS_MAX: usize = 100;
+
 /// Outbound queues that are searched for an account's mail at a time.
 pub const QUEUE_SCAN_CONCURRENCY: usize = 32;
 
@@ -74,4 +77,5 @@ mail_model::limits_table!("migration":
     COPY_RECORD_INTERVAL_MS, MIGRATION_NOTES_MAX, MIGRATION_NOTE_BYTES_MAX, IMPORT_SILENCE_TIMEOUT_MS,
     OLD_SERVER_LOGIN_TIMEOUT, OLD_SERVER_CHECKS_MAX, SWITCH_QUIET_PASSES, LOST_MAIL_LIFETIME_MS, FINISH_ROUNDS_MAX,
     QUEUE_SCAN_CONCURRENCY, VERIFICATION_POLL_TIMEOUT, VERIFICATION_IDLE_TIMEOUT, SWITCH_RESTART_TIMEOUT,
+    CHECKED_TEAM_MEMBERS_MAX,
 );

@@ -5,7 +5,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 use super::command::Command;
 use super::{ImapClient, RemoteFolder};
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, unless_refused};
 
 impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
     /// Whether the server has GETACL and MYRIGHTS.
@@ -58,10 +58,58 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         Ok(rights)
     }
 
+    /// Whether the login of `master` as `user` has the rights of `user`. By default Dovecot gives it those of the master, and then
+    /// does not list `user` as the owner of INBOX.
+    ///
+    /// # Errors
+    /// If the connection fails.
+    pub async fn has_rights_of(&mut self, user: &str, master: &str) -> Result<bool> {
+        let inbox = RemoteFolder::inbox();
+        let entries = unless_refused(self.acl(&inbox).await)?.unwrap_or_default();
+        Ok(lists_user(&entries, user) && (user == master || !lists_user(&entries, master)))
+    }
+
+    /// The rights of the login, which is that of `reader`, on each of the folders of the user `owner`.
+    ///
+    /// # Errors
+    /// If the connection fails.
+    pub async fn rights_on_foreign(
+        &mut self,
+        reader: &str,
+        owner: &str,
+        folders: &[RemoteFolder],
+    ) -> Result<Vec<Rights>> {
+        let (namespaces, mut all) = (self.namespaces().await?, Vec::new());
+        for folder in folders {
+            let mut rights = None;
+            for wire_name in namespaces.names_of_foreign(reader, owner, &folder.name) {
+                let foreign = RemoteFolder {
+                    wire_name,
+                    ..folder.clone()
+                };
+                rights = unless_refused(self.my_rights(&foreign).await)?;
+                if rights.is_some() {
+                    break;
+                }
+            }
+            all.push(rights.unwrap_or_default());
+        }
+        Ok(all)
+    }
+
     fn has_rfc_4314_rights(&self) -> bool {
         let mut offered = self.capabilities.iter();
         offered.any(|capability| capability.to_ascii_uppercase().starts_with("RIGHTS="))
     }
+}
+
+/// Whether the folder's own list has an entry for `user`. The server may add or remove the domain of a login name.
+fn lists_user(entries: &[AclEntry], user: &str) -> bool {
+    let local_part = |name: &str| name.split('@').next().unwrap_or(name).to_lowercase();
+    entries.iter().any(|entry| {
+        entry.scope == AclScope::Folder
+            && matches!(&entry.identifier, AclIdentifier::User(name) if local_part(name) == local_part(user))
+    })
 }
 
 fn entry(name: &str, letters: &[u8], is_rfc_4314: bool) -> AclEntry {

@@ -103,7 +103,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         })
     }
 
-    async fn namespaces(&mut self) -> Result<Namespaces> {
+    pub(super) async fn namespaces(&mut self) -> Result<Namespaces> {
         let mut namespaces = Namespaces::default();
         if self.offers("NAMESPACE") {
             self.run_for("NAMESPACE", Command::new("NAMESPACE"), |data| {
@@ -165,7 +165,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
 }
 
 impl RemoteFolder {
-    fn inbox() -> Self {
+    pub(super) fn inbox() -> Self {
         Self {
             name: vec![INBOX.to_owned()],
             special_use: None,

@@ -1,6 +1,6 @@
 //! Namespaces (RFC 2342): which folders belong to the account itself, and what they are called without the server's prefix.
 
-use imap_wire::decode_mutf7;
+use imap_wire::{decode_mutf7, encode_mutf7};
 
 use super::value::Value;
 
@@ -108,6 +108,38 @@ impl Namespaces {
             true => !is_inbox(name) && own > foreign,
             false => is_inbox(name) || own >= foreign,
         }
+    }
+
+    /// The names under which the user `reader` may see the folder of `owner` that has these levels. NAMESPACE does not say
+    /// whether Dovecot names the owner by `%u`, `%d/%n` or `%n`, nor whether it shows INBOX as a level of its own.
+    pub(super) fn names_of_foreign(&self, reader: &str, owner: &str, levels: &[String]) -> Vec<Vec<u8>> {
+        let mut roots = vec![vec![owner]];
+        if let Some((local, domain)) = owner.rsplit_once('@') {
+            roots.push(vec![domain, local]);
+            // In another domain, the local part alone is another user.
+            if reader
+                .rsplit_once('@')
+                .is_none_or(|(_, own)| own.eq_ignore_ascii_case(domain))
+            {
+                roots.push(vec![local]);
+            }
+        }
+        let mut names = Vec::new();
+        for namespace in &self.foreign[..self.other_users] {
+            let separator = char::from(namespace.separator.unwrap_or(b'/')).to_string();
+            let name_of = |path: &str| [namespace.prefix.clone(), encode_mutf7(path).into_bytes()].concat();
+            for root in &roots {
+                let root = root.join(separator.as_str());
+                if levels == [INBOX] {
+                    names.push(name_of(&root));
+                }
+                names.push(name_of(&format!(
+                    "{root}{separator}{}",
+                    levels.join(separator.as_str())
+                )));
+            }
+        }
+        names
     }
 
     /// The levels of a folder's name in Unicode, without the prefix.

@@ -372,6 +372,31 @@ impl Source for ImapSource {
             }
         }
     }
+
+    async fn may_hide_entries(&mut self) -> Result<bool, Error> {
+        Ok(!self.client().await?.adds_up_rights())
+    }
+
+    async fn rights_of(&mut self, reader: &str, folders: &[usize]) -> Result<Vec<Rights>, Error> {
+        let Login::Master { user, master, password } = self.login.clone() else {
+            return Err(Error::Permanent("only a master user can log in as others".to_owned()));
+        };
+        let folders = Vec::from_iter(folders.iter().map(|index| self.folders[*index].clone()));
+        let login = Login::Master {
+            user: reader.to_owned(),
+            master: master.clone(),
+            password,
+        };
+        let mut client = self.server.imap(&login).await?;
+        let rights = if client.has_rights_of(reader, &master).await? {
+            Ok(client.rights_on_foreign(reader, &user, &folders).await?)
+        } else {
+            let cause = "a master login does not have the user's rights; set acl_user = %u in Dovecot";
+            Err(Error::Permanent(cause.to_owned()))
+        };
+        client.logout().await;
+        rights
+    }
 }
 
 #[async_trait]

@@ -9,7 +9,7 @@ mod state;
 use std::collections::BTreeSet;
 
 use async_trait::async_trait;
-use mail_model::{AclEntry, SpecialUse, Uid};
+use mail_model::{AclEntry, Rights, SpecialUse, Uid};
 
 pub use self::account::AccountSource;
 pub(crate) use self::account::{damaged, uid_next, vanished};
@@ -43,6 +43,16 @@ pub trait Source: Send {
     /// Who may use a folder; `None` if the source does not record that.
     async fn acl(&mut self, _folder: usize) -> Result<Option<Acl>, Error> {
         Ok(None)
+    }
+
+    /// Whether other users may have fewer rights than [`Source::acl`] shows, as by the global file of Dovecot.
+    async fn may_hide_entries(&mut self) -> Result<bool, Error> {
+        Ok(false)
+    }
+
+    /// The rights that the user with the login name `reader` really has on each of `folders`.
+    async fn rights_of(&mut self, _reader: &str, _folders: &[usize]) -> Result<Vec<Rights>, Error> {
+        Err(Error::Permanent("the source has no other users".to_owned()))
     }
 }
 

@@ -5,8 +5,10 @@
 //! Invariants
 //! - A grant that was set, changed or revoked here gains no right by an import. It loses those that the source has revoked.
 //! - A name keeps the grantee that it had at its first import, so a new account under an old address inherits nothing.
+//! - A migration adds only those rights that the old server confirms for the grantee, unless its lists are known to be complete.
 //! - A grant is set before it is recorded. After a crash between the two, the next import finds it as it should be.
 
+mod effective;
 mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +24,7 @@ use mailstore::front::Freshness;
 use mailstore::limits::IMPORTED_GRANTS_MAX;
 use mailstore::record::{Collection, ImportedGrant, ImportedGrants};
 
+use self::effective::EffectiveRights;
 use self::names::Names;
 use crate::old_server::temporary;
 
@@ -35,6 +38,16 @@ pub async fn import_rights(
     folders: &[FolderGrants],
     is_dry_run: bool,
 ) -> Result<Option<ImportedRights>, Error> {
+    Box::pin(import_checked(directory, account, folders, is_dry_run, None)).await
+}
+
+async fn import_checked<'i>(
+    directory: &'i Directory,
+    account: &'i Account,
+    folders: &[FolderGrants],
+    is_dry_run: bool,
+    effective: Option<EffectiveRights<'i>>,
+) -> Result<Option<ImportedRights>, Error> {
     if !directory.has_sharing() || !account.supports_sharing() {
         return Ok(None);
     }
@@ -44,7 +57,7 @@ pub async fn import_rights(
     if folders.is_empty() {
         return Ok(Some(ImportedRights::default()));
     }
-    let mut import = Import::begin(directory, account, is_dry_run).await?;
+    let mut import = Import::begin(directory, account, is_dry_run, effective).await?;
     for folder in folders {
         import.folder(folder, records.get(&folder.folder)).await?;
     }
@@ -70,7 +83,8 @@ pub(crate) async fn migrate_rights(
         Err(_) if !directory.has_sharing() => Vec::new(),
         folders => folders?,
     };
-    let imported = Box::pin(import_rights(directory, account, &folders, is_dry_run)).await?;
+    let effective = EffectiveRights::of(directory, &mut *source, account.id(), &folders).await?;
+    let imported = Box::pin(import_checked(directory, account, &folders, is_dry_run, effective)).await?;
     Ok(mail_transfer::rights_outcome(&folders, unmapped, imported))
 }
 
@@ -103,6 +117,8 @@ struct Import<'i> {
     account: &'i Account,
     is_dry_run: bool,
     names: Names<'i>,
+    /// `None` if the grants need no check at the old server.
+    effective: Option<EffectiveRights<'i>>,
     mailboxes: BTreeMap<String, MailboxId>,
     /// The grants before this import.
     grants: BTreeMap<(Collection, Grantee), Rights>,
@@ -111,7 +127,12 @@ struct Import<'i> {
 }
 
 impl<'i> Import<'i> {
-    async fn begin(directory: &'i Directory, account: &'i Account, is_dry_run: bool) -> Result<Self, Error> {
+    async fn begin(
+        directory: &'i Directory,
+        account: &'i Account,
+        is_dry_run: bool,
+        effective: Option<EffectiveRights<'i>>,
+    ) -> Result<Self, Error> {
         let owner = directory.account(account.id(), Read::Fresh).await.map_err(temporary)?;
         let domain = owner.as_ref().and_then(|owner| Some(owner.primary()?.domain().clone()));
         let domain = domain.ok_or_else(|| Error::Permanent("the account was removed".to_owned()))?;
@@ -129,6 +150,7 @@ impl<'i> Import<'i> {
             account,
             is_dry_run,
             names: Names::new(directory, domain),
+            effective,
             mailboxes,
             grants: grants.collect(),
             changed: 0,
@@ -166,10 +188,18 @@ impl<'i> Import<'i> {
             let who = names
                 .get(&grantee)
                 .map_or_else(|| "a former grantee".to_owned(), ToString::to_string);
-            let rights = merged(source, earlier, here);
+            let mut rights = merged(source, earlier, here);
             if rights != source {
                 let text = format!("the rights of {who} were changed here, and stay so");
                 self.findings.add(false, text, name.as_str());
+            }
+            if let Some(named) = names.get(&grantee).copied() {
+                let withheld = self.unconfirmed(&folder.folder, named, rights - here).await;
+                rights = rights - withheld;
+                // The record lacks them too, so the next import tries them again.
+                for grant in grants.iter_mut().filter(|grant| grant.grantee == grantee) {
+                    grant.rights = grant.rights - withheld;
+                }
             }
             let outcome = if rights == here {
                 Ok(())
@@ -193,6 +223,29 @@ impl<'i> Import<'i> {
                 .map_err(temporary)?;
         }
         Ok(())
+    }
+
+    /// Returns and reports the part of `added` that the old server does not confirm.
+    async fn unconfirmed(&mut self, folder: &str, grantee: &AclGrantee, added: Rights) -> Rights {
+        let common = match &mut self.effective {
+            Some(effective) if !added.is_empty() => Box::pin(effective.common(folder, grantee)).await,
+            _ => return Rights::NONE,
+        };
+        let (withheld, cause) = match common {
+            Ok(common) => (
+                added - common,
+                "the old server lists them, but does not give them".to_owned(),
+            ),
+            Err(cause) => (added, cause),
+        };
+        if !withheld.is_empty() {
+            let text = format!("the rights {withheld} of {grantee}, which holdfast shared grant can give: {cause}");
+            self.findings.add(true, text, folder);
+        } else if matches!(grantee, AclGrantee::Group(_)) {
+            let text = format!("the rights of {grantee} were checked only for the present members of the team");
+            self.findings.add(false, text, folder);
+        }
+        withheld
     }
 
     /// The grants whose grantees are known, and the names of those.

@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use async_trait::async_trait;
 use cluster_directory::Read;
-use mail_model::{AclEntry, Address, FlagSet, InternalDate, Keyword, MailboxName, ModSeq, Uid, UidValidity};
+use mail_model::{AclEntry, Address, FlagSet, InternalDate, Keyword, MailboxName, ModSeq, Rights, Uid, UidValidity};
 use mail_transfer::protocol::{Entry, Message, Numbers, Reply, Request};
 use mail_transfer::source::{AccountSource, Acl, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
 use mail_transfer::{Endpoint, Error, FetchedScripts, Scripts};
@@ -44,6 +44,8 @@ struct FakeServer {
     before_status: Option<Accident>,
     /// The lists of the folders that have one.
     acls: BTreeMap<String, Vec<AclEntry>>,
+    /// The rights that each user really has on every folder. Empty if the lists are complete.
+    effective_rights: BTreeMap<&'static str, Rights>,
 }
 
 /// A folder, how often its status is read first, and what happens before it is read again.
@@ -153,6 +155,16 @@ impl Source for FakeServer {
             entries: entries.cloned().unwrap_or_default(),
             ..Acl::default()
         }))
+    }
+
+    async fn may_hide_entries(&mut self) -> Result<bool, Error> {
+        Ok(!self.effective_rights.is_empty())
+    }
+
+    async fn rights_of(&mut self, reader: &str, folders: &[usize]) -> Result<Vec<Rights>, Error> {
+        let rights = self.effective_rights.get(reader).copied();
+        let rights = rights.ok_or_else(|| Error::LoginRefused("unknown user".to_owned()))?;
+        Ok(vec![rights; folders.len()])
     }
 }
 

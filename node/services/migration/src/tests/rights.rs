@@ -1,6 +1,6 @@
 //! The rights on folders, in repeated imports and in a migration.
 
-use cluster_directory::{AddAddress, ChangeTeam, ChangeTransfer, RemoveShare, TransferRequest, TransferStep};
+use cluster_directory::{AddAddress, ChangeTeam, ChangeTransfer, Members, RemoveShare, TransferRequest, TransferStep};
 use mail_model::{AclGrantee, AclIdentifier, AclScope, FolderGrants, Grantee, ImportedRights, NamedGrant, Rights};
 use mail_transfer::{CopyOptions, MISSING_RIGHTS, Progress};
 use mailstore::record::Collection;
@@ -17,6 +17,7 @@ impl FakeServer {
             scope: AclScope::Folder,
             identifier: match name.strip_prefix('$') {
                 Some(group) => AclIdentifier::Group(group.to_owned()),
+                None if *name == "anyone" => AclIdentifier::Anyone,
                 None => AclIdentifier::User((*name).to_owned()),
             },
             is_negative: false,
@@ -177,4 +178,46 @@ async fn a_folder_with_other_mail_gets_no_new_grantee() {
         assert_eq!(outcome.unwrap().unwrap().missing.len(), 1);
     }
     assert_eq!(grants(&node).await, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_migration_gives_and_records_only_the_rights_that_the_old_server_confirms() {
+    let (node, mut server) = (node_at_latest_level(4).await, FakeServer::sample());
+    let members = Members {
+        accounts: [endpoint(&node, 3).await.account.id()].into(),
+        ..Members::default()
+    };
+    let team = ChangeTeam {
+        name: "office".to_owned(),
+        new_uuid: Some([7; 16]),
+        add: members,
+        ..ChangeTeam::default()
+    };
+    node.services.directory.change(team).await.unwrap();
+    server.share("Work", &[("user2", "lrw"), ("user4", "lr")]);
+    server.share("Work/x", &[("$office", "lr")]);
+    server.share("Empty", &[("anyone", "lr")]);
+    server.effective_rights = [("user2", Rights::PRESET_READ), ("user3@demo.test", Rights::LOOKUP)].into();
+    for changed in [2, 0] {
+        let outcome = import(&node, &mut server).await;
+        assert_eq!((outcome.changed, outcome.missing.len()), (changed, 4), "{outcome:?}");
+        assert_eq!(grants(&node).await, ["Work user2@demo.test lr", "Work/x office l"]);
+    }
+
+    server.effective_rights = ["user2", "user3@demo.test", "user4"]
+        .map(|user| (user, Rights::ALL))
+        .into();
+    let missing = import(&node, &mut server).await.missing;
+    assert!(
+        matches!(&missing[..], [only] if only.contains("of everyone")),
+        "{missing:?}"
+    );
+    assert_eq!(
+        grants(&node).await,
+        [
+            "Work user2@demo.test lrw",
+            "Work user4@demo.test lr",
+            "Work/x office lr"
+        ]
+    );
 }
