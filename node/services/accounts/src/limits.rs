@@ -39,7 +39,7 @@ pub const WEB_SESSION_TIMEOUT: Duration = Duration::from_secs(6);
 const _: () =
     assert!(SPACE_PURGE_BYTES_MAX <= SPACE_PURGE_INTERVAL.as_secs() * membership::limits::GARBAGE_BYTES_PER_SECOND / 4);
 
-/// Timeout for reading the grants of a list of shares, and for deleting those of one share. Both can do without them.
+/// Timeout for reading the grants of a list of shares, and for deleting the grants or holding the scheduled mail of one share.
 pub const GRANTS_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Accounts whose grants are read concurrently.
 pub const GRANTS_READ_CONCURRENCY: usize = 32;

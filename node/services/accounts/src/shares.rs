@@ -3,14 +3,16 @@
 //! Invariants
 //! - Access ends with one command of the directory, whether or not the owner's group answers.
 //! - Grants of single folders and address books outlive their share, but never count again: a new share deletes them first.
+//! - Mail that a delegate has scheduled is held when their right to send ends. If that fails, the mail is refused at its time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_directory::{ChangeError, Directory, Read, RemoveShare, SetShare, Share, ShareSummary, Unavailable};
 use futures::{StreamExt, stream};
-use mail_model::{AccountId, Address, Grantee, Rights};
+use mail_model::{AccountId, Address, Grantee, Rights, SendRight, SubmissionId};
+use mailstore::command::SubmissionStep;
 use mailstore::front::Freshness;
-use mailstore::record::Collection;
+use mailstore::record::{Collection, SubmissionHoldReason};
 use mailstore::{Account, Mailstore, StoreError};
 use node_base::clock::now_ms;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -75,6 +77,9 @@ pub async fn give(directory: &Directory, owner: &Account, grantee: Grantee, shar
         keeps_existing: false,
     };
     directory.change(command).await?;
+    if share.send == SendRight::None && existing.is_some_and(|existing| existing.send != SendRight::None) {
+        hold_mail_of_former_senders(directory, owner).await;
+    }
     Ok(())
 }
 
@@ -89,13 +94,37 @@ pub async fn revoke(directory: &Directory, owner: &Account, grantee: Grantee) ->
         keeps_rights: false,
     };
     directory.change(command).await?;
-    if !matches!(
-        timeout(GRANTS_TIMEOUT, owner.remove_grants_of(grantee)).await,
-        Ok(Ok(_))
-    ) {
+    let removal = Box::pin(timeout(GRANTS_TIMEOUT, owner.remove_grants_of(grantee)));
+    let (removed, ()) = tokio::join!(removal, hold_mail_of_former_senders(directory, owner));
+    if !matches!(removed, Ok(Ok(_))) {
         tracing::debug!(account = %owner.id(), "failed to delete the grants of a revoked share, which no longer count");
     }
     Ok(())
+}
+
+/// Holds the scheduled mail of the delegates who may not send any more, so that it does not leave if they get the right again.
+async fn hold_mail_of_former_senders(directory: &Directory, owner: &Account) {
+    let holding = Box::pin(async {
+        let mut by_delegate = BTreeMap::<AccountId, Vec<SubmissionId>>::new();
+        for (id, row) in owner.unfinished_submissions().await? {
+            if let Some(delegate) = row.request.delegate
+                && row.is_scheduled()
+            {
+                by_delegate.entry(delegate.account).or_default().push(id);
+            }
+        }
+        let step = SubmissionStep::Hold(SubmissionHoldReason::Administrator);
+        for (delegate, ids) in by_delegate {
+            let standing = directory.standing(delegate, owner.id(), now_ms(), Read::Fresh).await?;
+            if standing.is_none_or(|standing| standing.send == SendRight::None) {
+                owner.advance_submissions(&ids, &step).await?;
+            }
+        }
+        Ok::<(), ShareError>(())
+    });
+    if !matches!(timeout(GRANTS_TIMEOUT, holding).await, Ok(Ok(()))) {
+        tracing::debug!(account = %owner.id(), "failed to hold the scheduled mail of a former delegate");
+    }
 }
 
 /// Adds their grants to shares, which keep their order.

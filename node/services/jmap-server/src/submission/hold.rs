@@ -27,8 +27,11 @@ somebody else has used your account.
 pub(super) type WorkError = Box<dyn std::error::Error + Send + Sync>;
 
 /// The reason for a hold, in words for the owner.
-pub(super) fn describe(reason: SubmissionHoldReason) -> &'static str {
+pub(super) fn describe(row: &SubmissionRow, reason: SubmissionHoldReason) -> &'static str {
     match reason {
+        SubmissionHoldReason::Administrator if row.request.delegate.is_some() => {
+            "its author has lost access to this account, or an administrator has put the message on hold"
+        }
         SubmissionHoldReason::Administrator => "an administrator has put the message on hold",
         SubmissionHoldReason::NewPassword => "the password was changed after the message was scheduled",
     }
@@ -112,6 +115,6 @@ fn describe_message(id: SubmissionId, row: &SubmissionRow, subject: &str) -> Str
         "Subject: {subject}\nTo:      {}{others}\nTime:    {}\nReason:  {}\nId:      {id}\n\n",
         named.join(", "),
         time.strftime("%Y-%m-%d %H:%M UTC"),
-        row.hold().map_or("", |hold| describe(hold.reason)),
+        row.hold().map_or("", |hold| describe(row, hold.reason)),
     )
 }

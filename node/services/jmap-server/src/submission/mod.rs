@@ -89,7 +89,10 @@ fn delivery_status(row: &SubmissionRow) -> Value {
         SubmissionStage::Scheduled(_) | SubmissionStage::Sending(_) => {
             ("queued", "250 2.1.5 recipient accepted".to_owned())
         }
-        SubmissionStage::Held(_, state) => ("queued", format!("450 4.7.0 held: {}", hold::describe(state.reason))),
+        SubmissionStage::Held(_, state) => (
+            "queued",
+            format!("450 4.7.0 held: {}", hold::describe(row, state.reason)),
+        ),
         SubmissionStage::Cancelled => ("no", "554 5.0.0 cancelled".to_owned()),
         SubmissionStage::Finished(result) => {
             match (result.refusals.get(recipient), result.unconfirmed.get(recipient)) {

@@ -3,20 +3,23 @@
 use std::collections::BTreeMap;
 
 use admin_api::{ChangeQueue, ChangeScheduled, FailureKind, ListScheduled};
+use admin_api::{GetAccountItems, GranteeName, LeaveAccount, RemoveAccount, RevokeAccess, SecureAccount};
 use admin_api::{QueueAction, QueueChanged, QueueFilter, QueueReason, QueueRow};
-use cluster_directory::testing::{address, update_account};
+use cluster_directory::testing::{address, set_share, update_account};
 use cluster_directory::{LoginChange, Read};
-use mail_model::{FlagSet, SubmissionId};
+use mail_model::{FlagSet, Grantee, Rights, SendRight, SubmissionId};
 use mailstore::Account;
 use mailstore::command::{NewSubmission, Operation, Outcome, SubmissionStep};
 use mailstore::front::{Freshness, NewMessage};
-use mailstore::record::SubmissionRequest;
+use mailstore::record::{SubmissionDelegate, SubmissionRequest};
 use mailstore::testing::{DATE, name};
 use node_base::clock::now_ms;
+use node_testing::shares::add_office;
 use node_testing::{TestNode, node_at_jmap_level, node_at_latest_level};
 
 use crate::limits::QUEUE_ROWS_MAX;
 use crate::queue::scheduled::{change_all, hold_after_new_password, page};
+use crate::testing::AdminNode;
 
 const DAY_MS: u64 = 86_400_000;
 
@@ -30,6 +33,15 @@ pub(super) async fn user(node: &TestNode, number: usize) -> (Account, cluster_di
 
 /// Schedules a message from `<>` for tomorrow, as before level 23. Destroys its copy, and hides it from the owner.
 async fn schedule(account: &Account, number: u8, recipients: usize) -> SubmissionId {
+    Box::pin(schedule_by(account, None, number, recipients)).await
+}
+
+async fn schedule_by(
+    account: &Account,
+    delegate: Option<SubmissionDelegate>,
+    number: u8,
+    recipients: usize,
+) -> SubmissionId {
     account.states(Freshness::Latest).await.unwrap();
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
     let mut writer = account.body_writer();
@@ -54,7 +66,7 @@ async fn schedule(account: &Account, number: u8, recipients: usize) -> Submissio
             parameters: BTreeMap::new(),
             recipients: (0..recipients).map(|to| format!("u{to}@far.example")).collect(),
             client: "192.0.2.1".to_owned(),
-            delegate: None,
+            delegate,
         },
         hold_until_ms: Some(now_ms() + DAY_MS),
         password_version: None,
@@ -191,4 +203,73 @@ async fn below_its_level_the_list_is_refused_and_a_new_password_changes_nothing(
     assert_eq!(listed.unwrap_err().kind(), FailureKind::Refused);
     hold_after_new_password(&ann).await;
     assert!(ann.unfinished_submissions().await.unwrap()[0].1.is_scheduled());
+}
+
+/// Ends the access of Ann to the office in one way. Returns whether every step has succeeded.
+async fn end_access(node: &AdminNode, event: &str) -> bool {
+    let address = "ann@demo.test".to_owned();
+    match event {
+        "revoke" => {
+            let call = RevokeAccess {
+                address: "office@demo.test".to_owned(),
+                grantee: GranteeName::Account(address),
+                collection: None,
+            };
+            node.call(call).await.warnings.is_empty()
+        }
+        "secure" => {
+            let call = SecureAccount {
+                address,
+                password: Some(admin_api::Password("lantern gravel mitten orbit".to_owned())),
+                must_change: false,
+            };
+            node.call(call).await.is_complete()
+        }
+        "leave" => {
+            let call = LeaveAccount {
+                address,
+                reply: None,
+                colleague: None,
+                successor: None,
+                successor_end_date: None,
+            };
+            node.call(call).await.is_complete()
+        }
+        _ => node.call(RemoveAccount { address }).await.is_complete(),
+    }
+}
+
+#[tokio::test]
+async fn mail_that_a_delegate_has_scheduled_is_on_their_list_and_is_held_when_their_access_ends() {
+    for event in ["revoke", "secure", "leave", "remove"] {
+        let node = AdminNode::new().await;
+        let office = Box::pin(add_office(&node.node.services)).await;
+        for (number, address) in [(1, "ann@demo.test"), (2, "bob@demo.test")] {
+            let account = node.account(address).await;
+            let share = set_share(
+                office.id(),
+                Grantee::Account(account),
+                Rights::PRESET_WRITE,
+                SendRight::As,
+            );
+            node.node.services.directory.change(share).await.unwrap();
+            let delegate = SubmissionDelegate {
+                account,
+                password_version: 0,
+            };
+            Box::pin(schedule_by(&office, Some(delegate), number, 1)).await;
+        }
+        let address = "ann@demo.test".to_owned();
+        let mut items = node.call(GetAccountItems { address }).await.items;
+        items.retain(|item| item.kind == "scheduled_mail");
+        assert!(
+            matches!(&items[..], [only] if only.detail.starts_with("in office@demo.test: to <u0@far.example>")),
+            "{items:?}"
+        );
+
+        assert!(Box::pin(end_access(&node, event)).await, "{event}");
+        let submissions = office.unfinished_submissions().await.unwrap();
+        let are_held = Vec::from_iter(submissions.iter().map(|(_, row)| row.hold().is_some()));
+        assert_eq!(are_held, [true, false], "{event}");
+    }
 }
