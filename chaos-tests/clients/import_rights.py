@@ -21,6 +21,7 @@ from rig.mail import log_in, message, ok, quoted, subjects_in
 READERS = [f"user{number}@demo.test" for number in range(1, 5)]
 GROUPS = {"sales": READERS[:2], "lab": READERS[1:3]}
 BY_FILES, BY_IMAP, BY_MIGRATION = OWNERS = [f"{name}@demo.test" for name in ("files", "imap", "migrates")]
+LIMITED = "limited@demo.test"
 # A line of the report names at most 20 folders, so each account has no more.
 FOLDERS_PER_ROUND = 15
 IDENTIFIERS = [
@@ -202,9 +203,23 @@ def a_migration_gives_rights_at_the_switch_and_the_finish(demo: Demo, old: OldSe
     demo.tool_json("migrate", "verify", BY_MIGRATION)
 
 
+def a_migration_gives_nothing_that_the_global_file_takes(demo: Demo, old: OldServer) -> None:
+    folders = ["INBOX", "Open", "Secret", "Team"]
+    (old.dir / "global-acl").write_text(f"shared/*/Secret user={READERS[3]} l\nshared/*/Team -user={READERS[0]} r\n")
+    with log_in(old_server.IMAP, LIMITED, PASSWORD) as server:
+        for folder in folders[1:]:
+            ok(server.create(folder))
+        for folder in folders:
+            ok(server.setacl(folder, "$sales" if folder == "Team" else READERS[3], "lrs"))
+    demo.tool_json("account", "import", "-", line=f"address,password\n{LIMITED},")
+    demo.tool_json("migrate", "start", LIMITED)
+    notes = demo.tool_json("migrate", "switch", LIMITED, status=3)[0]["migration"]["notes"]
+    assert compare(demo, LIMITED, f"shared/{LIMITED}/", folders, notes) == 3
+
+
 def main(programs: str, seed: str, folders: str) -> None:
     with workplace() as work:
-        users = [*READERS, *OWNERS, "importer", "repeat@demo.test"]
+        users = [*READERS, *OWNERS, "importer", "repeat@demo.test", LIMITED]
         old = OldServer(work / "old", dict.fromkeys(users, PASSWORD), SETTINGS.format(dir=work / "old"))
         groups = {user: ",".join(name for name, members in GROUPS.items() if user in members) for user in users}
         (old.dir / "groups").write_text(
@@ -233,6 +248,7 @@ def main(programs: str, seed: str, folders: str) -> None:
             (old.dir / "global-acl").write_text("")
             a_repeat_adds_late_grantees_and_no_revoked_right(demo, old, work)
             a_migration_gives_rights_at_the_switch_and_the_finish(demo, old)
+            a_migration_gives_nothing_that_the_global_file_takes(demo, old)
             demo.tool_json("check")
 
 
