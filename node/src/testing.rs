@@ -24,6 +24,7 @@ pub(crate) fn mail_servers(services: &TestServices) -> MailServers {
                 index: Index::default(),
             },
             shared_root: Default::default(),
+            last_lists: Default::default(),
         }),
         pop3: Arc::new(Pop3Context {
             session: services.session.clone(),

@@ -208,6 +208,7 @@ impl Cluster<'_> {
                 index: mailbox::Index::default(),
             },
             shared_root: Default::default(),
+            last_lists: Default::default(),
         })
     }
 

@@ -14,7 +14,7 @@ use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
 use directory_sync::SourceSync;
 use dkim::Dkim;
-use imap_server::{ImapContext, SharedRoot};
+use imap_server::{ImapContext, LastLists, SharedRoot};
 use jmap_server::PushService;
 use ldap_server::LdapContext;
 use list_server::Lists;
@@ -166,6 +166,7 @@ impl Wiring {
                 directory: delivery.directory.clone(),
                 mail: self.mail_layer(),
                 shared_root: self.shared_root.clone(),
+                last_lists: LastLists::default(),
             }),
             pop3: Arc::new(Pop3Context {
                 session: session.clone(),

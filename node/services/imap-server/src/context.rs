@@ -8,6 +8,8 @@ use mail_session::SessionContext;
 use mailbox::{Access, MailLayer};
 use mailstore::Mailstore;
 
+use crate::last_lists::LastLists;
+
 /// The configuration and services that IMAP sessions use.
 pub struct ImapContext {
     /// What the sessions of all protocols share.
@@ -20,6 +22,8 @@ pub struct ImapContext {
     pub mail: MailLayer,
     /// The top folder of other people's mail.
     pub shared_root: SharedRoot,
+    /// Lets LIST show other accounts while their groups are down.
+    pub last_lists: LastLists,
 }
 
 impl ImapContext {

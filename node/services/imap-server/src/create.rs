@@ -24,6 +24,7 @@ impl Session {
         } else {
             return Err(Failure::no(Code::UseAttr, "this needs an upgrade of the server"));
         };
+        self.context.last_lists.invalidate(&account);
         let id = MailboxObjectId(account.id(), id);
         self.report_normalized_name(&path, spelling.as_deref()).await;
         Ok(Done::with_code(DoneCode::MailboxId(id), "created"))

@@ -1,6 +1,6 @@
 //! The mailboxes of all accounts that a command needs, as one hierarchy.
 //!
-//! Invariant: if the group of one owner does not answer, the command fails. Sync programs delete the folders that a list lacks.
+//! Invariant: no owner is left out because its group does not answer. The command then uses an earlier list, or fails.
 
 use std::collections::BTreeSet;
 
@@ -12,6 +12,7 @@ use mailstore::query::{Listing, MailboxInfo, MailboxList};
 use mailstore::{Account, StoreError};
 
 use super::error::Failure;
+use super::last_lists::LastLists;
 use super::limits::OWNER_CONCURRENCY;
 use super::prefix::{Prefix, level_listing, root_listing};
 use super::resolve::CoverageOf;
@@ -22,6 +23,15 @@ pub(super) struct AccountList {
     pub(super) account: Account,
     pub(super) prefix: Prefix,
     pub(super) list: MailboxList,
+    /// False if its group is down, and the list is an earlier one.
+    pub(super) is_latest: bool,
+}
+
+/// What a command does if the group of another account is down.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum IfDown {
+    Fail,
+    UseEarlierList,
 }
 
 /// Some accounts, and the root below which the others appear.
@@ -33,12 +43,18 @@ pub(super) struct Hierarchy {
 
 impl Session {
     /// Lists the client's own account, and below `root` the others that a command may concern.
-    pub(super) async fn hierarchy(&self, root: SharedRoot, coverage: &CoverageOf<'_>) -> Result<Hierarchy, Failure> {
+    pub(super) async fn hierarchy(
+        &self,
+        root: SharedRoot,
+        coverage: &CoverageOf<'_>,
+        if_down: IfDown,
+    ) -> Result<Hierarchy, Failure> {
         let personal = Prefix::personal(self.machine.shared_root());
-        let mut accounts = vec![read_list(self.account()?.clone(), personal).await?];
+        let mut accounts = vec![read_list(self.account()?.clone(), personal, None).await?];
         let owners = self.other_accounts(&root, coverage).await?;
         if !owners.is_empty() {
-            accounts.extend(Box::pin(read_lists(owners)).await?);
+            let last_lists = (if_down == IfDown::UseEarlierList).then_some(&self.context.last_lists);
+            accounts.extend(Box::pin(read_lists(owners, last_lists)).await?);
             accounts.sort_by(|a, b| a.prefix.owner().cmp(&b.prefix.owner()));
         }
         Ok(Hierarchy { root, accounts })
@@ -74,15 +90,30 @@ pub(super) fn coverage_of(patterns: &[ListPattern], only_subscribed: bool, level
     }
 }
 
-async fn read_list(account: Account, prefix: Prefix) -> Result<AccountList, StoreError> {
-    let list = account.list(Freshness::Latest).await?;
-    Ok(AccountList { account, prefix, list })
+async fn read_list(
+    account: Account,
+    prefix: Prefix,
+    last_lists: Option<&LastLists>,
+) -> Result<AccountList, StoreError> {
+    let (list, is_latest) = match last_lists {
+        Some(last_lists) => Box::pin(last_lists.read(&account)).await?,
+        None => (account.list(Freshness::Latest).await?, true),
+    };
+    Ok(AccountList {
+        account,
+        prefix,
+        list,
+        is_latest,
+    })
 }
 
-async fn read_lists(owners: Vec<(Prefix, Account)>) -> Result<Vec<AccountList>, StoreError> {
+async fn read_lists(
+    owners: Vec<(Prefix, Account)>,
+    last_lists: Option<&LastLists>,
+) -> Result<Vec<AccountList>, StoreError> {
     let mut reads = Vec::new();
     for (prefix, account) in owners {
-        reads.push(read_list(account, prefix));
+        reads.push(read_list(account, prefix, last_lists));
     }
     let lists = stream::iter(reads).buffer_unordered(OWNER_CONCURRENCY);
     lists.try_collect().await
@@ -95,10 +126,10 @@ impl Hierarchy {
         accounts.get(index.ok()?)
     }
 
-    /// The mailbox that has this path.
-    pub(super) fn find(&self, path: &MailboxPath) -> Option<(&Account, &MailboxInfo)> {
-        let (name, AccountList { account, list, .. }) = (path.name()?, self.account_of(path)?);
-        Some((account, list.by_name(name.as_str())?))
+    /// The mailbox that has this path, and its account.
+    pub(super) fn find(&self, path: &MailboxPath) -> Option<(&AccountList, &MailboxInfo)> {
+        let (name, found) = (path.name()?, self.account_of(path)?);
+        Some((found, found.list.by_name(name.as_str())?))
     }
 
     /// The attributes of a path.

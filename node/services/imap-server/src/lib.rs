@@ -34,6 +34,7 @@ mod hierarchy;
 mod id;
 mod idle;
 mod incoming;
+mod last_lists;
 pub mod limits;
 mod list;
 mod login;
@@ -74,6 +75,7 @@ use session::Session;
 pub use imap_wire::SharedRoot;
 
 pub use self::context::ImapContext;
+pub use self::last_lists::LastLists;
 
 /// Serves IMAP to one client until it logs out, disconnects or times out, or the node stops.
 ///

@@ -38,6 +38,13 @@ pub const NOTIFIED_MESSAGES_MAX: usize = 10_000;
 pub const NOTIFIED_OWNERS_MAX: usize = 200;
 /// Other accounts whose mailboxes one command lists concurrently.
 pub const OWNER_CONCURRENCY: usize = 32;
+/// How long LIST waits for the group of another account before it looks for an earlier list. Long enough for a failover.
+pub const OWNER_LIST_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a node may answer from its last list of another account without having asked that group again. The list lacks the
+/// folders that were created between then and the outage.
+pub const LAST_LIST_TTL: Duration = Duration::from_mins(15);
+/// Mailboxes in all such lists of a node, at about 200 bytes each.
+pub const LAST_LISTS_MAILBOXES_MAX: usize = 50_000;
 
 /// How long a TLS handshake may take.
 pub const TLS_HANDSHAKE_TIMEOUT: Duration = common::START_TLS_TIMEOUT;
@@ -91,6 +98,8 @@ const _: () = assert!(APPEND_TIMEOUT.as_secs() > AUTOLOGOUT_TIMEOUT.as_secs());
 const _: () = assert!(MULTIAPPEND_TIMEOUT.as_millis() < UPLOAD_IDLE_TIMEOUT_MS as u128);
 // A SETMETADATA must fit into one log entry.
 const _: () = assert!(SETMETADATA_BYTES_MAX + 2 * LINE_BYTES_MAX <= replication::limits::PAYLOAD_BYTES_MAX);
+const _: () = assert!(OWNER_LIST_TIMEOUT.as_secs() < mailstore::limits::READ_TIMEOUT.as_secs());
+const _: () = assert!(2 * mailstore::limits::MAILBOXES_MAX < LAST_LISTS_MAILBOXES_MAX);
 const _: () = assert!(APPEND_MESSAGES_MAX <= MESSAGES_PER_APPEND);
 
 mail_model::limits_table!("node: imap":
@@ -101,5 +110,5 @@ mail_model::limits_table!("node: imap":
     FILTERED_BUFFER_BYTES_MAX as "FILTERED_BYTES_KEPT", ZERO_COPY_BYTES_MIN as "SENT_IN_PLACE_BYTES",
     NAMES_PER_YIELD as "NAMES_PER_TURN", APPEND_TIMEOUT as "APPEND_WITHIN", MULTIAPPEND_TIMEOUT as "MULTIAPPEND_WITHIN",
     BINARY_BUFFER_BYTES_MAX as "BINARY_BYTES_KEPT", BINARY_STEP_BYTES, BINARY_CHECKPOINT_BYTES, NOTIFIED_MESSAGES_MAX,
-    NOTIFIED_OWNERS_MAX, OWNER_CONCURRENCY,
+    NOTIFIED_OWNERS_MAX, OWNER_CONCURRENCY, OWNER_LIST_TIMEOUT, LAST_LIST_TTL, LAST_LISTS_MAILBOXES_MAX,
 );

@@ -12,12 +12,12 @@ use imap_wire::response::{
 };
 use imap_wire::{Encoding, ListPattern, MailboxPath, SharedRoot};
 use mail_model::Rights;
+use mailstore::Rejection;
 use mailstore::query::{Listing, MailboxInfo};
-use mailstore::{Account, Rejection};
 use tokio::task::yield_now;
 
 use super::error::Failure;
-use super::hierarchy::{AccountList, Hierarchy, coverage_of};
+use super::hierarchy::{AccountList, Hierarchy, IfDown, coverage_of};
 use super::limits::NAMES_PER_YIELD;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
@@ -75,7 +75,7 @@ impl Session {
             true => Coverage::None,
             false => coverage_of(patterns, options.only_subscribed, level),
         };
-        let hierarchy = self.hierarchy(root, &coverage).await?;
+        let hierarchy = self.hierarchy(root, &coverage, IfDown::UseEarlierList).await?;
         let listed = if options.only_subscribed {
             matching_subscriptions(&hierarchy, patterns, options).await
         } else {
@@ -103,15 +103,17 @@ impl Session {
         Ok(())
     }
 
-    /// Sends what the return options ask for about one mailbox.
+    /// Sends what the return options ask for about one mailbox. STATUS and METADATA are omitted while its group is down (RFC 5819,
+    /// section 2).
     async fn report_returned_data(
         &mut self,
         path: &MailboxPath,
-        (account, info): (&Account, &MailboxInfo),
+        (source, info): (&AccountList, &MailboxInfo),
         options: &ListOptions,
         is_selectable: bool,
     ) -> Result<(), Failure> {
-        if is_selectable && !options.status.is_empty() {
+        let account = &source.account;
+        if source.is_latest && is_selectable && !options.status.is_empty() {
             self.channel.check()?;
             match self.report_status(path, (account, info), &options.status).await {
                 // The mailbox was deleted meanwhile (RFC 5819, section 2).
@@ -122,7 +124,7 @@ impl Session {
         if options.my_rights {
             write_my_rights(&mut self.channel.out, path, info.rights(), self.machine.encoding());
         }
-        if !options.metadata.is_empty() {
+        if source.is_latest && !options.metadata.is_empty() {
             self.channel.check()?;
             let entries = EntryRequest {
                 names: options.metadata.clone(),

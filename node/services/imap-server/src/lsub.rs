@@ -7,7 +7,7 @@ use imap_wire::response::{ListAttribute, write_lsub, write_separator};
 use imap_wire::{ListPattern, MailboxPath};
 use tokio::task::yield_now;
 
-use super::hierarchy::coverage_of;
+use super::hierarchy::{IfDown, coverage_of};
 use super::limits::NAMES_PER_YIELD;
 use super::list::attributes;
 use super::outcome::{CommandResult, Done};
@@ -21,7 +21,7 @@ impl Session {
         };
         let coverage = |level: &MailboxPath| coverage_of(&patterns, true, level);
         let root = self.machine.shared_root().for_pattern(&patterns[0]);
-        let hierarchy = self.hierarchy(root, &coverage).await?;
+        let hierarchy = self.hierarchy(root, &coverage, IfDown::UseEarlierList).await?;
         for (path, is_subscribed) in matching_names(hierarchy.subscriptions(), &patterns[0]).await {
             // A subscription outlives its mailbox, and the name is then not selectable.
             let attributes = if is_subscribed && hierarchy.find(&path).is_some() {

@@ -17,6 +17,7 @@ impl Session {
             return Err(Failure::no(Code::Cannot, text));
         }
         account.rename(old_name, new_name).await?;
+        self.context.last_lists.invalidate(&account);
         if let Some(selected) = &mut self.selected {
             // Renaming INBOX has emptied it.
             selected.mark_changed(selected.key());

@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 use crate::key;
 use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::query::{GroupQuery, Listing};
-use crate::record::{MailboxRow, Restored};
+use crate::record::{MailboxRow, ReaderSettings, Restored};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{TOP, account_row, all_mailboxes, full_names, special_use_holders, use_of};
 
@@ -81,6 +81,13 @@ impl MailboxList {
     pub fn ordinary(&self) -> impl Iterator<Item = &MailboxInfo> {
         let all = self.mailboxes.iter();
         all.filter(|info| self.restored_top(&info.name).is_none())
+    }
+
+    /// Replaces the subscriptions by those of a reader.
+    pub fn set_reader_subscriptions(&mut self, settings: &ReaderSettings) {
+        let subscribed = (self.mailboxes.iter()).filter(|info| !info.no_select && settings.is_subscribed(info.id));
+        self.subscriptions = subscribed.map(|info| info.name.clone()).collect();
+        self.subscriptions.sort_unstable();
     }
 
     /// Whether a name is subscribed.

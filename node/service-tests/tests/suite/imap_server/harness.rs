@@ -303,5 +303,6 @@ pub(super) fn context_with_root(services: &TestServices, shared_root: SharedRoot
             index: mailbox::Index::default(),
         },
         shared_root,
+        last_lists: Default::default(),
     })
 }

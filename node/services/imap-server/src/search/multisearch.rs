@@ -17,7 +17,7 @@ use super::highest_modseq;
 use crate::ImapContext;
 use crate::error::Failure;
 use crate::handle::MailboxKey;
-use crate::hierarchy::{AccountList, Hierarchy};
+use crate::hierarchy::{AccountList, Hierarchy, IfDown};
 use crate::outcome::{CommandResult, Done};
 use crate::progress::ProgressLines;
 use crate::selected::Selected;
@@ -35,7 +35,7 @@ impl Session {
     async fn search_sources(&mut self, tag: &Tag, command: &MultiSearch) -> Result<Vec<usize>, Failure> {
         let coverage = |level: &MailboxPath| command.coverage(level);
         let root = command.shared_root(self.machine.shared_root());
-        let hierarchy = self.hierarchy(root, &coverage).await?;
+        let hierarchy = self.hierarchy(root, &coverage, IfDown::Fail).await?;
         let selected_path = self.selected_source(&hierarchy, command).await?;
         let (selected, own) = (self.selected.as_deref(), self.account()?.clone());
         let mut run = Run {

@@ -107,7 +107,7 @@ async fn each_owner_has_a_quota_root() {
 }
 
 #[tokio::test]
-async fn list_fails_instead_of_omitting_an_owner_whose_group_is_down() {
+async fn without_an_earlier_list_of_an_owner_whose_group_is_down_list_fails() {
     let fixture = Fixture::new().await;
     let readers_group = fixture.account(READER).await.group();
     let mut remote = None;

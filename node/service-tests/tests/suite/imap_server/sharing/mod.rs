@@ -6,6 +6,7 @@ mod hidden;
 mod lists;
 mod messages;
 mod notify;
+mod outage;
 mod revocation;
 mod root;
 mod table;
