@@ -121,6 +121,11 @@ fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
 
 fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, network: &PrivateNetwork) {
     assert_contains_all(&tool(cluster, &["selftest"], 0), &["on site only", "leads to TLS"]);
+    let output = cluster.tool(&["selftest", "--json"]);
+    let report: serde_json::Value = serde_json::from_slice(&output.stdout).expect("it is JSON");
+    let checks = report["checks"].as_array().expect("a list");
+    let is_served = |check: &serde_json::Value| check["service"] == "sharing" && check["state"] == "ok";
+    assert!(checks.iter().any(is_served), "{report}");
     tool(cluster, &["announce", "\u{1b}[2J"], 1);
     tool(cluster, &["announce", HOSTILE_TEXT], 0);
     cluster.wait_until_applied();

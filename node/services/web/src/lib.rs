@@ -37,6 +37,7 @@ mod route_kind;
 mod server;
 mod service_page;
 mod settings;
+mod sharing_probe;
 #[cfg(test)]
 mod testing;
 mod visitor;
@@ -54,7 +55,7 @@ use axum::routing::get;
 use cluster_config::tls::{Credentials, SignInTokenVerifier};
 use cluster_config::{Listener, NodeConfig};
 use ingress::acme::{self, Acme};
-use inspect::selftest::Selftest;
+use inspect::selftest::{SHARING_PATH, Selftest};
 use mail_model::Domain;
 use membership::cluster_reports::ClusterReports;
 use membership::context::NodeContext;
@@ -180,6 +181,7 @@ impl Site {
         let site = Router::new()
             .route("/", get(service_page::page))
             .route("/ca.crt", get(authority::download))
+            .route(SHARING_PATH, get(sharing_probe::answer))
             .merge(admin::routes())
             .merge(lists::routes(self.context.clone(), branding.clone()))
             .merge(dav::routes(&self.context))

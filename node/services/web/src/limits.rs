@@ -58,6 +58,8 @@ pub const JMAP_EVENT_SOURCE_TTL: Duration = Duration::from_mins(59);
 pub const MEASUREMENT_INTERVAL: Duration = Duration::from_secs(10);
 /// Timeout for all mail groups to respond while a page is rendered. A leader failover takes less time.
 pub const GROUP_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
+/// How long the self-test's question about sharing waits for the directory. The self-test itself waits longer.
+pub const SHARING_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Maximum number of mail groups that a page queries concurrently.
 pub const GROUP_QUERY_CONCURRENCY: usize = 256;
 /// The largest domains whose size the administration page shows.
@@ -198,6 +200,7 @@ mail_model::limits_table!("node: web":
     CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_ROWS_MAX, CONSOLE_NAMES_MAX, CONSOLE_TEAM_PAGES_MAX, CONSOLE_NEARLY_FULL_PERCENT,
     CONSOLE_AUDIT_ROWS_MAX, CONSOLE_CHANGE_TIMEOUT, CONSOLE_NOTICE_CHARS_MAX, CONSOLE_NOTICE_TTL, CONSOLE_RETURN_URL_BYTES_MAX, CONSOLE_PASSWORD_GROUPS,
     GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE",
+    SHARING_PROBE_TIMEOUT,
     HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX,
     INCIDENT_MERGE_WINDOW as "TROUBLES_JOINED_WITHIN", ANNOUNCEMENT_PIN_PERIOD as "ANNOUNCEMENT_ON_TOP_FOR",
     ACCOUNT_CHANGE_TIMEOUT as "OWNERS_CHANGE_WITHIN", APP_PASSWORD_LIST_TIMEOUT as "OWNERS_LIST_WITHIN",

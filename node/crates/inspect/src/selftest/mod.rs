@@ -13,6 +13,7 @@ mod ldap;
 mod port;
 mod probe;
 mod report;
+mod sharing;
 mod webmail;
 
 use std::path::Path;
@@ -29,6 +30,7 @@ use tokio_rustls::TlsConnector;
 use self::port::Port;
 pub use self::port::{Mode, Service};
 pub use self::report::{Cell, Check, Report, Row, State, Verdict};
+pub use self::sharing::SHARING_PATH;
 
 /// A test client that trusts the same CAs as mail clients.
 #[derive(Clone)]

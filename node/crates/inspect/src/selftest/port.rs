@@ -28,6 +28,8 @@ pub enum Service {
     Webmail,
     /// CardDAV.
     CardDav,
+    /// Shared mailboxes, folders and address books, in all protocols.
+    Sharing,
     /// ManageSieve.
     ManageSieve,
     /// LDAP.
@@ -45,7 +47,7 @@ pub enum Service {
 
 impl Service {
     /// All, in the order of the table.
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::Imap,
         Self::Pop3,
         Self::Submission,
@@ -54,6 +56,7 @@ impl Service {
         Self::Push,
         Self::Webmail,
         Self::CardDav,
+        Self::Sharing,
         Self::ManageSieve,
         Self::Ldap,
         Self::Console,
@@ -74,6 +77,7 @@ impl Service {
             Self::Push => "Notifications (JMAP push)",
             Self::Webmail => "Webmail",
             Self::CardDav => "Contacts (CardDAV)",
+            Self::Sharing => "Shared mailboxes",
             Self::ManageSieve => "Filters (ManageSieve)",
             Self::Ldap => "Address book (LDAP)",
             Self::Console => "Console",
@@ -93,9 +97,14 @@ impl Service {
             Self::Smtp => (Listener::Smtp, None),
             Self::ManageSieve => (Listener::ManageSieve, None),
             Self::Ldap => (Listener::Ldap, Some(Listener::Ldaps)),
-            Self::Web | Self::Jmap | Self::Push | Self::Webmail | Self::Console | Self::Api | Self::CardDav => {
-                (Listener::Http, Some(Listener::Https))
-            }
+            Self::Web
+            | Self::Jmap
+            | Self::Push
+            | Self::Webmail
+            | Self::Console
+            | Self::Api
+            | Self::CardDav
+            | Self::Sharing => (Listener::Http, Some(Listener::Https)),
             Self::MtaSts => (Listener::Smtp, Some(Listener::Https)),
         }
     }
@@ -165,7 +174,7 @@ impl Port {
                 Service::Jmap if !config.service.jmap => continue,
                 Service::CardDav if !config.service.carddav => continue,
                 Service::Push if config.push.is_none() => continue,
-                Service::Jmap | Service::Push | Service::CardDav => {
+                Service::Jmap | Service::Push | Service::CardDav | Service::Sharing => {
                     ports.extend(Self::for_listener(config, node, service, Listener::Https, &[Mode::Tls]));
                     continue;
                 }
@@ -341,6 +350,21 @@ mod tests {
             let ports = Port::all_for_node(&config, &config.nodes[0]);
             let carddav = ports.iter().filter(|port| port.service == Service::CardDav);
             assert!(carddav.map(|port| port.number).eq(expected));
+        }
+    }
+
+    #[test]
+    fn sharing_the_console_and_the_api_are_probed_over_https() {
+        let file = FILE.replace(
+            "imap_names",
+            "web = true, console_names = ['console.a.org'], imap_names",
+        );
+        let config =
+            ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
+        let ports = Port::all_for_node(&config, &config.nodes[0]);
+        for service in [Service::Sharing, Service::Console, Service::Api] {
+            let of_service = ports.iter().filter(|port| port.service == service);
+            assert!(of_service.map(|port| port.number).eq([443]), "{service:?}");
         }
     }
 

@@ -12,7 +12,7 @@ use tokio_rustls::TlsConnector;
 
 use super::port::{Mode, Port, Service};
 use super::report::{Check, State};
-use super::{carddav, console, ldap, webmail};
+use super::{carddav, console, ldap, sharing, webmail};
 use crate::limits::{PROBE_ANSWER_BYTES_MAX, PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
 /// The PROXY header that a load balancer sends for its own connections.
@@ -177,6 +177,11 @@ async fn run_session(
         Service::CardDav => {
             let stream = tls_handshake(stream, port, tls).await?;
             results.push((carddav::probe(stream, &port.name).await?, None));
+            return Ok(());
+        }
+        Service::Sharing => {
+            let stream = tls_handshake(stream, port, tls).await?;
+            results.push((sharing::probe(stream, &port.name).await?, None));
             return Ok(());
         }
         Service::Web => {

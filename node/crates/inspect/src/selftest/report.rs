@@ -20,6 +20,8 @@ pub enum State {
     NoLogin,
     /// The port accepts plaintext passwords, because the probe came from `plaintext_passwords_from`.
     LocalLogin,
+    /// The node answers, and does not serve sharing now.
+    NotOffered,
     /// The listener is disabled, and the port is closed.
     Off,
     /// The listener is disabled, but the port is open.
@@ -43,6 +45,7 @@ impl State {
             Self::Redirects => "leads to TLS",
             Self::NoLogin => "no log-in",
             Self::LocalLogin => "on site only",
+            Self::NotOffered => "not offered",
             Self::Off => "closed on purpose",
             Self::Open => "open by mistake",
             Self::Failed => "fails",
@@ -138,6 +141,7 @@ impl Report {
             Service::ManageSieve,
             Service::Ldap,
             Service::CardDav,
+            Service::Sharing,
             Service::Webmail,
             Service::Console,
             Service::Api,
@@ -214,7 +218,7 @@ fn cell(checks: &[&Check]) -> Option<Cell> {
     let mut nodes = Vec::from_iter(worst.map(|check| &check.node));
     // A node has a check for each domain with an MTA-STS policy.
     nodes.dedup();
-    let words = match state >= State::Off && checks.iter().any(|check| !nodes.contains(&&check.node)) {
+    let words = match state >= State::NotOffered && checks.iter().any(|check| !nodes.contains(&&check.node)) {
         true => format!("{} at {}", state.label(), comma_separated(nodes)),
         false => state.label().to_owned(),
     };
@@ -278,7 +282,13 @@ mod tests {
 
     #[test]
     fn carddav_or_webmail_that_fails_everywhere_is_no_outage_of_mail() {
-        for service in [Service::CardDav, Service::Webmail, Service::Console, Service::Push] {
+        for service in [
+            Service::CardDav,
+            Service::Webmail,
+            Service::Console,
+            Service::Push,
+            Service::Sharing,
+        ] {
             let mut checks = report(&[[Off, Off, Failed]]).checks;
             checks.iter_mut().for_each(|check| check.service = service);
             assert_eq!(Report::from_checks(checks).verdict, Verdict::Impaired);

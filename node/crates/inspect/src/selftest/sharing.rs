@@ -1,0 +1,43 @@
+//! Asks a node whether it serves sharing. IMAP and JMAP tell that only after a login, so the node has a path for it.
+//!
+//! Invariant: no answer to the request is a fault, because a cluster that shares nothing need not have finished its upgrade.
+
+use mail_model::Domain;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use super::probe::{Lines, Reason};
+use super::report::State;
+
+/// A node answers 204 here if the cluster has the level of sharing, and the node can read shares from the directory.
+pub const SHARING_PATH: &str = "/selftest/sharing";
+
+/// Requests that path, on a connection that is already encrypted.
+pub(super) async fn probe(stream: impl AsyncRead + AsyncWrite + Unpin, host: &Domain) -> Result<State, Reason> {
+    let request = format!("HEAD {SHARING_PATH} HTTP/1.1\r\nhost: {host}\r\nconnection: close\r\n\r\n");
+    let mut lines = Lines::new(stream);
+    let head = lines.exchange((&request, "HTTP/1.1 "), |line| line == "\r\n").await?;
+    match head.split_ascii_whitespace().nth(1) {
+        Some("204") => Ok(State::Ok),
+        _ => Ok(State::NotOffered),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn server_without_sharing_is_shown_but_is_no_fault() {
+        for (response, expected) in [
+            ("HTTP/1.1 204 No Content\r\n\r\n", State::Ok),
+            ("HTTP/1.1 503 Service Unavailable\r\n\r\n", State::NotOffered),
+            // An earlier release does not know the path.
+            ("HTTP/1.1 404 Not Found\r\n\r\n", State::NotOffered),
+        ] {
+            let server = tokio::io::join(response.as_bytes(), tokio::io::sink());
+            let host = Domain::new("mail.a.org").unwrap();
+            assert_eq!(probe(server, &host).await, Ok(expected), "{response}");
+            assert!(!expected.is_fault());
+        }
+    }
+}
