@@ -181,7 +181,7 @@ fn limit(
 ) -> anyhow::Result<()> {
     warn_if_no_unit(quota);
     let domain = Domain::new(domain).map_or_else(|_| domain.to_owned(), |domain| domain.to_string());
-    let all = global.block_on(client.call_any(&ListDomainLimits {}))??;
+    let all = global.block_on(client.call_any(&ListDomainLimits::default()))??;
     let before = all.iter().find(|row| row.domain == domain);
     let call = SetDomainLimits {
         accounts_max: accounts.map_or(before.and_then(|row| row.accounts_max), |count| count.0),
@@ -195,7 +195,7 @@ fn limit(
 }
 
 fn list_limits(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let domains = global.block_on(client.call_any(&ListDomainLimits {}))??;
+    let domains = global.block_on(client.call_any(&ListDomainLimits::default()))??;
     if global.json {
         return output::json(&domains);
     }

@@ -134,7 +134,7 @@ pub(super) fn run(global: &Global, command: &MailingList) -> anyhow::Result<Exit
 }
 
 pub(super) async fn fetch_all(client: &AdminClient) -> Result<Vec<ListSummary>, CallError> {
-    client.call_any(&ListLists {}).await
+    client.call_any(&ListLists::default()).await
 }
 
 fn find(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<ListRow> {

@@ -477,6 +477,7 @@ calls! {
         needs Accounts, on [account(address), grantees(grantee)], level SHARING;
 
     read ListTeams, "team/list" -> Page<TeamRow>, needs ViewAccounts, level LDAP;
+    read SearchTeams, "team/search" -> Page<FoundTeam>, needs ViewAccounts, level ADMIN_ROLES;
     read GetTeam, "team/show" -> TeamReport, needs ViewAccounts, level LDAP;
     change AddTeam, "team/add" -> Done, needs Accounts, on [team(name), address(addresses)], level LDAP;
     change AddTeamMembers, "team/member/add" -> Done,

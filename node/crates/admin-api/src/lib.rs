@@ -191,8 +191,8 @@ pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse,
 pub use statistics::{GetStatistics, Statistics, StatisticsPeriod, StatisticsPoint};
 pub use subjects::{Subject, Subjects};
 pub use teams::{
-    AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, GetTeam, ListApplications, ListTeams, NamedMembers,
-    RemoveApplication, RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamReport, TeamRow,
+    AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, FoundTeam, GetTeam, ListApplications, ListTeams, NamedMembers,
+    RemoveApplication, RemoveTeam, RemoveTeamMembers, SearchTeams, SetApplication, TeamMembers, TeamReport, TeamRow,
 };
 pub use tokens::{
     CreateToken, ListTokens, RevokeToken, SessionNode, TOKEN_PREFIX, TokenCreated, TokenRow, TokenSession,

@@ -39,6 +39,28 @@ pub struct ListTeams {
     pub after: Option<String>,
 }
 
+/// Lists a page of the teams that match a text, without their members.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SearchTeams {
+    /// A part of the name, in any case. Empty for all.
+    pub text: String,
+    /// Lists only teams that sort after this name.
+    pub after: Option<String>,
+}
+
+/// One result of a search for teams.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FoundTeam {
+    /// Its name.
+    pub name: String,
+    /// What it is for; may be empty.
+    pub description: String,
+    /// The addresses at which all members get mail.
+    pub addresses: Vec<String>,
+    /// How many accounts and teams are its direct members.
+    pub members: u64,
+}
+
 /// Creates or changes a team. An absent field leaves its value unchanged. The call can be repeated.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangeTeam {
@@ -140,6 +162,9 @@ pub struct GetTeam {
     pub name: String,
     /// Lists only people whose accounts have higher ids.
     pub after: Option<u64>,
+    /// Whether the reply leaves out the numbers of all members' accounts.
+    #[serde(default)]
+    pub omits_ids: bool,
 }
 
 /// One team, with the addresses of its direct members.

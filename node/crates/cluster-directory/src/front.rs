@@ -13,6 +13,7 @@ mod backup;
 mod capacity;
 mod codec;
 mod holder;
+mod lookups;
 mod openid;
 mod persons;
 mod posix;

@@ -92,6 +92,7 @@ pub use query::{AuditCheck, AuditRecords, AuditSummary};
 pub use query::{Forward, Forwarder, Route};
 pub use query::{Holding, Identifier, Owner};
 pub use query::{ListRules, ListSelector};
+pub use query::{Membership, Memberships, TeamOutline};
 pub use query::{PosixState, PosixTrial};
 pub use query::{ShareSummary, Standing};
 pub use query::{TeamSummary, TransferSummary};

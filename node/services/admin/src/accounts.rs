@@ -15,14 +15,14 @@ use mailstore::Mailstore;
 
 use super::failure::{ApiError, address, new_address};
 use super::owner_notice::tell_owner;
-use super::view::View;
 use super::{CallContext, domain_limits, weak_passwords};
 
 pub(super) async fn list(node: CallContext, call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
-    let read = |after| node.directory.accounts(after, Read::Fresh);
-    let (after, id) = (call.after.map(AccountId), |row: &AccountSummary| row.account);
-    let is_shown = |view: &View, row: &AccountSummary| view.has_addresses(&row.addresses);
-    let page = node.view.filtered_page(after, read, id, is_shown).await?;
+    let after = call.after.map(AccountId);
+    let page = match node.view.domain_list() {
+        Some(domains) => node.directory.accounts_in(domains, after, Read::Fresh).await?,
+        None => node.directory.accounts(after, Read::Fresh).await?,
+    };
     Ok(Page {
         rows: page.rows.iter().map(|summary| row(&node, summary)).collect(),
         more: page.has_more,

@@ -31,44 +31,44 @@ pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<Al
     })
 }
 
-/// The directory has no query for one alias, and a new query would need a new level.
 pub(super) async fn find(node: CallContext, call: FindAlias) -> Result<Option<AliasRow>, ApiError> {
-    let wanted = address(&call.address)?;
-    if !node.view.has_domain(wanted.domain()) {
+    let address = address(&call.address)?;
+    if !node.view.has_domain(address.domain()) {
         return Ok(None);
     }
-    let mut after = None;
-    loop {
-        let page = node.directory.aliases(after, Read::Fresh).await?;
-        after = page.rows.last().map(|last| last.address.clone());
-        if let Some(summary) = page.rows.into_iter().find(|summary| summary.address == wanted) {
-            return row(&node, summary).await.map(Some);
-        }
-        if !page.has_more {
-            return Ok(None);
-        }
+    match node.directory.alias(&address, Read::Fresh).await? {
+        Some(targets) => row(&node, AliasSummary { address, targets }).await.map(Some),
+        None => Ok(None),
     }
 }
 
 pub(super) async fn row(node: &CallContext, summary: AliasSummary) -> Result<AliasRow, ApiError> {
-    let mut targets = Vec::with_capacity(summary.targets.len());
-    for target in &summary.targets {
-        targets.push(format_target(node, target).await?);
-    }
     Ok(AliasRow {
         address: summary.address.to_string(),
-        targets,
+        targets: format_targets(node, &summary.targets).await?,
     })
+}
+
+/// [`format_target`] for many targets.
+pub(super) async fn format_targets(node: &CallContext, targets: &[Target]) -> Result<Vec<String>, ApiError> {
+    let mut ids = Vec::new();
+    for target in targets {
+        if let Target::Account(id) = target {
+            ids.push(*id);
+        }
+    }
+    let addresses = node.directory.primary_addresses(&ids, Read::Local).await?;
+    let format = |target: &Target| match target {
+        Target::Account(id) if addresses.contains_key(id) => addresses[id].to_string(),
+        other => other.to_string(),
+    };
+    Ok(targets.iter().map(format).collect())
 }
 
 /// Formats a target as an administrator would write it.
 pub(super) async fn format_target(node: &CallContext, target: &Target) -> Result<String, ApiError> {
-    let Target::Account(id) = target else {
-        return Ok(target.to_string());
-    };
-    let account = node.directory.account(*id, Read::Local).await?;
-    let primary = account.as_ref().and_then(|account| account.primary());
-    Ok(primary.map_or_else(|| target.to_string(), ToString::to_string))
+    let mut texts = format_targets(node, std::slice::from_ref(target)).await?;
+    Ok(texts.pop().unwrap_or_default())
 }
 
 /// Parses a target. The primary address of an account refers to the account itself, even if the account is renamed later. Any

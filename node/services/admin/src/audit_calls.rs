@@ -37,6 +37,7 @@ pub(super) async fn list(node: CallContext, call: ListAudit) -> Result<AuditPage
     let mut bytes = 0;
     for _ in 0..AUDIT_SEARCH_PAGES_MAX {
         let page = node.directory.audit_records(account, next).await?;
+        Box::pin(look_up_names(&node, &page.rows, &mut names)).await?;
         for summary in page.rows {
             if rows.len() == limit || bytes >= AUDIT_REPLY_BYTES_MAX {
                 let next = Some(summary.number + 1);
@@ -63,6 +64,23 @@ pub(super) async fn list(node: CallContext, call: ListAudit) -> Result<AuditPage
         }
     }
     Ok(AuditPage { rows, next })
+}
+
+/// Adds the addresses that these records show, in one query. [`row`] looks up those of removed accounts.
+async fn look_up_names(
+    node: &CallContext,
+    records: &[AuditSummary],
+    names: &mut BTreeMap<AccountId, String>,
+) -> Result<(), ApiError> {
+    let mut ids: Vec<AccountId> = Vec::new();
+    for summary in records {
+        let shown = summary.record.accounts.iter().take(AUDIT_ACCOUNTS_SHOWN_MAX);
+        ids.extend(shown.filter(|id| !names.contains_key(*id)));
+    }
+    for (id, address) in node.directory.primary_addresses(&ids, Read::Local).await? {
+        names.insert(id, node.view.redact(&address.to_string()));
+    }
+    Ok(())
 }
 
 async fn selected_account(node: &CallContext, call: &ListAudit) -> Result<Option<AccountId>, ApiError> {

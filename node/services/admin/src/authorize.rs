@@ -295,7 +295,7 @@ impl Check<'_> {
         let exact = cluster_directory::text::entry_name(name)?;
         let found = teams::look_up(self.directory, name).await?;
         for name in BTreeSet::from([found.map_or_else(|| exact.clone(), |summary| summary.team.name), exact]) {
-            for uuid in teams::with_ancestors(self.directory, &name).await? {
+            for uuid in self.directory.team_and_ancestors(&name, Read::Local).await? {
                 if !self.covers_shares_of(Grantee::Team(uuid)).await? {
                     return Err(ApiError::forbidden(
                         "the team has access to an account that you may not change: ask an administrator",

@@ -35,8 +35,11 @@ pub(crate) async fn set(node: CallContext, call: SetDomainLimits) -> Result<Done
     Ok(Done {})
 }
 
-pub(crate) async fn list(node: CallContext, _: ListDomainLimits) -> Result<Vec<DomainLimitsRow>, ApiError> {
-    let mut domains = node.directory.limited_domains(Read::Fresh).await?;
+pub(crate) async fn list(node: CallContext, call: ListDomainLimits) -> Result<Vec<DomainLimitsRow>, ApiError> {
+    let mut domains = match call.domain.as_deref().map(domain).transpose()? {
+        Some(name) => Vec::from_iter(node.directory.limited_domain(name, Read::Fresh).await?),
+        None => node.directory.limited_domains(Read::Fresh).await?,
+    };
     domains.retain(|limited| node.view.has_domain(&limited.domain));
     let row = |limited: LimitedDomain| DomainLimitsRow {
         domain: limited.domain.to_string(),

@@ -154,7 +154,7 @@ fn is_down(name: &str) -> ApiError {
     ApiError::unavailable(format_args!("node {name} is down, or cannot be reached"))
 }
 
-fn is_dead(node: &CallContext, name: &str) -> bool {
+pub(crate) fn is_dead(node: &CallContext, name: &str) -> bool {
     let id = node.local.machines.current().node(name).map(|entry| entry.id);
     id.is_some_and(|id| node.local.replicator.health().dead.contains(&id))
 }

@@ -90,6 +90,7 @@ pub(super) fn all() -> Handlers {
         .call(shares::access::revoke)
         .call(account_items::calls::remove_shared)
         .call(teams::list)
+        .call(teams::search)
         .call(teams::get)
         .call(teams::add)
         .call(teams::change)

@@ -41,6 +41,11 @@ pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<Re
 }
 
 pub(super) async fn find(node: CallContext, call: FindRemoved) -> Result<RemovedRow, ApiError> {
+    if let Ok(id) = call.account.parse::<u64>() {
+        let after = id.checked_sub(1);
+        let page = list(node, ListRemoved { after }).await?;
+        return call.select(page.rows).map_err(ApiError::refused);
+    }
     let mut rows: Vec<RemovedRow> = Vec::new();
     loop {
         let after = rows.last().map(|last| last.account);
@@ -55,7 +60,8 @@ pub(super) async fn find(node: CallContext, call: FindRemoved) -> Result<Removed
 pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<AccountCreated, ApiError> {
     let account = AccountId(call.account);
     let not_removed = || ApiError::refused(format_args!("account {account} is not removed, or is erased"));
-    let record = by_id(&node, account).await?.ok_or_else(not_removed)?.record;
+    let record = node.directory.removed_account(account, Read::Fresh).await?;
+    let record = record.ok_or_else(not_removed)?.record;
     let (group, kind) = (record.group, record.kind);
     // An account whose creation never finished has no mailboxes to restore.
     let lookup = node.store.account(account, group).quota(Freshness::Latest).await;
@@ -95,7 +101,7 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
 
 pub(super) async fn erase(node: CallContext, call: EraseAccount) -> Result<EventReport, ApiError> {
     let account = AccountId(call.account);
-    if let Some(removed) = by_id(&node, account).await? {
+    if let Some(removed) = node.directory.removed_account(account, Read::Fresh).await? {
         return account_items::calls::erase(&node, &removed).await;
     }
     // The directory accepts this for an account that is erased already, and otherwise says what is wrong.
@@ -105,10 +111,4 @@ pub(super) async fn erase(node: CallContext, call: EraseAccount) -> Result<Event
     };
     node.directory.change(command).await?;
     Ok(EventReport::default())
-}
-
-async fn by_id(node: &CallContext, account: AccountId) -> Result<Option<RemovedSummary>, ApiError> {
-    let previous_id = account.0.checked_sub(1).map(AccountId);
-    let page = node.directory.removed_accounts(previous_id, Read::Fresh).await?;
-    Ok(page.rows.into_iter().find(|removed| removed.account == account))
 }

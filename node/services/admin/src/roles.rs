@@ -7,7 +7,6 @@ use cluster_directory::{ChangeRoles, Directory, Read, RoleAssignment, RoleHolder
 use mail_model::Domain;
 
 use crate::accounts::{find_person, find_with_login};
-use crate::aliases::format_target;
 use crate::failure::{ApiError, domain};
 use crate::privileges::{role_and_scope, stored_role};
 use crate::{CallContext, teams};
@@ -82,11 +81,21 @@ pub(super) async fn list(node: CallContext, call: ListRoles) -> Result<Vec<RoleR
         }
         None => node.directory.roles(Read::Fresh).await?,
     };
+    let mut ids = Vec::new();
+    for assignment in &assignments {
+        if let StoredHolder::Account(id) = assignment.holder {
+            ids.push(id);
+        }
+    }
+    let addresses = node.directory.primary_addresses(&ids, Read::Local).await?;
     let mut rows = Vec::with_capacity(assignments.len());
     for assignment in assignments {
         let (role, scope) = role_and_scope(&assignment);
         let holder = match assignment.holder {
-            StoredHolder::Account(id) => RoleHolder::Account(format_target(&node, &Target::Account(id)).await?),
+            StoredHolder::Account(id) => {
+                let address = addresses.get(&id).map(ToString::to_string);
+                RoleHolder::Account(address.unwrap_or_else(|| Target::Account(id).to_string()))
+            }
             StoredHolder::Team(name) => RoleHolder::Team(name),
         };
         rows.push(RoleRow { holder, role, scope });

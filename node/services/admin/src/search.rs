@@ -9,7 +9,7 @@ use super::{CallContext, accounts, aliases};
 pub(super) async fn addresses(node: CallContext, call: SearchAddresses) -> Result<Page<FoundAddress>, ApiError> {
     let search = AddressSearch {
         text: call.text,
-        domains: node.view.domains().map(|domains| domains.iter().cloned().collect()),
+        domains: node.view.domain_list(),
         after: call.after.as_deref().map(address).transpose()?,
     };
     let mut rows = Vec::new();

@@ -2,14 +2,17 @@
 //!
 //! A call changes the team first and its addresses afterwards. Repeating an interrupted call completes it.
 
+use std::ops::Bound::{Excluded, Unbounded};
+
 use admin_api::{
-    AddTeam, ChangeTeam, Done, GetTeam, ListTeams, MatchRow, Page, RemoveTeam, TeamMembers, TeamReport, TeamRow,
+    AddTeam, ChangeTeam, Done, FoundTeam, GetTeam, ListTeams, MatchRow, Page, RemoveTeam, SearchTeams, TeamMembers,
+    TeamReport, TeamRow,
 };
 use cluster_directory::limits::TEAM_ADDRESSES_MAX;
 use cluster_directory::text::{checked_text, entry_name};
 use cluster_directory::{
-    AddAlias, ChangeTeam as ChangeInDirectory, Directory, Identifier, Members, Owner, Read, Rejection, RemoveAlias,
-    RemoveTeam as RemoveFromDirectory, Target, TeamSummary,
+    AddAlias, ChangeTeam as ChangeInDirectory, Directory, Identifier, Members, Read, Rejection, RemoveAlias,
+    RemoveTeam as RemoveFromDirectory, Target, TeamOutline, TeamSummary,
 };
 use mail_model::{AccountId, Address, Level};
 use uuid::Uuid;
@@ -44,25 +47,42 @@ fn row(TeamSummary { team, addresses, .. }: TeamSummary) -> TeamRow {
 }
 
 pub(super) async fn get(node: CallContext, call: GetTeam) -> Result<TeamReport, ApiError> {
-    let team = row(find(&node.directory, &call.name).await?);
-    let mut ids = team.members.accounts.clone();
-    ids.retain(|id| call.after.is_none_or(|after| *id > after));
-    ids.sort_unstable();
-    let mut people = Page {
-        rows: Vec::new(),
-        more: false,
-    };
-    for account in ids {
-        if people.rows.len() == TEAM_PEOPLE_ROWS_MAX {
-            people.more = true;
+    let mut summary = find(&node.directory, &call.name).await?;
+    let first = call.after.map_or(Unbounded, |after| Excluded(AccountId(after)));
+    let (mut rows, mut rest) = (Vec::new(), summary.team.members.accounts.range((first, Unbounded)));
+    // The team may still name removed accounts.
+    while rows.len() < TEAM_PEOPLE_ROWS_MAX {
+        let ids = Vec::from_iter(rest.by_ref().take(TEAM_PEOPLE_ROWS_MAX - rows.len()).copied());
+        if ids.is_empty() {
             break;
         }
-        // The team may still name a removed account.
-        let record = node.directory.account(AccountId(account), Read::Local).await?;
-        let address = record.and_then(|record| record.primary().map(ToString::to_string));
-        people.rows.extend(address.map(|address| MatchRow { account, address }));
+        for (id, address) in node.directory.primary_addresses(&ids, Read::Local).await? {
+            let (account, address) = (id.0, address.to_string());
+            rows.push(MatchRow { account, address });
+        }
     }
-    Ok(TeamReport { team, people })
+    let more = rest.next().is_some();
+    if call.omits_ids {
+        summary.team.members.accounts.clear();
+    }
+    Ok(TeamReport {
+        team: row(summary),
+        people: Page { rows, more },
+    })
+}
+
+pub(super) async fn search(node: CallContext, call: SearchTeams) -> Result<Page<FoundTeam>, ApiError> {
+    let page = node.directory.search_teams(call.text, call.after, Read::Fresh).await?;
+    let found = |team: TeamOutline| FoundTeam {
+        name: team.name,
+        description: team.description,
+        addresses: team.addresses.iter().map(ToString::to_string).collect(),
+        members: team.members,
+    };
+    Ok(Page {
+        rows: page.rows.into_iter().map(found).collect(),
+        more: page.has_more,
+    })
 }
 
 fn members(members: &TeamMembers) -> Result<Members, ApiError> {
@@ -95,50 +115,15 @@ pub(super) async fn look_up(directory: &Directory, text: &str) -> Result<Option<
     }
 }
 
-/// The UUIDs of the team of this name, and of all teams that contain it. Reads all teams, if one contains it.
-pub(super) async fn with_ancestors(directory: &Directory, name: &str) -> Result<Vec<[u8; 16]>, ApiError> {
-    let Some(TeamSummary { team, parent, .. }) = directory.team(name, Read::Local).await? else {
-        return Ok(Vec::new());
-    };
-    let (mut others, mut after, mut has_more) = (Vec::new(), None, parent.is_some());
-    while has_more {
-        let page = directory.teams(after, Read::Local).await?;
-        (after, has_more) = (page.rows.last().map(|last| last.team.name.clone()), page.has_more);
-        let nesting = page
-            .rows
-            .into_iter()
-            .map(|row| row.team)
-            .filter(|team| !team.members.teams.is_empty());
-        others.extend(nesting.map(|team| (team.name, team.uuid, team.members.teams)));
-    }
-    let (mut uuids, mut pending) = (vec![team.uuid], vec![team.name]);
-    while let Some(inner) = pending.pop() {
-        for (name, uuid, _) in others.extract_if(.., |(_, _, nested)| nested.contains(&inner)) {
-            uuids.push(uuid);
-            pending.push(name);
-        }
-    }
-    Ok(uuids)
-}
-
-/// The names of the teams that have `address`, with or without its `+detail`. Reads all teams, if that is an alias.
+/// The names of the teams that have `address`, with or without its `+detail`.
 pub(super) async fn with_address(directory: &Directory, address: &Address) -> Result<Vec<String>, ApiError> {
     let mut candidates = vec![address.clone()];
     candidates.extend(address.split_detail().map(|(base, _)| base));
-    let mut aliases = Vec::new();
+    let mut names = Vec::new();
     for candidate in candidates {
-        let identifier = Identifier::Address(candidate.clone());
-        if directory.owner(identifier, Read::Local).await? == Some(Owner::Alias) {
-            aliases.push(candidate);
-        }
-    }
-    let (mut names, mut after, mut has_more) = (Vec::new(), None, !aliases.is_empty());
-    while has_more {
-        let page = directory.teams(after, Read::Local).await?;
-        (after, has_more) = (page.rows.last().map(|last| last.team.name.clone()), page.has_more);
-        for row in page.rows {
-            if row.addresses.iter().any(|own| aliases.contains(own)) {
-                names.push(row.team.name);
+        for target in directory.alias(&candidate, Read::Local).await?.unwrap_or_default() {
+            if let Target::Team(name) = target {
+                names.push(name);
             }
         }
     }

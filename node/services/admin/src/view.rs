@@ -59,7 +59,12 @@ impl View {
         matches!(self, Self::Cluster)
     }
 
-    /// The domains in view; `None` for the whole cluster.
+    /// The domains in view, sorted; `None` for the whole cluster.
+    pub(crate) fn domain_list(&self) -> Option<Vec<Domain>> {
+        self.domains().map(|domains| domains.iter().cloned().collect())
+    }
+
+    /// The same as a set.
     pub(crate) fn domains(&self) -> Option<&BTreeSet<Domain>> {
         match self {
             Self::Cluster => None,
@@ -158,9 +163,7 @@ pub(crate) async fn addresses_of(directory: &Directory, id: AccountId) -> Result
     if let Some(account) = directory.account(id, Read::Local).await? {
         return Ok(account.addresses);
     }
-    let previous_id = id.0.checked_sub(1).map(AccountId);
-    let page = directory.removed_accounts(previous_id, Read::Local).await?;
-    let removed = page.rows.into_iter().find(|removed| removed.account == id);
+    let removed = directory.removed_account(id, Read::Local).await?;
     Ok(removed.map_or_else(Vec::new, |removed| removed.record.addresses().cloned().collect()))
 }
 

@@ -60,6 +60,8 @@ pub const FORMER_KEY_TTL_MS: u64 = 365 * DAY_MS;
 pub const FORMER_KEYS_MAX: usize = 8;
 /// Lists of one group that a search for a person's roles reads at once.
 pub const ROLE_SEARCH_CONCURRENCY: usize = 32;
+/// Lists that a listing reads at once.
+pub const LIST_LOAD_CONCURRENCY: usize = 32;
 /// A list counts as delayed if its work has been due for so long without progress.
 pub const DELAYED_AFTER_MS: u64 = 5 * MINUTE_MS;
 
@@ -106,6 +108,7 @@ mail_model::limits_table!("node: mailing lists":
     TEAM_CHECK_INTERVAL_MS, DELAYED_AFTER_MS, HELD_POSTS_MAX, HELD_POST_TTL_MS, MODERATOR_NOTICE_INTERVAL_MS,
     JOIN_REQUESTS_MAX, CONFIRMATION_TTL_MS, NOTICES_PER_ADDRESS_MAX, CONFIRMATIONS_PER_DAY_MAX, SIGN_IN_LINK_TTL_MS,
     COOKIE_TTL_MS, SIGNATURE_TTL_MIN_MS, MESSAGE_ID_TTL_MS, ROLE_CHECK_INTERVAL_MS, INDEXED_MEMBERSHIPS_MAX,
+    LIST_LOAD_CONCURRENCY,
     FORMER_KEY_TTL_MS, FORMER_KEYS_MAX, ROLE_SEARCH_CONCURRENCY, ADDRESSEES_RESOLVED_MAX, RELAY_POSTS_PER_HOUR_MAX,
     RELAY_REPLIES_PER_HOUR_MAX,
 );

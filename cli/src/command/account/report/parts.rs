@@ -169,7 +169,7 @@ struct Post {
 
 /// Searches all mailing lists for each address of the account. Also returns the failures.
 async fn find_posts(client: &AdminClient, account: &AccountRow) -> anyhow::Result<(Vec<Post>, Vec<String>)> {
-    let lists = client.call_with_retries(&ListLists {}).await?;
+    let lists = client.call_with_retries(&ListLists::default()).await?;
     let (mut posts, mut failures) = (Vec::new(), Vec::new());
     for address in &account.addresses {
         let (mut rest, mut resume) = (&lists[..], None);

@@ -1,7 +1,9 @@
-//! Queries about teams and LDAP applications. All need level 15.
+//! Queries about teams and LDAP applications. All need at least level 15.
+
+use mail_model::{AccountId, GroupId, Level};
 
 use super::{Directory, Read, Unavailable, unexpected_reply};
-use crate::query::{Page, Reply, Request, TeamSummary};
+use crate::query::{Membership, Memberships, Page, Reply, Request, TeamOutline, TeamSummary};
 use crate::record::Application;
 
 impl Directory {
@@ -37,6 +39,66 @@ impl Directory {
             Reply::Teams(reply) => Ok(reply),
             other => Err(unexpected_reply(&other)),
         }
+    }
+
+    /// A page of the teams whose names contain `text`, after `after`. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn search_teams(
+        &self,
+        text: String,
+        after: Option<String>,
+        read: Read,
+    ) -> Result<Page<TeamOutline>, Unavailable> {
+        match self.query(&Request::SearchTeams(text, after), read).await? {
+            Reply::FoundTeams(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The UUIDs of the team of this name, and of all teams that contain it. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn team_and_ancestors(&self, name: &str, read: Read) -> Result<Vec<[u8; 16]>, Unavailable> {
+        match self.query(&Request::TeamAndAncestors(name.to_owned()), read).await? {
+            Reply::TeamUuids(uuids) => Ok(uuids),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The teams that contain `account`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn memberships(&self, account: AccountId, read: Read) -> Result<Memberships, Unavailable> {
+        if self.client.level(GroupId::SYSTEM) < Level::ADMIN_ROLES {
+            return Box::pin(self.memberships_by_listing(account, read)).await;
+        }
+        match self.query(&Request::Memberships(account), read).await? {
+            Reply::Memberships(memberships) => Ok(memberships),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// Older releases can only list all teams.
+    async fn memberships_by_listing(&self, account: AccountId, mut read: Read) -> Result<Memberships, Unavailable> {
+        let (mut found, mut after, mut has_more) = (Memberships::default(), None, true);
+        while has_more {
+            let page = self.teams(after, read).await?;
+            (after, has_more) = (page.rows.last().map(|last| last.team.name.clone()), page.has_more);
+            read = Read::Local;
+            for summary in page.rows {
+                if summary.team.members.accounts.contains(&account) {
+                    found.direct.push(Membership::of(&summary));
+                }
+                for nested in summary.team.members.teams {
+                    found.parents.entry(nested).or_default().push(summary.team.name.clone());
+                }
+            }
+        }
+        Ok(found)
     }
 
     /// An application by its name.

@@ -1,5 +1,7 @@
 //! Pages of accounts, domains, aliases and removed accounts, in the order of their keys.
 
+use std::collections::BTreeSet;
+
 use mail_model::{AccountId, Address, Domain, GroupId, Level};
 use minicbor::{Decode, Encode};
 use replication::{KeyRange, ShelfError};
@@ -7,7 +9,7 @@ use replication::{KeyRange, ShelfError};
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
 use crate::record::{
-    self, Account, AccountKind, AccountState, Alias, Application, DomainKind, DomainRecord, LoginRules,
+    self, Account, AccountKind, AccountState, AddressOwner, Alias, Application, DomainKind, DomainRecord, LoginRules,
     OutboundSettings, Person, RemovedAccount, SendAsState, SourceLink, Target,
 };
 use crate::rows::{self, Rows};
@@ -106,29 +108,79 @@ pub(super) fn accounts(
     after: Option<AccountId>,
     limit: u32,
 ) -> Result<Page<AccountSummary>, ShelfError> {
-    let mut accounts = page(
+    let summarize = |row: &[u8], account: Account| Some(summary(level, AccountId(key::last_u64(row)?), account));
+    with_persons(
         rows,
-        key::ACCOUNTS,
-        after.map(key::account),
-        limit,
-        |row, account: Account| {
-            Some(AccountSummary {
-                account: AccountId(key::last_u64(row)?),
-                group: account.group,
-                state: account.state,
-                addresses: account.addresses,
-                quota_bytes: account.quota_bytes,
-                created_ms: account.created_ms,
-                login_rules: account.login_rules,
-                last_login_ms: account.last_login_ms,
-                person: None,
-                lacks_password: level >= Level::PERSONS && account.credentials.is_empty() && account.source.is_none(),
-                has_second_factor: account.second_factor.is_some(),
-                source: account.source,
-                kind: account.kind,
-            })
-        },
-    )?;
+        page(rows, key::ACCOUNTS, after.map(key::account), limit, summarize)?,
+    )
+}
+
+/// The accounts that have no address outside `domains`. It reads the addresses of these domains, and no other account.
+pub(super) fn accounts_in(
+    rows: &dyn Rows,
+    level: Level,
+    after: Option<AccountId>,
+    domains: &[Domain],
+) -> Result<Page<AccountSummary>, ShelfError> {
+    let mut ids = BTreeSet::new();
+    for domain in domains {
+        let range = KeyRange::prefix(&key::domain_prefix(key::ADDRESSES, domain));
+        let owners = rows::list::<AddressOwner>(rows, &range, usize::MAX)?.into_iter();
+        ids.extend(owners.map(|(_, owner)| owner.account).filter(|id| Some(*id) > after));
+    }
+    let (mut found, mut bytes, mut has_more) = (Vec::new(), 0, false);
+    for id in ids {
+        let Some(account) = rows::account(rows, id)?.filter(|account| is_within(account, domains)) else {
+            continue;
+        };
+        if found.len() == PAGE_ROWS_MAX || bytes >= PAGE_BYTES_MAX {
+            has_more = true;
+            break;
+        }
+        bytes += record::encode(&account).len();
+        found.push(summary(level, id, account));
+    }
+    with_persons(rows, Page { rows: found, has_more })
+}
+
+/// Whether all addresses of `account` are in `domains`.
+pub(super) fn is_within(account: &Account, domains: &[Domain]) -> bool {
+    account
+        .addresses
+        .iter()
+        .all(|address| domains.contains(address.domain()))
+}
+
+/// Leaves out the accounts that do not exist.
+pub(super) fn primary_addresses(rows: &dyn Rows, ids: &[AccountId]) -> Result<Vec<(AccountId, Address)>, ShelfError> {
+    let mut found = Vec::new();
+    for id in ids.iter().take(PAGE_ROWS_MAX) {
+        let primary = rows::account(rows, *id)?.and_then(|account| account.addresses.into_iter().next());
+        found.extend(primary.map(|address| (*id, address)));
+    }
+    Ok(found)
+}
+
+fn summary(level: Level, id: AccountId, account: Account) -> AccountSummary {
+    AccountSummary {
+        account: id,
+        group: account.group,
+        state: account.state,
+        addresses: account.addresses,
+        quota_bytes: account.quota_bytes,
+        created_ms: account.created_ms,
+        login_rules: account.login_rules,
+        last_login_ms: account.last_login_ms,
+        person: None,
+        lacks_password: level >= Level::PERSONS && account.credentials.is_empty() && account.source.is_none(),
+        has_second_factor: account.second_factor.is_some(),
+        source: account.source,
+        kind: account.kind,
+    }
+}
+
+/// Adds the persons, and ends the page early if their SSH keys are large.
+fn with_persons(rows: &dyn Rows, mut accounts: Page<AccountSummary>) -> Result<Page<AccountSummary>, ShelfError> {
     let (mut key_bytes, mut count) = (0, 0);
     for summary in &mut accounts.rows {
         if key_bytes >= PAGE_BYTES_MAX {

@@ -55,7 +55,7 @@ pub(super) use resolve::{Reachability, Resolution, check_reachability};
 pub use roles::LimitedDomain;
 pub use search::AddressSearch;
 pub use shares::{ShareSummary, Standing};
-pub use teams::TeamSummary;
+pub use teams::{Membership, Memberships, TeamOutline, TeamSummary};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 pub use transfers::TransferSummary;
@@ -192,6 +192,21 @@ pub(super) enum Request {
     /// Lists the states of the accounts after this one.
     #[n(351)]
     Suspicions(#[n(0)] Option<AccountId>),
+    /// Lists the accounts after this one that have no address outside these domains. This and the next five queries exist from
+    /// level 25 on.
+    #[n(642)]
+    AccountsInDomains(#[n(0)] Option<AccountId>, #[n(1)] Vec<Domain>),
+    #[n(643)]
+    PrimaryAddresses(#[n(0)] Vec<AccountId>),
+    #[n(644)]
+    Alias(#[n(0)] Address),
+    #[n(645)]
+    Memberships(#[n(0)] AccountId),
+    #[n(646)]
+    TeamAndAncestors(#[n(0)] String),
+    /// Lists the teams whose name contains a text, after a name.
+    #[n(647)]
+    SearchTeams(#[n(0)] String, #[n(1)] Option<String>),
     /// This and the next four queries exist from level 25 on.
     #[n(590)]
     Statistics,
@@ -200,7 +215,7 @@ pub(super) enum Request {
     #[n(611)]
     SearchAliases(#[n(0)] Box<AddressSearch>),
     #[n(612)]
-    SharedAccounts(#[n(0)] Option<AccountId>),
+    SharedAccounts(#[n(0)] Option<AccountId>, #[n(1)] Option<Vec<Domain>>),
     #[n(591)]
     AccountRecovery(#[n(0)] AccountId),
     /// This and the next four queries exist from level 25 on.
@@ -374,6 +389,16 @@ pub(super) enum Reply {
     Suspicions(#[n(0)] Page<(AccountId, record::SuspicionState)>),
     #[n(612)]
     SharedAccounts(#[n(0)] Page<AccountId>),
+    #[n(643)]
+    PrimaryAddresses(#[n(0)] Vec<(AccountId, Address)>),
+    #[n(644)]
+    Alias(#[n(0)] Option<Vec<record::Target>>),
+    #[n(645)]
+    Memberships(#[n(0)] Memberships),
+    #[n(646)]
+    TeamUuids(#[n(0)] Vec<[u8; 16]>),
+    #[n(647)]
+    FoundTeams(#[n(0)] Page<TeamOutline>),
     #[n(610)]
     FoundAccounts(#[n(0)] Page<(Address, AccountId)>),
     #[n(590)]
@@ -507,7 +532,17 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Suspicion(id) => Reply::Suspicion(rows::read(view, &key::suspicion(*id))?.unwrap_or_default()),
         Request::Suspicions(after) => Reply::Suspicions(listing::suspicions(view, *after)?),
         Request::SearchAccounts(search) => Reply::FoundAccounts(search::accounts(view, search)?),
-        Request::SharedAccounts(after) => Reply::SharedAccounts(search::shared_accounts(view, *after)?),
+        Request::SharedAccounts(after, domains) => {
+            Reply::SharedAccounts(search::shared_accounts(view, *after, domains.as_deref())?)
+        }
+        Request::AccountsInDomains(after, domains) => {
+            Reply::Accounts(listing::accounts_in(view, level, *after, domains)?)
+        }
+        Request::PrimaryAddresses(ids) => Reply::PrimaryAddresses(listing::primary_addresses(view, ids)?),
+        Request::Alias(address) => Reply::Alias(rows::alias(view, address)?.map(|alias| alias.targets)),
+        Request::Memberships(account) => Reply::Memberships(teams::memberships(view, *account)?),
+        Request::TeamAndAncestors(name) => Reply::TeamUuids(teams::with_ancestors(view, name)?),
+        Request::SearchTeams(text, after) => Reply::FoundTeams(teams::search(view, text, after.as_deref())?),
         Request::SearchAliases(search) => Reply::Aliases(search::aliases(view, search)?),
         Request::Statistics => Reply::Statistics(listing::statistics(view)?),
         Request::AccountRecovery(id) => {

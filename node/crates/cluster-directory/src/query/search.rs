@@ -8,10 +8,11 @@ use mail_model::{AccountId, Address, Domain};
 use minicbor::{Decode, Encode};
 use replication::{KeyRange, ShelfError};
 
+use super::listing::is_within;
 use super::{AliasSummary, Page};
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, SEARCH_ROWS_MAX};
-use crate::record::{AccountKind, AddressOwner, Alias, Person};
+use crate::record::{Account, AccountKind, AddressOwner, Alias};
 use crate::rows::{self, Rows};
 
 /// What to search for. Results are ordered by domain, and then by local part.
@@ -82,17 +83,29 @@ struct KindOnly {
     kind: Option<AccountKind>,
 }
 
-pub(super) fn shared_accounts(rows: &dyn Rows, after: Option<AccountId>) -> Result<Page<AccountId>, ShelfError> {
+/// With `domains`, only those that have no address in another.
+pub(super) fn shared_accounts(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+    domains: Option<&[Domain]>,
+) -> Result<Page<AccountId>, ShelfError> {
+    let is_wanted = |row: &[u8], value: &[u8]| -> Result<bool, ShelfError> {
+        let is_shared = rows::decode::<KindOnly>(row, value)?.kind == Some(AccountKind::Shared);
+        Ok(match domains {
+            Some(domains) if is_shared => is_within(&rows::decode::<Account>(row, value)?, domains),
+            _ => is_shared,
+        })
+    };
     let mut range = KeyRange::prefix(key::ACCOUNTS);
     if let Some(after) = after {
         range.from = [key::account(after), vec![0]].concat();
     }
     let (mut found, mut has_more, mut failure) = (Vec::new(), false, None);
     rows.scan_rows(&range, &mut |row, value| {
-        match rows::decode::<KindOnly>(row, value) {
-            Ok(account) if account.kind != Some(AccountKind::Shared) => {}
-            Ok(_) if found.len() == SEARCH_ROWS_MAX => has_more = true,
-            Ok(_) => found.extend(key::last_u64(row).map(AccountId)),
+        match is_wanted(row, value) {
+            Ok(false) => {}
+            Ok(true) if found.len() == SEARCH_ROWS_MAX => has_more = true,
+            Ok(true) => found.extend(key::last_u64(row).map(AccountId)),
             Err(error) => failure = Some(error),
         }
         if has_more { Break(()) } else { Continue(()) }
@@ -100,10 +113,19 @@ pub(super) fn shared_accounts(rows: &dyn Rows, after: Option<AccountId>) -> Resu
     failure.map_or(Ok(Page { rows: found, has_more }), Err)
 }
 
+/// The fields of a person that a search compares.
+#[derive(Decode)]
+struct NamesOnly {
+    #[n(1)]
+    uid: String,
+    #[n(2)]
+    name: String,
+}
+
 fn persons_named(rows: &dyn Rows, text: &str) -> Result<HashSet<AccountId>, ShelfError> {
     let (mut found, mut failure) = (HashSet::new(), None);
     rows.scan_rows(&KeyRange::prefix(key::PERSONS), &mut |row, value| {
-        match rows::decode::<Person>(row, value) {
+        match rows::decode::<NamesOnly>(row, value) {
             Ok(person)
                 if [&person.name, &person.uid]
                     .iter()

@@ -55,14 +55,17 @@ impl ItemKind for Sessions {
 /// The sessions at the node `other`. If it does not answer, one item says so.
 async fn mail_sessions(node: &CallContext, other: &NodeConfig, account: AccountId) -> Vec<Item> {
     let name = other.name.as_str();
+    let unknown = || vec![Item::new(name, "unknown: the node did not list its sessions")];
     let rows = if name == node.local.name {
         local_rows(&node.access, Some(account), None)
+    } else if crate::forward::is_dead(node, name) {
+        return unknown();
     } else {
         let call = ListAccountSessions { account: account.0 };
         let answer = Box::pin(node.meter.reports.calls.call(other, &call));
         match timeout(NODE_SESSIONS_TIMEOUT, answer).await {
             Ok(Ok(rows)) => rows,
-            _ => return vec![Item::new(name, "unknown: the node did not list its sessions")],
+            _ => return unknown(),
         }
     };
     let item = |row: SessionRow| {

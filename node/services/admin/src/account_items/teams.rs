@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use cluster_directory::{ChangeTeam, Members, TeamSummary};
+use cluster_directory::{ChangeTeam, Members, Memberships, Read};
 use mail_model::Level;
 
-use super::kind::{Event, Item, ItemKind, Person, Step, has_level, page_read};
+use super::kind::{Event, Item, ItemKind, Person, Step, has_level};
 use crate::CallContext;
 use crate::failure::ApiError;
 
@@ -83,41 +83,9 @@ impl ItemKind for Teams {
     }
 }
 
-#[derive(Default)]
-struct Memberships {
-    direct: Vec<Membership>,
-    /// For each team, the teams that contain it directly.
-    parents: BTreeMap<String, Vec<String>>,
-}
-
-struct Membership {
-    team: String,
-    is_copied: bool,
-    /// Whether the team has an address and no other member.
-    is_last_recipient: bool,
-}
-
-/// Reads all teams, since a team's row is the only record of its members.
 async fn memberships(node: &CallContext, person: &Person) -> Result<Memberships, ApiError> {
-    let mut found = Memberships::default();
-    let (mut after, mut has_more) = (None, has_level(node, Level::LDAP).await?);
-    while has_more {
-        let read = page_read(after.as_ref());
-        let page = node.directory.teams(after, read).await?;
-        (after, has_more) = (page.rows.last().map(|last| last.team.name.clone()), page.has_more);
-        for TeamSummary { team, addresses, .. } in page.rows {
-            let Members { accounts, teams } = team.members;
-            if accounts.contains(&person.id) {
-                found.direct.push(Membership {
-                    team: team.name.clone(),
-                    is_copied: team.source.is_some(),
-                    is_last_recipient: !addresses.is_empty() && accounts.len() == 1 && teams.is_empty(),
-                });
-            }
-            for nested in teams {
-                found.parents.entry(nested).or_default().push(team.name.clone());
-            }
-        }
+    if !has_level(node, Level::LDAP).await? {
+        return Ok(Memberships::default());
     }
-    Ok(found)
+    Ok(node.directory.memberships(person.id, Read::Fresh).await?)
 }

@@ -8,7 +8,7 @@ use admin_api::mailing_lists::{
     ChangeList, CreateList, GetList, HeldPostRow, HeldReport, ListHeld, ListLists, ListRow, ListSummary, Moderate,
     Moderation, PostName, RemovePost, SendDigest, SettleRestored,
 };
-use cluster_directory::{AccountState, Read};
+use cluster_directory::{Account, AccountState, Read};
 use list_server::{Decision, HeldPost, List, ListError, OldUrl};
 use mail_model::{AccountId, GroupId};
 use mailing_list::SETTINGS;
@@ -84,13 +84,11 @@ async fn row(list: &List) -> Result<ListRow, ApiError> {
     })
 }
 
-pub(super) async fn list(node: CallContext, _: ListLists) -> Result<Vec<ListSummary>, ApiError> {
-    let mut lists = Vec::new();
-    for (address, list) in Box::pin(node.lists.all(Read::Fresh)).await? {
-        if node.view.has_owner(&node.directory, &address).await? {
-            lists.push((address, list));
-        }
-    }
+pub(super) async fn list(node: CallContext, call: ListLists) -> Result<Vec<ListSummary>, ApiError> {
+    let (view, after) = (&*node.view, call.after.as_deref());
+    let is_wanted = |address: &str, account: &Account| Some(address) > after && view.has_addresses(&account.addresses);
+    let count = call.limit.unwrap_or(usize::MAX);
+    let lists = Box::pin(node.lists.first(count, &is_wanted, Read::Fresh)).await?;
     let summary = |(address, list): (String, Option<List>)| {
         let list = list.as_ref();
         ListSummary {

@@ -86,23 +86,18 @@ async fn set_members(node: &CallContext, owner: AccountId, members: BTreeMap<Gra
     Ok(())
 }
 
-/// Reads on past the directory's pages without a shared account, because an empty page would end the caller's list.
 pub(super) async fn list(node: CallContext, call: ListSharedAccounts) -> Result<Page<SharedAccountRow>, ApiError> {
-    let (mut after, mut read, mut rows) = (call.after.map(AccountId), Read::Fresh, Vec::new());
-    loop {
-        let page = node.directory.shared_accounts(after, read).await?;
-        (after, read) = (page.rows.last().copied(), Read::Local);
-        for id in page.rows {
-            let summary = node.directory.account_summary(id, Read::Local).await?;
-            if let Some(summary) = summary.filter(|summary| node.view.has_addresses(&summary.addresses)) {
-                rows.push(row(&node, summary).await?);
-            }
-        }
-        if !rows.is_empty() || !page.has_more {
-            let more = page.has_more;
-            return Ok(Page { rows, more });
+    let (domains, after) = (node.view.domain_list(), call.after.map(AccountId));
+    let page = node.directory.shared_accounts(domains, after, Read::Fresh).await?;
+    let mut rows = Vec::new();
+    for id in page.rows {
+        let summary = node.directory.account_summary(id, Read::Local).await?;
+        if let Some(summary) = summary.filter(|summary| node.view.has_addresses(&summary.addresses)) {
+            rows.push(row(&node, summary).await?);
         }
     }
+    let more = page.has_more;
+    Ok(Page { rows, more })
 }
 
 async fn row(node: &CallContext, summary: AccountSummary) -> Result<SharedAccountRow, ApiError> {

@@ -2,6 +2,7 @@
 
 mod domain_limits;
 mod every_call;
+mod listings;
 mod notices;
 mod other_features;
 mod other_nodes;

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use cluster_directory::{Account, AccountState, AddMailingList, Read};
 use delivery::DeliveryContext;
+use futures::future::join_all;
 use mail_model::{AccountId, Address, GroupId, Level, is_atom_byte};
 use mailing_list::{Links, ListSecret, Settings};
 use mailstore::front::Freshness;
@@ -23,7 +24,7 @@ pub(crate) use self::roles::Holder;
 pub use self::roles::{FoundRoles, PersonRoles, Principal, Role};
 use self::roles::{RoleContext, bind_named};
 use crate::ListError;
-use crate::limits::{DELAYED_AFTER_MS, NAME_BYTES_MAX};
+use crate::limits::{DELAYED_AFTER_MS, LIST_LOAD_CONCURRENCY, NAME_BYTES_MAX};
 use crate::records::{BoundRoles, Head};
 use crate::txn::Txn;
 
@@ -150,23 +151,50 @@ impl Lists {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn all(&self, read: Read) -> Result<BTreeMap<String, Option<List>>, ListError> {
+        self.first(usize::MAX, &|_, _| true, read).await
+    }
+
+    /// Like [`Self::all`], for the first `count` lists whose primary address and account pass `is_wanted`. It reads no other.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn first(
+        &self,
+        count: usize,
+        is_wanted: &(dyn Fn(&str, &Account) -> bool + Sync),
+        read: Read,
+    ) -> Result<BTreeMap<String, Option<List>>, ListError> {
+        let mut wanted = Vec::new();
+        for (id, account) in self.accounts(read).await? {
+            let name = account.primary().map(Address::to_string).unwrap_or_default();
+            if is_wanted(&name, &account) {
+                wanted.push((name, id, account));
+            }
+        }
+        wanted.sort_by(|one, other| one.0.cmp(&other.0));
+        wanted.truncate(count);
         let (mut lists, mut silent_groups) = (BTreeMap::new(), BTreeSet::new());
         let freshness = if read == Read::Fresh {
             Freshness::Latest
         } else {
             Freshness::Seen
         };
-        for (id, account) in self.accounts(read).await? {
-            let (group, name) = (
-                account.group,
-                account.primary().map(Address::to_string).unwrap_or_default(),
-            );
-            let list = match silent_groups.contains(&group) {
-                true => None,
-                false => self.load(id, account, freshness).await.ok().flatten(),
-            };
-            silent_groups.extend(list.is_none().then_some(group));
-            lists.insert(name, list);
+        for batch in wanted.chunks(LIST_LOAD_CONCURRENCY) {
+            let (mut asked, mut loads) = (Vec::new(), Vec::new());
+            for (name, id, account) in batch {
+                if silent_groups.contains(&account.group) {
+                    lists.insert(name.clone(), None);
+                } else {
+                    asked.push((name.clone(), account.group));
+                    loads.push(Box::pin(self.load(*id, account.clone(), freshness)));
+                }
+            }
+            let outcomes = join_all(loads).await;
+            for ((name, group), outcome) in asked.into_iter().zip(outcomes) {
+                let list = outcome.ok().flatten();
+                silent_groups.extend(list.is_none().then_some(group));
+                lists.insert(name, list);
+            }
         }
         Ok(lists)
     }

@@ -114,8 +114,9 @@ async fn settings(visit: &Visit, row: &DomainRow) -> Section {
             Cell::link(target, "/domains/show", &[("domain", target)]),
         )]));
     }
-    let limits = visit.call(&ListDomainLimits {}).await.unwrap_or_default();
-    let limits = limits.iter().find(|limits| limits.domain == row.domain);
+    let domain = Some(row.domain.clone());
+    let limits = visit.call(&ListDomainLimits { domain }).await.unwrap_or_default();
+    let limits = limits.first();
     let accounts = limits.and_then(|limits| Some(format!("{} of {}", limits.accounts, limits.accounts_max?)));
     let unknown = row
         .catch_all
@@ -191,8 +192,9 @@ async fn load_settings(visit: &mut Visit) -> Result<(), Fault> {
 }
 
 async fn load_limits(visit: &mut Visit) -> Result<(), Fault> {
-    let (name, rows) = (find(visit).await?.domain, visit.call(&ListDomainLimits {}).await?);
-    if let Some(limits) = rows.iter().find(|limits| limits.domain == name) {
+    let domain = Some(find(visit).await?.domain);
+    let rows = visit.call(&ListDomainLimits { domain }).await?;
+    if let Some(limits) = rows.first() {
         visit.input.preset(
             "accounts",
             &limits.accounts_max.map(|count| count.to_string()).unwrap_or_default(),

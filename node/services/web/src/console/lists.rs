@@ -54,16 +54,14 @@ const SETTINGS: [Field; 5] = [
 ];
 
 pub(super) async fn list(visit: Visit) -> Shown {
-    let lists = visit.call(&ListLists {}).await?;
-    let mut rest = lists
-        .iter()
-        .skip_while(|list| visit.input.has("after") && list.address != visit.input.text("after"));
-    let shown = Vec::from_iter(
-        rest.by_ref()
-            .skip(usize::from(visit.input.has("after")))
-            .take(CONSOLE_ROWS_MAX),
-    );
-    let last = rest.next().and(shown.last()).map(|list| list.address.clone());
+    let call = ListLists {
+        after: visit.input.optional("after"),
+        limit: Some(CONSOLE_ROWS_MAX + 1),
+    };
+    let mut shown = visit.call(&call).await?;
+    let has_more = shown.len() > CONSOLE_ROWS_MAX;
+    shown.truncate(CONSOLE_ROWS_MAX);
+    let last = shown.last().filter(|_| has_more).map(|list| list.address.clone());
     let rows = shown.iter().map(|list| {
         vec![
             Cell::link(&list.address, "/lists/show", &[("address", &list.address)])

@@ -1,7 +1,7 @@
 //! Teams and their members.
 
 use admin_api::{
-    AddTeam, AddTeamMembers, ChangeTeam, GetTeam, ListTeams, NamedMembers, RemoveTeam, RemoveTeamMembers, TeamRow,
+    AddTeam, AddTeamMembers, ChangeTeam, FoundTeam, GetTeam, NamedMembers, RemoveTeam, RemoveTeamMembers, SearchTeams,
 };
 
 use super::Shown;
@@ -9,7 +9,6 @@ use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk, done};
 use super::form::{Field, Input};
 use super::view::{Button, Cell, Page, Part, Section, abridged, url};
 use super::visit::{Fault, Visit};
-use crate::limits::{CONSOLE_ROWS_MAX, CONSOLE_TEAM_PAGES_MAX};
 
 pub(super) static ACTIONS: &[&dyn AnyAction] = &[&ADD, &EDIT, &ADD_MEMBERS, &REMOVE_PERSON, &REMOVE_NESTED, &REMOVE];
 
@@ -19,55 +18,46 @@ const ADDRESSES: Field =
     Field::lines("addresses", "Addresses").hint("All members get the mail for these. One on each line.");
 
 pub(super) async fn list(visit: Visit) -> Shown {
-    let mut page = visit
-        .call(&ListTeams {
-            after: visit.input.optional("after"),
-        })
-        .await?;
-    let has_more = page.more || page.rows.len() > CONSOLE_ROWS_MAX;
-    page.rows.truncate(CONSOLE_ROWS_MAX);
-    let next = Part::next_page(
-        "/teams",
-        &[],
-        page.rows.last().filter(|_| has_more).map(|team| team.name.clone()),
-    );
+    let text = visit.input.text("q");
+    let found = search(&visit, text).await?;
     Ok(Page::new("Teams")
         .subtitle("Groups of people, for addresses, shared mailboxes and roles.")
         .buttons([visit.button(&ADD, &[]).map(Button::primary)])
-        .with(Section::plain().with(table(&page.rows)).with(next)))
+        .with(Section::plain().with_all(table(&found, text))))
 }
 
-fn table(teams: &[TeamRow]) -> Part {
-    let rows = teams.iter().map(|team| {
+/// A page of the teams whose name contains `text`.
+async fn search(visit: &Visit, text: &str) -> Result<admin_api::Page<FoundTeam>, Fault> {
+    let call = SearchTeams {
+        text: text.to_owned(),
+        after: visit.input.optional("after"),
+    };
+    visit.call(&call).await
+}
+
+/// The teams that were found by `text`, and the link to more of them.
+fn table(found: &admin_api::Page<FoundTeam>, text: &str) -> [Part; 2] {
+    let last = found.rows.last().filter(|_| found.more).map(|team| team.name.clone());
+    let rows = found.rows.iter().map(|team| {
         vec![
             Cell::link(&team.name, "/teams/show", &[("name", &team.name)]).detail(&team.description),
             abridged(&team.addresses).into(),
-            Cell::short(team.members.accounts.len() + team.members.teams.len()),
+            Cell::short(team.members),
         ]
     });
-    Part::table(&["Team", "Addresses", "Members"], rows, "There are no teams yet.")
+    [
+        Part::table(&["Team", "Addresses", "Members"], rows, "There are no teams yet."),
+        Part::next_page("/teams", &[("q", text)], last),
+    ]
 }
 
 /// The teams whose name contains `text`, if there are any.
 pub(super) async fn matching(visit: &Visit, text: &str) -> Option<Section> {
-    let (text, mut found, mut after) = (text.to_lowercase(), Vec::new(), None);
-    for _ in 0..CONSOLE_TEAM_PAGES_MAX {
-        let page = match visit.call(&ListTeams { after: after.take() }).await {
-            Ok(page) => page,
-            Err(fault) => return Some(Section::new("Teams").with(fault.note())),
-        };
-        after = page.rows.last().map(|team| team.name.clone());
-        found.extend(
-            page.rows
-                .into_iter()
-                .filter(|team| team.name.to_lowercase().contains(&text)),
-        );
-        if !page.more {
-            break;
-        }
+    match search(visit, text).await {
+        Ok(found) if found.rows.is_empty() => None,
+        Ok(found) => Some(Section::new("Teams").with_all(table(&found, text))),
+        Err(fault) => Some(Section::new("Teams").with(fault.note())),
     }
-    found.truncate(CONSOLE_ROWS_MAX);
-    (!found.is_empty()).then(|| Section::new("Teams").with(table(&found)))
 }
 
 pub(super) async fn show(mut visit: Visit) -> Shown {
@@ -75,6 +65,7 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
         .call(&GetTeam {
             name: visit.input.string("name"),
             after: visit.input.number("after")?,
+            omits_ids: true,
         })
         .await?;
     let (team, people) = (report.team, report.people);
@@ -144,6 +135,7 @@ async fn load(visit: &mut Visit) -> Result<(), Fault> {
         .call(&GetTeam {
             name: visit.input.string("name"),
             after: None,
+            omits_ids: true,
         })
         .await?
         .team;
