@@ -16,7 +16,7 @@ use thiserror::Error;
 use crate::downgrade::Edits;
 use crate::imap_form;
 use crate::limits::RECORD_BYTES_MAX;
-use crate::part::{Envelope, Part, PartKind, Structure};
+use crate::part::{Envelope, Part, PartKind, Structure, ThreadKeys};
 
 const FORMAT_VERSION: u8 = 1;
 
@@ -46,6 +46,19 @@ struct DowngradedForm<'a> {
     /// The edits, and the encoded row of the edited message.
     #[b(2)]
     form: Option<(Edits, &'a ByteSlice)>,
+}
+
+/// A row of which only the thread keys are decoded.
+#[derive(Decode)]
+struct RowWithThreadKeys {
+    #[n(1)]
+    structure: StructureWithThreadKeys,
+}
+
+#[derive(Decode)]
+struct StructureWithThreadKeys {
+    #[n(2)]
+    thread: ThreadKeys,
 }
 
 /// Why a stored row cannot be read.
@@ -133,6 +146,14 @@ impl StructureRow {
         let row: Self = minicbor::decode(fields(bytes)?)?;
         row.structure.check().map_err(RecordError::Illegal)?;
         Ok(row)
+    }
+
+    /// Reads the thread keys of a stored row, and skips the rest.
+    ///
+    /// # Errors
+    /// Like [`StructureRow::decode`], for the fields that it reads.
+    pub fn thread_keys(bytes: &[u8]) -> Result<ThreadKeys, RecordError> {
+        Ok(minicbor::decode::<RowWithThreadKeys>(fields(bytes)?)?.structure.thread)
     }
 
     /// Appends the RFC 3501 `envelope` directly from a stored row. Decodes and copies nothing else, because message lists request

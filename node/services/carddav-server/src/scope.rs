@@ -21,7 +21,7 @@ use crate::{CardDav, Request, Result, User, me_card};
 
 pub(crate) struct Scope {
     pub(crate) service: CardDav,
-    access: Access,
+    pub(crate) access: Access,
     /// The user's own books.
     pub(crate) own: Arc<AccountBooks>,
     /// The books of other accounts, once they were read.

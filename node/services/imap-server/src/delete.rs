@@ -16,7 +16,10 @@ impl Session {
             let target = account.find_mailbox(name.clone(), Freshness::Latest).await?;
             is_selected = self.is_selected(MailboxKey::new(&account, target.info.id));
         }
+        let access = self.context.access();
+        let shares = access.grant_shares(&account).await;
         account.delete(name).await?;
+        access.remove_emptied_shares(&account, shares).await;
         if is_selected {
             self.deselect();
         }

@@ -131,6 +131,12 @@ impl<'a> Call<'a> {
         Ok(shared)
     }
 
+    /// The other accounts that the request has opened.
+    pub(crate) fn opened_owners(&self) -> BTreeSet<AccountId> {
+        let opened = self.opened.iter().filter(|(_, shared)| shared.is_some());
+        opened.map(|(owner, _)| *owner).collect()
+    }
+
     /// Forgets what belongs to the account of the current method.
     pub(crate) fn close_account(&mut self) {
         self.script_blobs.take();

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::call::Call;
 use crate::error::{Failure, Result};
-use crate::state::StateFormat;
+use crate::state::{self, StateFormat};
 use crate::view::View;
 
 /// The standard arguments.
@@ -64,31 +64,44 @@ pub(crate) async fn history(
     kind: DataKind,
     (format, since): (&StateFormat, &str),
 ) -> Result<History> {
-    read_history(call, (&catalog.log, catalog.scope.clone()), kind, (format, since)).await
+    let since = format.parse(since).ok_or_else(Failure::cannot_calculate_changes)?;
+    let history = Box::pin(History::of_catalog(&call.account, catalog, kind, since)).await;
+    history.map_err(history_failure)
+}
+
+/// The first changes of at most `max` mailboxes, and whether only their counts have changed.
+pub(crate) async fn mailbox_changes(
+    call: &Call<'_>,
+    catalog: &Catalog,
+    (kind, max): (DataKind, usize),
+    (format, since): (&StateFormat, &str),
+) -> Result<Option<(Changes<MailboxId>, bool)>> {
+    let history = history(call, catalog, kind, (format, since)).await?;
+    if !format.has_other_version(since) {
+        return Ok(history.mailboxes(catalog, max));
+    }
+    // A reader of single mailboxes learns only that the properties of one of them have changed.
+    let changes = Changes {
+        objects: catalog.mailboxes.keys().map(|id| (*id, ChangeKind::Updated)).collect(),
+        state: catalog.log.state(kind),
+        has_more: false,
+    };
+    Ok((catalog.mailboxes.len() <= max).then_some((changes, false)))
 }
 
 /// The log of the identities or the submissions between the state string `since` and `head`.
 pub(crate) async fn object_history(call: &Call<'_>, head: &LogHead, kind: DataKind, since: &str) -> Result<History> {
-    read_history(
-        call,
-        (head, Some(BTreeSet::new())),
-        kind,
-        (&StateFormat::default(), since),
-    )
-    .await
+    let since = state::parse(since).ok_or_else(Failure::cannot_calculate_changes)?;
+    let account = call.account.with_log_scope(Some(BTreeSet::new()));
+    let history = History::read(&account, head, kind, since).await;
+    history.map_err(history_failure)
 }
 
-async fn read_history(
-    call: &Call<'_>,
-    (head, scope): (&LogHead, Option<BTreeSet<MailboxId>>),
-    kind: DataKind,
-    (format, since): (&StateFormat, &str),
-) -> Result<History> {
-    let since = format.parse(since).ok_or_else(Failure::cannot_calculate_changes)?;
-    match History::read(&call.account.with_log_scope(scope), head, kind, since).await {
+fn history_failure(error: StoreError) -> Failure {
+    match error {
         // A right has ended a moment ago.
-        Err(StoreError::Rejected(Rejection::Forbidden)) => Err(Failure::cannot_calculate_changes()),
-        history => Ok(history?),
+        StoreError::Rejected(Rejection::Forbidden) => Failure::cannot_calculate_changes(),
+        error => error.into(),
     }
 }
 
@@ -117,8 +130,13 @@ pub(crate) async fn of_mailboxes(call: &mut Call<'_>, arguments: Arguments) -> R
     let arguments = ChangesArguments::take(arguments)?;
     let format = View::read_format(&call.account, DataKind::Mailbox).await?;
     let catalog = call.catalog().await?;
-    let history = history(call, &catalog, DataKind::Mailbox, (&format, &arguments.since)).await?;
-    let (changes, only_counts) = history.mailboxes(&catalog, arguments.max).unzip();
+    let changes = mailbox_changes(
+        call,
+        &catalog,
+        (DataKind::Mailbox, arguments.max),
+        (&format, &arguments.since),
+    );
+    let (changes, only_counts) = changes.await?.unzip();
     let has_updates = changes.as_ref().is_some_and(|changes| !changes.objects.is_empty());
     let mut response = arguments.respond(changes, &format, |id| call.mailbox_id(*id))?;
     response["updatedProperties"] = json!((has_updates && only_counts == Some(true)).then_some(crate::mailbox::COUNTS));

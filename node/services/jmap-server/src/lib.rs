@@ -22,6 +22,7 @@ mod error;
 mod identity;
 pub mod limits;
 mod list_query;
+mod listed_accounts;
 mod mailbox;
 mod methods;
 mod principal;
@@ -69,6 +70,7 @@ pub struct Jmap {
     mail: MailLayer,
     access: Access,
     catalogs: Catalogs,
+    read_only: listed_accounts::ReadOnlyCache,
     activities: concurrency::Activities,
     people: Option<PeopleBook>,
     principals: PrincipalBook,
@@ -127,6 +129,7 @@ impl Jmap {
             delivery,
             mail,
             catalogs: Catalogs::new(None),
+            read_only: listed_accounts::ReadOnlyCache::default(),
             activities: concurrency::Activities::default(),
             people: None,
             principals: PrincipalBook::default(),

@@ -65,6 +65,8 @@ pub const JMAP_PRINCIPALS_PER_YIELD: usize = 256;
 pub const JMAP_SHARED_IDENTITIES_MAX: usize = 1_000;
 /// How long a session or a new push connection waits for the group of a shared account.
 pub const JMAP_SHARED_ACCOUNT_TIMEOUT: Duration = Duration::from_secs(1);
+/// Pairs of a person and a shared account for which a node caches `isReadOnly`. A full cache is cleared.
+pub const JMAP_READ_ONLY_CACHE_MAX: usize = 1 << 18;
 /// Shared accounts whose changes are pushed to one client. Those that are shared only with everyone come last.
 pub const JMAP_PUSHED_ACCOUNTS_MAX: usize = 100;
 /// Shared accounts in one push message, which has at most 4 KiB.
@@ -142,5 +144,5 @@ mail_model::limits_table!("node: jmap":
     JMAP_SUBSCRIPTION_TYPES_MAX, JMAP_TYPE_NAME_BYTES_MAX, JMAP_PUSH_MESSAGE_TTL, JMAP_PUSH_BURST_MAX,
     JMAP_ACCOUNT_PUSH_BURST_MAX, JMAP_PUSH_RATE_PERIOD, JMAP_PUSH_DELAY, JMAP_PUSH_CHECK_INTERVAL, JMAP_PUSH_READ_CONCURRENCY,
     JMAP_PUSH_ATTEMPTS_MAX, JMAP_PUSHED_ACCOUNTS_MAX, JMAP_PUSH_MESSAGE_ACCOUNTS_MAX, JMAP_SHARED_ACCOUNT_TIMEOUT,
-    JMAP_SHARED_IDENTITIES_MAX, JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD,
+    JMAP_SHARED_IDENTITIES_MAX, JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD, JMAP_READ_ONLY_CACHE_MAX,
 );

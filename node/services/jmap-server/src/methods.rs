@@ -10,6 +10,7 @@ use crate::call::{Call, ImplicitSet, PEOPLE_ACCOUNT, SetKind};
 use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, PRINCIPALS, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::concurrency::RequestMemory;
 use crate::error::{Failure, Result};
+use crate::listed_accounts::Refresh;
 use crate::{
     Jmap, User, blob, changes, contacts, email, identity, mailbox, principal, push_subscription, quota,
     share_notification, sieve_script, submission, thread, vacation,
@@ -134,8 +135,9 @@ impl Jmap {
                 }
             }
             // The calls have taken effect, so their responses must not get lost.
-            let standings = self.standings(user).await.ok();
-            let mut response = json!({"sessionState": self.session_state(user, standings.as_deref())});
+            let opened = call.opened_owners();
+            let shared = self.listed_accounts(user, Refresh::Opened(&opened)).await.ok();
+            let mut response = json!({"sessionState": self.session_state(user, shared.as_deref())});
             response["methodResponses"] = responses.into();
             if wants_created_ids {
                 response["createdIds"] = json!(call.created_ids);

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use cluster_directory::Standing;
 use futures::future::join_all;
 use jmap_wire::{
     Arguments, Comparator, FilterTree, MethodError, Object, Operator, QueryChangesArguments, SetArguments, SetError,
@@ -24,6 +23,7 @@ use crate::changes::{ChangesArguments, no_changes};
 use crate::error::{Failure, Result};
 use crate::limits::{JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD, JMAP_SHARED_ACCOUNT_TIMEOUT};
 use crate::list_query::any_id;
+use crate::listed_accounts::{ListedAccount, Refresh};
 use crate::share_with::{grantees, parse_principal_id, principal_id};
 use crate::state;
 
@@ -43,7 +43,7 @@ struct Listing {
     principals: Arc<Principals>,
     user: AccountId,
     /// The accounts that are shared with the user.
-    standings: BTreeMap<AccountId, Standing>,
+    shared: BTreeMap<AccountId, ListedAccount>,
     has_address_book: bool,
     state: String,
 }
@@ -52,20 +52,21 @@ impl Listing {
     async fn read(call: &Call<'_>) -> Result<Self> {
         let (jmap, user) = (call.jmap, call.user);
         let principals = jmap.principals.principals(&jmap.delivery.directory).await?;
-        let standings = jmap.standings(user).await?;
-        let session = jmap.session_state(user, Some(&standings));
+        let opened = call.opened_owners();
+        let shared = jmap.listed_accounts(user, Refresh::Opened(&opened)).await?;
+        let session = jmap.session_state(user, Some(&shared));
         Ok(Self {
             state: state::digest(format!("{:?} {session}", principals.tag)),
             principals,
             user: user.account,
-            standings: standings.into_iter().map(|it| (it.owner, it)).collect(),
+            shared: shared.into_iter().map(|it| (it.standing.owner, it)).collect(),
             has_address_book: jmap.people_for(user).is_some(),
         })
     }
 
     fn shows(&self, principal: &Principal) -> bool {
         match principal.grantee {
-            Grantee::Account(id) if id == self.user || self.standings.contains_key(&id) => true,
+            Grantee::Account(id) if id == self.user || self.shared.contains_key(&id) => true,
             Grantee::Account(_) => {
                 self.has_address_book && principal.kind == PrincipalKind::Person && !principal.is_hidden
             }
@@ -76,7 +77,7 @@ impl Listing {
     /// The account of a principal, if the user can open it.
     fn account_of(&self, principal: &Principal) -> Option<AccountId> {
         match principal.grantee {
-            Grantee::Account(id) => (id == self.user || self.standings.contains_key(&id)).then_some(id),
+            Grantee::Account(id) => (id == self.user || self.shared.contains_key(&id)).then_some(id),
             Grantee::Team(_) | Grantee::Everyone => None,
         }
     }
@@ -85,8 +86,8 @@ impl Listing {
         let id = principal_id(principal.grantee);
         let account = self
             .account_of(principal)
-            .map(|account| match self.standings.get(&account) {
-                Some(standing) => call.jmap.shared_account_object(call.user, standing),
+            .map(|account| match self.shared.get(&account) {
+                Some(listed) => call.jmap.shared_account_object(call.user, listed),
                 None => call.jmap.own_account_object(call.user),
             });
         into_object(json!({
@@ -141,7 +142,7 @@ async fn remove_sharing_partners(call: &Call<'_>, listing: &Listing, unknown: &m
         return Ok(());
     }
     let access = &call.jmap.access;
-    let shared = (listing.standings.values()).map(|it| access.open_standing(&call.account, it.clone()).account);
+    let shared = (listing.shared.values()).map(|it| access.open_standing(&call.account, it.standing.clone()).account);
     let shared = Vec::from_iter(shared);
     let mut reads = Vec::new();
     for account in &shared {

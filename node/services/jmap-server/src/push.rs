@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::error::Result;
 use crate::limits::JMAP_PING_SECONDS_MAX;
-use crate::shared_watch::{SharedStates, SharedWatch, changed_accounts};
+use crate::shared_watch::{SharedStates, SharedWatch, changed_accounts, digest_of};
 use crate::type_states::{self, TYPES};
 use crate::{Activity, Jmap, Permit, User, account_id, state};
 
@@ -154,8 +154,11 @@ impl EventSource {
         let mut own = type_states::read(directory, &self.account, has_contacts, freshness).await?;
         let mut shared = self.shared.current(has_contacts).await?;
         for ((name, _), is_ignored) in TYPES.into_iter().zip(self.options.ignores) {
-            for states in shared.values_mut().chain([&mut own]).filter(|_| is_ignored) {
-                states.remove(name);
+            if is_ignored {
+                own.remove(name);
+                for states in shared.values_mut() {
+                    states.remove(name);
+                }
             }
         }
         Ok((own, shared))
@@ -163,8 +166,5 @@ impl EventSource {
 }
 
 fn event_id((own, shared): &States) -> String {
-    match shared.is_empty() {
-        true => state::digest(json!(own).to_string()),
-        false => state::digest(format!("{own:?} {shared:?}")),
-    }
+    state::digest(format!("{}{}", json!(own), digest_of(shared).unwrap_or_default()))
 }

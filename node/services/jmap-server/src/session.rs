@@ -1,18 +1,12 @@
 //! The Session resource (RFC 8620 2), with the capabilities.
 
-use cluster_directory::{Read, Standing};
-use futures::future::join_all;
 use jmap_wire::limits::{JMAP_CALLS_MAX, JMAP_GET_OBJECTS_MAX, JMAP_REQUEST_BYTES_MAX, JMAP_SET_OBJECTS_MAX};
 use jmap_wire::{COLLATION, Problem, UtcDate, into_object};
 use mail_model::limits::{SCRIPT_BYTES_MAX, SCRIPT_NAME_BYTES_MAX};
 use mail_model::{DEPTH_MAX, GroupId, Level, Rights, SendRight};
-use mailstore::Account;
-use mailstore::front::Freshness;
 use mailstore::limits::{MAILBOXES_PER_EMAIL, SCRIPTS_PER_ACCOUNT};
-use node_base::clock::now_ms;
 use people_book::PeopleBook;
 use serde_json::{Value, json};
-use tokio::time::timeout;
 
 use crate::call::PEOPLE_ACCOUNT;
 use crate::capability::{
@@ -22,8 +16,8 @@ use crate::capability::{
 use crate::error::Result;
 use crate::limits::{
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_SEND_DELAY_MAX,
-    JMAP_SHARED_ACCOUNT_TIMEOUT,
 };
+use crate::listed_accounts::{ListedAccount, Refresh};
 use crate::{Jmap, User, account_id, email, state};
 
 /// 9999-12-30, the last day that every time zone can show.
@@ -47,7 +41,8 @@ impl Jmap {
     /// # Errors
     /// When the account's group is below the level of JMAP, or the directory does not answer.
     pub async fn session(&self, user: &User, urls: &Urls) -> Result<Value, Problem> {
-        let (own, standings) = (self.account_of(user)?, self.standings(user).await?);
+        self.account_of(user)?;
+        let shared = self.listed_accounts(user, Refresh::All).await?;
         let mut session = self.session_without_urls(user);
         if self.has_sharing(user) {
             (session["capabilities"][PRINCIPALS], session["capabilities"][MAIL_SHARE]) = (json!({}), json!({}));
@@ -55,11 +50,8 @@ impl Jmap {
                 session["primaryAccounts"][capability] = user.account_id().into();
             }
         }
-        let read_only = Vec::from_iter(standings.iter().map(|it| Box::pin(self.is_read_only(&own, it))));
-        for (standing, is_read_only) in standings.iter().zip(join_all(read_only).await) {
-            let mut account = self.shared_account_object(user, standing);
-            account["isReadOnly"] = is_read_only.into();
-            session["accounts"][account_id(standing.owner)] = account;
+        for listed in &shared {
+            session["accounts"][account_id(listed.standing.owner)] = self.shared_account_object(user, listed);
         }
         if self.has_contacts(user) {
             self.add_contacts(user, &mut session);
@@ -67,7 +59,7 @@ impl Jmap {
         if let Some(key) = self.vapid_key(user) {
             session["capabilities"][WEB_PUSH_VAPID] = json!({"applicationServerKey": key});
         }
-        session["state"] = self.session_state(user, Some(&standings)).into();
+        session["state"] = self.session_state(user, Some(&shared)).into();
         for (name, url) in [
             ("apiUrl", &urls.api),
             ("downloadUrl", &urls.download),
@@ -79,16 +71,19 @@ impl Jmap {
         Ok(session)
     }
 
-    /// The URLs depend only on the name by which a client knows the service, so the state leaves them out. `standings` is `None` if
+    /// The URLs depend only on the name by which a client knows the service, so the state leaves them out. `shared` is `None` if
     /// they could not be read.
-    pub(crate) fn session_state(&self, user: &User, standings: Option<&[Standing]>) -> String {
+    pub(crate) fn session_state(&self, user: &User, shared: Option<&[ListedAccount]>) -> String {
         let (release, size) = (env!("CARGO_PKG_VERSION"), self.upload_bytes_max());
         let contacts = (self.has_contacts(user), self.people_for(user).map(PeopleBook::title));
         let language = self.sieve_language(user.group);
-        let shown = |it: &Standing| (it.owner, it.address.quoted(), it.rights, it.send);
+        let shown = |listed: &ListedAccount| {
+            let it = &listed.standing;
+            (it.owner, it.address.quoted(), it.rights, it.send, listed.is_read_only)
+        };
         let sharing = (
             self.has_sharing(user),
-            standings.map(|all| Vec::from_iter(all.iter().map(shown))),
+            shared.map(|all| Vec::from_iter(all.iter().map(shown))),
         );
         let vapid_key = self.vapid_key(user).unwrap_or_default();
         state::digest(format!(
@@ -100,23 +95,6 @@ impl Jmap {
     /// Whether `user` can share, and has principals.
     pub(crate) fn has_sharing(&self, user: &User) -> bool {
         self.delivery.directory.has_sharing() && self.delivery.store.level(user.group) >= Level::SHARING
-    }
-
-    /// The accounts that are shared with `user`. It asks no mail group.
-    pub(crate) async fn standings(&self, user: &User) -> Result<Vec<Standing>> {
-        let standings = self.delivery.directory.standings(user.account, now_ms(), Read::Local);
-        Ok(Box::pin(standings).await?)
-    }
-
-    /// The state of the session does not cover grants. So an account of which only single collections are shared never counts as
-    /// read-only, and neither does one whose group does not answer.
-    async fn is_read_only(&self, own: &Account, standing: &Standing) -> bool {
-        if standing.rights != Rights::PRESET_READ || standing.send != SendRight::None {
-            return false;
-        }
-        let account = self.access.open_standing(own, standing.clone()).account;
-        let rights = timeout(JMAP_SHARED_ACCOUNT_TIMEOUT, account.rights(Freshness::Seen)).await;
-        matches!(rights, Ok(Ok(rights)) if rights.mailboxes.is_empty() && rights.books.is_empty())
     }
 
     /// The Account object of the user's own account.
@@ -139,7 +117,8 @@ impl Jmap {
     }
 
     /// The Account object of another account.
-    pub(crate) fn shared_account_object(&self, user: &User, standing: &Standing) -> Value {
+    pub(crate) fn shared_account_object(&self, user: &User, listed: &ListedAccount) -> Value {
+        let standing = &listed.standing;
         let mut capabilities = self.account_capabilities(user, standing.group, standing.rights);
         capabilities[MAIL_SHARE] = json!({});
         capabilities[PRINCIPALS_OWNER] =
@@ -156,7 +135,7 @@ impl Jmap {
         json!({
             "name": standing.address.to_string(),
             "isPersonal": false,
-            "isReadOnly": false,
+            "isReadOnly": listed.is_read_only,
             "accountCapabilities": capabilities,
         })
     }

@@ -96,6 +96,32 @@ impl SetCall {
         Ok(outcomes)
     }
 
+    /// Like [`Self::run`], for mailboxes. The result of an operation does not depend on children that the user cannot see. The
+    /// caller ends with [`Self::include_other_changes`].
+    pub(crate) async fn run_mailboxes(
+        &mut self,
+        call: &mut Call<'_>,
+        operations: Vec<Operation>,
+    ) -> Result<Vec<Result<Outcome, Rejection>>> {
+        if !call.account.has_partial_reader().await? {
+            return self.run(call, operations).await;
+        }
+        let mut outcomes = Vec::with_capacity(operations.len());
+        for operation in operations {
+            let mut outcome = self.run_one(call, operation.clone()).await?;
+            if let Err(rejection) = outcome {
+                outcome = match call.account.retry_with_hidden_children(&operation, rejection).await {
+                    Err(StoreError::Rejected(rejection)) => Err(rejection),
+                    retried => Ok(retried?),
+                };
+                self.has_changed |= outcome.is_ok();
+                call.has_changed |= outcome.is_ok();
+            }
+            outcomes.push(outcome);
+        }
+        Ok(outcomes)
+    }
+
     /// Like [`Self::run`], for address books and cards.
     pub(crate) async fn run_contacts(
         &mut self,

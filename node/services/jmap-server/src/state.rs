@@ -32,6 +32,8 @@ pub(crate) struct StateFormat {
     is_of_contacts: bool,
     /// Stands for whatever else decides what the user sees. Empty if nothing does.
     suffix: String,
+    /// The version of data that the log does not describe exactly. A state with another version is still valid. Mostly empty.
+    version: String,
 }
 
 impl StateFormat {
@@ -40,7 +42,18 @@ impl StateFormat {
         Self {
             is_of_contacts: false,
             suffix: suffix.unwrap_or_default(),
+            version: String::new(),
         }
+    }
+
+    pub(crate) fn with_version(self, version: Option<u64>) -> Self {
+        let version = version.map(|version| format!("_{version:x}")).unwrap_or_default();
+        Self { version, ..self }
+    }
+
+    /// Whether a state string has another version than this format.
+    pub(crate) fn has_other_version(&self, text: &str) -> bool {
+        !text.ends_with(&self.version)
     }
 
     pub(crate) fn of_contacts(view: Option<impl Debug>) -> Self {
@@ -58,11 +71,15 @@ impl StateFormat {
     pub(crate) fn format(&self, state: LogState) -> String {
         // The first change of the books or the cards gives both an epoch, which must not show in the other's state.
         let is_unchanged = self.is_of_contacts && state.position == 0;
-        format(if is_unchanged { LogState::default() } else { state }) + &self.suffix
+        format(if is_unchanged { LogState::default() } else { state }) + &self.suffix + &self.version
     }
 
     /// `None` also for a state of another view.
     pub(crate) fn parse(&self, text: &str) -> Option<LogState> {
+        let text = match self.version.is_empty() {
+            true => text,
+            false => text.rsplit_once('_')?.0,
+        };
         parse(text.strip_suffix(&self.suffix)?)
     }
 }

@@ -1,4 +1,4 @@
-//! `Thread/get` (RFC 8621 3). Threads are those of IMAP's THREADID: they are set on arrival, and never merge.
+//! `Thread/get` (RFC 8621 3). Threads are those of IMAP's THREADID: they never change or merge.
 
 use jmap_wire::{Arguments, into_object};
 use mail_model::ThreadId;

@@ -46,8 +46,9 @@ impl Snapshot {
         has_contacts: bool,
         freshness: Freshness,
     ) -> Result<Self> {
-        let heads = account.states(freshness).await?;
-        let view = View::read(account, freshness).await?;
+        let heads = account.states_and_versions(freshness).await?;
+        let mut view = View::without_versions(account, freshness).await?;
+        view.versions = heads.versions;
         let identities = Defaults::of_account(directory, account, Read::Local).await?;
         let of_mail = |kind| view.format(kind).format(heads.log.state(kind));
         let of_contacts = |kind| view.format(kind).format(heads.contacts.unwrap_or_default().state(kind));

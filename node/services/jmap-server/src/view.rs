@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use mail_model::Rights;
 use mailstore::Account;
 use mailstore::front::Freshness;
-use mailstore::query::AccountRights;
+use mailstore::query::{AccountRights, VisibleVersions};
 use mailstore::record::{DataKind, ReaderSettings};
 
 use crate::error::Result;
@@ -18,11 +18,22 @@ pub(crate) struct View {
     pub(crate) rights: AccountRights,
     /// `None` for the owner, whose choices are part of the data.
     pub(crate) settings: Option<ReaderSettings>,
+    /// Only for a reader of single collections.
+    pub(crate) versions: Option<VisibleVersions>,
 }
 
 impl View {
     /// Reads nothing for the owner. `freshness` is that of the reader's own group.
     pub(crate) async fn read(account: &Account, freshness: Freshness) -> Result<Self> {
+        let mut view = Self::without_versions(account, freshness).await?;
+        if !view.reads_all() {
+            view.versions = Box::pin(account.states_and_versions(Freshness::Seen)).await?.versions;
+        }
+        Ok(view)
+    }
+
+    /// Like [`Self::read`], for a caller that has read the versions with the states.
+    pub(crate) async fn without_versions(account: &Account, freshness: Freshness) -> Result<Self> {
         let mut view = Self::without_settings(account).await?;
         if account.is_shared() {
             view.settings = Some(Box::pin(account.reader_settings(freshness)).await?);
@@ -35,7 +46,11 @@ impl View {
             true => Box::pin(account.rights(Freshness::Seen)).await?,
             false => AccountRights::OWNER,
         };
-        Ok(Self { rights, settings: None })
+        Ok(Self {
+            rights,
+            settings: None,
+            versions: None,
+        })
     }
 
     /// The form of the states of one kind of data. Read it before the data, so that a state is never newer than they are.
@@ -61,6 +76,7 @@ impl View {
             }
             DataKind::Mailbox | DataKind::MailboxProperties => {
                 StateFormat::of_mail(settings.map(|settings| (rights.whole, &rights.mailboxes, settings)))
+                    .with_version(self.versions.map(|versions| versions.mailbox_properties))
             }
             DataKind::Book => {
                 StateFormat::of_contacts(settings.map(|settings| (rights.whole, &rights.books, settings)))

@@ -305,6 +305,8 @@ impl Account {
     /// still retained are included (DESIGN M11). Queries at most [`DETAILS_PER_QUERY`] and may return fewer. The returned flag is
     /// `true` if the caller must ask again for the remaining UIDs.
     ///
+    /// A reader of single mailboxes gets each [`Account::header_thread`] in place of the stored thread. That needs `structure`.
+    ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn details(
@@ -313,8 +315,16 @@ impl Account {
         uids: &[Uid],
         structure: bool,
     ) -> Result<(Vec<Details>, bool), StoreError> {
-        self.detail_page(mailbox, uids, structure, false, DetailRows::details)
-            .await
+        let has_partial_reader = self.has_partial_reader().await?;
+        let (mut found, has_more) = self
+            .detail_page(mailbox, uids, structure, false, DetailRows::details)
+            .await?;
+        if has_partial_reader {
+            for Details { cold, summary, .. } in &mut found {
+                cold.thread = self.header_thread(cold.email, summary.structure.as_ref());
+            }
+        }
+        Ok((found, has_more))
     }
 
     /// Like [`Account::details`], without the fields that are only needed to read the message's bytes. Costs half as much.

@@ -122,6 +122,14 @@ impl Account {
         }
     }
 
+    /// Whether the person who uses this handle lacks `lr` on the whole account, so that some of it may be hidden.
+    ///
+    /// # Errors
+    /// If the directory does not answer.
+    pub async fn has_partial_reader(&self) -> Result<bool, StoreError> {
+        Ok(self.actor().await?.is_some_and(|actor| !actor.reads_all()))
+    }
+
     /// Whether its group is known to have [`Level::SHARING`].
     #[must_use]
     pub fn supports_sharing(&self) -> bool {

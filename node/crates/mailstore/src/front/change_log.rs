@@ -23,7 +23,19 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn states(&self, freshness: Freshness) -> Result<AccountStates, StoreError> {
-        self.read_log_head(freshness, false, None).await
+        self.read_log_head(freshness, self.log_head_query()).await
+    }
+
+    /// Like [`Self::states`], with [`AccountStates::versions`] for a reader of single collections.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn states_and_versions(&self, freshness: Freshness) -> Result<AccountStates, StoreError> {
+        let query = GetLogHead {
+            with_versions: self.is_shared(),
+            ..self.log_head_query()
+        };
+        self.read_log_head(freshness, query).await
     }
 
     /// Like [`Self::states`], with the mailboxes unless their properties are in the state `known`.
@@ -35,21 +47,25 @@ impl Account {
         freshness: Freshness,
         known: Option<LogState>,
     ) -> Result<AccountStates, StoreError> {
-        self.read_log_head(freshness, true, known).await
+        let query = GetLogHead {
+            with_mailboxes: true,
+            known_mailboxes: known,
+            ..self.log_head_query()
+        };
+        self.read_log_head(freshness, query).await
     }
 
-    async fn read_log_head(
-        &self,
-        freshness: Freshness,
-        with_mailboxes: bool,
-        known_mailboxes: Option<LogState>,
-    ) -> Result<AccountStates, StoreError> {
+    fn log_head_query(&self) -> GetLogHead {
+        GetLogHead {
+            account: self.id(),
+            with_mailboxes: false,
+            known_mailboxes: None,
+            with_versions: false,
+        }
+    }
+
+    async fn read_log_head(&self, freshness: Freshness, query: GetLogHead) -> Result<AccountStates, StoreError> {
         let account = self.id();
-        let query = GetLogHead {
-            account,
-            with_mailboxes,
-            known_mailboxes,
-        };
         match self.query(freshness, query.clone()).await {
             Err(StoreError::Rejected(Rejection::ChangesUnknown)) => {}
             Ok(states) if states.has_restored_to_show => {

@@ -3,7 +3,7 @@
 use mail_model::MailboxName;
 use tokio::time::Instant;
 
-use super::{Account, StoreError};
+use super::{Account, Freshness, StoreError};
 use crate::command::{DeleteMailbox, Sweep};
 use crate::limits::{DELETE_SWEEP_TIMEOUT, SWEEPS_PER_YIELD};
 use crate::rejection::{LimitKind, Rejection};
@@ -14,7 +14,16 @@ impl Account {
     /// # Errors
     /// See [`StoreError`]; `Limit(Unswept)` if the sweeps have not caught up within [`DELETE_SWEEP_TIMEOUT`].
     pub async fn delete(&self, name: MailboxName) -> Result<(), StoreError> {
-        self.delete_with(name, true).await
+        let outcome = self.delete_with(name.clone(), true).await;
+        let is_refused = matches!(
+            outcome,
+            Err(StoreError::Rejected(Rejection::Forbidden | Rejection::HasChildren))
+        );
+        if is_refused && self.is_shared() {
+            // A placeholder for hidden children answers like a missing mailbox.
+            Box::pin(self.find_mailbox(name, Freshness::Latest)).await?;
+        }
+        outcome
     }
 
     /// Like [`Account::delete`], for the copy of a folder that an old server no longer has. Undelete does not get its messages.

@@ -29,6 +29,10 @@ impl Account {
         entries: BTreeMap<EntryName, Option<EntryValue>>,
         uses: Option<BTreeSet<SpecialUse>>,
     ) -> Result<(), StoreError> {
+        if let Some(name) = mailbox.as_ref().filter(|_| self.is_shared()) {
+            // A placeholder for hidden children answers like a missing mailbox.
+            Box::pin(self.find_mailbox(name.clone(), Freshness::Latest)).await?;
+        }
         let command = SetMetadata {
             account: self.id(),
             mailbox,

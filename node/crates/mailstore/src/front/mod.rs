@@ -28,6 +28,8 @@ mod downgrade;
 mod edited_message;
 mod error;
 mod feed;
+mod header_thread;
+mod hidden_children;
 mod import;
 mod led_queues;
 mod list_cache;

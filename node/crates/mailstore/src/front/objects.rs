@@ -86,7 +86,13 @@ impl Account {
     ) -> Result<ObjectsChanged, StoreError> {
         let ((item, blob), seed) = (message.item()?, IdSeed::random());
         let operation = Operation::CreateEmail(Box::new(NewEmail { item, mailboxes, seed }));
-        self.run_with_body(condition, operation, (message.body, blob)).await
+        let has_partial_reader = self.has_partial_reader().await?;
+        let structure = has_partial_reader.then(|| message.body.structure().clone());
+        let mut changed = self.run_with_body(condition, operation, (message.body, blob)).await?;
+        if has_partial_reader && let Some(Outcome::Email(email, thread, _)) = changed.outcomes.first_mut() {
+            *thread = self.header_thread(*email, structure.as_ref());
+        }
+        Ok(changed)
     }
 
     /// Stores an uploaded file for a day.

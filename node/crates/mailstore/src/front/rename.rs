@@ -15,7 +15,11 @@ impl Account {
     pub async fn rename(&self, from: MailboxName, to: MailboxName) -> Result<(), StoreError> {
         self.check_new_name(&to).await?;
         let (account, name) = (self.id(), to.clone());
-        match self.run(RenameMailbox { account, from, to }, None).await {
+        let command = RenameMailbox { account, from, to };
+        match self.run(command.clone(), None).await {
+            Err(StoreError::Rejected(Rejection::Forbidden)) if self.is_shared() => {
+                self.rename_with_hidden_children(command).await
+            }
             Err(StoreError::Rejected(Rejection::Limit(LimitKind::Messages))) => {
                 let id = self.create(name.clone()).await?;
                 let moved = self.move_inbox(name, id).await;

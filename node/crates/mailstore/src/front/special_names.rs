@@ -82,10 +82,6 @@ impl Account {
         Ok(())
     }
 
-    async fn has_partial_reader(&self) -> Result<bool, StoreError> {
-        Ok(self.actor().await?.is_some_and(|actor| !actor.reads_all()))
-    }
-
     /// Also finds a mailbox that is hidden from the reader.
     async fn owners_mailbox(&self, mailbox: MailboxRef) -> Result<Option<MailboxInfo>, StoreError> {
         let owner = self.as_owner();

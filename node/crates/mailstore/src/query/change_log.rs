@@ -27,6 +27,9 @@ pub struct GetLogHead {
     /// Leaves them out if their properties are in this state.
     #[n(2)]
     pub known_mailboxes: Option<LogState>,
+    /// Whether to compute [`AccountStates::versions`]. From level 25 on.
+    #[cbor(n(3), skip_if = "std::ops::Not::not")]
+    pub with_versions: bool,
 }
 
 /// An account at one moment.
@@ -50,6 +53,26 @@ pub struct AccountStates {
     /// Its share notifications, if it has ever had one. From level 25 on.
     #[n(5)]
     pub share_notifications: Option<ShareNotificationIds>,
+    /// Only for a reader without `lr` on the whole account who has asked for them. From level 25 on.
+    #[n(6)]
+    pub versions: Option<VisibleVersions>,
+}
+
+/// Digests of the collections on which a reader has `lr`. Changes in other collections leave them as they are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct VisibleVersions {
+    /// Of the mailboxes, without their messages.
+    #[n(0)]
+    pub mailbox_properties: u64,
+    /// Of the messages and their flags.
+    #[n(1)]
+    pub messages: u64,
+    /// Changes when a message is added.
+    #[n(2)]
+    pub arrivals: u64,
+    /// Of the address books and their cards.
+    #[n(3)]
+    pub contacts: u64,
 }
 
 /// A mailbox without its counts.
@@ -95,6 +118,7 @@ impl GroupQuery for GetLogHead {
             contacts: row.contacts,
             share_notifications: row.share_notifications,
             has_restored_to_show: has_restored_to_show(&row, level),
+            versions: None,
             log,
         })
     }

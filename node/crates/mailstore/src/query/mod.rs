@@ -44,7 +44,7 @@ use minicbor::{Decode, Encode};
 pub use account::{GetAccount, Quota};
 pub use account_move::{GetHolding, GetMissingBodies, GetMovePage, ListMoveRows, MovePage, MovedBody};
 pub(crate) use acting::ActingQuery;
-pub use change_log::{AccountStates, GetCopies, GetLogEntries, GetLogHead, MailboxProperties};
+pub use change_log::{AccountStates, GetCopies, GetLogEntries, GetLogHead, MailboxProperties, VisibleVersions};
 pub use changes::{Changes, GetChanges, Position};
 pub use check::{CheckAccount, CheckReport};
 pub use check_bodies::{BodiesReport, CheckBodies};

@@ -2,24 +2,46 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, BookId, Level, MailboxId, Rights, SendRight};
+use mail_model::{AccountId, BookId, DEPTH_MAX, Level, MailboxId, Rights, SendRight};
 use minicbor::{Decode, Encode};
 
 use crate::actor::{Actor, Grants};
 use crate::limits::DETAILS_BYTES;
 use crate::query::{GetMailbox, GroupQuery, Selected};
-use crate::record::{Collection, ReaderSettings};
+use crate::record::{Collection, MailboxRow, ReaderSettings};
 use crate::rows::{Failure, Rows};
 use crate::state::{account_row, administered_grants, all_mailboxes, books};
 use crate::{codec, key};
 
-/// The collections that have grants, ascending.
-fn granted_collections(rows: &impl Rows, account: AccountId) -> Result<Vec<(Collection, Grants)>, Failure> {
+/// The `\Noselect` mailboxes below which `actor` can list nothing. They exist only for hidden children, so they are hidden too.
+pub(super) fn hidden_placeholders(mailboxes: &BTreeMap<MailboxId, MailboxRow>, actor: &Actor) -> BTreeSet<MailboxId> {
+    let mut hidden = BTreeSet::from_iter(mailboxes.values().filter(|row| row.no_select).map(|row| row.id));
+    if hidden.is_empty() || actor.rights.contains(Rights::LOOKUP) {
+        return BTreeSet::new();
+    }
+    for row in mailboxes.values() {
+        if !row.no_select && actor.rights_with(row.grants.as_ref()).contains(Rights::LOOKUP) {
+            for ancestor in std::iter::successors(Some(row), |row| mailboxes.get(&row.parent)).take(DEPTH_MAX) {
+                hidden.remove(&ancestor.id);
+            }
+        }
+    }
+    hidden
+}
+
+/// The collections that have grants, ascending, without the placeholders that are hidden from `actor`.
+fn granted_collections(
+    rows: &impl Rows,
+    account: AccountId,
+    actor: Option<&Actor>,
+) -> Result<Vec<(Collection, Grants)>, Failure> {
     // Most accounts have none, and a scan would go to the disk threads.
     if !account_row(rows, account)?.has_had_grants {
         return Ok(Vec::new());
     }
-    let mailboxes = all_mailboxes(rows, account)?.into_values();
+    let mailboxes = all_mailboxes(rows, account)?;
+    let hidden = actor.map_or_else(BTreeSet::new, |actor| hidden_placeholders(&mailboxes, actor));
+    let mailboxes = mailboxes.into_values().filter(|row| !hidden.contains(&row.id));
     let mailboxes = mailboxes.filter_map(|row| Some((Collection::Mailbox(row.id), row.grants?)));
     let books = books(rows, account)?.into_iter();
     let books = books.filter_map(|row| Some((Collection::Book(row.id), row.grants?)));
@@ -73,7 +95,7 @@ impl ListGrants {
     /// An actor gets only the collections that they may administer.
     pub(super) fn page(&self, rows: &impl Rows, actor: Option<&Actor>) -> Result<Vec<(Collection, Grants)>, Failure> {
         let mut bytes = 0;
-        let page = (granted_collections(rows, self.account)?.into_iter())
+        let page = (granted_collections(rows, self.account, actor)?.into_iter())
             .filter(|(collection, _)| self.after.is_none_or(|after| *collection > after))
             .filter(|(_, grants)| actor.is_none_or(|it| it.rights_with(Some(grants)).contains(Rights::ADMINISTER)))
             .take_while(|item| {
@@ -133,7 +155,7 @@ impl AccountRights {
             send: actor.send,
             ..Self::OWNER
         };
-        for (collection, grants) in granted_collections(rows, account)? {
+        for (collection, grants) in granted_collections(rows, account, Some(actor))? {
             let rights = actor.rights_with(Some(&grants));
             match collection {
                 _ if rights == all.whole => None,

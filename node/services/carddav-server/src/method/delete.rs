@@ -27,7 +27,9 @@ pub(super) async fn run(scope: &Scope, target: &Target, headers: &Headers) -> Re
         let unsubscribed = (books.account).set_reader_choices(book.into(), ReaderChoices::subscription(false));
         unsubscribed.await.map_err(of_store)?;
     } else {
+        let shares = scope.access.grant_shares(&books.account).await;
         delete_book(scope, &books, book).await?;
+        scope.access.remove_emptied_shares(&books.account, shares).await;
     }
     Ok(Response::empty(204))
 }

@@ -175,6 +175,12 @@ struct FetchWriter<'a> {
 }
 
 impl FetchWriter<'_> {
+    /// In another's account, THREADID may come from the structure.
+    fn reads_structure(&self, needs: RequiredData) -> bool {
+        let has_thread = || self.items.iter().any(|item| matches!(item, FetchItem::ThreadId));
+        needs.needs_structure() || (self.selected.view.account().is_shared() && has_thread())
+    }
+
     async fn write(&mut self, positions: &[usize]) -> Result<(), Failure> {
         if self.needs.octets {
             self.write_messages(positions).await
@@ -233,7 +239,7 @@ impl FetchWriter<'_> {
         let (mut pages, mut indexed) = (Pages::new(&self.selected.view, positions), indexed.iter());
         while !pages.is_done() {
             let page = pages
-                .details(needs.needs_structure())
+                .details(self.reads_structure(needs))
                 .await
                 .map_err(Failure::from_selected_error)?
                 .into_iter();
@@ -301,7 +307,7 @@ impl FetchWriter<'_> {
             pages: Pages::new(&self.selected.view, positions),
             view: &self.selected.view,
             downgrades: self.downgrades,
-            needs_structure: self.needs.needs_structure(),
+            needs_structure: self.reads_structure(self.needs),
             batches: VecDeque::new(),
         };
         let mut messages = reader.next().await?;

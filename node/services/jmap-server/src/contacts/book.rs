@@ -3,6 +3,7 @@
 
 use jmap_wire::{Arguments, Object, SetArguments, SetError, into_object};
 use mail_model::{BookId, Rights};
+use mailbox::GrantShares;
 use mailstore::StoreError;
 use mailstore::command::{BookUpdate, ContactOperation, ContactOutcome, ContactRejection, GrantUpdate};
 use mailstore::front::Freshness;
@@ -131,11 +132,16 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         let updated = for_object(Box::pin(update(call, &mut set, &id, patch)).await)?;
         set.response.update(id, updated);
     }
+    let shares = match request.destroy.is_empty() {
+        true => GrantShares::default(),
+        false => call.jmap.access.grant_shares(&call.account).await,
+    };
     for id in request.destroy {
         let id = call.resolve(id);
         let destroyed = for_object(destroy(call, &mut set, &id, removes_cards).await)?;
         set.response.destroy(id, destroyed);
     }
+    call.jmap.access.remove_emptied_shares(&call.account, shares).await;
     if call.jmap.has_sharing(call.user) {
         set.include_other_changes(call).await?;
     }

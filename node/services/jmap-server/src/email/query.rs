@@ -85,6 +85,7 @@ async fn run_query_changes(call: &Call<'_>, query: &EmailQuery, request: &QueryC
     let catalog = call.catalog().await?;
     let since = (&StateFormat::of_catalog(&catalog), request.since.as_str());
     let changes = query.changes(&catalog, &history(call, &catalog, DataKind::Email, since).await?);
+    let changes = changes.ok_or_else(Failure::cannot_calculate_changes)?;
     let count = if changes.affected.is_empty() && !request.wants_total {
         0
     } else {

@@ -9,7 +9,7 @@ use mailstore::record::{ChangeKind, DataKind};
 
 use super::Mailboxes;
 use crate::call::Call;
-use crate::changes::{history, removed_and_affected};
+use crate::changes::{mailbox_changes, removed_and_affected};
 use crate::error::{Failure, Result};
 use crate::list_query::{ListQuery, Queryable, Test, any_id, id_of};
 
@@ -47,9 +47,7 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
     arguments.finish()?;
     let all = Mailboxes::read(call, false).await?;
     let (catalog, format) = (&*all.catalog, all.view.format(KIND));
-    let changed = history(call, catalog, KIND, (&format, &changes.since))
-        .await?
-        .mailboxes(catalog, usize::MAX);
+    let changed = mailbox_changes(call, catalog, (KIND, usize::MAX), (&format, &changes.since)).await?;
     let mut changed = BTreeMap::from_iter(changed.ok_or_else(Failure::cannot_calculate_changes)?.0.objects);
     if query.sorts_as_tree || query.filters_as_tree {
         let has_changed_ancestor = |id: &MailboxId| lineage(catalog, *id).any(|id| changed.contains_key(&id));

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use ::mailbox::GrantShares;
 use ::mailbox::emails::Catalog;
 use jmap_wire::{Arguments, Object, SetArguments, SetError};
 use mail_model::{MailboxId, SpecialUse};
@@ -57,6 +58,10 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     );
     arguments.finish()?;
     let mut run = SetCall::begin(call, DataKind::Mailbox, set.if_in_state.as_deref()).await?;
+    let shares = match set.destroy.is_empty() {
+        true => GrantShares::default(),
+        false => call.jmap.access.grant_shares(&call.account).await,
+    };
     // An earlier object under the same creation id must not stand in for one of this call.
     let earlier = Vec::from_iter(set.create.keys().filter_map(|id| call.created_ids.remove_entry(id)));
     let creates = set.create.into_iter().map(|(id, object)| (id, Change::Create(object)));
@@ -80,6 +85,7 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     Box::pin(apply_sharing_changes(call, &mut run, &mut items)).await?;
     let all = Mailboxes::read(call, true).await?;
     items.into_iter().for_each(|item| report(call, &all, &mut run, item));
+    call.jmap.access.remove_emptied_shares(&call.account, shares).await;
     for (creation_id, id) in earlier {
         call.created_ids.entry(creation_id).or_insert(id);
     }
@@ -107,7 +113,10 @@ async fn run_round(
     allow_handover_of_roles(&all.catalog, &mut operations);
     drop(all);
     let mut has_progress = false;
-    for (item, outcome) in proposed.into_iter().zip(run.run(call, operations).await?) {
+    for (item, outcome) in proposed
+        .into_iter()
+        .zip(Box::pin(run.run_mailboxes(call, operations)).await?)
+    {
         if let Ok(Outcome::Mailbox(id)) = outcome {
             call.created_ids.insert(item.id.clone(), call.mailbox_id(id));
         }
@@ -197,10 +206,12 @@ async fn exchange_names(call: &mut Call<'_>, run: &mut SetCall, items: &mut [Ite
             .iter()
             .map(|(_, id, _, new, _)| Operation::UpdateMailbox(*id, new.clone())),
     );
-    let outcomes = run.run(call, operations).await?.split_off(members.len());
+    let outcomes = Box::pin(run.run_mailboxes(call, operations))
+        .await?
+        .split_off(members.len());
     for ((item, id, .., old), outcome) in cycles.into_iter().zip(outcomes) {
         if outcome.is_err() {
-            run.run(call, vec![rename(id, old.leaf)]).await?;
+            Box::pin(run.run_mailboxes(call, vec![rename(id, old.leaf)])).await?;
         }
         item.result = Some(outcome.map_err(settings::rejected));
     }

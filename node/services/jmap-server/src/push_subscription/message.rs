@@ -8,7 +8,7 @@ use net::web_push::PushMessage;
 use serde_json::json;
 
 use crate::limits::{JMAP_PUSH_MESSAGE_ACCOUNTS_MAX, JMAP_PUSH_MESSAGE_TTL, JMAP_VERIFICATION_TTL};
-use crate::shared_watch::{SharedStates, changed_accounts};
+use crate::shared_watch::{SharedStates, changed_accounts, digest_of};
 use crate::type_states::{self, EMAIL_DELIVERY};
 use crate::{account_id, state};
 
@@ -43,10 +43,6 @@ pub(super) fn wanted(subscription: &PushSubscription, mut shared: SharedStates) 
     }
     shared.retain(|_, states| !states.is_empty());
     shared
-}
-
-fn digest_of(shared: &SharedStates) -> Option<String> {
-    (!shared.is_empty()).then(|| state::digest(format!("{shared:?}")))
 }
 
 /// What a row records.

@@ -129,12 +129,7 @@ impl Sender {
         };
         let (message, states) = match &subscription.stage {
             PushStage::VerificationSent if !self.holds_verification => return Ok(Next::After(time_left)),
-            PushStage::Created | PushStage::VerificationSent => {
-                // The row's digest also changes with hidden data. Following from now on saves the comparison with it.
-                let shared = Box::pin(self.shared.current(subscription.has_contacts)).await?;
-                self.known_shared = Some(message::wanted(&subscription, shared));
-                (message::verification(self.id, &subscription), None)
-            }
+            PushStage::Created | PushStage::VerificationSent => (message::verification(self.id, &subscription), None),
             PushStage::Verified(recorded) => match Box::pin(self.state_change(&subscription, recorded)).await? {
                 Some((message, states)) => (message, Some(states)),
                 None => return Ok(Next::OnChange(time_left)),

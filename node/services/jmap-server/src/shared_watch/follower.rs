@@ -1,20 +1,22 @@
 //! The task that follows one shared account. For somebody who may read only a part of it, the task reads the log, and passes on
-//! a new state only if an entry is visible. After a gap in the log it cannot tell, and passes on all.
+//! a new state only if an entry is visible. After a gap in the log, the versions of the visible data decide.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cluster_directory::Directory;
 use mailstore::front::{FeedNotification, Freshness};
-use mailstore::record::{ContactChange, DataKind, LogEntry, TypeStates};
+use mailstore::record::{ContactChange, DataKind, LogEntry, LogState};
 use mailstore::{Account, Rejection, StoreError};
 use tokio::sync::{Notify, watch};
 use tokio::task::AbortHandle;
 use tokio::time::sleep;
 
+use super::{SharedState, SharedTypeStates};
 use crate::error::{Failure, Result};
 use crate::limits::JMAP_PUSH_CHECK_INTERVAL;
 use crate::type_states::{EMAIL_DELIVERY, Snapshot};
+use crate::view::View;
 
 /// The types whose states also change with hidden data.
 const FILTERED_TYPES: [(&str, DataKind); 6] = [
@@ -28,7 +30,7 @@ const FILTERED_TYPES: [(&str, DataKind); 6] = [
 
 /// The handle of the task. Dropping it ends the task.
 pub(super) struct Follower {
-    states: watch::Receiver<Option<TypeStates>>,
+    states: watch::Receiver<Option<SharedTypeStates>>,
     wakes: Arc<Notify>,
     task: AbortHandle,
 }
@@ -56,7 +58,7 @@ impl Follower {
     }
 
     /// `None` until the account's group has answered.
-    pub(super) fn states(&self) -> Option<TypeStates> {
+    pub(super) fn states(&self) -> Option<SharedTypeStates> {
         self.states.borrow().clone()
     }
 
@@ -73,7 +75,12 @@ impl Drop for Follower {
 }
 
 impl Task {
-    async fn run(mut self, wakes: Arc<Notify>, states: watch::Sender<Option<TypeStates>>, signal: watch::Sender<()>) {
+    async fn run(
+        mut self,
+        wakes: Arc<Notify>,
+        states: watch::Sender<Option<SharedTypeStates>>,
+        signal: watch::Sender<()>,
+    ) {
         let (mut feed, mut freshness) = (self.account.subscribe_changes(), Freshness::Latest);
         loop {
             while let Some(notification) = feed.try_next() {
@@ -108,13 +115,15 @@ impl Task {
     }
 
     /// The states to pass on.
-    async fn read(&mut self, freshness: Freshness) -> Result<TypeStates> {
+    async fn read(&mut self, freshness: Freshness) -> Result<SharedTypeStates> {
         let mut current = Snapshot::read(&self.directory, &self.account, self.has_contacts, freshness).await?;
         if let Some(last) = self.last.as_ref().filter(|_| !current.view.reads_all()) {
             let mut visible = self.visible_mail_changes(last, &current).await?;
             visible.extend(self.visible_contact_changes(last, &current).await?);
             for (name, kind) in FILTERED_TYPES {
-                if !visible.contains(&kind)
+                let version = version_of(&current.view, kind);
+                let has_same_version = version.is_some() && version == version_of(&last.view, kind);
+                if (has_same_version || !visible.contains(&kind))
                     && last.view.format(kind) == current.view.format(kind)
                     && let Some(state) = last.types.get(name)
                 {
@@ -122,7 +131,15 @@ impl Task {
                 }
             }
         }
-        Ok(self.last.insert(current).types.clone())
+        let current = self.last.insert(current);
+        let mut states = SharedTypeStates::new();
+        for (name, text) in current.types.clone() {
+            let filtered = FILTERED_TYPES.into_iter().find(|(other, _)| *other == name);
+            let version = filtered.and_then(|(_, kind)| version_of(&current.view, kind));
+            let version = version.unwrap_or_else(|| text.clone());
+            states.insert(name, SharedState { text, version });
+        }
+        Ok(states)
     }
 
     async fn visible_mail_changes(&self, last: &Snapshot, current: &Snapshot) -> Result<BTreeSet<DataKind>> {
@@ -144,8 +161,8 @@ impl Task {
                 LogEntry::Copy(_, Some(_), Some(_)) => &[Email, Mailbox],
                 LogEntry::Copy(_, Some(_), None) => &[Email, Mailbox, Thread],
                 LogEntry::Copy(_, None, _) | LogEntry::Gap => &[Email, Mailbox, Thread, Delivery],
-                LogEntry::Mailbox(..) => &[Mailbox],
-                LogEntry::Object(..) | LogEntry::Hidden => &[],
+                // The format of the state covers the visible properties of mailboxes.
+                LogEntry::Mailbox(..) | LogEntry::Object(..) | LogEntry::Hidden => &[],
             };
             kinds.extend(changed);
         }
@@ -175,4 +192,15 @@ impl Task {
         }
         Ok(kinds)
     }
+}
+
+/// The version of one of [`FILTERED_TYPES`]. `None` for a reader of the whole account, whose states serve as versions.
+fn version_of(view: &View, kind: DataKind) -> Option<String> {
+    let versions = view.versions?;
+    let position = match kind {
+        DataKind::Book | DataKind::Card => versions.contacts,
+        DataKind::Delivery => versions.arrivals,
+        _ => versions.messages,
+    };
+    Some(view.format(kind).format(LogState { epoch: 0, position }))
 }

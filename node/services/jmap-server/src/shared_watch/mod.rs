@@ -22,10 +22,22 @@ use tokio::time::{Instant, timeout_at};
 use self::follower::Follower;
 use crate::error::Result;
 use crate::limits::{JMAP_PUSHED_ACCOUNTS_MAX, JMAP_SHARED_ACCOUNT_TIMEOUT};
-use crate::type_states;
+use crate::state;
 
 /// The states of shared accounts, by owner.
-pub(crate) type SharedStates = BTreeMap<AccountId, TypeStates>;
+pub(crate) type SharedStates = BTreeMap<AccountId, SharedTypeStates>;
+
+/// The states of one shared account, by type.
+pub(crate) type SharedTypeStates = BTreeMap<String, SharedState>;
+
+/// The state of one type.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct SharedState {
+    /// The state string.
+    text: String,
+    /// Depends only on what the person can see. So another node, or a later connection, finds the same one.
+    version: String,
+}
 
 /// Dropping it ends its tasks.
 pub(crate) struct SharedWatch {
@@ -123,11 +135,29 @@ impl SharedWatch {
 }
 
 /// What a client that knows `known` has to be told. An account that is no longer shared has no states.
-pub(crate) fn changed_accounts(known: &SharedStates, current: &SharedStates) -> SharedStates {
-    let changes = current
-        .iter()
-        .map(|(owner, states)| (*owner, type_states::changed(known.get(owner), states)));
+pub(crate) fn changed_accounts(known: &SharedStates, current: &SharedStates) -> BTreeMap<AccountId, TypeStates> {
+    let mut changes = BTreeMap::<AccountId, TypeStates>::new();
+    for (owner, states) in current {
+        for (name, state) in states {
+            let old = known.get(owner).and_then(|known| known.get(name));
+            if old.is_none_or(|old| old.text != state.text) {
+                changes
+                    .entry(*owner)
+                    .or_default()
+                    .insert(name.clone(), state.text.clone());
+            }
+        }
+    }
     let ended = known.keys().filter(|owner| !current.contains_key(owner));
-    let ended = ended.map(|owner| (*owner, TypeStates::new()));
-    changes.filter(|(_, states)| !states.is_empty()).chain(ended).collect()
+    changes.extend(ended.map(|owner| (*owner, TypeStates::new())));
+    changes
+}
+
+/// Stands for what a client knows once it has got `shared`. Hidden changes leave it as it is. `None` without accounts.
+pub(crate) fn digest_of(shared: &SharedStates) -> Option<String> {
+    let mut versions = Vec::new();
+    for (owner, states) in shared {
+        versions.extend(states.iter().map(|(name, state)| (owner, name, &state.version)));
+    }
+    (!shared.is_empty()).then(|| state::digest(format!("{versions:?}")))
 }

@@ -3,7 +3,7 @@
 //! A grant is in the owner's group, and counts only while its grantee has a share in the directory, by which readers find the
 //! owner. The two are written one after the other:
 //!
-//! | after a crash, or after the deletion of a collection | effect | repair |
+//! | after a crash | effect | repair |
 //! |---|---|---|
 //! | a share without rights, and no grant | the reader sees an empty account | the next removal of a grant of that grantee |
 //! | grants without a share | none | they are deleted before that grantee gets a share for a new grant |
@@ -32,6 +32,10 @@ pub struct Grant {
     /// Not empty.
     pub rights: Rights,
 }
+
+/// The shares of an account that give nothing but its grants, from before some of its collections are deleted.
+#[derive(Debug, Default)]
+pub struct GrantShares(BTreeMap<Grantee, Share>);
 
 /// Why grants were not changed.
 #[derive(Debug, thiserror::Error)]
@@ -129,6 +133,44 @@ impl Access {
         Box::pin(self.change_grants_by(None, account, collection, update))
     }
 
+    /// Call it before deleting collections of `account`, and [`Self::remove_emptied_shares`] afterwards. It leaves out a share whose
+    /// first grant is still being written. An account without such shares costs one read of this node's directory.
+    pub fn grant_shares<'a>(&'a self, account: &'a Account) -> BoxFuture<'a, GrantShares> {
+        Box::pin(async move {
+            let owner = self.own(account.id(), account.group());
+            self.read_grant_shares(&owner).await.unwrap_or_else(|error| {
+                tracing::debug!(account = %owner.id(), %error, "failed to read the shares before a deletion");
+                GrantShares::default()
+            })
+        })
+    }
+
+    async fn read_grant_shares(&self, owner: &Account) -> Result<GrantShares, GrantError> {
+        let mut shares = BTreeMap::new();
+        if self.directory.has_sharing() {
+            for given in self.directory.given_shares(owner.id(), Read::Local).await? {
+                if given.share.is_only_for_grants() {
+                    shares.insert(given.grantee, given.share);
+                }
+            }
+        }
+        if !shares.is_empty() {
+            let grantees = grantees_in(owner).await?;
+            shares.retain(|grantee, _| grantees.contains(grantee));
+        }
+        Ok(GrantShares(shares))
+    }
+
+    /// Removes those of `shares` whose last collection is gone. A failure leaves a share that gives nothing.
+    pub fn remove_emptied_shares<'a>(&'a self, account: &'a Account, shares: GrantShares) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            let owner = self.own(account.id(), account.group());
+            if let Err(error) = self.remove_unused_shares(&owner, shares.0).await {
+                tracing::debug!(account = %owner.id(), %error, "failed to remove a share that has no collections left");
+            }
+        })
+    }
+
     async fn change_grants_by(
         &self,
         person: Option<AccountId>,
@@ -162,13 +204,14 @@ impl Access {
             Ok::<_, GrantError>(changed)
         };
         let changed = changed.await;
-        let unused = match &changed {
+        let unused: BTreeSet<Grantee> = match &changed {
             Ok(GrantsChanged { before, after }) => {
                 before.keys().filter(|it| !after.contains_key(it)).copied().collect()
             }
             Err(_) => gaining,
         };
-        if let Err(error) = self.remove_unused_shares(&owner, unused, new_share).await {
+        let unused = BTreeMap::from_iter(unused.into_iter().map(|grantee| (grantee, new_share)));
+        if let Err(error) = self.remove_unused_shares(&owner, unused).await {
             tracing::debug!(account = %owner.id(), %error, "failed to remove a share that has no grants left");
         }
         if let Ok(changed) = &changed {
@@ -263,18 +306,22 @@ impl Access {
         })
     }
 
-    /// Removes the shares of those `grantees` that give no rights and have no grant left.
+    /// Removes the shares of these grantees that give no rights and have no grant left. Each comes with the share that it gets
+    /// again if a grant was added meanwhile.
     async fn remove_unused_shares(
         &self,
         owner: &Account,
-        grantees: BTreeSet<Grantee>,
-        new_share: Share,
+        mut unused: BTreeMap<Grantee, Share>,
     ) -> Result<(), GrantError> {
-        if grantees.is_empty() {
+        if unused.is_empty() {
             return Ok(());
         }
-        let unused = &grantees - &grantees_in(owner).await?;
-        for grantee in &unused {
+        let grantees = grantees_in(owner).await?;
+        unused.retain(|grantee, _| !grantees.contains(grantee));
+        if unused.is_empty() {
+            return Ok(());
+        }
+        for grantee in unused.keys() {
             let command = RemoveShare {
                 owner: owner.id(),
                 grantee: *grantee,
@@ -282,8 +329,11 @@ impl Access {
             };
             self.directory.change(command).await?;
         }
-        for grantee in &unused & &grantees_in(owner).await? {
-            self.repair_share(owner.id(), grantee, new_share).await?;
+        let grantees = grantees_in(owner).await?;
+        for (grantee, share) in unused {
+            if grantees.contains(&grantee) {
+                self.repair_share(owner.id(), grantee, share).await?;
+            }
         }
         Ok(())
     }
@@ -307,8 +357,15 @@ impl Access {
     }
 }
 
+/// Those who have a grant. One on the placeholder of a deleted mailbox shows nothing by itself, and does not count.
 async fn grantees_in(owner: &Account) -> Result<BTreeSet<Grantee>, StoreError> {
-    let all = owner.all_stored_grants(Freshness::Latest).await?;
+    let mut all = owner.all_stored_grants(Freshness::Latest).await?;
+    if !all.is_empty() {
+        let list = owner.list(Freshness::Seen).await?;
+        for info in list.mailboxes.iter().filter(|info| info.no_select) {
+            all.remove(&Collection::Mailbox(info.id));
+        }
+    }
     Ok(all.into_values().flat_map(Grants::into_keys).collect())
 }
 

@@ -17,7 +17,7 @@ use mailstore::{Account, Actor, Mailstore, StoreError};
 use node_base::clock::now_ms;
 use node_base::lock;
 
-pub use self::grants::{Grant, GrantError};
+pub use self::grants::{Grant, GrantError, GrantShares};
 use crate::limits::ACTOR_CACHE_TTL_MS;
 
 /// The only way by which IMAP, JMAP and CardDAV get an [`Account`]. Cheap to clone and to create.

@@ -17,6 +17,7 @@ use mailstore::{Account, Rejection, StoreError, derive_id};
 use node_base::lock;
 
 use super::Catalog;
+use super::header_threads::replace_threads;
 use crate::limits::{CATALOG_CACHE_EMAILS_MAX, CATALOG_EMAILS_MIN, CATALOG_LOAD_ATTEMPTS_MAX, LIGHT_MESSAGES_MAX};
 use crate::operation::run_blocking;
 use crate::{Error, is_folder_deleted};
@@ -141,6 +142,10 @@ async fn refresh(
             None => read_all(account).await,
         };
         let update = match update {
+            Ok(update) if scope.is_some() => Box::pin(update.with_header_threads(account, slot.as_deref())).await,
+            update => update,
+        };
+        let update = match update {
             Err(StoreError::Rejected(Rejection::ChangesUnknown)) => {
                 *slot = None;
                 continue;
@@ -222,6 +227,30 @@ async fn read_update(
 }
 
 impl Update {
+    /// For a catalog of some mailboxes. `ChangesUnknown` if a message has gone since the state of this update.
+    async fn with_header_threads(self, account: &Account, catalog: Option<&Catalog>) -> Result<Self, StoreError> {
+        // Only the last change of each copy counts.
+        let mut latest = BTreeMap::new();
+        for (id, row) in self.copies {
+            latest.insert(id, row);
+        }
+        let (mut copies, empty) = (Vec::from_iter(latest), Catalog::default());
+        let mut rows = Vec::new();
+        for (id, row) in &mut copies {
+            if let Some(row) = row {
+                rows.push((*id, row));
+            }
+        }
+        if !replace_threads(account, catalog.unwrap_or(&empty), rows).await? {
+            return Err(Rejection::ChangesUnknown.into());
+        }
+        Ok(Self {
+            states: self.states,
+            copies,
+            keywords: self.keywords,
+        })
+    }
+
     fn apply_to(self, catalog: &mut Catalog) {
         catalog.log = self.states.log;
         catalog.keywords.extend(self.keywords);

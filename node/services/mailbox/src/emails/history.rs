@@ -8,6 +8,7 @@ use mail_model::{EmailId, MailboxId, ThreadId};
 use mailstore::record::{ChangeKind, DataKind, LogEntry, LogHead, LogState};
 use mailstore::{Account, Rejection, StoreError};
 
+use super::header_threads::replace_threads;
 use super::{Catalog, Email};
 
 /// The log between an earlier state of one kind of data and its current state.
@@ -16,6 +17,8 @@ pub struct History {
     since: LogState,
     current: LogState,
     entries: Vec<LogEntry>,
+    /// False if a catalog of some mailboxes has lost an email whose header is permanently gone, and with it its thread.
+    pub(super) knows_all_threads: bool,
 }
 
 /// The objects that differ between two states.
@@ -45,7 +48,41 @@ impl History {
             since,
             current,
             entries,
+            knows_all_threads: true,
         })
+    }
+
+    /// Reads the entries between `since` and `catalog`, with its mailboxes and threads.
+    ///
+    /// For a catalog of some mailboxes it has no changes of their properties. The log also lists those of the owner's roles and
+    /// subscriptions, and of hidden parents.
+    ///
+    /// # Errors
+    /// As [`Self::read`]; `Forbidden` if one of the mailboxes is no longer readable.
+    pub async fn of_catalog(
+        account: &Account,
+        catalog: &Catalog,
+        kind: DataKind,
+        since: LogState,
+    ) -> Result<Self, StoreError> {
+        let account = account.with_log_scope(catalog.scope.clone());
+        let mut history = Self::read(&account, &catalog.log, kind, since).await?;
+        if catalog.scope.is_none() {
+            return Ok(history);
+        }
+        let mut rows = Vec::new();
+        for entry in &mut history.entries {
+            if matches!(entry, LogEntry::Mailbox(..)) {
+                *entry = LogEntry::Hidden;
+            }
+            if let LogEntry::Copy(id, before, after) = entry {
+                for row in [before, after].into_iter().flatten() {
+                    rows.push((*id, row));
+                }
+            }
+        }
+        history.knows_all_threads = replace_threads(&account, catalog, rows).await?;
+        Ok(history)
     }
 
     /// The first changes of at most `max` emails. `catalog` has to be at the head of this history, as for the following methods.
@@ -60,9 +97,12 @@ impl History {
         Some(self.changes(ids, end, |id| pasts.each_ref().map(|past| exists_in(past, *id))))
     }
 
-    /// The first changes of at most `max` threads.
+    /// The first changes of at most `max` threads. `None` also if a thread is no longer known.
     #[must_use]
     pub fn threads(&self, catalog: &Catalog, max: usize) -> Option<Changes<ThreadId>> {
+        if !self.knows_all_threads {
+            return None;
+        }
         let (ids, end) = self.first_ids(max, |entry| match entry {
             LogEntry::Copy(_, Some(row), None) | LogEntry::Copy(_, None, Some(row)) => vec![row.thread],
             _ => Vec::new(),
@@ -85,7 +125,10 @@ impl History {
             LogEntry::Copy(_, Some(before), Some(after)) if before.counts_like(after) => Vec::new(),
             LogEntry::Copy(id, Some(row), _) | LogEntry::Copy(id, _, Some(row)) if self.kind == DataKind::Mailbox => {
                 // An email decides whether its thread is unread in other mailboxes too.
-                let mailboxes = || BTreeSet::from_iter(catalog.thread(row.thread).flat_map(Email::mailboxes));
+                let mailboxes = || match self.knows_all_threads {
+                    true => BTreeSet::from_iter(catalog.thread(row.thread).flat_map(Email::mailboxes)),
+                    false => BTreeSet::from_iter(catalog.mailboxes.keys().copied()),
+                };
                 let others = seen_threads.entry(row.thread).or_insert_with(mailboxes);
                 others.iter().copied().chain([id.mailbox]).collect()
             }

@@ -2,12 +2,14 @@
 //!
 //! An *email* is all visible messages with one EMAILID. A [`Catalog`] has the emails of an account at one position of its change
 //! log. Threads, counts, queries and changes are all computed from it, so they agree with each other and at every node.
-//! For somebody who may read only some mailboxes, the catalog has only those, and only the copies in them.
+//! For somebody who may read only some mailboxes, the catalog has only those, and only the copies in them. Its threads
+//! come from `header_threads`.
 
 mod cache;
 mod catalog;
 mod counts;
 mod filter;
+mod header_threads;
 mod history;
 mod query;
 mod query_changes;

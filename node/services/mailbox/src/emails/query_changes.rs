@@ -35,10 +35,13 @@ impl EmailQuery {
             && (self.leaves()).all(|leaf| matches!(leaf, F::Received(_) | F::Size(_) | F::Content(_)))
     }
 
-    /// `history` is of the emails, and ends at the state of `catalog`.
+    /// `history` is of the emails, and ends at the state of `catalog`. `None` if that takes a thread that is no longer known.
     #[must_use]
-    pub fn changes(&self, catalog: &Catalog, history: &History) -> QueryChanges {
+    pub fn changes(&self, catalog: &Catalog, history: &History) -> Option<QueryChanges> {
         let (depends_on, past) = (self.dependencies(), history.emails_before(catalog, 0));
+        if depends_on.thread && !history.knows_all_threads {
+            return None;
+        }
         let (mut changes, mut threads) = (QueryChanges::default(), BTreeSet::new());
         for (id, old) in &past {
             let (old, new) = (old.as_ref(), catalog.email(*id));
@@ -68,7 +71,7 @@ impl EmailQuery {
             })
         };
         changes.removed = changes.affected.iter().filter(may_have_matched).copied().collect();
-        changes
+        Some(changes)
     }
 
     fn dependencies(&self) -> Dependencies {

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use mail_model::{Level, MailboxId, Rights, SendRight};
 
 use super::mailboxes::usage;
+use super::versions;
 use crate::query::{AccountStates, GetCopies, GetLogEntries, GetLogHead, GroupQuery};
 use crate::record::{DataKind, LogEntry};
 use crate::rows::{Failure, Rows};
@@ -41,6 +42,9 @@ pub(super) fn head(
         require_scope(visitor, scope)?;
     }
     let mut states = query.run(visitor.rows, level)?;
+    if query.with_versions && !visitor.actor.reads_all() {
+        states.versions = Some(versions::read(visitor, &states)?);
+    }
     states.quota = usage(visitor.actor, states.quota);
     states.share_notifications = None;
     states.contacts = states.contacts.map(|head| head.as_seen_by(visitor.actor.reads_all()));

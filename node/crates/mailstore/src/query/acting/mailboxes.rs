@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{EntryName, Level, MailboxId, ModSeq, Rights, SEPARATOR};
 
 use crate::actor::Actor;
+use crate::query::sharing::hidden_placeholders;
 use crate::query::{
     Changes, GetChanges, GetEntries, GetMailbox, GroupQuery, ListEntries, ListMailboxes, MailboxList, Quota, Selected,
 };
@@ -45,7 +46,8 @@ pub(super) fn list(
         let grants = rows.get(&info.id).and_then(|row| row.grants.as_ref());
         info.limit_to(visitor.actor.rights_with(grants));
     }
-    list.mailboxes.retain(|info| info.rights().contains(Rights::LOOKUP));
+    let hidden = hidden_placeholders(&rows, visitor.actor);
+    (list.mailboxes).retain(|info| info.rights().contains(Rights::LOOKUP) && !hidden.contains(&info.id));
     if !visitor.actor.rights.contains(Rights::LOOKUP) {
         let ancestors = list.mailboxes.iter().flat_map(|info| {
             let ends = info.name.match_indices(SEPARATOR);
@@ -67,6 +69,12 @@ pub(super) fn known(visitor: &Visitor<'_, impl Rows>, query: &GetMailbox, level:
     let rights = visitor.rights(selected.info.id)?;
     if (rights - Rights::SEEN - Rights::WRITE - Rights::REMOVE).is_empty() {
         return Err(Rejection::NoSuchMailbox.into());
+    }
+    if selected.info.no_select {
+        let mailboxes = all_mailboxes(visitor.rows, query.account)?;
+        if hidden_placeholders(&mailboxes, visitor.actor).contains(&selected.info.id) {
+            return Err(Rejection::NoSuchMailbox.into());
+        }
     }
     selected.info.limit_to(rights);
     if !rights.contains(Rights::READ) {

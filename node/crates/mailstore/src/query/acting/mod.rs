@@ -5,6 +5,7 @@
 mod change_log;
 mod contacts;
 mod mailboxes;
+mod versions;
 
 use std::collections::BTreeSet;
 

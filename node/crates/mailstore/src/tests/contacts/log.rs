@@ -121,6 +121,7 @@ fn a_change_wakes_the_clients_of_an_account_with_a_change_log() {
         account: ANN,
         with_mailboxes: false,
         known_mailboxes: None,
+        with_versions: false,
     });
     assert_eq!(states.unwrap().contacts, Some(group.head()));
 }

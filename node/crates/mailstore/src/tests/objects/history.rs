@@ -34,6 +34,7 @@ impl Visible {
             account,
             with_mailboxes: true,
             known_mailboxes: None,
+            with_versions: false,
         };
         let (states, list) = (
             replica.run_query(query).unwrap(),

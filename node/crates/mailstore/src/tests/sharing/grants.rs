@@ -73,15 +73,33 @@ async fn new_folders_inherit_and_renamed_ones_keep_their_grants() {
 }
 
 #[tokio::test]
-async fn a_reader_cannot_move_a_hidden_folder_with_its_parent() {
+async fn hidden_folder_moves_with_its_parent_but_not_into_trash() {
     let scene = Scene::new().await;
-    scene.folder("Bin", "lk").await;
+    let trash = scene
+        .ann
+        .mailbox(name("Trash"), Freshness::Latest)
+        .await
+        .unwrap()
+        .info
+        .id;
+    scene.grant(trash, "lk").await;
+    scene.folder("Old", "lk").await;
     scene.folder("Team", "lrx").await;
-    let secret = scene.folder("Team/Secret", "").await;
-    let rename = || scene.reader.rename(name("Team"), name("Bin/Team"));
-    assert_rejected(rename().await, Rejection::Forbidden);
-    scene.grant(secret, "x").await;
-    rename().await.unwrap();
+    let child = scene.folder("Team/Secret", "l").await;
+    let rename = |to: &str| scene.reader.rename(name("Team"), name(to));
+    assert_rejected(rename("Old/Team").await, Rejection::Forbidden);
+    scene.grant(child, "").await;
+    assert_rejected(rename("Trash/Team").await, Rejection::Forbidden);
+    assert_rejected(rename("Top").await, Rejection::Forbidden);
+    rename("Old/Team").await.unwrap();
+    assert_eq!(scene.listed().await, "Old:lk Old/Team:lrx Trash:lk");
+
+    scene.reader.delete(name("Old/Team")).await.unwrap();
+    assert_eq!(scene.listed().await, "Old:lk Trash:lk");
+    assert_rejected(scene.reader.delete(name("Old/Team")).await, Rejection::NoSuchMailbox);
+    let kept = scene.ann.mailbox(name("Old/Team/Secret"), Freshness::Latest).await;
+    assert_eq!(kept.unwrap().info.id, child);
+    scene.check();
 }
 
 #[tokio::test]

@@ -318,6 +318,7 @@ fn object_queries(state: &State) -> Vec<(&'static str, AnyQuery)> {
         account,
         with_mailboxes: true,
         known_mailboxes: None,
+        with_versions: false,
     };
     let entries = query::GetLogEntries {
         account,

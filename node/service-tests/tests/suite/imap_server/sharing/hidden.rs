@@ -1,5 +1,6 @@
 //! Whatever happens in hidden folders, the answers to a reader stay the same.
 
+use cluster_directory::Read;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
@@ -19,6 +20,9 @@ const HIDDEN: [&str; 7] = [
     "Trash",
 ];
 const MESSAGE: &str = "Message-ID: <b@x>\r\nReferences: <a@x>\r\nSubject: Re: plan\r\n\r\nplan\r\n";
+const FIRST_MESSAGE: &str = "Message-ID: <a@x>\r\nSubject: plan\r\n\r\nplan\r\n";
+/// Only [`MESSAGE`] connects it with the first one.
+const REPLY: &str = "Message-ID: <c@x>\r\nIn-Reply-To: <b@x>\r\nSubject: other\r\n\r\nother\r\n";
 
 /// What the reader asks. None of it changes anything.
 fn probes() -> Vec<String> {
@@ -68,9 +72,9 @@ async fn answers(fixture: &mut Fixture, probes: &[String]) -> Vec<Vec<String>> {
 
 /// Commands of the owner, which may fail. A folder that is created below a visible one would inherit its grants, so each is
 /// created at the top and then renamed.
-fn hidden_change(random: &mut SmallRng) -> Vec<String> {
-    let [one, other] = [(); 2].map(|()| HIDDEN[random.random_range(0..HIDDEN.len())]);
-    let commands = match random.random_range(0..11) {
+fn hidden_change(random: &mut SmallRng, names: &[&str]) -> Vec<String> {
+    let [one, other] = [(); 2].map(|()| names[random.random_range(0..names.len())]);
+    let commands = match random.random_range(0..13) {
         0 | 1 => format!("CREATE New|RENAME New {one}|DELETE New"),
         2 => format!("DELETE {one}"),
         3 => format!("RENAME {one} {other}"),
@@ -79,6 +83,8 @@ fn hidden_change(random: &mut SmallRng) -> Vec<String> {
         7 => format!("SELECT {one}|STORE 1 +FLAGS (\\Seen \\Deleted other)|CLOSE"),
         8 => format!("SETMETADATA {one} (/shared/comment \"x\" /private/specialuse \"\\\\Archive\")"),
         9 => format!("SETACL {one} user3@demo.test lr|SUBSCRIBE {one}|UNSUBSCRIBE Team"),
+        10 => "DELETE Parent".to_owned(),
+        11 => "CREATE Parent".to_owned(),
         _ => "SETMETADATA Parent (/shared/comment \"x\")|APPEND Parent {1+}\r\nx".to_owned(),
     };
     commands.split('|').map(str::to_owned).collect()
@@ -100,10 +106,7 @@ async fn changes_in_hidden_folders_change_no_answer_and_send_no_notification() {
                 &grants[1],
             ])
             .await;
-        fixture
-            .owner
-            .append("Team", b"Message-ID: <a@x>\r\nSubject: plan\r\n\r\nplan\r\n")
-            .await;
+        fixture.owner.append("Team", FIRST_MESSAGE.as_bytes()).await;
         let mut watcher = log_in(&fixture.node.services, READER).await;
         let events = "MessageNew MessageExpunge FlagChange MailboxName SubscriptionChange MailboxMetadataChange";
         watcher
@@ -115,7 +118,7 @@ async fn changes_in_hidden_folders_change_no_answer_and_send_no_notification() {
             "{expected:?}"
         );
         for step in 0..STEPS {
-            let change = hidden_change(&mut random);
+            let change = hidden_change(&mut random, &HIDDEN);
             for command in &change {
                 fixture.owner.answer(command).await;
             }
@@ -136,6 +139,89 @@ async fn changes_in_hidden_folders_change_no_answer_and_send_no_notification() {
                 "seed {seed}, step {step}, {change:?}"
             );
         }
+    }
+}
+
+/// The reader adds mail to `folder`, moves the folder below Team, and deletes it. Returns the answers that have no counters.
+async fn answers_to_changes(fixture: &mut Fixture, folder: &str) -> Vec<String> {
+    for message in [FIRST_MESSAGE, REPLY] {
+        fixture
+            .reader
+            .append(&expand(&format!("~/{folder}")), message.as_bytes())
+            .await;
+    }
+    fixture.read(&format!("SELECT ~/{folder}")).await;
+    let of_reply = fixture.read("FETCH 2 (THREADID)").await.concat();
+    let thread = of_reply.rsplit('(').next().unwrap().trim_end_matches(')');
+    let search = format!("SEARCH THREADID {thread}");
+    assert_eq!(fixture.read(&search).await, ["* SEARCH 2"], "{of_reply}");
+    let mut answers = Vec::<String>::new();
+    for command in [
+        "FETCH 1:* (THREADID)",
+        "FETCH 1:* (THREADID BODY.PEEK[])",
+        "THREAD REFERENCES UTF-8 ALL",
+        "UNSELECT",
+        "RENAME ~/? ~/Team/?",
+        "LIST \"\" ~/*",
+        "DELETE ~/Team/?",
+        "LIST \"\" ~/*",
+    ] {
+        answers.extend(fixture.read(&command.replace('?', folder)).await);
+    }
+    for command in [
+        "STATUS ? (MESSAGES)",
+        "MYRIGHTS ?",
+        "SUBSCRIBE ?",
+        "SETMETADATA ? (/shared/comment \"x\")",
+        "DELETE ?",
+        "RENAME ? ~/Team/Other",
+    ] {
+        let command = command.replace('?', &format!("~/Team/{folder}"));
+        answers.extend(fixture.reader.answer(&expand(&command)).await);
+    }
+    answers.iter().map(|line| line.replace(folder, "?")).collect()
+}
+
+#[tokio::test]
+async fn hidden_replies_and_children_change_no_answer_to_the_readers_changes() {
+    let (mut fixture, mut random, mut expected) = (Fixture::new().await, SmallRng::seed_from_u64(0), None);
+    fixture.prepare(&["CREATE Team", "SETACL Team user2 lrk"]).await;
+    for round in 0..12 {
+        let (folder, mut changes) = (format!("Work{round}"), Vec::<String>::new());
+        let child = format!("{folder}/Secret");
+        fixture.prepare(&[&format!("CREATE {folder}")]).await;
+        if round % 2 == 1 {
+            fixture.prepare(&[&format!("CREATE {child}")]).await;
+            fixture.owner.append(&child, MESSAGE.as_bytes()).await;
+        }
+        fixture.prepare(&[&format!("SETACL {folder} {READER} lrswikxte")]).await;
+        for _ in 0..round / 2 {
+            changes.extend(hidden_change(
+                &mut random,
+                &[child.as_str(), "Secret", "INBOX", "Trash"],
+            ));
+        }
+        for command in &changes {
+            fixture.owner.answer(command).await;
+        }
+        let found = answers_to_changes(&mut fixture, &folder).await;
+        let expected = expected.get_or_insert_with(|| found.clone());
+        assert_eq!(found, *expected, "round {round}, {changes:?}");
+    }
+}
+
+#[tokio::test]
+async fn share_ends_with_its_last_folder_also_if_a_hidden_child_stays() {
+    let mut fixture = Fixture::new().await;
+    let grants = ["SETACL One user2 lr", "SETACL Two user2 lr"];
+    fixture
+        .prepare(&["CREATE One", "CREATE Two/Secret", grants[0], grants[1]])
+        .await;
+    let owner = fixture.id(OWNER).await;
+    for (command, expected) in [("DELETE One", 1), ("DELETE Two", 0)] {
+        fixture.prepare(&[command]).await;
+        let shares = fixture.node.services.directory.given_shares(owner, Read::Fresh);
+        assert_eq!(shares.await.unwrap().len(), expected, "{command}");
     }
 }
 

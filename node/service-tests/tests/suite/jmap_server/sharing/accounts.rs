@@ -3,6 +3,7 @@
 use node_testing::faults::{Fault, with_faults};
 
 use super::*;
+use crate::jmap_server::raw::request;
 
 #[tokio::test]
 async fn session_has_each_shared_account_with_the_capabilities_of_its_rights() {
@@ -45,6 +46,48 @@ async fn session_has_each_shared_account_with_the_capabilities_of_its_rights() {
     assert!(session["accounts"][&id].is_null() && session["state"] == states[0]);
     assert_eq!(office.reader.error("Mailbox/get", json!({})).await, "accountNotFound");
     assert_eq!(office.reader.download("Bx").await, Err(404));
+}
+
+#[tokio::test]
+async fn account_is_read_only_until_a_grant_gives_more() {
+    let (_node, office) = start().await;
+    let (owner, person, id) = (&office.owner, &office.person, office.owner.account_id());
+    let folder = office.readable_folder("Orders").await;
+    let before = session(person).await;
+    assert_eq!(before["accounts"][&id]["isReadOnly"], true);
+    let rights = json!({"mayReadItems": true, "maySetSeen": true});
+    grant(owner, "Mailbox", &folder, person, rights).await;
+    let using = ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"];
+    let calls = json!({"using": using, "methodCalls": [["Mailbox/get", {"accountId": id}, "a"]]});
+    let state = request(person, calls).await.unwrap()["sessionState"].clone();
+    assert_ne!(state, before["state"]);
+    let after = session(person).await;
+    assert_eq!(
+        json!([after["state"], after["accounts"][&id]["isReadOnly"]]),
+        json!([state, false])
+    );
+}
+
+#[tokio::test]
+async fn share_ends_with_its_last_folder_or_book() {
+    let (_node, office) = start().await;
+    let (owner, person) = (&office.owner, &office.person);
+    for kinds in [["Mailbox", "AddressBook"], ["AddressBook", "Mailbox"]] {
+        let mut ids = Vec::new();
+        for kind in kinds {
+            let id = owner.create(kind, json!({"name": "Orders"})).await;
+            let right = if kind == "Mailbox" { "mayReadItems" } else { "mayRead" };
+            grant(owner, kind, &id, person, json!({right: true})).await;
+            ids.push(id);
+        }
+        for (index, kind) in kinds.into_iter().enumerate() {
+            owner
+                .call(&format!("{kind}/set"), json!({"destroy": [ids[index]]}))
+                .await;
+            let is_listed = session(person).await["accounts"][owner.account_id()].is_object();
+            assert_eq!(is_listed, index == 0, "{kinds:?}");
+        }
+    }
 }
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! Whatever happens in hidden folders and books, a reader's answers stay the same, apart from state strings.
 
-use mail_model::{BookId, FlagSet, Keyword, MailboxId, MailboxObjectId, SystemFlags, Uid};
+use mail_model::{BookId, FlagSet, Keyword, MailboxId, MailboxName, MailboxObjectId, SpecialUse, SystemFlags, Uid};
 use mailstore::command::StoreMode;
 use mailstore::front::Freshness;
 use rand::rngs::StdRng;
@@ -10,6 +10,10 @@ use rand::{RngExt, SeedableRng};
 use super::*;
 
 const TOPICS: [&str; 3] = ["apples", "pears", "plums"];
+const KINDS_OF_CHANGES: u32 = 13;
+/// Only this message connects [`REPLY`] with the thread about apples.
+const LINK: &str = "Message-ID: <link@a.test>\nReferences: <apples@a.test>\nSubject: apples\n\nlink\n";
+const REPLY: &str = "Message-ID: <reply@a.test>\nIn-Reply-To: <link@a.test>\nSubject: reply\n\nreply\n";
 
 struct World {
     office: Office,
@@ -18,6 +22,7 @@ struct World {
     visible_emails: Vec<String>,
     visible_card: String,
     hidden_folders: Vec<String>,
+    hidden_parent: String,
     /// All that were ever only in hidden folders, each with its thread.
     hidden_emails: Vec<(String, String)>,
     hidden_cards: Vec<String>,
@@ -33,8 +38,10 @@ impl World {
         for role in ["inbox", "trash", "junk"] {
             hidden_folders.push(owner.mailbox(role).await);
         }
+        let parent = json!({"name": "Parent", "parentId": hidden_folders[0]});
+        let hidden_parent = owner.create("Mailbox", parent).await;
         let below = owner
-            .create("Mailbox", json!({"name": "Below", "parentId": hidden_folders[0]}))
+            .create("Mailbox", json!({"name": "Below", "parentId": hidden_parent}))
             .await;
         grant(owner, "Mailbox", &below, person, json!({"mayReadItems": true})).await;
         let (visible_folders, mut visible_emails) = ([office.readable_folder("Top").await, below], Vec::new());
@@ -60,6 +67,7 @@ impl World {
             visible_emails,
             visible_card,
             hidden_folders,
+            hidden_parent,
             hidden_emails: Vec::new(),
             hidden_cards: Vec::new(),
             states,
@@ -70,9 +78,10 @@ impl World {
         MailboxObjectId::parse(self.office.owner.user.account, folder).unwrap()
     }
 
-    /// One change, by JMAP or as IMAP makes it. Returns its kind.
-    async fn change_something_hidden(&mut self, step: usize) -> u32 {
-        let (owner, kind) = (self.office.owner.clone(), self.random.random_range(0..10));
+    /// One change, by JMAP or as IMAP makes it. Returns its kind. The first steps take each kind once.
+    async fn change_something_hidden(&mut self, step: u32) -> u32 {
+        let (owner, random_kind) = (self.office.owner.clone(), self.random.random_range(0..KINDS_OF_CHANGES));
+        let kind = if step < KINDS_OF_CHANGES { step } else { random_kind };
         let folder = self.hidden_folders.choose(&mut self.random).unwrap().clone();
         let (id, topic) = (self.id_of(&folder), *TOPICS.choose(&mut self.random).unwrap());
         let uid = [Uid::new(self.random.random_range(1..=2)).unwrap()];
@@ -104,6 +113,18 @@ impl World {
                 )
                 .await
             }
+            9 => {
+                owner.import(LINK, json!({"mailboxIds": {&folder: true}})).await;
+            }
+            // The log lists visible folders for these two.
+            10 => {
+                let patch = json!({"name": format!("Parent {step}")});
+                owner.update("Mailbox", &self.hidden_parent, patch).await;
+            }
+            11 => {
+                let (name, uses) = (MailboxName::new(&format!("Bin {step}")).unwrap(), [SpecialUse::Trash]);
+                owner.account.create_with_uses(name, uses.into()).await.unwrap();
+            }
             _ => {
                 let card = add_card(&owner, &BookId::default().to_string(), topic).await;
                 self.hidden_cards.push(card);
@@ -133,6 +154,13 @@ impl World {
             .await
             .unwrap();
         account.expunge(folder, &[uid]).await.unwrap();
+    }
+
+    /// Adds a visible email that refers only to [`LINK`]. Returns the thread in which the reader finds it.
+    async fn thread_of_new_reply(&self) -> String {
+        let properties = json!({"mailboxIds": {&self.visible_folders[0]: true}});
+        let email = self.office.owner.import(REPLY, properties).await;
+        text(&self.office.reader.get("Email", &email).await["threadId"])
     }
 
     /// The answers of `reader` without their state strings.
@@ -196,7 +224,9 @@ async fn run_seed(seed: u64) {
     let (node, office) = start().await;
     let mut world = Box::pin(World::new(office, seed)).await;
     let (owner, reader) = (world.office.owner.clone(), world.office.reader.clone());
+    let thread_of_reply = Box::pin(world.thread_of_new_reply()).await;
     let mut source = listen(&world.office.person, ["*", "no", ""], None).await;
+    let last_event_id = Box::pin(cause_event(&owner, &world.visible_emails[3], &mut source)).await;
     let expected = world.answers(&reader).await;
     for step in 0..30 {
         let kind = Box::pin(world.change_something_hidden(step)).await;
@@ -211,6 +241,7 @@ async fn run_seed(seed: u64) {
     world.assert_hidden_ids_are_not_found(&expected[3][1]["list"]).await;
 
     // An earlier push would come first, or add its types to this one.
+    let mut reconnected = listen(&world.office.person, ["*", "no", ""], Some(&last_event_id)).await;
     let visible_type = ["Email", "ContactCard"][seed as usize % 2];
     let (id, patch) = match visible_type {
         "Email" => (&world.visible_emails[0], json!({"keywords/urgent": true})),
@@ -219,6 +250,18 @@ async fn run_seed(seed: u64) {
     owner.update(visible_type, id, patch).await;
     let pushed = json!({owner.account_id(): {visible_type: reader.state(visible_type).await}});
     assert_eq!(next_change(&mut source).await, pushed, "seed {seed}");
+    assert_eq!(next_change(&mut reconnected).await, pushed, "seed {seed}");
+    assert_eq!(
+        Box::pin(world.thread_of_new_reply()).await,
+        thread_of_reply,
+        "seed {seed}"
+    );
+}
+
+/// Changes a visible email, and returns the id of the event that follows.
+async fn cause_event(owner: &Client, email: &str, source: &mut EventSource) -> String {
+    owner.update("Email", email, json!({"keywords/early": true})).await;
+    next_event(source).await.id.unwrap()
 }
 
 /// `HOLDFAST_SHARING_SEEDS` sets the number of seeds for a longer run.
@@ -258,4 +301,87 @@ async fn changes_of_a_reader_leave_the_hidden_copies_of_an_email_alone() {
         [&kept["mailboxIds"], &kept["keywords"]],
         [&json!({inbox: true}), &json!({})]
     );
+}
+
+#[tokio::test]
+async fn gap_in_the_log_causes_no_push_and_a_visible_change_does_after_a_reconnect() {
+    let (_node, office) = start().await;
+    let (owner, person) = (&office.owner, &office.person);
+    let (folder, large) = (office.readable_folder("Shared").await, new_folder(owner, "Large").await);
+    let email = post_to(owner, &folder, "apples").await;
+    post_to(owner, &large, "pears").await;
+    let id = MailboxObjectId::parse(owner.user.account, &large).unwrap();
+    for doubling in 0..10 {
+        let all = Vec::from_iter((1..=1_u32 << doubling).map(|uid| Uid::new(uid).unwrap()));
+        owner.account.copy(id, &all, id).await.unwrap();
+    }
+    let mut source = listen(person, ["*", "no", ""], None).await;
+    let last_event_id = Box::pin(cause_event(owner, &email, &mut source)).await;
+    owner.account.delete(MailboxName::new("Large").unwrap()).await.unwrap();
+    let mut reconnected = listen(person, ["*", "no", ""], Some(&last_event_id)).await;
+    post_to(person, &person.mailbox("inbox").await, "own").await;
+    for source in [&mut source, &mut reconnected] {
+        assert_eq!(keys(&next_change(source).await), [person.account_id()]);
+    }
+
+    let mut source = listen(person, ["Email", "no", ""], None).await;
+    owner.update("Email", &email, json!({"keywords/second": true})).await;
+    let last_event_id = next_event(&mut source).await.id;
+    owner.update("Email", &email, json!({"keywords/third": true})).await;
+    let mut reconnected = listen(person, ["Email", "no", ""], last_event_id.as_deref()).await;
+    assert_eq!(
+        next_change(&mut reconnected).await[owner.account_id()]["Email"],
+        office.reader.state("Email").await
+    );
+}
+
+#[tokio::test]
+async fn reader_has_one_thread_id_from_the_import_of_an_email_to_its_end() {
+    let (_node, office) = start().await;
+    let (owner, reader, folder) = (&office.owner, &office.reader, new_folder(&office.owner, "Shared").await);
+    let rights = json!({"mayReadItems": true, "mayAddItems": true});
+    grant(owner, "Mailbox", &folder, &office.person, rights).await;
+    let first = post_to(owner, &folder, "apples").await;
+    owner.import(LINK, json!({})).await;
+    let blob = reader.upload(REPLY.replace('\n', "\r\n").as_bytes()).await;
+    let arguments = json!({"emails": {"new": {"blobId": blob, "mailboxIds": {&folder: true}}}});
+    let created = reader.call("Email/import", arguments).await["created"]["new"].clone();
+    let (reply, thread) = (text(&created["id"]), text(&created["threadId"]));
+    assert_eq!(reader.get("Thread", &thread).await["emailIds"], json!([reply]));
+    let of_owner = owner.get("Email", &reply).await["threadId"].clone();
+    assert_eq!(reader.get("Email", &first).await["threadId"], of_owner);
+
+    let state = reader.state("Thread").await;
+    owner.call("Email/set", json!({"destroy": [reply]})).await;
+    let changes = reader.call("Thread/changes", json!({"sinceState": state})).await;
+    assert_eq!(json!([changes["updated"], changes["destroyed"]]), json!([[], [thread]]));
+}
+
+#[tokio::test]
+async fn hidden_child_does_not_keep_a_reader_from_renaming_and_destroying_its_parent() {
+    let (_node, office) = start().await;
+    let (owner, reader) = (&office.owner, &office.reader);
+    let (other, parent) = (office.readable_folder("Other").await, new_folder(owner, "Team").await);
+    let child = owner
+        .create("Mailbox", json!({"name": "Secret", "parentId": parent}))
+        .await;
+    let secret = post_to(owner, &child, "apples").await;
+    post_to(owner, &parent, "pears").await;
+    let rights = json!({"mayReadItems": true, "mayRename": true, "mayDelete": true});
+    grant(owner, "Mailbox", &parent, &office.person, rights).await;
+
+    let state = reader.state("Mailbox").await;
+    reader.update("Mailbox", &parent, json!({"name": "Project"})).await;
+    let changes = reader.call("Mailbox/changes", json!({"sinceState": state})).await;
+    assert!(changes["updated"].as_array().unwrap().contains(&json!(parent)));
+    assert!(changes["updatedProperties"].is_null());
+    let refused = reader.call("Mailbox/set", json!({"destroy": [parent]})).await;
+    assert_eq!(refused["notDestroyed"][&parent]["type"], "mailboxHasEmail");
+    let arguments = json!({"destroy": [parent], "onDestroyRemoveEmails": true});
+    assert_eq!(
+        reader.call("Mailbox/set", arguments).await["destroyed"],
+        json!([parent])
+    );
+    assert_eq!(reader.call("Mailbox/query", json!({})).await["ids"], json!([other]));
+    assert_eq!(owner.get("Email", &secret).await["mailboxIds"], json!({child: true}));
 }
