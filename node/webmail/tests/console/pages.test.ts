@@ -1,45 +1,58 @@
-// Opens every page and form, wide and narrow, light and dark, and checks it with axe.
+// Opens every page and form of the console and the pages of mailing lists, and checks each in every look.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
-import type { Page } from 'playwright-core';
 import { message } from '../support/mail';
-import { inspect, useSite } from '../support/site';
-import { ADMINISTRATOR, consoleUrl, crawl, HELP_DESK, press, signIn } from './support';
+import { useSite } from '../support/site';
+import { PHONE_WIDTH, useLooks } from './looks';
+import { Relay } from './relay';
+import {
+  ADMINISTRATOR,
+  backUp,
+  consoleUrl,
+  crawl,
+  crawlConsole,
+  DESKTOP,
+  HELP_DESK,
+  open,
+  press,
+  reloadUntil,
+  shows,
+  signIn,
+  signInAt,
+  siteUrl,
+} from './support';
 
-const LOOKS = [
-  { width: 1366, colorScheme: 'light' },
-  { width: 1366, colorScheme: 'dark' },
-  { width: 390, colorScheme: 'light' },
-  { width: 390, colorScheme: 'dark' },
-] as const;
-/** All forms come from one template. These have each kind of field, and are checked in every look. */
-const TYPICAL_FORMS = ['/do/add-shared-mailbox', '/do/vacation', '/do/secure', '/do/create-token'];
+const SOURCE = '../services/web/src';
+const LIST = 'demo-list@demo.test';
+/** The values for the forms to which no link leads while all is well. */
+const SAMPLE_QUERY =
+  '?q=e&address=user3@demo.test&other=ann@demo.test&node=n1&shelf=shelf1&name=staff&team=guests&job=1';
 
-// A relay that accepts nothing, so that mail stays in the queue.
-const relay = createServer((socket) => socket.on('error', () => undefined).end('421 Try again later\r\n')).unref();
-await once(relay.listen(0, '127.0.0.1'), 'listening');
+const relay = await Relay.start();
+relay.isDeferring = true;
 
-/** Returns what is wrong with the page. */
-async function check(page: Page, name: string, looks: readonly (typeof LOOKS)[number][] = LOOKS): Promise<string[]> {
-  const findings: string[] = [];
-  for (const { width, colorScheme } of looks) {
-    const label = `${name}-${width}-${colorScheme}`;
-    await page.setViewportSize({ width, height: 768 });
-    await page.emulateMedia({ colorScheme });
-    await inspect(page, label, true).catch((error: unknown) => findings.push(String(error).split('+ actual')[0] ?? ''));
-    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
-      findings.push(`${label} is too wide`);
-  }
-  return findings;
+/** The paths of all pages and forms in the console's source. */
+function declaredPaths(): string[] {
+  const find = (file: string, pattern: RegExp) =>
+    [...readFileSync(join(SOURCE, file), 'utf8').matchAll(pattern)].map((match) => match[1] ?? '');
+  const files = readdirSync(join(SOURCE, 'console')).filter((name) => name.endsWith('.rs'));
+  const pages = find('console.rs', /\("([^"]+)", page\(/g);
+  const forms = files.flatMap((name) => find(join('console', name), /dialog: Dialog \{\s+name: "([^"]+)"/g));
+  assert.ok(pages.includes('/audit') && forms.includes('unlock'));
+  return [...pages, ...forms.map((name) => `/do/${name}`)];
 }
 
-describe('the pages of the console', () => {
+function nameOf(path: string): string {
+  return path.replace(LIST, 'list').slice(1).replaceAll('/', '-') || 'overview';
+}
+
+describe('the pages', () => {
   // With --screen, the check of a domain asks the demo's own DNS.
-  const demoOptions = ['--screen', `--relay=127.0.0.1:${(relay.address() as AddressInfo).port}`];
-  const site = useSite({ demoOptions });
+  const site = useSite({ demoOptions: ['--screen', relay.demoOption] });
+  const check = useLooks();
+  let backupKey = '';
 
   before(async () => {
     for (const command of [
@@ -48,48 +61,102 @@ describe('the pages of the console', () => {
       'account remove user5@demo.test',
       'alias add info@demo.test user1@demo.test user2@demo.test',
       'shared add office@demo.test --member user4@demo.test',
-      `backup run --to ${join(site.cluster.directory, 'archive')}`,
     ]) {
       await site.cluster.run(...command.split(' '));
     }
     for (const user of [1, 3, 3, 4]) await site.account(user).deliver(message({ Subject: 'Minutes' }));
-  });
-
-  test('every page passes axe in each look, and fits a phone', async () => {
-    const page = await signIn(site, ADMINISTRATOR);
-    const findings: string[] = [];
-    const nameOf = (path: string) => path.slice(1).replaceAll('/', '-') || 'overview';
-    await crawl(page, site, async (path) => {
-      const isPlainForm = path.startsWith('/do/') && !TYPICAL_FORMS.includes(path);
-      findings.push(...(await check(page, nameOf(path), isPlainForm ? LOOKS.slice(0, 1) : LOOKS)));
+    const owner = site.account(4);
+    await owner.deliver(message({}));
+    await owner.call('Email/set', {
+      destroy: (await owner.emailsIn<{ id: string }>('Inbox', ['id'])).map(({ id }) => id),
     });
-    for (const [name, path] of Object.entries({
-      locked: '/accounts/show?address=user3@demo.test',
-      shared: '/accounts/show?address=office@demo.test',
-      found: '/search?q=e',
-      traced: '/trace?q=demo.test',
-      checked: '/domains/show?domain=demo.test&check=yes',
-      missing: '/accounts/show?address=nobody@demo.test',
-    })) {
-      await page.goto(consoleUrl(site, path));
-      findings.push(...(await check(page, `state-${name}`)));
-    }
-    await page.goto(consoleUrl(site, '/do/add-account?address=user1@demo.test'));
-    await press(page, 'Add account');
-    findings.push(...(await check(page, 'state-refused')));
-    await press(page, 'Menu');
-    findings.push(...(await check(page, 'state-menu', LOOKS.slice(2))));
-    assert.deepEqual(findings, []);
+    // Their author is no member, so they are held.
+    const posts = ['Agenda', 'Agenda again'].map((subject) =>
+      message({ To: LIST, Subject: subject }, '> When?\nAt ten.'),
+    );
+    await owner.in(LIST).deliver(...posts);
+    backupKey = await backUp(site);
   });
 
-  test('so do the first page of the help desk, the sign-in and the pages of lists', async () => {
-    const page = await signIn(site, HELP_DESK);
-    const findings = await check(page, 'help-desk');
-    for (const path of ['/account/sign-in', '/lists', '/lists/demo-list@demo.test']) {
-      const url = consoleUrl(site, path);
-      await page.goto(path.startsWith('/lists') ? url.replace('console.localhost', 'lists.localhost') : url);
-      findings.push(...(await check(page, `site${path.replaceAll('/', '-')}`)));
+  test('the results of forms pass axe, and fit a phone', async () => {
+    const page = await signIn(site, ADMINISTRATOR);
+    await open(page, consoleUrl(site, '/do/create-token?name=payroll&audit=on'));
+    await press(page, 'Create token');
+    await shows(page, 'The token is created');
+    await check(page, 'state-token');
+    await open(page, consoleUrl(site, '/do/add-account?address=user1@demo.test'));
+    await press(page, 'Add account');
+    await shows(page, 'Nothing was changed');
+    await check(page, 'state-refused');
+    await open(page, consoleUrl(site, '/do/restore?address=user1@demo.test'));
+    await page.getByLabel('Backup key').fill(backupKey);
+    await press(page, 'Restore from backup');
+    await shows(page, 'Restored:');
+  });
+
+  test('so does every page and form of the console, and the account page', async () => {
+    const page = await signIn(site, ADMINISTRATOR);
+    const seen = await crawlConsole(page, site, { visit: (url) => check(page, nameOf(url.pathname)) });
+    assert.ok(seen.includes('/account'));
+    for (const path of declaredPaths().filter((path) => !seen.includes(path))) {
+      await open(page, consoleUrl(site, path + SAMPLE_QUERY));
+      await check(page, nameOf(path));
     }
-    assert.deepEqual(findings, []);
+  });
+
+  test('so do their other states', async () => {
+    const page = await signIn(site, ADMINISTRATOR);
+    for (const [name, path, text] of [
+      ['locked', '/accounts/show?address=user3@demo.test', 'The account is locked'],
+      ['shared', '/accounts/show?address=office@demo.test', 'Shared mailbox'],
+      ['removed', '/search?q=user5@demo.test', 'was removed'],
+      ['traced', '/trace?q=demo.test', 'Mail in the delivery log'],
+      ['month', '/?period=month', 'The last 30 days'],
+      ['checked', '/domains/show?domain=demo.test&check=yes', 'Is the DNS right?'],
+      ['missing', '/accounts/show?address=nobody@demo.test', 'This cannot be shown'],
+      ['no-page', '/nothing', 'There is no such page'],
+    ] as const) {
+      await page.goto(consoleUrl(site, path));
+      await shows(page, text);
+      await check(page, `state-${name}`);
+    }
+    await open(page, consoleUrl(site));
+    await page.setViewportSize({ ...DESKTOP, width: PHONE_WIDTH });
+    await press(page, 'Menu');
+    await check(page, 'state-menu', PHONE_WIDTH);
+    await check(await signIn(site, HELP_DESK), 'state-help-desk');
+    const stranger = await signInAt(site, consoleUrl(site), 4);
+    await shows(stranger, 'You have no role');
+    await check(stranger, 'state-no-role');
+  });
+
+  test('a link cannot hide a line of a form', async () => {
+    const page = await signIn(site, ADMINISTRATOR);
+    const targets = `user2@demo.test${'%0A'.repeat(20)}user4@demo.test`;
+    await open(page, consoleUrl(site, `/do/forward?address=user1@demo.test&targets=${targets}`));
+    assert.ok(await page.locator('textarea').evaluate((field) => field.scrollHeight <= field.clientHeight + 1));
+  });
+
+  test('the pages of a list pass axe and fit a phone, for its owner and for a stranger', async () => {
+    const listUrl = (path: string) => siteUrl(site, `/lists/${LIST}${path}`);
+    const page = await signInAt(site, siteUrl(site, '/account/sign-in?next=/lists'), ADMINISTRATOR);
+    await shows(page, 'Your lists');
+    await reloadUntil(page, listUrl('/moderate'), 'Held posts (2)');
+    await check(page, 'site-moderate-several');
+    await page.getByRole('button', { name: 'Approve', exact: true }).first().click();
+    await shows(page, 'Approved: 1');
+    await reloadUntil(page, listUrl('/archive'), 'Agenda');
+    const seen = await crawl(page, [siteUrl(site, '/lists'), listUrl('/search?q=Agenda')], {
+      isFollowed: ({ pathname }) => pathname.startsWith('/lists/') && !/\/(feed\.atom|mbox)$/.test(pathname),
+      visit: (url) => check(page, `site-${nameOf(url.pathname)}`),
+    });
+    for (const part of ['/members', '/settings', '/moderate', '/archive/', '/thread/', '/remove']) {
+      assert.ok(seen.join().includes(part), `no ${part} in ${seen.join()}`);
+    }
+    const stranger = await site.newPage();
+    for (const path of ['', '/sign-in']) {
+      await open(stranger, listUrl(path));
+      await check(stranger, `site-stranger${path.replace('/', '-')}`);
+    }
   });
 });

@@ -1,13 +1,26 @@
-// The daily work, done as a newcomer would do it, in a browser without scripts.
+// The daily work, done as a newcomer would do it, in a browser without scripts. `search`, `follow` and `press` are one click each.
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { message } from '../support/mail';
 import { useSite } from '../support/site';
-import { waitUntil } from '../support/wait';
-import { ADMINISTRATOR, consoleUrl, follow, HELP_DESK, press, shows, signIn } from './support';
+import { useLooks } from './looks';
+import {
+  ADMINISTRATOR,
+  backUp,
+  consoleUrl,
+  crawlConsole,
+  follow,
+  HELP_DESK,
+  isForm,
+  open,
+  press,
+  reloadUntil,
+  shows,
+  signIn,
+} from './support';
 
 const WITHOUT_SCRIPTS = { javaScriptEnabled: false };
 
@@ -18,13 +31,7 @@ async function search(page: Page, text: string): Promise<void> {
 
 describe('the console', () => {
   const site = useSite({ nodes: 3 });
-
-  async function reloadUntil(page: Page, path: string, text: string): Promise<void> {
-    await waitUntil(`${path} shows "${text}"`, async () => {
-      await page.goto(consoleUrl(site, path));
-      return (await page.getByRole('main').innerText()).includes(text);
-    }).catch(async () => assert.fail(`no "${text}" at ${path}:\n${await page.getByRole('main').innerText()}`));
-  }
+  const check = useLooks();
 
   test('the help desk finds why somebody cannot log in, and helps, in three clicks', async () => {
     await site.cluster.run('account', 'lock', 'user3@demo.test');
@@ -44,18 +51,24 @@ describe('the console', () => {
     await follow(page, 'user4@demo.test');
     await shows(page, 'The owner has 1 rule for senders');
     await follow(page, 'Mail to them');
-    await shows(page, 'Junk');
-    await search(page, '<invoice@example.org>');
-    await shows(page, 'user4@demo.test');
+    const delivery = page.getByRole('row').filter({ hasText: 'invoice@example.org' }).first();
+    assert.match(await delivery.innerText(), /user4@demo\.test[^]*Junk/);
+  });
+
+  test('the help desk finds a message by its Message-ID in one click', async () => {
+    await site.account(2).deliver(message({ Subject: 'Offer', 'Message-ID': '<offer@example.org>' }));
+    const page = await signIn(site, HELP_DESK, WITHOUT_SCRIPTS);
+    await search(page, '<offer@example.org>');
+    await shows(page, 'user2@demo.test INBOX');
   });
 
   test('an administrator restores an account from the backup', async () => {
     await site.account(5).deliver(message({ Subject: 'Contract' }));
-    await site.cluster.run('backup', 'run', '--to', join(site.cluster.directory, 'archive'), '--key', keyFile());
+    const key = await backUp(site);
     const page = await signIn(site, ADMINISTRATOR, WITHOUT_SCRIPTS);
     await search(page, 'user5@demo.test');
     await follow(page, 'Restore from backup');
-    await page.getByLabel('Backup key').fill(readFileSync(keyFile(), 'utf8'));
+    await page.getByLabel('Backup key').fill(key);
     await press(page, 'Restore from backup');
     await shows(page, 'Restored: 1 message');
     await follow(page, 'Backup');
@@ -63,17 +76,18 @@ describe('the console', () => {
     await page.getByLabel('Time of day').fill('04:15');
     await press(page, 'Change schedule');
     await shows(page, 'at 04:15');
-
-    function keyFile(): string {
-      return join(site.cluster.directory, 'test.key');
-    }
   });
 
   test('an administrator replaces a failed shelf of another node', async () => {
     const shelf = join(site.cluster.directory, 'n2', 'shelf1');
     const page = await signIn(site, ADMINISTRATOR, WITHOUT_SCRIPTS);
     renameSync(shelf, join(site.cluster.directory, 'lost-disk'));
-    await reloadUntil(page, '/nodes', 'Unreachable');
+    await reloadUntil(page, consoleUrl(site, '/nodes'), 'Unreachable');
+    // axe needs scripts.
+    const observer = await signIn(site, ADMINISTRATOR);
+    await check(observer, 'failed-shelf-overview');
+    await open(observer, consoleUrl(site, '/nodes/shelf?node=n2&shelf=shelf1'));
+    await check(observer, 'failed-shelf');
     mkdirSync(shelf);
     await follow(page, 'Overview');
     await follow(page, 'Examine the shelf');
@@ -81,11 +95,12 @@ describe('the console', () => {
     await page.getByLabel('Use the directory').check();
     await press(page, 'Replace shelf');
     await shows(page, 'The shelf is replaced');
-    await reloadUntil(page, '/', 'is on probation');
+    await reloadUntil(page, consoleUrl(site), 'is on probation');
     await follow(page, 'Examine the shelf');
     await follow(page, 'End probation');
     await press(page, 'End probation');
-    await reloadUntil(page, '/', 'No problems');
+    await reloadUntil(page, consoleUrl(site, '/nodes/shelf?node=n2&shelf=shelf1'), 'Healthy');
+    await reloadUntil(page, consoleUrl(site, '/nodes'), 'survives the loss of any one node');
   });
 
   test('an administrator rebalances, and is stopped from a drain that has nowhere to go', async () => {
@@ -103,15 +118,20 @@ describe('the console', () => {
   });
 
   test('with a node down the console works, and names it', async () => {
-    const page = await signIn(site, ADMINISTRATOR, WITHOUT_SCRIPTS);
+    const page = await signIn(site, ADMINISTRATOR);
+    // The browser is connected to this node.
     await site.cluster.kill(1);
-    await reloadUntil(page, '/nodes', 'Node n1 does not answer');
-    await reloadUntil(page, '/trace?q=user4', 'Node n1 does not answer');
-    await reloadUntil(page, '/', '2 of 3');
+    await reloadUntil(page, consoleUrl(site, '/nodes'), 'Node n1 does not answer');
+    await check(page, 'node-down-nodes');
+    await reloadUntil(page, consoleUrl(site, '/trace?q=user4'), 'Node n1 does not answer');
+    await reloadUntil(page, consoleUrl(site), '2 of 3');
     assert.match(await page.getByRole('main').innerText(), /n1/);
+    await check(page, 'node-down-overview');
     await search(page, 'user3@demo.test');
     await follow(page, 'Reset password');
     await press(page, 'Reset password');
     await shows(page, 'The password is reset');
+    await check(page, 'new-password');
+    await crawlConsole(page, site, { isFollowed: (url) => !isForm(url) });
   });
 });

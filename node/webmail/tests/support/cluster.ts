@@ -3,7 +3,7 @@
 // `HOLDFAST_PROGRAMS` names the directory with the programs and the built webmail.
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -14,6 +14,8 @@ export interface ClusterOptions {
   nodes?: number;
   /** More options for `holdfast demo`. */
   demoOptions?: string[];
+  /** More lines for the table `[service]` of the cluster file. */
+  serviceLines?: string[];
   /** A directory that stays after the end, instead of a temporary one. */
   keptIn?: string;
 }
@@ -29,6 +31,22 @@ function program(name: string): string {
   return join(process.env.HOLDFAST_PROGRAMS, name);
 }
 
+async function startDemo(options: string[]): Promise<ChildProcess> {
+  const demo = spawn(program('holdfast'), ['demo', ...options], { stdio: ['ignore', 'pipe', 'inherit'] });
+  process.once('exit', () => demo.kill());
+  await new Promise<void>((resolve, reject) => {
+    createInterface(demo.stdout).on('line', (line) => {
+      if (line.startsWith('ready')) resolve();
+    });
+    demo.once('error', reject).once('exit', () => reject(new Error(`holdfast demo ${options.join(' ')} has ended`)));
+  });
+  return demo;
+}
+
+async function stopDemo(demo: ChildProcess): Promise<void> {
+  if (demo.kill()) await once(demo, 'exit');
+}
+
 export class Cluster {
   private constructor(
     readonly directory: string,
@@ -40,23 +58,21 @@ export class Cluster {
   ) {}
 
   /** Has the accounts `user1@demo.test` to `user5@demo.test`. */
-  static async start({ nodes = 1, demoOptions = [], keptIn }: ClusterOptions = {}): Promise<Cluster> {
+  static async start({ nodes = 1, demoOptions = [], serviceLines, keptIn }: ClusterOptions = {}): Promise<Cluster> {
     const directory = keptIn ?? mkdtempSync(join(tmpdir(), 'holdfast-webmail-'));
     const numbers = Array.from({ length: nodes }, (_, index) => index + 1);
     let basePort = FIRST_BASE_PORT;
     while (await isListening(basePort + PORT_STEP + PORTS.admin)) basePort += nodes * PORT_STEP;
     const shape = { dir: directory, nodes, shelves: 1, groups: 1, accounts: 5, 'base-port': basePort };
     const options = Object.entries(shape).map(([name, value]) => `--${name}=${value}`);
-    const demo = spawn(program('holdfast'), ['demo', ...options, ...demoOptions], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    process.once('exit', () => demo.kill());
-    await new Promise<void>((resolve, reject) => {
-      createInterface(demo.stdout).on('line', (line) => {
-        if (line.startsWith('ready')) resolve();
-      });
-      demo.once('error', reject).once('exit', () => reject(new Error(`the demo in ${directory} has ended`)));
-    });
+    let demo = await startDemo([...options, ...demoOptions]);
+    // The first start writes the file.
+    if (serviceLines) {
+      await stopDemo(demo);
+      const file = join(directory, 'cluster.toml');
+      writeFileSync(file, readFileSync(file, 'utf8').replace('\n[service]', ['$&', ...serviceLines].join('\n')));
+      demo = await startDemo([...options, ...demoOptions]);
+    }
     return new Cluster(directory, numbers, basePort, demo, keptIn !== undefined);
   }
 
@@ -82,7 +98,7 @@ export class Cluster {
   }
 
   async stop(): Promise<void> {
-    if (this.demo.kill()) await once(this.demo, 'exit');
+    await stopDemo(this.demo);
     if (!this.isKept) rmSync(this.directory, { recursive: true, force: true });
   }
 }

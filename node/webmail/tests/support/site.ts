@@ -114,19 +114,25 @@ export function useSite(options: ClusterOptions = {}): Site {
 
 /** Checks what the page shows with axe, and saves a picture of it if that is asked for. */
 export async function inspect(page: Page, name: string, fullPage = false): Promise<void> {
-  if (process.env.SCREENSHOTS) {
-    mkdirSync(process.env.SCREENSHOTS, { recursive: true });
-    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`), animations: 'disabled', fullPage });
-  }
-  await page.evaluate(axe.source);
+  await savePicture(page, name, fullPage);
+  const findings = await axeFindings(page);
+  assert.deepEqual(findings, [], `axe in ${name}:\n${findings.join('\n')}`);
+}
+
+/** Does nothing without `SCREENSHOTS`. */
+export async function savePicture(page: Page, name: string, fullPage: boolean): Promise<void> {
+  if (!process.env.SCREENSHOTS) return;
+  mkdirSync(process.env.SCREENSHOTS, { recursive: true });
+  await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`), animations: 'disabled', fullPage });
+}
+
+export async function axeFindings(page: Page): Promise<string[]> {
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
   // What is in a frame is somebody's message, or a page of its own.
   const { violations } = await page.evaluate<axe.AxeResults>(
     'axe.run({ iframes: false, resultTypes: ["violations"] })',
   );
-  const findings = violations.flatMap(({ id, nodes }) =>
-    nodes.map((node) => `${id}: ${node.html} ${node.failureSummary ?? ''}`),
-  );
-  assert.deepEqual(findings, [], `axe in ${name}:\n${findings.join('\n')}`);
+  return violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary ?? ''}`));
 }
 
 /** The row of the list that has this text. */
