@@ -61,6 +61,15 @@ read_inbox() {
     curl_at "$1" "imaps://mail.example.org/INBOX;MAILINDEX=[1-$count]"
 }
 
+# Signs the first account in to the console at a node. Only somebody with a role is asked for a second factor.
+expect_console_at() {
+    expect log 'https://console.example.org/'
+    on n1 cat /etc/holdfast/admin/ca.pem >ca.pem
+    curl -sS --noproxy '*' --cacert ca.pem --connect-to "console.example.org::$1.example.org:" --location --cookie-jar cookies \
+        --data address=ann@example.org --data-urlencode "password=$PASSWORD" https://console.example.org/account/sign-in >page
+    expect page 'The console needs a second factor'
+}
+
 # The arguments are the steps, of 1 to 11, in which quickstart is killed.
 three_machines_are_set_up_despite_kills() {
     local options=$THREE_MACHINES pid
@@ -90,6 +99,7 @@ three_machines_are_set_up_despite_kills() {
     cat log >>all-logs
     expect log 'v=DKIM1'
     expect log 'https://webmail.example.org/'
+    expect_console_at n2
     expect relayed 'Subject: Holdfast test message'
     read_inbox n3 >message
     expect message 'Subject: Holdfast test message'
@@ -121,6 +131,7 @@ one_machine_is_set_up_with_a_backup() {
     expect log 'repeat the same command'
     on n1 'install -d -o holdfast -g holdfast /srv/holdfast/backup; cp /var/lib/holdfast/pid /run/first-pid'
     quickstart_exits_with 0 "$options"
+    expect_console_at n1
     on n1 'holdfast backup status; cmp /var/lib/holdfast/pid /run/first-pid; [ ! -s /etc/fstab ] && [ -z "$(nft list ruleset)" ]'
     read_inbox n1 >message
     expect message 'Subject: Holdfast test message'

@@ -33,6 +33,7 @@ fn sample_mail_is_added_once_and_only_to_an_empty_account() {
     });
     assert!(inbox_ids(&demo).is_empty());
     assert!(demo.line("webmail: ").starts_with("webmail: https://"));
+    assert!(demo.line("console: ").starts_with("console: https://"));
 
     super::deliver(&demo, 1, "user1@demo.test", "Subject: mine\r\n\r\n");
     restart_with_sample_mail(&mut demo);
