@@ -160,6 +160,10 @@ impl Metrics {
             "logins as a shared or delegated account"
         );
         describe_counter!(
+            "holdfast_grant_changes_total",
+            "changes of the rights on a folder or an address book"
+        );
+        describe_counter!(
             "holdfast_shared_sent_copies_total",
             "copies of sent mail for the Sent folder of a shared or delegated account, by result: filed or failed"
         );

@@ -17,6 +17,7 @@ pub(crate) fn mail_servers(services: &TestServices) -> MailServers {
             session: services.session.clone(),
             store: services.store.clone(),
             directory: services.directory.clone(),
+            share_reporter: Some(services.delivery.clone()),
             mail: MailLayer {
                 zone: services.delivery.zone.clone(),
                 screening: services.screening.clone(),

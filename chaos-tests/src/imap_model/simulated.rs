@@ -201,6 +201,7 @@ impl Cluster<'_> {
             session: Arc::new(session),
             store: Mailstore::new(self.client(node)),
             directory: shared.directory.clone(),
+            share_reporter: None,
             mail: MailLayer {
                 zone: Default::default(),
                 screening: Screening::new(None, None, shared.dir.path().to_owned()),

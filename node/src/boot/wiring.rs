@@ -164,6 +164,7 @@ impl Wiring {
                 session: session.clone(),
                 store: delivery.store.clone(),
                 directory: delivery.directory.clone(),
+                share_reporter: Some(delivery.clone()),
                 mail: self.mail_layer(),
                 shared_root: self.shared_root.clone(),
                 last_lists: LastLists::default(),

@@ -102,7 +102,7 @@ pub const SECURITY_NOTICE_ATTEMPTS_MAX: u32 = 6;
 pub const SECURITY_NOTICE_RETRY_DELAY: Duration = Duration::from_secs(10);
 /// Targets of a forwarding that such a notice names.
 pub const SECURITY_NOTICE_TARGETS_MAX: usize = 32;
-/// The same client that adds the same targets again within one such period, in milliseconds, causes no further notice.
+/// The same client that adds the same targets or grantees again within one such period, in milliseconds, causes no further notice.
 pub const FORWARDING_NOTICE_PERIOD_MS: u64 = 3_600_000;
 
 /// Memory for the compiled scripts of accounts.

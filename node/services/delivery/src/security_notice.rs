@@ -33,6 +33,8 @@ pub enum SecurityChange {
     Forwarding(Vec<String>),
     /// Access to the whole account for this person or team.
     Delegation(String),
+    /// Access to folders or address books for these people or teams.
+    Grants(Vec<String>),
     /// This recovery address.
     RecoveryAddress(String),
     /// A password that was set by a link to the recovery address.
@@ -59,6 +61,8 @@ pub enum ChangedBy {
         /// Their address.
         client: IpAddr,
     },
+    /// The person with this address, who may share parts of the account.
+    Delegate(String),
     /// The administrator with this name.
     Administrator(String),
 }
@@ -174,6 +178,14 @@ impl SecurityChange {
                 format!("{grantee:?} was given access to your mail and contacts, or the right to send in your name."),
                 "revoke that access there",
             ),
+            Self::Grants(grantees) => (
+                "Somebody was given access to your account",
+                format!(
+                    "One or more of your folders or address books are now shared with:\n\n{}",
+                    list(grantees)
+                ),
+                "revoke that access there",
+            ),
             Self::Forwarding(targets) => (
                 "Your mail is forwarded to a new address",
                 format!(
@@ -191,6 +203,10 @@ impl SecurityChange {
                      administrator at once, change your password on the account page, and {remedy}."
                 ),
             ),
+            ChangedBy::Delegate(address) => (
+                format!("By: {address:?}, who has the right to share them"),
+                "The account page shows who has access to what, and you can revoke it there.".to_owned(),
+            ),
             ChangedBy::Administrator(name) => (
                 format!("By: the administrator {name:?}"),
                 "If you have not asked for this and do not expect it, contact your administrator.".to_owned(),
@@ -201,6 +217,8 @@ impl SecurityChange {
             Self::Forwarding(targets) => {
                 format!("forwarding {targets:?} {who} {}", time_ms / FORWARDING_NOTICE_PERIOD_MS)
             }
+            // A client shares a tree of folders one by one.
+            Self::Grants(grantees) => format!("grants {grantees:?} {who} {}", time_ms / FORWARDING_NOTICE_PERIOD_MS),
             Self::SecondFactor
             | Self::RecoveryCodes
             | Self::Delegation(_)

@@ -7,6 +7,7 @@ use imap_wire::SharedRoot;
 use mail_session::SessionContext;
 use mailbox::{Access, MailLayer};
 use mailstore::Mailstore;
+use node_base::share_reporter::ShareReporter;
 
 use crate::last_lists::LastLists;
 
@@ -20,6 +21,8 @@ pub struct ImapContext {
     pub directory: Directory,
     /// Searches, sorts, copies and moves messages.
     pub mail: MailLayer,
+    /// Tells owners what their delegates share. `None` where no mail is delivered.
+    pub share_reporter: Option<Arc<dyn ShareReporter>>,
     /// The top folder of other people's mail.
     pub shared_root: SharedRoot,
     /// Lets LIST show other accounts while their groups are down.
@@ -29,6 +32,6 @@ pub struct ImapContext {
 impl ImapContext {
     /// Opens accounts for the person who has logged in.
     pub(crate) fn access(&self) -> Access {
-        Access::new(self.store.clone(), self.directory.clone())
+        Access::new(self.store.clone(), self.directory.clone()).with_reporter(self.share_reporter.clone())
     }
 }

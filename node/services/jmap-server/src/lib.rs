@@ -125,7 +125,8 @@ impl Jmap {
     #[must_use]
     pub fn new(delivery: Arc<DeliveryContext>, mail: MailLayer) -> Self {
         Self {
-            access: Access::new(delivery.store.clone(), delivery.directory.clone()),
+            access: Access::new(delivery.store.clone(), delivery.directory.clone())
+                .with_reporter(Some(delivery.clone())),
             delivery,
             mail,
             catalogs: Catalogs::new(None),

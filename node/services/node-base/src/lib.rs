@@ -9,6 +9,7 @@ mod mutex;
 pub mod names;
 pub mod replicator;
 pub mod settings;
+pub mod share_reporter;
 pub mod systemd;
 #[cfg(feature = "testing")]
 pub mod testing;

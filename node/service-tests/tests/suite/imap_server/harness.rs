@@ -296,6 +296,7 @@ pub(super) fn context_with_root(services: &TestServices, shared_root: SharedRoot
         session: services.session.clone(),
         store: services.store.clone(),
         directory: services.directory.clone(),
+        share_reporter: Some(services.delivery.clone()),
         mail: MailLayer {
             zone: services.delivery.zone.clone(),
             screening: services.screening.clone(),

@@ -176,7 +176,7 @@ impl Access {
         person: Option<AccountId>,
         account: &Account,
         collection: Collection,
-        update: GrantUpdate,
+        mut update: GrantUpdate,
     ) -> Result<GrantsChanged, GrantError> {
         if !self.directory.has_sharing() || !account.supports_sharing() {
             return Err(GrantError::NeedsUpgrade);
@@ -189,6 +189,17 @@ impl Access {
             return Err(StoreError::from(Rejection::TooManyGrants).into());
         }
         let owner = self.own(account.id(), account.group());
+        let delegate = person.filter(|person| *person != owner.id());
+        // An administrator can resume expired access with its grants, so a delegate must neither delete nor replace them.
+        let protected = match delegate {
+            Some(_) => self.expired_grantees(owner.id()).await?,
+            None => BTreeSet::new(),
+        };
+        if !gaining.is_disjoint(&protected) {
+            let text = "the access of this person or team has ended or is suspended: ask the owner or an administrator";
+            return Err(GrantError::Grantee(text.to_owned()));
+        }
+        update.changes.retain(|grantee, _| !protected.contains(grantee));
         let new_share = self.new_share(person, owner.id()).await?;
         if let Some(end_ms) = new_share.expires_ms {
             self.ensure_no_later_access(account, end_ms, &stored, &update).await?;
@@ -197,7 +208,7 @@ impl Access {
             for grantee in &gaining {
                 self.ensure_share(&owner, *grantee, new_share).await?;
             }
-            let changed = self.store_grants(account, collection, update).await?;
+            let changed = self.store_grants(account, collection, update, &protected).await?;
             for grantee in &gaining {
                 self.repair_share(owner.id(), *grantee, new_share).await?;
             }
@@ -215,9 +226,20 @@ impl Access {
             tracing::debug!(account = %owner.id(), %error, "failed to remove a share that has no grants left");
         }
         if let Ok(changed) = &changed {
+            metrics::counter!("holdfast_grant_changes_total").increment(u64::from(changed.before != changed.after));
             self.notify_grantees(person, &owner, collection, changed).await;
+            if let Some(delegate) = delegate {
+                self.notify_owner(delegate, owner.id(), changed).await;
+            }
         }
         changed
+    }
+
+    /// The grantees whose shares have reached their end date, or were suspended.
+    async fn expired_grantees(&self, owner: AccountId) -> Result<BTreeSet<Grantee>, Unavailable> {
+        let mut shares = self.directory.given_shares(owner, Read::Fresh).await?;
+        shares.retain(|summary| summary.share.is_expired(now_ms()));
+        Ok(shares.into_iter().map(|summary| summary.grantee).collect())
     }
 
     /// Refuses that a delegate whose access ends at `end_ms` gives more to a grantee that includes the delegate and ends later.
@@ -243,12 +265,13 @@ impl Access {
         Ok(())
     }
 
-    /// If the collection has too many grants, those that no longer count make room.
+    /// If the collection has too many grants, those that no longer count make room, unless they are `protected`.
     async fn store_grants(
         &self,
         account: &Account,
         collection: Collection,
         mut update: GrantUpdate,
+        protected: &BTreeSet<Grantee>,
     ) -> Result<GrantsChanged, StoreError> {
         match account.store_grants(collection, update.clone()).await {
             Err(StoreError::Rejected(Rejection::TooManyGrants)) => {}
@@ -258,7 +281,10 @@ impl Access {
         let names = self
             .names_of_grantees(account.id(), stored.keys().copied().collect())
             .await?;
-        for stale in stored.into_keys().filter(|grantee| !names.contains_key(grantee)) {
+        for stale in stored
+            .into_keys()
+            .filter(|grantee| !names.contains_key(grantee) && !protected.contains(grantee))
+        {
             update.changes.insert(stale, GrantChange::Replace(Rights::NONE));
         }
         account.store_grants(collection, update).await

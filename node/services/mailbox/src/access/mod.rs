@@ -16,6 +16,7 @@ use mailstore::limits::ACTOR_GRANTEES_MAX;
 use mailstore::{Account, Actor, Mailstore, StoreError};
 use node_base::clock::now_ms;
 use node_base::lock;
+use node_base::share_reporter::ShareReporter;
 
 pub use self::grants::{Grant, GrantError, GrantShares};
 use crate::limits::ACTOR_CACHE_TTL_MS;
@@ -25,6 +26,7 @@ use crate::limits::ACTOR_CACHE_TTL_MS;
 pub struct Access {
     store: Mailstore,
     directory: Directory,
+    reporter: Option<Arc<dyn ShareReporter>>,
 }
 
 /// Another account that a person can see.
@@ -103,7 +105,17 @@ impl Access {
     /// Opens the accounts of `store` by the shares in `directory`.
     #[must_use]
     pub fn new(store: Mailstore, directory: Directory) -> Self {
-        Self { store, directory }
+        Self {
+            store,
+            directory,
+            reporter: None,
+        }
+    }
+
+    /// Tells owners through `reporter` what their delegates share. A protocol that changes grants needs this.
+    #[must_use]
+    pub fn with_reporter(self, reporter: Option<Arc<dyn ShareReporter>>) -> Self {
+        Self { reporter, ..self }
     }
 
     /// The handle of a person who has logged in, or for whom a worker acts, on the own account.

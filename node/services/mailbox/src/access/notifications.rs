@@ -1,8 +1,10 @@
 //! Tells people that their grants have changed (RFC 9670, section 3). Members of a team are not told, since there may be thousands.
+//! Owners get a mail when a delegate adds rights.
 //!
 //! A notification is written after the grant and may be lost. Nothing depends on it.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use cluster_directory::Read;
 use futures::future::join_all;
@@ -47,6 +49,20 @@ impl Access {
         let outcomes = timeout(SHARE_NOTIFICATION_TIMEOUT, join_all(writes)).await;
         if !outcomes.is_ok_and(|outcomes| outcomes.iter().all(Result::is_ok)) {
             tracing::debug!(account = %owner.id(), "failed to store a share notification");
+        }
+    }
+
+    pub(super) async fn notify_owner(&self, delegate: AccountId, owner: AccountId, changed: &GrantsChanged) {
+        let mut grantees = BTreeSet::new();
+        for (grantee, rights) in &changed.after {
+            if changed.before.get(grantee).is_none_or(|old| !old.contains(*rights)) {
+                grantees.insert(*grantee);
+            }
+        }
+        if let Some(reporter) = &self.reporter
+            && !grantees.is_empty()
+        {
+            Arc::clone(reporter).report(owner, delegate, grantees).await;
         }
     }
 

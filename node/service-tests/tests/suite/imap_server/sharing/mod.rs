@@ -4,6 +4,7 @@
 mod acl;
 mod hidden;
 mod lists;
+mod managers;
 mod messages;
 mod notify;
 mod outage;

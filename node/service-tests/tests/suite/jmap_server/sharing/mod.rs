@@ -2,6 +2,7 @@
 
 mod accounts;
 mod hidden;
+mod managers;
 mod principals;
 mod rights;
 mod sending;
