@@ -36,7 +36,8 @@ impl AccountPageState {
             true => path.starts_with('/') && !path.starts_with("//"),
             false => path == "/lists" || path.starts_with("/lists/"),
         };
-        is_page && !path.contains("..") && path.bytes().all(is_plain)
+        let before_query = path.split('?').next().unwrap_or_default();
+        is_page && !before_query.contains("..") && path.bytes().all(is_plain)
     }
 
     /// Gives the browser its session, and leads back to where it came from, or else to the account or to webmail.
@@ -216,6 +217,11 @@ impl AccountPageState {
 
     /// Stores a session in place of the one that the browser has had.
     async fn start_session(&self, user: &LoggedIn, sign_in: SignIn, visitor: &Visitor) -> Result<Session, Unavailable> {
+        // The console opens other people's data, so nobody stays signed in to it.
+        let sign_in = SignIn {
+            is_persistent: sign_in.is_persistent && !self.is_console,
+            ..sign_in
+        };
         let session = self.sessions.start(user, sign_in).await?;
         if let Some(cookie) = SESSION_COOKIE.get(&visitor.headers) {
             let previous = WebSessionChange::End(accounts::web_sessions::id_of(cookie));

@@ -1,6 +1,7 @@
 //! Tests of the account page against an in-memory node.
 
 mod activity;
+mod console;
 mod password_reset;
 mod sessions;
 mod sharing;

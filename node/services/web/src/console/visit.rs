@@ -131,6 +131,10 @@ impl Visit {
             .resume(Secret::new(cookie.to_owned()), visitor.client)
             .await;
         let (session, user, account) = resumed.map_err(|_| unavailable())?.ok_or_else(sign_in)?;
+        // The console's own sign-in makes no session that outlasts the browser, so this cookie is from another host name.
+        if session.cookie_lifetime().is_some() {
+            return Err(sign_in().into());
+        }
         let policy = console
             .sessions
             .directory

@@ -24,6 +24,8 @@ async fn sign_in_leads_to_a_page_of_webmail_and_to_no_other_site() {
     let node = node_at_sign_in_level(1).await;
     for (next, expected) in [
         ("/settings/security", "/settings/security"),
+        ("/search?q=soon...", "/search?q=soon..."),
+        ("/a/..//b.org?q=a", "/"),
         ("", "/"),
         ("//b.org", "/"),
         ("/\\b.org", "/"),

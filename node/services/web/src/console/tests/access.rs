@@ -88,6 +88,21 @@ async fn failed_sign_in_is_recorded_without_what_was_typed() {
 }
 
 #[tokio::test]
+async fn session_that_outlasts_the_browser_does_not_open_the_console() {
+    let site = Site::new().await;
+    site.administrator().await;
+    let persistent = SignIn {
+        is_persistent: true,
+        ..by_password()
+    };
+    let browser = site.sign_in("boss@demo.test", persistent).await;
+    assert_eq!(
+        browser.get("/accounts").await.location,
+        "/account/sign-in?next=%2Faccounts"
+    );
+}
+
+#[tokio::test]
 async fn password_alone_does_not_open_a_console_that_needs_a_second_factor() {
     let site = Site::of(AdminNode::new().await, true);
     let boss = site.administrator().await;
