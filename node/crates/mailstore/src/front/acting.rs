@@ -267,9 +267,7 @@ impl Account {
         Box::pin(async move {
             let list = self.query(freshness, ListMailboxes { account: self.id() });
             let (mut list, settings) = tokio::try_join!(list, self.reader_settings(freshness))?;
-            let subscribed = (list.mailboxes.iter()).filter(|info| !info.no_select && settings.is_subscribed(info.id));
-            list.subscriptions = subscribed.map(|info| info.name.clone()).collect();
-            list.subscriptions.sort_unstable();
+            list.set_reader_subscriptions(&settings);
             Ok(list)
         })
     }

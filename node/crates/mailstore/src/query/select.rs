@@ -3,6 +3,7 @@
 use mail_model::{AccountId, Keyword, Level, MailboxId, MailboxName, ModSeq};
 use minicbor::{Decode, Encode};
 
+use crate::actor::Grants;
 use crate::query::{GroupQuery, MailboxInfo};
 use crate::rows::{Failure, Rows};
 use crate::state::{account_row, find, keywords_row, mailbox_row, name_of};
@@ -55,10 +56,9 @@ pub struct Selected {
     pub tombstone_floor: ModSeq,
 }
 
-impl GroupQuery for GetMailbox {
-    type Reply = Selected;
-
-    fn run(&self, rows: &impl Rows, _: Level) -> Result<Selected, Failure> {
+impl GetMailbox {
+    /// Also returns the grants, so that the check of a reader's rights does not read the row again.
+    pub(super) fn read_with_grants(&self, rows: &impl Rows) -> Result<(Selected, Option<Grants>), Failure> {
         account_row(rows, self.account)?;
         let id = match &self.mailbox {
             MailboxRef::Name(name) => find(rows, self.account, name)?,
@@ -66,10 +66,19 @@ impl GroupQuery for GetMailbox {
         };
         let row = mailbox_row(rows, self.account, id)?;
         let name = name_of(rows, self.account, id)?;
-        Ok(Selected {
+        let selected = Selected {
             info: MailboxInfo::new(&row, name),
             keywords: keywords_row(rows, self.account, id)?.keywords,
             tombstone_floor: row.tombstone_floor,
-        })
+        };
+        Ok((selected, row.grants))
+    }
+}
+
+impl GroupQuery for GetMailbox {
+    type Reply = Selected;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Selected, Failure> {
+        Ok(self.read_with_grants(rows)?.0)
     }
 }

@@ -64,9 +64,9 @@ pub(super) fn list(
 }
 
 /// A mailbox on which the reader has a right that allows MYRIGHTS.
-pub(super) fn known(visitor: &Visitor<'_, impl Rows>, query: &GetMailbox, level: Level) -> Result<Selected, Failure> {
-    let mut selected = query.run(visitor.rows, level)?;
-    let rights = visitor.rights(selected.info.id)?;
+pub(super) fn known(visitor: &Visitor<'_, impl Rows>, query: &GetMailbox) -> Result<Selected, Failure> {
+    let (mut selected, grants) = query.read_with_grants(visitor.rows)?;
+    let rights = visitor.actor.rights_with(grants.as_ref());
     if (rights - Rights::SEEN - Rights::WRITE - Rights::REMOVE).is_empty() {
         return Err(Rejection::NoSuchMailbox.into());
     }
@@ -84,12 +84,8 @@ pub(super) fn known(visitor: &Visitor<'_, impl Rows>, query: &GetMailbox, level:
     Ok(selected)
 }
 
-pub(super) fn readable(
-    visitor: &Visitor<'_, impl Rows>,
-    query: &GetMailbox,
-    level: Level,
-) -> Result<Selected, Failure> {
-    let selected = known(visitor, query, level)?;
+pub(super) fn readable(visitor: &Visitor<'_, impl Rows>, query: &GetMailbox) -> Result<Selected, Failure> {
+    let selected = known(visitor, query)?;
     require(selected.info.rights(), Rights::READ)?;
     Ok(selected)
 }

@@ -55,8 +55,8 @@ impl ActingQuery {
         match &query {
             AnyQuery::GetAccount(query) => answer(query.run(rows, level).map(|it| mailboxes::usage(actor, it))),
             AnyQuery::ListMailboxes(query) => answer(mailboxes::list(visitor, query, level)),
-            AnyQuery::GetMailbox(query) => answer(mailboxes::readable(visitor, query, level)),
-            AnyQuery::FindMailbox(query) => answer(mailboxes::known(visitor, &query.0, level)),
+            AnyQuery::GetMailbox(query) => answer(mailboxes::readable(visitor, query)),
+            AnyQuery::FindMailbox(query) => answer(mailboxes::known(visitor, &query.0)),
             AnyQuery::GetChanges(query) => answer(mailboxes::changes(visitor, query, level)),
             AnyQuery::GetHotPage(GetHotPage { mailbox, .. }) | AnyQuery::GetDetails(GetDetails { mailbox, .. }) => {
                 visitor.require_in_selected(*mailbox, Rights::READ)?;
