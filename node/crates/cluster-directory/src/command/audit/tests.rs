@@ -72,6 +72,20 @@ fn verification_finds_each_kind_of_tampering() {
 }
 
 #[test]
+fn entry_that_is_changed_together_with_its_hash_breaks_the_next_one() {
+    let mut replica = directory();
+    append_all(&mut replica, [audit_record(1, &[], "{}"), audit_record(2, &[], "{}")]);
+    let mut entry = rows::audit_entry(&replica.view(), 1).unwrap().unwrap();
+    entry.logged_ms += 1;
+    entry.hash = entry.hash_after(AuditHead::default().hash);
+    replica.memory.damage(key::audit_entry(1), Some(record::encode(&entry)));
+    assert_eq!(
+        verify(&replica).faults,
+        ["entry 2 does not match its hash, or the entry before it"]
+    );
+}
+
+#[test]
 fn erasure_deletes_the_arguments_and_keeps_the_chain() {
     let mut replica = directory();
     let account = replica.add_active_account("ann@a.org");
