@@ -406,6 +406,24 @@ fn each_query_needs_exactly_its_rights() {
     assert!(found.is_empty(), "{found:#?}");
 }
 
+#[test]
+fn command_for_a_hidden_folder_is_rejected_like_one_for_a_missing_folder() {
+    let mut state = State::new(Rights::NONE);
+    for (id, text) in [(WORK, "Work"), (MailboxId(99), "Missing")] {
+        let commands: [AnyCommand; 4] = [
+            append(id, 3, vec![item(inline("new"))]).into(),
+            expunge(id, uid_set(2)).into(),
+            delete(text).into(),
+            change_grants(id, grant_to_team(2)).into(),
+        ];
+        for command in commands {
+            let payload = codec::encode(&acting(&bob_with(Rights::NONE), command));
+            let reply = state.replica.apply_payload(payload.into(), blob()).reply;
+            assert_eq!(rejection_in(&reply), Some(Rejection::NoSuchMailbox), "{text}");
+        }
+    }
+}
+
 fn sender_with(whole: Rights) -> Actor {
     Actor {
         send: SendRight::As,

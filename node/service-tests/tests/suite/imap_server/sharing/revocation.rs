@@ -3,6 +3,7 @@
 use cluster_directory::Share;
 use cluster_directory::testing::set_share;
 use mail_model::{Grantee, Rights, SendRight};
+use mailbox::Access;
 use node_base::clock::now_ms;
 
 use super::{Fixture, OWNER, READER};
@@ -54,6 +55,25 @@ async fn end_date_ends_idle() {
     };
     fixture.node.services.directory.change(command).await.unwrap();
     fixture.run(ENDS).await;
+}
+
+/// A handle caches the person's rights, and an end date does not change the directory.
+#[tokio::test]
+async fn end_date_applies_to_a_handle_that_has_just_been_used() {
+    let fixture = Fixture::sharing(Rights::PRESET_READ).await;
+    let (owner, own) = (fixture.id(OWNER).await, fixture.account(READER).await);
+    let services = &fixture.node.services;
+    let access = Access::new(services.store.clone(), services.directory.clone());
+    let handle = access.open(&own, owner).await.unwrap().unwrap().account;
+    let mut command = set_share(owner, Grantee::Account(own.id()), Rights::PRESET_READ, SendRight::None);
+    let end_ms = now_ms() + 300;
+    command.share.expires_ms = Some(end_ms);
+    services.directory.change(command).await.unwrap();
+    handle.actor().await.unwrap();
+    while now_ms() < end_ms {
+        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+    }
+    assert_eq!(handle.actor().await.unwrap().unwrap().rights, Rights::NONE);
 }
 
 #[tokio::test]
