@@ -165,13 +165,17 @@ impl Check<'_> {
         Ok(is_covered && self.covers_forwarders_to(&owners).await?)
     }
 
-    /// Whether the caller could touch the holder of `address`.
+    /// Whether the caller could touch the holder of `address`, or the teams that have it.
     async fn covers_address(&self, address: &Address) -> Result<bool, ApiError> {
         if self.view.hides(address.domain()) {
             return Ok(false);
         }
         let Some(id) = self.directory.holder_of(address, Read::Local).await? else {
-            return Ok(true);
+            let mut is_covered = true;
+            for name in self.directory.teams_with_address(address, Read::Local).await? {
+                is_covered &= self.is_covered(RoleHolder::Team(name)).await?;
+            }
+            return Ok(is_covered);
         };
         Ok(self.view.has_account(self.directory, id).await? && self.is_covered(RoleHolder::Account(id)).await?)
     }
@@ -252,7 +256,7 @@ impl Check<'_> {
                 )));
             }
             if holder.is_none() && self.privileges.is_some() {
-                for name in teams::with_address(self.directory, &address).await? {
+                for name in self.directory.teams_with_address(&address, Read::Local).await? {
                     self.ensure_covered(RoleHolder::Team(name), "team").await?;
                 }
             }

@@ -115,21 +115,6 @@ pub(super) async fn look_up(directory: &Directory, text: &str) -> Result<Option<
     }
 }
 
-/// The names of the teams that have `address`, with or without its `+detail`.
-pub(super) async fn with_address(directory: &Directory, address: &Address) -> Result<Vec<String>, ApiError> {
-    let mut candidates = vec![address.clone()];
-    candidates.extend(address.split_detail().map(|(base, _)| base));
-    let mut names = Vec::new();
-    for candidate in candidates {
-        for target in directory.alias(&candidate, Read::Local).await?.unwrap_or_default() {
-            if let Target::Team(name) = target {
-                names.push(name);
-            }
-        }
-    }
-    Ok(names)
-}
-
 /// Looks up a team that has to exist.
 pub(super) async fn find(directory: &Directory, name: &str) -> Result<TeamSummary, ApiError> {
     let found = look_up(directory, name).await?;

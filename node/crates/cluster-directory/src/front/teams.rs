@@ -1,6 +1,6 @@
 //! Queries about teams and LDAP applications. All need at least level 15.
 
-use mail_model::{AccountId, GroupId, Level};
+use mail_model::{AccountId, Address, GroupId, Level};
 
 use super::{Directory, Read, Unavailable, unexpected_reply};
 use crate::query::{Membership, Memberships, Page, Reply, Request, TeamOutline, TeamSummary};
@@ -64,6 +64,17 @@ impl Directory {
     pub async fn team_and_ancestors(&self, name: &str, read: Read) -> Result<Vec<[u8; 16]>, Unavailable> {
         match self.query(&Request::TeamAndAncestors(name.to_owned()), read).await? {
             Reply::TeamUuids(uuids) => Ok(uuids),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The names of the teams that have `address`, also with a `+detail` or in a domain alias. Needs level 25.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn teams_with_address(&self, address: &Address, read: Read) -> Result<Vec<String>, Unavailable> {
+        match self.query(&Request::TeamsWithAddress(address.clone()), read).await? {
+            Reply::TeamNames(names) => Ok(names),
             other => Err(unexpected_reply(&other)),
         }
     }

@@ -192,7 +192,7 @@ pub(super) enum Request {
     /// Lists the states of the accounts after this one.
     #[n(351)]
     Suspicions(#[n(0)] Option<AccountId>),
-    /// Lists the accounts after this one that have no address outside these domains. This and the next five queries exist from
+    /// Lists the accounts after this one that have no address outside these domains. This and the next six queries exist from
     /// level 25 on.
     #[n(642)]
     AccountsInDomains(#[n(0)] Option<AccountId>, #[n(1)] Vec<Domain>),
@@ -207,6 +207,8 @@ pub(super) enum Request {
     /// Lists the teams whose name contains a text, after a name.
     #[n(647)]
     SearchTeams(#[n(0)] String, #[n(1)] Option<String>),
+    #[n(648)]
+    TeamsWithAddress(#[n(0)] Address),
     /// This and the next four queries exist from level 25 on.
     #[n(590)]
     Statistics,
@@ -399,6 +401,8 @@ pub(super) enum Reply {
     TeamUuids(#[n(0)] Vec<[u8; 16]>),
     #[n(647)]
     FoundTeams(#[n(0)] Page<TeamOutline>),
+    #[n(648)]
+    TeamNames(#[n(0)] Vec<String>),
     #[n(610)]
     FoundAccounts(#[n(0)] Page<(Address, AccountId)>),
     #[n(590)]
@@ -543,6 +547,7 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Memberships(account) => Reply::Memberships(teams::memberships(view, *account)?),
         Request::TeamAndAncestors(name) => Reply::TeamUuids(teams::with_ancestors(view, name)?),
         Request::SearchTeams(text, after) => Reply::FoundTeams(teams::search(view, text, after.as_deref())?),
+        Request::TeamsWithAddress(address) => Reply::TeamNames(teams::with_address(view, address)?),
         Request::SearchAliases(search) => Reply::Aliases(search::aliases(view, search)?),
         Request::Statistics => Reply::Statistics(listing::statistics(view)?),
         Request::AccountRecovery(id) => {

@@ -165,6 +165,23 @@ pub(super) fn memberships(rows: &dyn Rows, account: AccountId) -> Result<Members
     Ok(Memberships { direct, parents })
 }
 
+/// The names of the teams that have `address`, with or without its `+detail`. A domain alias stands for its domain.
+pub(super) fn with_address(rows: &dyn Rows, address: &Address) -> Result<Vec<String>, ShelfError> {
+    let Some((address, _)) = rows::canonical(rows, address)? else {
+        return Ok(Vec::new());
+    };
+    let base = address.split_detail().map(|(base, _)| base);
+    let mut names = Vec::new();
+    for candidate in base.iter().chain([&address]) {
+        for target in rows::alias(rows, candidate)?.map_or_else(Vec::new, |alias| alias.targets) {
+            if let Target::Team(name) = target {
+                names.push(name);
+            }
+        }
+    }
+    Ok(names)
+}
+
 /// The UUIDs of the team of this name, and of all teams that contain it.
 pub(super) fn with_ancestors(rows: &dyn Rows, name: &str) -> Result<Vec<[u8; 16]>, ShelfError> {
     let mut uuids = Vec::new();

@@ -195,6 +195,15 @@ async fn nobody_changes_the_address_of_a_team_with_more_privileges() {
         (OK, "alias/add", join("choir@a.org")),
     ];
     admin.expect(&caller, &calls).await;
+
+    let right = |account: &str, from: &str| json!({"account": account, "from": from, "allowed": true});
+    admin.set_up(&[("send-as/set", right("ann@a.org", "ops@a.org"))]).await;
+    let calls = [
+        (FORBIDDEN, "send-as/set", right("admin@a.org", "ops@a.org")),
+        (FORBIDDEN, "send-as/set", right("admin@a.org", "ops@alias.org")),
+        (FORBIDDEN, "account/password/reset", on("ann@a.org")),
+    ];
+    admin.expect(&caller, &calls).await;
 }
 
 #[tokio::test]
