@@ -77,7 +77,7 @@ pub(super) fn delete_mailbox(
     } else {
         let placeholder = account.create(row.parent, &row.leaf, None)?;
         let placeholder_row = account.touch(placeholder)?;
-        // The name stays in the lists that had it. CREATE replaces these grants.
+        // `front/delete.rs` then removes these grants.
         (placeholder_row.no_select, placeholder_row.grants) = (true, row.grants);
         for (child_key, bytes) in children {
             let child = codec::decode("name row", &bytes)?;

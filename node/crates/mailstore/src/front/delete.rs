@@ -1,10 +1,11 @@
 //! DELETE. An account that deletes mailboxes faster than its group sweeps them must run sweeps itself and wait for them.
 
+use futures::future::BoxFuture;
 use mail_model::MailboxName;
 use tokio::time::Instant;
 
 use super::{Account, Freshness, StoreError};
-use crate::command::{DeleteMailbox, Sweep};
+use crate::command::{DeleteMailbox, GrantUpdate, Sweep};
 use crate::limits::{DELETE_SWEEP_TIMEOUT, SWEEPS_PER_YIELD};
 use crate::rejection::{LimitKind, Rejection};
 
@@ -35,11 +36,39 @@ impl Account {
     }
 
     async fn delete_once(&self, command: DeleteMailbox, may_retain: bool) -> Result<(), StoreError> {
+        let name = command.name.clone();
         if may_retain {
-            self.run_deleting(command).await
+            self.run_deleting(command).await?;
         } else {
-            self.run(command, None).await
+            self.run(command, None).await?;
         }
+        // The mailbox is deleted, so its client must not get an error.
+        if let Err(error) = self.remove_placeholder_grants(name).await {
+            tracing::warn!(account = %self.id(), %error, "failed to remove the grants of a deleted mailbox");
+        }
+        Ok(())
+    }
+
+    /// The group leaves the grants on the placeholder, where new children would inherit them (RFC 4314, section 4).
+    fn remove_placeholder_grants(&self, name: MailboxName) -> BoxFuture<'_, Result<(), StoreError>> {
+        Box::pin(async move {
+            if !self.supports_sharing() {
+                return Ok(());
+            }
+            let owner = self.as_owner();
+            let info = match owner.mailbox(name, Freshness::Seen).await {
+                Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => return Ok(()),
+                found => found?.info,
+            };
+            if info.no_select && !owner.stored_grants(info.id.into(), Freshness::Seen).await?.is_empty() {
+                let update = GrantUpdate {
+                    removes_others: true,
+                    ..GrantUpdate::default()
+                };
+                owner.store_grants(info.id.into(), update).await?;
+            }
+            Ok(())
+        })
     }
 
     async fn delete_with(&self, name: MailboxName, may_retain: bool) -> Result<(), StoreError> {

@@ -73,6 +73,19 @@ async fn new_folders_inherit_and_renamed_ones_keep_their_grants() {
 }
 
 #[tokio::test]
+async fn deleted_parent_passes_no_grant_to_new_children() {
+    let scene = Scene::new().await;
+    for (parent, deleter) in [("One", &scene.ann), ("Two", &scene.reader)] {
+        scene.folder(parent, "lrx").await;
+        scene.folder(&format!("{parent}/Old"), "lr").await;
+        deleter.delete(name(parent)).await.unwrap();
+        scene.ann.create(name(&format!("{parent}/New"))).await.unwrap();
+    }
+    assert_eq!(scene.listed().await, "One/Old:lr Two/Old:lr");
+    scene.check();
+}
+
+#[tokio::test]
 async fn hidden_folder_moves_with_its_parent_but_not_into_trash() {
     let scene = Scene::new().await;
     let trash = scene
