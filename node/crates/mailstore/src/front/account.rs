@@ -168,7 +168,7 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn create(&self, name: MailboxName) -> Result<MailboxId, StoreError> {
-        self.check_new_name(&name).await?;
+        self.check_new_name(&name, None).await?;
         let account = self.id();
         self.run(CreateMailbox { account, name }, None).await
     }
@@ -182,7 +182,7 @@ impl Account {
         name: MailboxName,
         uses: BTreeSet<SpecialUse>,
     ) -> Result<MailboxId, StoreError> {
-        self.check_new_name(&name).await?;
+        self.check_new_name(&name, None).await?;
         let account = self.id();
         let create = CreateMailbox { account, name };
         self.run(CreateWithUses { create, uses }, None).await

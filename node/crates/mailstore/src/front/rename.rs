@@ -13,7 +13,7 @@ impl Account {
     /// # Errors
     /// See [`StoreError`]. `Uncertain` if a large INBOX was only partly moved; each message is then in one of the two mailboxes.
     pub async fn rename(&self, from: MailboxName, to: MailboxName) -> Result<(), StoreError> {
-        self.check_new_name(&to).await?;
+        self.check_new_name(&to, Some(&from)).await?;
         let (account, name) = (self.id(), to.clone());
         let command = RenameMailbox { account, from, to };
         match self.run(command.clone(), None).await {

@@ -113,3 +113,25 @@ async fn reader_of_single_folders_gives_no_name_that_brings_a_special_use() {
     fixture.share(Rights::PRESET_WRITE).await;
     fixture.read("CREATE ~/INBOX/Archive").await;
 }
+
+#[tokio::test]
+async fn writer_gives_no_special_name_to_a_folder_that_others_read() {
+    let mut fixture = Fixture::sharing(Rights::PRESET_WRITE).await;
+    fixture
+        .prepare(&[
+            "CREATE Orders",
+            "CREATE Private",
+            "SETACL Orders user3@demo.test lr",
+            "SETACL INBOX user3@demo.test lr",
+        ])
+        .await;
+    let script = r#"C: a RENAME ~/Orders ~/Gesendet
+        S: a NO [NOPERM] …
+        C: b CREATE ~/INBOX/Sent
+        S: b NO [NOPERM] …"#;
+    fixture.run(script).await;
+    fixture.read("RENAME ~/Private ~/Gesendet").await;
+    fixture.read("RENAME ~/Orders ~/Offers").await;
+    fixture.share(Rights::PRESET_MANAGE).await;
+    fixture.read("RENAME ~/Offers ~/Archives").await;
+}

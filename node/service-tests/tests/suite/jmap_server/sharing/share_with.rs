@@ -173,6 +173,19 @@ async fn s3_grantee_is_notified_of_each_change_and_can_destroy_the_notifications
 }
 
 #[tokio::test]
+async fn writer_gives_no_special_name_to_a_folder_that_others_read() {
+    let (_node, office) = start().await;
+    let (owner, reader) = (&office.owner, &office.reader);
+    office.share(Rights::PRESET_WRITE, SendRight::None).await;
+    let (folder, other) = (new_folder(owner, "Orders").await, new_folder(owner, "Offers").await);
+    grant(owner, "Mailbox", &folder, &office.third, json!({"mayReadItems": true})).await;
+    let update = json!({&folder: {"name": "Sent Items"}, &other: {"name": "Archives"}});
+    let response = reader.call("Mailbox/set", json!({"update": update})).await;
+    assert_eq!(response["notUpdated"][&folder]["type"], "forbidden");
+    assert_eq!(owner.get("Mailbox", &other).await["name"], "Archives");
+}
+
+#[tokio::test]
 async fn reader_cannot_make_a_shared_folder_the_owners_sent_by_renaming_it() {
     let (_node, office) = start().await;
     let (owner, reader) = (&office.owner, &office.reader);
