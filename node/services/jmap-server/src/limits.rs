@@ -67,6 +67,10 @@ pub const JMAP_SHARED_IDENTITIES_MAX: usize = 1_000;
 pub const JMAP_SHARED_ACCOUNT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pairs of a person and a shared account for which a node caches `isReadOnly`. A full cache is cleared.
 pub const JMAP_READ_ONLY_CACHE_MAX: usize = 1 << 18;
+/// How long a node uses a cached `isReadOnly`.
+pub const JMAP_READ_ONLY_CACHE_TTL: Duration = Duration::from_mins(1);
+/// Shared accounts whose `isReadOnly` one request reads concurrently.
+pub const JMAP_READ_ONLY_CONCURRENCY: usize = 16;
 /// Shared accounts whose changes are pushed to one client. Those that are shared only with everyone come last.
 pub const JMAP_PUSHED_ACCOUNTS_MAX: usize = 100;
 /// Shared accounts in one push message, which has at most 4 KiB.
@@ -145,4 +149,5 @@ mail_model::limits_table!("node: jmap":
     JMAP_ACCOUNT_PUSH_BURST_MAX, JMAP_PUSH_RATE_PERIOD, JMAP_PUSH_DELAY, JMAP_PUSH_CHECK_INTERVAL, JMAP_PUSH_READ_CONCURRENCY,
     JMAP_PUSH_ATTEMPTS_MAX, JMAP_PUSHED_ACCOUNTS_MAX, JMAP_PUSH_MESSAGE_ACCOUNTS_MAX, JMAP_SHARED_ACCOUNT_TIMEOUT,
     JMAP_SHARED_IDENTITIES_MAX, JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD, JMAP_READ_ONLY_CACHE_MAX,
+    JMAP_READ_ONLY_CACHE_TTL, JMAP_READ_ONLY_CONCURRENCY,
 );

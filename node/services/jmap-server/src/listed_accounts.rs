@@ -1,8 +1,9 @@
 //! The shared accounts of a session, and whether each is read-only.
 //!
 //! That depends on grants, which are in the owners' groups, and each response has the state of the session. So that a request
-//! does not wait for all owners, a node caches the answers. It asks again for the Session object, and after a request that has
-//! used the account. A client that gets another state from another node fetches the Session object.
+//! does not wait for all owners, a node caches the answers. It asks again for the Session object, after a request that has used
+//! the account, and once an answer has expired. It asks the nearest replica, without a quorum read. A client that gets another
+//! state from another node fetches the Session object.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex};
@@ -13,10 +14,12 @@ use mail_model::{AccountId, Rights, SendRight};
 use mailstore::front::Freshness;
 use node_base::clock::now_ms;
 use node_base::lock;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout_at};
 
 use crate::error::Result;
-use crate::limits::{JMAP_READ_ONLY_CACHE_MAX, JMAP_SHARED_ACCOUNT_TIMEOUT};
+use crate::limits::{
+    JMAP_READ_ONLY_CACHE_MAX, JMAP_READ_ONLY_CACHE_TTL, JMAP_READ_ONLY_CONCURRENCY, JMAP_SHARED_ACCOUNT_TIMEOUT,
+};
 use crate::{Jmap, User};
 
 /// An account that is shared with the user.
@@ -26,21 +29,28 @@ pub(crate) struct ListedAccount {
     pub(crate) is_read_only: bool,
 }
 
+#[derive(Clone, Copy)]
+struct Cached {
+    is_read_only: bool,
+    expires: Instant,
+}
+
 /// Whether grants give only `lr`, by person and owner.
 #[derive(Clone, Default)]
-pub(crate) struct ReadOnlyCache(Arc<Mutex<HashMap<(AccountId, AccountId), bool>>>);
+pub(crate) struct ReadOnlyCache(Arc<Mutex<HashMap<(AccountId, AccountId), Cached>>>);
 
 impl ReadOnlyCache {
-    fn get(&self, key: (AccountId, AccountId)) -> Option<bool> {
+    fn get(&self, key: (AccountId, AccountId)) -> Option<Cached> {
         lock(&self.0).get(&key).copied()
     }
 
     fn insert(&self, key: (AccountId, AccountId), is_read_only: bool) {
+        let expires = Instant::now() + JMAP_READ_ONLY_CACHE_TTL;
         let mut cache = lock(&self.0);
         if cache.len() >= JMAP_READ_ONLY_CACHE_MAX && !cache.contains_key(&key) {
             cache.clear();
         }
-        cache.insert(key, is_read_only);
+        cache.insert(key, Cached { is_read_only, expires });
     }
 }
 
@@ -56,37 +66,56 @@ impl Jmap {
     /// The accounts that are shared with `user`.
     pub(crate) async fn listed_accounts(&self, user: &User, refresh: Refresh<'_>) -> Result<Vec<ListedAccount>> {
         let standings = self.delivery.directory.standings(user.account, now_ms(), Read::Local);
-        let mut reads = Vec::new();
-        for standing in Box::pin(standings).await? {
-            reads.push(Box::pin(self.listed_account(user, standing, refresh)));
+        let mut standings = Box::pin(standings).await?.into_iter();
+        let (deadline, mut listed) = (Instant::now() + JMAP_SHARED_ACCOUNT_TIMEOUT, Vec::new());
+        loop {
+            let mut reads = Vec::new();
+            for standing in standings.by_ref().take(JMAP_READ_ONLY_CONCURRENCY) {
+                reads.push(Box::pin(self.listed_account(user, standing, refresh, deadline)));
+            }
+            if reads.is_empty() {
+                return Ok(listed);
+            }
+            listed.extend(join_all(reads).await);
         }
-        Ok(join_all(reads).await)
     }
 
-    async fn listed_account(&self, user: &User, standing: Standing, refresh: Refresh<'_>) -> ListedAccount {
+    async fn listed_account(
+        &self,
+        user: &User,
+        standing: Standing,
+        refresh: Refresh<'_>,
+        deadline: Instant,
+    ) -> ListedAccount {
         let is_read_only = Rights::PRESET_READ.contains(standing.rights)
             && standing.send == SendRight::None
-            && self.grants_only_reading(user, &standing, refresh).await;
+            && self.grants_only_reading(user, &standing, refresh, deadline).await;
         ListedAccount { standing, is_read_only }
     }
 
-    async fn grants_only_reading(&self, user: &User, standing: &Standing, refresh: Refresh<'_>) -> bool {
-        let key = (user.account, standing.owner);
+    async fn grants_only_reading(
+        &self,
+        user: &User,
+        standing: &Standing,
+        refresh: Refresh<'_>,
+        deadline: Instant,
+    ) -> bool {
+        let (key, now) = ((user.account, standing.owner), Instant::now());
         let cached = self.read_only.get(key);
-        let freshness = match (refresh, cached) {
-            (Refresh::Opened(owners), _) if owners.contains(&standing.owner) => Freshness::Seen,
-            (Refresh::Opened(_), Some(is_read_only)) => return is_read_only,
-            _ => Freshness::Latest,
-        };
-        let own = self.access.own(user.account, user.group);
-        let account = self.access.open_standing(&own, standing.clone()).account;
-        let is_read_only = match timeout(JMAP_SHARED_ACCOUNT_TIMEOUT, account.rights(freshness)).await {
-            Ok(Ok(rights)) => {
+        let mut is_read_only = cached.is_some_and(|cached| cached.is_read_only);
+        let may_use_cache = matches!(refresh, Refresh::Opened(owners) if !owners.contains(&standing.owner));
+        if may_use_cache && cached.is_some_and(|cached| now < cached.expires) {
+            return is_read_only;
+        }
+        if now < deadline {
+            let own = self.access.own(user.account, user.group);
+            let account = self.access.open_standing(&own, standing.clone()).account;
+            if let Ok(Ok(rights)) = timeout_at(deadline, account.rights(Freshness::Seen)).await {
                 let mut granted = rights.mailboxes.values().chain(rights.books.values());
-                granted.all(|rights| Rights::PRESET_READ.contains(*rights))
+                is_read_only = granted.all(|rights| Rights::PRESET_READ.contains(*rights));
             }
-            Ok(Err(_)) | Err(_) => cached.unwrap_or(false),
-        };
+        }
+        // Also without an answer, so that a group that is down does not delay every request.
         self.read_only.insert(key, is_read_only);
         is_read_only
     }

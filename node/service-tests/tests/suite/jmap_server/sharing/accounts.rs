@@ -69,6 +69,16 @@ async fn account_is_read_only_until_a_grant_gives_more() {
 }
 
 #[tokio::test]
+async fn session_needs_no_quorum_of_an_owners_group() {
+    let faulty = with_faults(node_at_latest_level(3).await);
+    let office = Office::new(&faulty.services).await;
+    office.share(Rights::PRESET_READ, SendRight::None).await;
+    faulty.groups.set(office.owner.user.group, Fault::NoLeader);
+    let session = session(&office.person).await;
+    assert_eq!(session["accounts"][office.owner.account_id()]["isReadOnly"], true);
+}
+
+#[tokio::test]
 async fn share_ends_with_its_last_folder_or_book() {
     let (_node, office) = start().await;
     let (owner, person) = (&office.owner, &office.person);
