@@ -104,6 +104,28 @@ async fn mail_as_a_shared_account_is_filed_once_and_charged_to_the_person() {
 }
 
 #[tokio::test]
+async fn only_the_copy_in_sent_names_the_blind_recipients() {
+    let (node, office) = node_with_office(WRITE, SendRight::As).await;
+    let (mut client, _) = log_in(&node.services, "", "user1").await;
+    for command in [
+        "MAIL FROM:<office@demo.test>",
+        "RCPT TO:<user2@demo.test>",
+        "RCPT TO:<zoe@elsewhere.example>",
+        "DATA",
+        "From: office@demo.test\r\nTo: Two <USER2@demo.test>\r\n\r\nText\r\n.",
+    ] {
+        let reply = client.ask(command).await;
+        assert!(reply.starts_with(['2', '3']), "{command}: {reply}");
+    }
+    let (copy, received) = (
+        sent(&office).await.concat(),
+        inbox(&node.services, "user2").await.concat(),
+    );
+    assert!(copy.contains("\r\nBcc: zoe@elsewhere.example\r\n"), "{copy}");
+    assert!(received.contains("Text") && !received.contains("zoe@"), "{received}");
+}
+
+#[tokio::test]
 async fn mail_on_behalf_names_the_person_in_its_only_sender_field() {
     let (node, office) = node_with_office(Rights::NONE, SendRight::OnBehalf).await;
     let (mut client, _) = log_in(&node.services, "", "user1").await;

@@ -3,13 +3,16 @@
 //! Invariants
 //! - The copy is made after the message is accepted, and never changes the reply.
 //! - A message that is submitted twice is filed once. If it cannot be filed, the person gets a notice.
+//! - The copy names the blind recipients, as one that a mail client files does. No recipient gets that field.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use cluster_directory::Read;
 use futures::StreamExt;
-use mail_model::{AccountId, Address, FlagSet, MailboxName, SpecialUse, SystemFlags};
+use mail_message::{FieldReader, addresses};
+use mail_model::{AccountId, Address, FlagSet, ForwardPath, Mailbox, MailboxName, SpecialUse, SystemFlags};
 use mailstore::command::{Filing, FilterActions, Filtering};
 use mailstore::front::{Freshness, GeneratedRecipient};
 use mailstore::{DeliveryKey, derive_id};
@@ -18,17 +21,19 @@ use tokio::time::{sleep, timeout};
 
 use super::record::MessageInfo;
 use super::shared_sender::SharedSender;
-use crate::limits::{SENT_COPY_ATTEMPTS_MAX, SENT_COPY_RETRY_DELAY, SENT_COPY_WAIT};
+use crate::limits::{FIELDS_READ_BYTES, SENT_COPY_ATTEMPTS_MAX, SENT_COPY_RETRY_DELAY, SENT_COPY_WAIT};
 use crate::{DeliveryContext, OwnerNotice, Transaction, notify_owner};
 
 /// Tells the readers of the copy who has sent the message. No recipient gets this field.
 const SENT_BY_FIELD: &str = "Holdfast-Sent-By";
+const RECIPIENT_FIELDS: &[&str] = &["To", "Cc", "Resent-To", "Resent-Cc"];
 
 struct SentCopy {
     context: Arc<DeliveryContext>,
     owner: AccountId,
     person: AccountId,
     person_address: Address,
+    recipients: Vec<Mailbox>,
     key: DeliveryKey,
     is_utf8: bool,
 }
@@ -44,11 +49,18 @@ impl Transaction {
             &info.bytes.to_be_bytes(),
             message_id.as_bytes(),
         ];
+        let mut recipients = Vec::new();
+        for recipient in &self.recipients {
+            if let ForwardPath::Mailbox(mailbox) = &recipient.path {
+                recipients.push(mailbox.clone());
+            }
+        }
         let copy = SentCopy {
             context: self.context.clone(),
             owner,
             person: sender.person,
             person_address: sender.address,
+            recipients,
             key: DeliveryKey(derive_id(&parts)),
             is_utf8: self.origin.is_utf8(),
         };
@@ -94,7 +106,11 @@ impl SentCopy {
         let group = record.context("the account was removed")?.group;
         let quota = context.store.account(account, group).quota(Freshness::Latest).await?;
         ensure!(quota.fits(content.size()), "the account is over its quota");
+        let bcc = bcc_field(&self.recipients, &named_recipients(content).await?);
         let mut writer = context.store.body_writer([group]).with_utf8(self.is_utf8);
+        if !bcc.is_empty() {
+            writer.push(bcc.as_bytes()).await?;
+        }
         let mut chunks = content.chunks(0);
         while let Some(chunk) = chunks.next().await {
             writer.push(&chunk?).await?;
@@ -109,6 +125,40 @@ impl SentCopy {
         Box::pin(context.store.deliver_once(&body, context.zone.now(), self.key, target)).await?;
         Ok(())
     }
+}
+
+/// The recipients that the header of the message shows.
+async fn named_recipients(content: &Content) -> anyhow::Result<BTreeSet<Address>> {
+    let (mut reader, mut chunks) = (FieldReader::new(RECIPIENT_FIELDS, FIELDS_READ_BYTES), content.chunks(0));
+    while let Some(chunk) = chunks.next().await {
+        if reader.push(&chunk?) {
+            break;
+        }
+    }
+    let mut named = BTreeSet::new();
+    for field in reader.finish() {
+        for address in addresses(&field.value) {
+            if let (Some(local), Some(host)) = (&address.mailbox, &address.host) {
+                let (local, host) = (String::from_utf8_lossy(&local.0), String::from_utf8_lossy(&host.0));
+                named.extend(Address::new(&format!("{local}@{host}")).ok());
+            }
+        }
+    }
+    Ok(named)
+}
+
+/// Empty without blind recipients. They come from the envelope, because most clients submit no Bcc field.
+fn bcc_field(recipients: &[Mailbox], named: &BTreeSet<Address>) -> String {
+    let mut blind = Vec::new();
+    for mailbox in recipients {
+        if mailbox.address().is_none_or(|address| !named.contains(&address)) {
+            blind.push(mailbox.to_string());
+        }
+    }
+    if blind.is_empty() {
+        return String::new();
+    }
+    format!("Bcc: {}\r\n", blind.join(",\r\n "))
 }
 
 /// What a script would do that files the message as read in the Sent folder.
