@@ -4,7 +4,7 @@ use accounts::{EraseError, Eraser, ErasureCleanup};
 use admin_api::mailing_lists::RemoveList;
 use admin_api::{
     AccountItem, AccountItems, EventReport, GetAccountItems, LeaveAccount, PreviewLeave, PreviewRemove, PreviewRename,
-    PreviewSecure, RemoveAccount, RemoveSharedAccount, RenameAccount, SecureAccount,
+    PreviewSecure, RemoveAccount, RemoveSharedAccount, RenameAccount, SecureAccount, StepEffect, StepRow,
 };
 use async_trait::async_trait;
 use cluster_directory::RemovedSummary;
@@ -14,7 +14,7 @@ use tokio::time::timeout;
 
 use super::kind::{Event, ItemKind, Person, Successor};
 use super::plan::{Plan, missing_kind};
-use super::{ACCESS_KINDS, ADDRESS_KIND, kinds_of};
+use super::{ACCESS_KINDS, ADDRESS_KIND, LOGIN_KIND, kinds_of};
 use crate::accounts::{find, find_person, find_with_login};
 use crate::audit::record_change;
 use crate::failure::{ApiError, address, new_address};
@@ -115,16 +115,19 @@ pub(crate) async fn secure(node: CallContext, call: SecureAccount) -> Result<Eve
     if let Some(password) = &call.password {
         weak_passwords::check(&node.local.config, password, &call.address).await?;
     }
-    let has_password = call.password.is_some();
     let event = Event::Secure {
         password: call.password,
         must_change: call.must_change,
     };
     let report = apply(&node, &person, &event).await?;
-    if has_password {
+    if report.steps.iter().any(has_set_password) {
         tell_owner(&node, person.id, SecurityChange::Password).await;
     }
     Ok(report)
+}
+
+fn has_set_password(step: &StepRow) -> bool {
+    step.kind == LOGIN_KIND && step.effect == StepEffect::Change && step.error.is_none()
 }
 
 pub(crate) async fn preview_secure(node: CallContext, call: PreviewSecure) -> Result<EventReport, ApiError> {

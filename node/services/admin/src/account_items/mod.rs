@@ -38,11 +38,13 @@ use self::kind::{ItemKind, Person};
 
 /// A rename, a removal or an erasure begins with the step of this kind, and ends if that fails.
 const ADDRESS_KIND: &str = "address";
+/// When an account is secured, the only change of this kind is the new password.
+const LOGIN_KIND: &str = "login";
 
 /// All kinds, with the names that `--json` shows. An event runs their steps in this order: access ends first, so that nothing new
 /// is added meanwhile.
 const KINDS: &[(&str, &dyn ItemKind)] = &[
-    ("login", &login::Login),
+    (LOGIN_KIND, &login::Login),
     ("app_password", &app_passwords::AppPasswords),
     ("session", &sessions::Sessions),
     ("role", &roles::Roles),
@@ -72,7 +74,7 @@ const KINDS: &[(&str, &dyn ItemKind)] = &[
 
 /// The first kinds, which decide who can log in. Securing an account changes them before it reads the others, so that a thief who
 /// is still logged in cannot add anything unseen.
-const ACCESS_KINDS: &[&str] = &["login", "app_password", "session"];
+const ACCESS_KINDS: &[&str] = &[LOGIN_KIND, "app_password", "session"];
 
 /// The kinds that an account can have without a login or mailboxes of a person.
 const ROUTING_KINDS: &[&str] = &[

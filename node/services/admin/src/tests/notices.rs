@@ -1,6 +1,8 @@
 //! The mails that tell an owner who has been given a way to their mail.
 
 use admin_api::{Role, Scope};
+use cluster_directory::SyncAccount;
+use cluster_directory::testing::source_entry;
 use delivery::{OwnerNotice, notify_owner};
 use node_testing::notices::inbox_texts;
 use serde_json::json;
@@ -65,5 +67,37 @@ async fn owner_is_told_of_each_way_to_their_mail() {
         let texts = Box::pin(inbox_texts(services, ANN)).await;
         assert_eq!(texts.len(), index + 2, "{path}");
         assert!(texts[index + 1].contains(part), "{path}: {}", texts[index + 1]);
+    }
+}
+
+#[tokio::test]
+async fn securing_reports_a_new_password_only_if_it_has_set_one() {
+    let admin = AdminNode::new().await;
+    let boss = admin
+        .person("boss@demo.test", &[(Role::Administrator, Scope::Cluster)])
+        .await;
+    let services = &admin.node.services;
+    for (address, is_in_ldap) in [(ANN, true), (BOB, false)] {
+        let account = admin.account(address).await;
+        let first = OwnerNotice {
+            key: "first".to_owned(),
+            subject: "First".to_owned(),
+            text: String::new(),
+        };
+        Box::pin(notify_owner(&services.delivery, account, first))
+            .await
+            .unwrap();
+        if is_in_ldap {
+            let link = SyncAccount {
+                account,
+                entry: Some(source_entry(&[address])),
+                person: None,
+            };
+            services.directory.change(link).await.unwrap();
+        }
+        let request = json!({"address": address, "password": SECRET});
+        admin.expect(&boss, &[(None, "account/secure", request)]).await;
+        let texts = Box::pin(inbox_texts(services, address)).await.concat();
+        assert_eq!(texts.contains("Your password was changed"), !is_in_ldap, "{texts}");
     }
 }
