@@ -248,7 +248,7 @@ calls! {
 
     private ListDeleted, "mailbox/deleted" -> DeletedReport, needs Support, on [account(address)], level UNDELETE;
     change Undelete, "mailbox/undelete" -> DeletedMailOutcome,
-        needs Support, on [account(address), redirect(filter.to)], level UNDELETE;
+        needs Support, on [account(address), other_folder(filter.to)], level UNDELETE;
     change ForgetDeleted, "mailbox/forget" -> DeletedMailOutcome,
         needs Content, on [account(address)], level UNDELETE, retry safe;
 

@@ -39,6 +39,8 @@ pub enum Subject {
     Everybody,
     /// The caller also needs this permission, in the whole cluster.
     Needs(Permission),
+    /// The caller also needs this permission, in the domains of the other subjects.
+    NeedsInDomains(Permission),
 }
 
 /// The subjects of one call. If none of them is an account, an address, a domain or the rows, the call needs the whole cluster.
@@ -215,6 +217,13 @@ impl Subjects {
     pub(crate) fn redirect(&mut self, address: &Option<String>) {
         if address.is_some() {
             self.0.push(Subject::Needs(Permission::Content));
+        }
+    }
+
+    /// The owner may share that folder with the caller. Whoever can change the account can get at its mail anyway.
+    pub(crate) fn other_folder(&mut self, folder: &Option<String>) {
+        if folder.is_some() {
+            self.0.push(Subject::NeedsInDomains(Permission::Accounts));
         }
     }
 

@@ -10,7 +10,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use admin_api::{CallInfo, FailureKind, Permission, Privileges, Scope, Subject, Subjects};
-use cluster_directory::{Directory, Read, Rejection, RoleAssignment, RoleHolder, SendAs, Target};
+use cluster_directory::{
+    Directory, Holding, Read, Rejection, ResolveError, RoleAssignment, RoleHolder, SendAs, Target,
+};
 use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, Domain, Grantee};
 use node_base::clock::now_ms;
@@ -62,7 +64,7 @@ pub(crate) fn authorize<'a>(
 fn permitted_scope(privileges: &Privileges, info: &CallInfo, subjects: &Subjects) -> Result<Scope, ApiError> {
     let needs = |what: String| ApiError::forbidden(format_args!("this needs {what}"));
     let in_cluster = |permission| needs(format!("the permission {permission} in the whole cluster"));
-    let scope = match privileges.scope(info.permission) {
+    let mut scope = match privileges.scope(info.permission) {
         None if info.permission == Permission::Certificate => {
             return Err(needs("an administrator's certificate".to_owned()));
         }
@@ -74,6 +76,11 @@ fn permitted_scope(privileges: &Privileges, info: &CallInfo, subjects: &Subjects
         match subject {
             Subject::Needs(permission) if privileges.scope(*permission) != Some(&Scope::Cluster) => {
                 return Err(in_cluster(*permission));
+            }
+            Subject::NeedsInDomains(permission) => {
+                let both = Privileges::of([*permission], &scope).intersection(privileges);
+                let narrowed = both.scope(*permission).cloned();
+                scope = narrowed.ok_or_else(|| needs(format!("the permission {permission}")))?;
             }
             Subject::Everybody if !privileges.is_cluster_administrator() => {
                 return Err(needs(
@@ -124,7 +131,9 @@ impl Check<'_> {
             }
         }
         // The help desk's other calls neither open mail nor divert it.
-        let gives_access = is_login || info.permission != Permission::Support;
+        let changes_accounts = Subject::NeedsInDomains(Permission::Accounts);
+        let gives_access =
+            is_login || info.permission != Permission::Support || subjects.as_slice().contains(&changes_accounts);
         if gives_access && !self.covers_forwarders_to(&self.recipients).await? {
             return Err(ApiError::forbidden(
                 "the mail of somebody with permissions that you lack is forwarded there: ask an administrator",
@@ -222,7 +231,12 @@ impl Check<'_> {
             Subject::Domain(text) => self.domain(domain(text)?),
             Subject::WholeDomain(text) => self.whole_domain(domain(text)?).await,
             Subject::Team(name) => self.team(name).await,
-            Subject::Login | Subject::Rows | Subject::Cluster | Subject::Everybody | Subject::Needs(_) => Ok(()),
+            Subject::Login
+            | Subject::Rows
+            | Subject::Cluster
+            | Subject::Everybody
+            | Subject::Needs(_)
+            | Subject::NeedsInDomains(_) => Ok(()),
         }
     }
 
@@ -259,9 +273,44 @@ impl Check<'_> {
                 for name in self.directory.teams_with_address(&address, Read::Local).await? {
                     self.ensure_covered(RoleHolder::Team(name), "team").await?;
                 }
+                if !Box::pin(self.covers_alias(&address)).await? {
+                    return Err(ApiError::forbidden(
+                        "the alias leads only to people with permissions that you lack: ask an administrator",
+                    ));
+                }
             }
         }
         Ok(())
+    }
+
+    /// False if `address` is an alias, and the caller has the privileges of none of the accounts that get its mail. A catch-all
+    /// does not count, because no address could be added to its domain then.
+    async fn covers_alias(&self, address: &Address) -> Result<bool, ApiError> {
+        // Resolving an unused address would take a quorum read.
+        let holdings = self
+            .directory
+            .holdings(std::slice::from_ref(address), Read::Local)
+            .await?;
+        if !holdings.contains(&Holding::Shared) {
+            return Ok(true);
+        }
+        let recipients = match self.directory.resolve(address).await {
+            Ok(route) => route.accounts,
+            Err(ResolveError::Unavailable(error)) => return Err(error.into()),
+            Err(_) => return Ok(true),
+        };
+        let Some(first) = recipients.first() else {
+            return Ok(true);
+        };
+        if self.directory.alias(&first.address, Read::Local).await?.is_none() {
+            return Ok(true);
+        }
+        for recipient in &recipients {
+            if self.is_covered(RoleHolder::Account(recipient.account)).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     fn target(&self, text: &str) -> Result<(), ApiError> {

@@ -122,8 +122,14 @@ async fn help_desk_sets_only_a_generated_password_that_must_be_changed() {
 async fn help_desk_undeletes_only_in_place() {
     let (admin, _) = two_domains().await;
     let undelete = |filter: Value| json!({"address": "ann@a.org", "filter": filter});
-    for (role, elsewhere) in [(Role::HelpDesk, FORBIDDEN), (Role::Administrator, OK)] {
-        let caller = admin.person(&format!("{role}@a.org"), &[(role, Scope::Cluster)]).await;
+    let (help_desk, of_domain) = ((Role::HelpDesk, Scope::Cluster), Role::DomainAdministrator);
+    for (name, roles, elsewhere) in [
+        ("desk", vec![help_desk.clone()], FORBIDDEN),
+        ("both", vec![help_desk, (of_domain, in_domain("b.org"))], NOT_FOUND),
+        ("domain", vec![(of_domain, in_domain("a.org"))], OK),
+        ("boss", vec![(Role::Administrator, Scope::Cluster)], OK),
+    ] {
+        let caller = admin.person(&format!("{name}@a.org"), &roles).await;
         let calls = [
             (OK, "mailbox/undelete", undelete(json!({}))),
             (elsewhere, "mailbox/undelete", undelete(json!({"to": "Projects"}))),
@@ -288,6 +294,29 @@ async fn nobody_gets_the_mail_that_is_forwarded_from_an_administrator() {
         (OK, "account/items", on("ann@a.org")),
         (OK, "account/sign-out", on("ann@a.org")),
         (OK, "account/forward", forward("cy@a.org", "admin@a.org")),
+    ];
+    admin.expect(&caller, &calls).await;
+}
+
+#[tokio::test]
+async fn nobody_changes_an_alias_that_leads_only_to_administrators() {
+    let (admin, caller) = two_domains().await;
+    for address in ["boss@a.org", "chief@b.org"] {
+        admin.person(address, &[(Role::Administrator, Scope::Cluster)]).await;
+    }
+    let alias = |address: &str, targets: &[&str]| json!({"address": address, "targets": targets});
+    let calls = [
+        ("alias/add", alias("board@a.org", &["boss@a.org", "chief@b.org"])),
+        ("alias/add", alias("all@a.org", &["boss@a.org", "ann@a.org"])),
+        ("alias/catch-all", json!({"domain": "a.org", "target": "boss@a.org"})),
+    ];
+    admin.set_up(&calls).await;
+    let calls = [
+        (FORBIDDEN, "alias/add", alias("board@a.org", &["admin@a.org"])),
+        (FORBIDDEN, "alias/add", alias("board+bank@a.org", &["admin@a.org"])),
+        (FORBIDDEN, "alias/remove", on("board@a.org")),
+        (OK, "alias/add", alias("all@a.org", &["admin@a.org"])),
+        (OK, "alias/add", alias("new@a.org", &["admin@a.org"])),
     ];
     admin.expect(&caller, &calls).await;
 }
