@@ -254,6 +254,12 @@ pub async fn node_at_latest_level(accounts: usize) -> TestNode {
     node_at(Level::MAX_SUPPORTED, accounts).await
 }
 
+/// Like [`node_with_accounts`], at the highest level.
+pub async fn node_without_outbound(accounts: usize) -> TestNode {
+    let level = cluster_directory::testing::mark(Level::MAX_SUPPORTED.0);
+    node_at_level(level, RelayPolicy::default(), Dkim::default(), None, accounts).await
+}
+
 /// Like [`node_with_outbound`], at this level.
 pub async fn node_at(level: Level, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(level.0);

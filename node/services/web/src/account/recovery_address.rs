@@ -6,8 +6,8 @@
 use auth::second_factor::{generate_recovery_code, recovery_hash};
 use cluster_config::text::trimmed;
 use cluster_directory::{AccountRecovery, ChangeAccountRecovery, Read, RecoveryStep};
-use delivery::RecoveryRecipient;
 use delivery::security_notice::SecurityChange;
+use delivery::{NotifyError, RecoveryRecipient};
 use mail_model::{Level, TypedAddress};
 use node_base::clock::now_ms;
 use tokio::time::timeout;
@@ -48,9 +48,15 @@ impl Owner {
             .map_err(|error| Notice::refused(&format!("This is no mail address: {error}.")))?
             .mailbox;
         let (delivery, address) = (&self.state.context.delivery, mailbox.to_string());
-        let recipient = RecoveryRecipient::resolve(delivery, mailbox)
-            .await
-            .map_err(|_| Notice::busy())?;
+        let recipient = match RecoveryRecipient::resolve(delivery, mailbox).await {
+            Ok(recipient) => recipient,
+            Err(NotifyError::OutboundDisabled) => {
+                let text =
+                    "This server sends no mail to other providers, so it cannot send a code. Ask your administrator.";
+                return Err(Notice::refused(text));
+            }
+            Err(_) => return Err(Notice::busy()),
+        };
         let recipient = recipient.ok_or_else(|| Notice::refused("Choose an address at another provider."))?;
         let (code, hash) = generate_recovery_code();
         let step = RecoveryStep::Propose {

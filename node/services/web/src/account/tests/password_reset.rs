@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use cluster_directory::limits::RECOVERY_LINK_TTL_MS;
 use cluster_directory::{PolicyChange, SetPolicy};
 use mail_model::AccountId;
 use node_testing::notices::{inbox_texts, outgoing_texts};
-use node_testing::{TestNode, node_at_latest_level};
+use node_testing::{TestNode, node_at_latest_level, node_without_outbound};
 
 use super::sessions::Browser;
 use super::*;
@@ -181,6 +182,32 @@ async fn link_ends_with_the_policy_a_lock_and_the_address() {
     );
     assert_eq!(use_link(services, &link, STRONG_PASSWORD, "").await.0, 404);
     assert!(can_log_in(services, PASSWORD).await);
+}
+
+#[tokio::test]
+async fn link_expires() {
+    let node = node_with_address().await;
+    let services = &node.services;
+    let link = request_link(&node, "user1").await.1.unwrap();
+    // Log time follows the clock only in small steps, and only with an entry.
+    for _ in 0..6 {
+        node.log_clock.advance_ms(RECOVERY_LINK_TTL_MS / 6 + 1_000);
+        allow_resets(services, true).await;
+    }
+    assert_response(
+        &use_link(services, &link, STRONG_PASSWORD, "").await,
+        422,
+        "has expired",
+    );
+    assert!(can_log_in(services, PASSWORD).await);
+}
+
+#[tokio::test]
+async fn cluster_without_outbound_mail_says_why_it_sends_no_code() {
+    let node = node_without_outbound(1).await;
+    allow_resets(&node.services, true).await;
+    let page = post(&node.services, PASSWORD, &format!("{PROPOSE}me@example.net")).await;
+    assert_response(&page, 422, "sends no mail to other providers");
 }
 
 #[tokio::test]
