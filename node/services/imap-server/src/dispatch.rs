@@ -48,6 +48,7 @@ impl Session {
 
     fn greet(&mut self) {
         let code = Code::Capability(self.capabilities());
+        // `mail-client` recognizes Holdfast by the end of this text.
         let text = format!("{} Holdfast is ready", self.context.session.settings.host);
         response::write_greeting(&mut self.channel.out, Some(&code), &text);
     }

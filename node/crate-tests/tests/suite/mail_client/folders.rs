@@ -1,9 +1,9 @@
 //! Listing and opening folders.
 
-use mail_client::Listing;
+use mail_client::{ImapClient, Listing};
 use mail_model::SpecialUse;
 
-use crate::mail_client::script::{imap, uid};
+use crate::mail_client::script::{imap, password, server, uid};
 
 fn names(listing: &Listing) -> Vec<String> {
     listing.folders.iter().map(|folder| folder.name.join("|")).collect()
@@ -37,6 +37,34 @@ async fn the_personal_prefix_is_stripped_and_other_namespaces_are_only_named() {
         (listing.stripped_prefix.as_deref(), listing.separator),
         (Some("INBOX."), Some('.'))
     );
+}
+
+#[tokio::test]
+async fn own_folders_below_the_shared_root_of_holdfast_are_personal() {
+    let transcript = r#"S: * OK [CAPABILITY IMAP4rev1] mail.example.org Holdfast is ready
+        C: h1 LOGIN "ann" "demo"
+        S: h1 OK [CAPABILITY IMAP4rev1 NAMESPACE] done
+        C: h2 NAMESPACE
+        S: * NAMESPACE (("" "/")) (("Shared/" "/")) NIL
+        S: h2 OK
+        C: h3 LIST "" "*"
+        S: * LIST () "/" INBOX
+        S: * LIST () "/" Shared
+        S: * LIST () "/" Shared/Trips
+        S: * LIST () "/" "Shared/bob@example.org=/Old"
+        S: * LIST () "/" "Shared/bob@example.org/INBOX"
+        S: h3 OK
+        C: h4 LSUB "" "*"
+        S: * LSUB () "/" Shared/Trips
+        S: h4 OK"#;
+    let mut client = ImapClient::login(server(transcript), &password("demo")).await.unwrap();
+    let listing = client.folders().await.unwrap();
+    assert_eq!(
+        names(&listing),
+        ["INBOX", "Shared", "Shared|Trips", "Shared|bob@example.org|Old"]
+    );
+    assert_eq!(listing.subscriptions, [["Shared", "Trips"]]);
+    assert_eq!(listing.foreign, ["Shared/bob@example.org/INBOX"]);
 }
 
 #[tokio::test]

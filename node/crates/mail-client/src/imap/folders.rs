@@ -112,6 +112,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             })
             .await?;
         }
+        if self.is_holdfast {
+            namespaces.use_holdfast_paths();
+        }
         Ok(namespaces)
     }
 

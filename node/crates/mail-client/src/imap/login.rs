@@ -28,6 +28,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         let mut client = Self {
             connection: Connection::new(stream),
             capabilities: Vec::new(),
+            is_holdfast: false,
             commands_sent: 0,
             running: None,
             exists: None,
@@ -46,6 +47,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         let Response::Untagged(greeting) = self.next_response(&mut io::sink()).await? else {
             return Err(ClientError::protocol("the server sent no IMAP greeting"));
         };
+        self.is_holdfast = greeting.text.ends_with(b" Holdfast is ready");
         match greeting.condition {
             Condition::Ok => Ok(()),
             // Such a session checks no password, and may belong to any account.

@@ -33,6 +33,8 @@ use crate::limits::{OLD_SERVER_LOGOUT_TIMEOUT, OLD_SERVER_RESPONSES_MAX};
 pub struct ImapClient<S> {
     connection: Connection<S>,
     capabilities: Vec<String>,
+    /// Whether the greeting was that of Holdfast.
+    is_holdfast: bool,
     /// The number of commands sent, which also gives the tag of the last one.
     commands_sent: u64,
     /// The command whose tagged response has not arrived yet.

@@ -1,6 +1,7 @@
 //! Namespaces (RFC 2342): which folders belong to the account itself, and what they are called without the server's prefix.
 
-use imap_wire::{decode_mutf7, encode_mutf7};
+use imap_wire::{SharedRoot, decode_mutf7, encode_mutf7};
+use mail_model::{MailboxName, SEPARATOR};
 
 use super::value::Value;
 
@@ -16,6 +17,8 @@ pub(super) struct Namespaces {
     other_users: usize,
     /// Whether the shared namespaces have taken the place of the personal ones.
     is_public: bool,
+    /// The level above other accounts, if the server is Holdfast. Own folders may be below it too.
+    holdfast_root: Option<SharedRoot>,
 }
 
 struct Namespace {
@@ -58,7 +61,20 @@ impl Namespaces {
             foreign,
             other_users,
             is_public: false,
+            holdfast_root: None,
         }
+    }
+
+    /// Reads names as Holdfast means them: only an address below the prefix of other users is another account.
+    pub(super) fn use_holdfast_paths(&mut self) {
+        let prefix = self.foreign.first().map(|others| decode_name(&others.prefix));
+        self.holdfast_root = prefix.map(|prefix| SharedRoot::new(prefix.trim_end_matches(SEPARATOR)));
+    }
+
+    /// The name of an own folder at a Holdfast server. It differs from the path if it looks like another account.
+    fn holdfast_name(&self, name: &[u8]) -> Option<MailboxName> {
+        let path = self.holdfast_root.as_ref()?.parse(&decode_name(name)).ok()?;
+        path.name().filter(|_| path.is_personal()).cloned()
     }
 
     /// Treats the shared namespaces as the account, and all others as foreign.
@@ -106,7 +122,7 @@ impl Namespaces {
         let (own, foreign) = (longest_prefix(&self.personal), longest_prefix(&self.foreign));
         match self.is_public {
             true => !is_inbox(name) && own > foreign,
-            false => is_inbox(name) || own >= foreign,
+            false => is_inbox(name) || own >= foreign || self.holdfast_name(name).is_some(),
         }
     }
 
@@ -144,6 +160,9 @@ impl Namespaces {
 
     /// The levels of a folder's name in Unicode, without the prefix.
     pub(super) fn levels(&self, name: &[u8], separator: Option<u8>) -> Vec<String> {
+        if let Some(own) = self.holdfast_name(name) {
+            return own.as_str().split(SEPARATOR).map(str::to_owned).collect();
+        }
         // `INBOX.INBOX` keeps its prefix, because it is not the inbox.
         let stripped = name
             .strip_prefix(self.prefix())
