@@ -13,6 +13,7 @@ use mailstore::query::BodyHolder;
 use super::accounts::find;
 use super::failure::ApiError;
 use super::{CallContext, groups};
+use crate::Caller;
 use crate::limits::COMPARISON_TIMEOUT;
 
 pub(super) async fn check(node: CallContext, call: CheckAccount) -> Result<CheckRow, ApiError> {
@@ -33,14 +34,17 @@ pub(super) async fn check_mail(node: CallContext, call: CheckMail) -> Result<Mai
     let (id, account) = find(&node, &call.address).await?;
     let account = node.store.account(id, account.group);
     if let Some(cursor) = &call.retained {
-        return Box::pin(check_retained(&account, &call.address, cursor)).await;
+        return Box::pin(check_retained(&node.caller, &account, &call.address, cursor)).await;
     }
     let unreadable = Box::pin(account.find_unreadable((MailboxId(call.from.0), call.from.1))).await?;
     let mut findings = Vec::new();
     for (folder, message) in unreadable.messages {
         let headline = account.headline_if_known(message.hot.body).await;
-        let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
-        findings.push(format!("UID {uid} in {folder} cannot be read, from {from}: {subject}"));
+        let (uid, content) = (
+            message.uid,
+            content_for(&node.caller, &headline.from, &headline.subject),
+        );
+        findings.push(format!("UID {uid} in {folder} cannot be read{content}"));
     }
     let next = unreadable.next.map(|(mailbox, uid)| (mailbox.0, uid));
     let next_retained = next.is_none().then(Vec::new);
@@ -51,8 +55,21 @@ pub(super) async fn check_mail(node: CallContext, call: CheckMail) -> Result<Mai
     })
 }
 
+/// The end of a finding. The audit log does not record checks, so only a certificate gets the sender and the subject.
+fn content_for(caller: &Caller, from: &str, subject: &str) -> String {
+    if !caller.is_certificate() {
+        return String::new();
+    }
+    format!(", from {}: {}", one_line(from), one_line(subject))
+}
+
 /// Each finding says what ends it, because the owner cannot delete these messages.
-async fn check_retained(account: &Account, address: &str, cursor: &[u8]) -> Result<MailCheckRow, ApiError> {
+async fn check_retained(
+    caller: &Caller,
+    account: &Account,
+    address: &str,
+    cursor: &[u8],
+) -> Result<MailCheckRow, ApiError> {
     let unreadable = account.find_unreadable_retained(cursor).await?;
     let mut findings = Vec::new();
     for (retained, body) in unreadable.bodies {
@@ -76,8 +93,8 @@ async fn check_retained(account: &Account, address: &str, cursor: &[u8]) -> Resu
             ),
         };
         let headline = account.headline_if_known(body).await;
-        let (from, subject) = (one_line(&headline.from), one_line(&headline.subject));
-        findings.push(format!("{what} cannot be read ({remedy}), from {from}: {subject}"));
+        let content = content_for(caller, &headline.from, &headline.subject);
+        findings.push(format!("{what} cannot be read ({remedy}){content}"));
     }
     Ok(MailCheckRow {
         findings,
@@ -143,4 +160,24 @@ pub(super) async fn compare_group(node: CallContext, call: CompareGroup) -> Resu
         copies_of: comparison.members.len() as u64,
         findings,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Identity;
+    use crate::testing::certificate;
+
+    #[test]
+    fn only_a_certificate_sees_the_sender_and_subject_of_a_damaged_message() {
+        let person = Caller {
+            identity: Identity::Person { account: 1 },
+            ..certificate()
+        };
+        assert_eq!(content_for(&person, "ann@a.org", "Plan"), "");
+        assert_eq!(
+            content_for(&certificate(), "ann@a.org", "Plan"),
+            ", from ann@a.org: Plan"
+        );
+    }
 }
