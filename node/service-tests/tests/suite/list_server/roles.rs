@@ -570,3 +570,21 @@ async fn post_from_a_shared_account_has_its_roles_and_those_of_the_person_who_ma
     list.add_members(&[member("office@demo.test")], false).await.unwrap();
     assert!(is_distributed(THREE).await);
 }
+
+#[tokio::test]
+async fn role_of_a_shared_account_counts_for_those_who_may_read_it_and_send_from_it() {
+    let world = World::latest(&[], &[]).await;
+    let services = &world.node.services;
+    let office = Box::pin(add_office(services)).await;
+    let settings = values(&[("moderators", "office@demo.test")]);
+    world.list().await.change_settings(&settings).await.unwrap();
+    for (rights, send, role) in [
+        (Rights::PRESET_READ, SendRight::As, Role::Moderator),
+        (Rights::PRESET_READ, SendRight::None, Role::Stranger),
+        (Rights::NONE, SendRight::As, Role::Stranger),
+    ] {
+        share_with(services, &office, TWO, rights, send).await;
+        assert_eq!(world.role(TWO).await, role);
+        assert_eq!(world.role(THREE).await, Role::Stranger);
+    }
+}

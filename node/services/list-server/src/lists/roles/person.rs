@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use cluster_directory::{Account, Directory, Read, Unavailable};
-use mail_model::{AccountId, Address};
+use mail_model::{AccountId, Address, Rights, SendRight};
 use mailing_list::{Member, MemberKey};
 use node_base::clock::now_ms;
 
@@ -83,11 +83,31 @@ impl Principal {
 }
 
 impl List {
-    /// The highest role of somebody who has proved who they are.
+    /// The highest role of somebody who has proved who they are. Nobody can sign in as a shared account, so its roles count for
+    /// the people who may read all of it and send from its address.
     ///
     /// # Errors
     /// See [`ListError`].
     pub async fn role_of(&self, person: &Principal) -> Result<Role, ListError> {
+        let mut role = Box::pin(self.own_role_of(person)).await?;
+        let Some(account) = person.account else {
+            return Ok(role);
+        };
+        let directory = &self.context().directory;
+        let standings = Box::pin(directory.standings(account, now_ms(), Read::Local)).await?;
+        for standing in standings {
+            if standing.kind.is_shared()
+                && standing.send != SendRight::None
+                && standing.rights.contains(Rights::PRESET_READ)
+                && let Some(shared) = Box::pin(self.principal_of(standing.owner)).await?
+            {
+                role = role.max(Box::pin(self.own_role_of(&shared)).await?);
+            }
+        }
+        Ok(role)
+    }
+
+    async fn own_role_of(&self, person: &Principal) -> Result<Role, ListError> {
         if self.is_named(person, "owners") {
             Ok(Role::Owner)
         } else if self.is_named(person, "moderators") {
