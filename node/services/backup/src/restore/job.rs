@@ -277,8 +277,8 @@ impl Job {
             (None, None) => (find_account(directory, &source.address).await?)
                 .filter(|(_, current)| self.accounts.is_some() && current.primary() == Some(&source.address))
                 .context(
-                    "the account is gone: make it again with holdfast account add and name it with --account, or give its \
-                     mail to another one with --to",
+                    "the account is gone: make it again with holdfast account add (a shared one with holdfast shared add) \
+                     and name it with --account, or give its mail to another one with --to",
                 )?,
         };
         let (store, group) = (&self.store, account.group);

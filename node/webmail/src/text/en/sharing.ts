@@ -24,7 +24,9 @@ export const sharing = {
   find: 'Name, address or team',
   matches: 'Matches',
   found: (number: number) =>
-    number === 0 ? 'Nobody else matches. Try the whole address.' : count(number, 'match', 'matches'),
+    number === 0
+      ? 'Nobody else matches. Check the spelling, or type the whole address.'
+      : count(number, 'match', 'matches'),
   shareWith: 'Share with ',
   newAccess: 'Access to give',
   whoHasAccess: 'Who has access',

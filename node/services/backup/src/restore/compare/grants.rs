@@ -10,7 +10,8 @@ use mailstore::record::Collection;
 use super::mail::targets;
 use super::{Comparison, Findings, Place, Reason};
 
-const NOT_SHARED: Reason = Reason::Note("a restore shares nothing; the owner can, or holdfast shared grant");
+const NOT_SHARED: Reason =
+    Reason::Note("a restore gives nobody access; to share these again, use holdfast shared grant");
 
 impl Comparison<'_> {
     pub(super) async fn compare_grants(
