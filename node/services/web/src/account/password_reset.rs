@@ -29,6 +29,7 @@ use tokio::time::timeout;
 use super::form::Fields;
 use super::notice::Notice;
 use super::owner::Owner;
+use super::passwords::weakness_advice;
 use super::sign_in::code_notice;
 use super::state::AccountPageState;
 use crate::branding::Branding;
@@ -212,25 +213,25 @@ pub(super) async fn use_link(
     let (user, account) = state.open_link(&link).await?;
     let owner = state.owner(user, account, None, visitor).await?;
     Ok(async move {
-        let Err(notice) = Box::pin(owner.reset_password(&fields)).await else {
-            let notice = Notice::done("Your password is changed. Sign in with it. Your app passwords no longer work.");
-            return state
+        let outcome = Box::pin(owner.reset_password(&fields)).await;
+        match outcome {
+            Ok(notice) => state
                 .sign_in_page(&owner.user.address.to_string(), Some(notice))
-                .into_response();
-        };
-        state.reset_page(password_form(link, &owner.user, &owner.account), Some(notice))
+                .into_response(),
+            Err(notice) => state.reset_page(password_form(link, &owner.user, &owner.account), Some(notice)),
+        }
     })
 }
 
 impl Owner {
-    async fn reset_password(&self, fields: &Fields) -> Result<(), Notice> {
+    async fn reset_password(&self, fields: &Fields) -> Result<Notice, Notice> {
         if fields.new != fields.again {
             return Err(Notice::refused("The two new passwords differ."));
         }
         let (auth, refuses_weak) = (&self.state.context.auth, self.state.refuses_weak_passwords);
         let (old, new) = (Secret::new(String::new()), Secret::new(fields.new.clone()));
         let accepting = auth.accept_new_password(&self.user, &self.account, &old, &new, refuses_weak);
-        let AcceptedPassword { credentials, .. } = accepting.await?;
+        let AcceptedPassword { credentials, weakness } = accepting.await?;
         // A code works once, so it is used last.
         if let Some(factor) = &self.account.second_factor {
             auth.use_code(&self.user, factor, &fields.code)
@@ -253,6 +254,9 @@ impl Owner {
         .await?;
         counter!(METRIC, "step" => "done").increment(1);
         self.report(SecurityChange::PasswordReset).await;
-        Ok(())
+        let advice = weakness_advice(weakness);
+        Ok(Notice::done(&format!(
+            "Your password is changed.{advice} Sign in with it. Your app passwords no longer work."
+        )))
     }
 }

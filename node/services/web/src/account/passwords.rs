@@ -16,6 +16,13 @@ use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use super::state::PROTOCOL;
 
+/// The sentence that follows the acceptance of a weak password, with a blank before it. Empty for another password.
+pub(super) fn weakness_advice(weakness: Option<String>) -> String {
+    weakness.map_or_else(String::new, |reason| {
+        format!(" It {reason}: some unrelated words would be safer.")
+    })
+}
+
 /// One app password on the page.
 pub(super) struct AppPasswordRow {
     pub(super) id: u64,
@@ -81,9 +88,7 @@ impl Owner {
             account.credentials == stored && account.second_factor.as_ref().map(|factor| factor.key) == key
         })
         .await;
-        let advice = weakness.map_or_else(String::new, |reason| {
-            format!(" It {reason}: some unrelated words would be safer.")
-        });
+        let advice = weakness_advice(weakness);
         let app_password_note = match self.account.app_passwords.len() {
             0 => "",
             _ => " Your app passwords no longer work: make new ones.",

@@ -131,6 +131,17 @@ async fn only_a_verified_address_at_another_site_gets_a_link_and_the_answer_does
 }
 
 #[tokio::test]
+async fn reset_warns_of_a_weak_password_where_the_site_accepts_it() {
+    let node = node_with_address().await;
+    let link = request_link(&node, "user1").await.1.unwrap();
+    let form = format!("{}&new=qwertyuiop&again=qwertyuiop", link.replace("account=", "id="));
+    let AccountPageState { context, branding, .. } = page_state(&node.services);
+    let site = routes(context, branding, false).of_site;
+    let page = send_to(site, Request::post("/account/reset"), form).await;
+    assert_response(&status_and_text(page).await, 200, "some unrelated words would be safer");
+}
+
+#[tokio::test]
 async fn reset_needs_the_second_factor() {
     let node = node_with_address().await;
     let services = &node.services;
