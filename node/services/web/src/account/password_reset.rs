@@ -27,7 +27,7 @@ use serde::Deserialize;
 use tokio::time::timeout;
 
 use super::form::Fields;
-use super::notice::Notice;
+use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use super::passwords::weakness_advice;
 use super::sign_in::code_notice;
@@ -224,7 +224,7 @@ pub(super) async fn use_link(
 }
 
 impl Owner {
-    async fn reset_password(&self, fields: &Fields) -> Result<Notice, Notice> {
+    async fn reset_password(&self, fields: &Fields) -> Outcome {
         if fields.new != fields.again {
             return Err(Notice::refused("The two new passwords differ."));
         }
@@ -255,7 +255,7 @@ impl Owner {
         counter!(METRIC, "step" => "done").increment(1);
         self.report(SecurityChange::PasswordReset).await;
         let advice = weakness_advice(weakness);
-        Ok(Notice::done(&format!(
+        Ok(Notice::done(format!(
             "Your password is changed.{advice} Sign in with it. Your app passwords no longer work."
         )))
     }
