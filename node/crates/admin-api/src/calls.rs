@@ -163,7 +163,8 @@ calls! {
         needs Accounts, on [account(address), party(colleague), party(successor), redirect(successor)],
         level ACCOUNT_ITEMS, retry safe;
     private PreviewLeave, "account/leave/preview" -> EventReport,
-        needs Accounts, on [account(0.address), party(0.colleague), party(0.successor)], level ACCOUNT_ITEMS;
+        needs Accounts, on [account(0.address), party(0.colleague), party(0.successor), redirect(0.successor)],
+        level ACCOUNT_ITEMS;
     change SecureAccount, "account/secure" -> EventReport,
         needs Accounts, on [account(address), login], level ACCOUNT_ITEMS, retry safe;
     private PreviewSecure, "account/secure/preview" -> EventReport,

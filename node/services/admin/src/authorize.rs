@@ -68,6 +68,12 @@ fn permitted_scope(privileges: &Privileges, info: &CallInfo, subjects: &Subjects
         None if info.permission == Permission::Certificate => {
             return Err(needs("an administrator's certificate".to_owned()));
         }
+        None if privileges.is_empty() => {
+            return Err(needs(format!(
+                "the permission {}: the caller's account lacks the role, or is locked, disabled or expired",
+                info.permission
+            )));
+        }
         None => return Err(needs(format!("the permission {}", info.permission))),
         Some(Scope::Domains(_)) if subjects.needs_cluster() => return Err(in_cluster(info.permission)),
         Some(scope) => scope.clone(),

@@ -384,6 +384,28 @@ async fn privileges_end_with_the_role_the_team_and_the_login() {
 }
 
 #[tokio::test]
+async fn preview_of_a_hand_over_is_refused_like_the_change() {
+    let (admin, caller) = two_domains().await;
+    let hand_over = json!({"address": "ann@a.org", "successor": "admin@a.org"});
+    let calls = [
+        (OK, "account/leave/preview", on("ann@a.org")),
+        (FORBIDDEN, "account/leave/preview", hand_over.clone()),
+        (FORBIDDEN, "account/leave", hand_over),
+    ];
+    admin.expect(&caller, &calls).await;
+}
+
+#[tokio::test]
+async fn token_of_a_locked_owner_is_told_the_likely_reason() {
+    let (admin, owner) = two_domains().await;
+    let lock = json!({"address": "admin@a.org", "settings": {"is_locked": true}});
+    admin.set_up(&[("account/set", lock)]).await;
+    let caller = token(&owner, &[Permission::ViewAccounts]);
+    let failure = admin.send(&caller, "account/find", &on("ann@a.org")).await.unwrap_err();
+    assert!(failure.error.contains("is locked"), "{failure:?}");
+}
+
+#[tokio::test]
 async fn token_cannot_reach_the_privileges_of_its_owner() {
     let (admin, _) = two_domains().await;
     let boss = admin

@@ -49,7 +49,8 @@ pub(super) static LEAVE: Action<LeaveAccount> = Action {
         fields: &[
             Field::lines("reply", "Automatic reply").hint("Tells senders whom to write to instead. Empty for none."),
             Field::text("colleague", "Colleague who also gets the new mail"),
-            Field::text("successor", "Successor who may open the mailbox"),
+            Field::text("successor", "Successor who may open the mailbox")
+                .hint("Only an administrator of the whole cluster can name one."),
             Field::date("until", "Last day of the successor's access"),
         ],
         risk: Risk::Loss,
