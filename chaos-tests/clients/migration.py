@@ -31,6 +31,7 @@ from rig.wait import until
 
 SAMPLES = pathlib.Path(__file__).parents[3] / "shared" / "legacy"
 ANN, BOB, CID, DAN = "ann@demo.test", "bob@demo.test", "cid@demo.test", "dan@demo.test"
+OFFICE = "office@demo.test"
 PASSWORDS = {ANN: "old password of ann", BOB: "old password of bob", CID: "old password of cid"}
 
 
@@ -173,7 +174,7 @@ class Sender(threading.Thread):
 
 def switch(demo, work):
     """The route to the old server is the one that the tool advises."""
-    with OldServer(work / "old", {DAN: "old password of dan"}).running() as old:
+    with OldServer(work / "old", {DAN: "old password of dan", OFFICE: "old password of the office"}).running() as old:
         with demo.running():
             add_accounts(demo, "address,password", [f"{DAN},"])
             demo.tool_json("migrate", "server", *old.options(), line=MASTER_PASSWORD)
@@ -181,6 +182,7 @@ def switch(demo, work):
         demo.add_settings(advice[advice.index("\n[[") :].replace("port = 25", f"port = {old_server.SMTP}"))
         with demo.running():
             queued_mail_and_the_active_script_follow_the_switch(demo, old)
+            shared_account_needs_its_switch_and_no_password(demo, old)
 
 
 def migration(demo, work):
@@ -209,6 +211,14 @@ def queued_mail_and_the_active_script_follow_the_switch(demo, old):
     assert demo.tool_json("migrate", "verify", DAN, status=3)[0]["missing"][0].startswith("INBOX: the message with UID 2,")
     with log_in(demo.port(1, 143), DAN, "old password of dan") as server:
         assert (subjects_in(server, "Filed"), subjects_in(server, "INBOX")) == (["queued"], ["late"])
+
+
+def shared_account_needs_its_switch_and_no_password(demo, old):
+    old.deliver(OFFICE, message("order"))
+    demo.tool_json("shared", "add", OFFICE)
+    assert "nobody can open here until you switch it" in demo.tool_json("migrate", "start", OFFICE)[0]["done"]
+    demo.tool_json("migrate", "switch", OFFICE)
+    assert demo.tool_json("migrate", "finish", OFFICE)[0]["done"] == "no longer migrates"
 
 
 def i01_i02_clients_download_nothing_again(demo, work, old):

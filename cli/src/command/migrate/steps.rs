@@ -5,7 +5,7 @@
 use std::process::ExitCode;
 use std::sync::atomic::AtomicU64;
 
-use admin_api::{ChangeMigration, GetMigration, MigrationRow, MigrationStep};
+use admin_api::{ChangeMigration, FindAccount, GetMigration, MigrationRow, MigrationStep};
 use anyhow::{anyhow, bail, ensure};
 use futures::{StreamExt, stream};
 use mail_transfer::MISSING_RIGHTS;
@@ -168,6 +168,9 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
     let error = after.as_ref().and_then(|row| row.error.clone()).unwrap_or_default();
     let done = match (&change.step, &after) {
         (MigrationStep::Start { .. }, Some(row)) if row.stage == "switched" => "is switched already".to_owned(),
+        (MigrationStep::Start { .. }, _) if is_shared(client, address).await => {
+            "is being copied; it is a shared account, which nobody can open here until you switch it".to_owned()
+        }
         (MigrationStep::Start { .. }, _) => "is passed to the old server, and is being copied".to_owned(),
         (MigrationStep::Switch { .. }, _) => describe_switch(after.as_ref(), &error)?,
         (_, Some(_)) if INCOMPLETE_ERRORS.iter().any(|text| error.starts_with(text)) => {
@@ -177,7 +180,7 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
         }
         (_, Some(_)) => bail!("still migrates: {error}"),
         _ if before.is_none() => "is not migrating".to_owned(),
-        _ if lacks_password => {
+        _ if lacks_password && !is_shared(client, address).await => {
             "no longer migrates; it has no password here, and holdfast account passwd sets one".to_owned()
         }
         _ => "no longer migrates".to_owned(),
@@ -197,6 +200,14 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
         migration: after,
         missing,
     })
+}
+
+/// Only chooses the words for a step that is done, so a failed call is no error.
+async fn is_shared(client: &AdminClient, address: &str) -> bool {
+    let find = FindAccount {
+        address: address.to_owned(),
+    };
+    client.call_any(&find).await.is_ok_and(|row| row.details.is_shared)
 }
 
 fn describe_switch(row: Option<&MigrationRow>, error: &str) -> anyhow::Result<String> {
