@@ -239,7 +239,7 @@ pub(super) static EDIT: Action<ChangeAccount> = Action {
         done: "The details are saved.",
         back: ACCOUNT_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load_details(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load_details(visit))),
     call: edited_account,
     outcome: done,
 };
@@ -292,7 +292,7 @@ pub(super) static QUOTA: Action<SetQuota> = Action {
         done: "The quota is saved.",
         back: ACCOUNT_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load_quota(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load_quota(visit))),
     call: |input| {
         Ok(SetQuota {
             address: input.string("address"),
@@ -370,7 +370,7 @@ pub(super) static FORWARD: Action<SetForwarding> = Action {
         done: "The forwarding is saved.",
         back: ACCOUNT_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load_forwarding(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load_forwarding(visit))),
     call: |input| {
         Ok(SetForwarding {
             address: input.string("address"),
@@ -432,7 +432,7 @@ pub(super) static VACATION: Action<SetVacation> = Action {
         done: "The vacation reply is saved.",
         back: ACCOUNT_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load_vacation(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load_vacation(visit))),
     call: |input| {
         let vacation = VacationRow {
             is_on: input.has("on"),

@@ -86,6 +86,8 @@ pub(super) enum Extra {
     None,
     /// Fills the form with the present values.
     Load(for<'a> fn(&'a mut Visit) -> Step<'a, ()>),
+    /// The same for a form that only edits those values. Its button says "Save".
+    Edit(for<'a> fn(&'a mut Visit) -> Step<'a, ()>),
     /// Shows what the change would do, before it is confirmed.
     Preview(for<'a> fn(&'a Visit) -> Step<'a, Vec<Part>>),
     /// Makes further calls after the first has succeeded.
@@ -152,7 +154,7 @@ pub(super) async fn serve(action: &'static dyn AnyAction, mut visit: Visit) -> R
             visit.input.preset(field.name, "");
         }
     }
-    if let (Extra::Load(load), false) = (action.extra(), visit.is_post)
+    if let (Extra::Load(load) | Extra::Edit(load), false) = (action.extra(), visit.is_post)
         && let Err(fault) = load(&mut visit).await
     {
         return visit.respond(Err(fault));
@@ -266,8 +268,10 @@ fn form(dialog: &Dialog, input: &Input, keys: &[&'static str], fields: &[Field])
 fn form_page(action: &dyn AnyAction, input: &Input, fault: Option<Fault>) -> Page {
     let dialog = action.dialog();
     let mut form = form(dialog, input, dialog.keys, dialog.fields);
-    if matches!(action.extra(), Extra::Preview(_)) {
-        (form.submit, form.class) = ("Show what will change", "primary");
+    match action.extra() {
+        Extra::Preview(_) => (form.submit, form.class) = ("Show what will change", "primary"),
+        Extra::Edit(_) => form.submit = "Save",
+        Extra::None | Extra::Load(_) | Extra::Finish(_) => {}
     }
     let status = fault.as_ref().map_or(StatusCode::OK, |fault| fault.status);
     let section = Section::plain()

@@ -243,7 +243,7 @@ static CATCH_ALL: Action<SetCatchAll> = Action {
         done: "The setting is saved.",
         back: DOMAIN_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load_settings(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load_settings(visit))),
     call: |input| {
         Ok(SetCatchAll {
             domain: input.string("domain"),
@@ -265,7 +265,7 @@ static SUBADDRESSES: Action<SetSubaddressing> = Action {
         done: "The setting is saved.",
         back: DOMAIN_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load_settings(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load_settings(visit))),
     call: |input| {
         Ok(SetSubaddressing {
             domain: input.string("domain"),
@@ -290,7 +290,7 @@ static LIMITS: Action<SetDomainLimits> = Action {
         done: "The limits are saved.",
         back: DOMAIN_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load_limits(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load_limits(visit))),
     call: |input| {
         Ok(SetDomainLimits {
             domain: input.string("domain"),

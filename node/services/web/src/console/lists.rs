@@ -323,7 +323,7 @@ static EDIT: Action<ChangeList> = Action {
         done: "The settings are saved.",
         back: "/lists/show?address={address}",
     },
-    extra: Extra::Load(|visit| Box::pin(load(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load(visit))),
     call: |input| {
         Ok(ChangeList {
             list: input.string("address"),

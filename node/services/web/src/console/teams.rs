@@ -186,7 +186,7 @@ static EDIT: Action<ChangeTeam> = Action {
         done: "The team is saved.",
         back: TEAM_PAGE,
     },
-    extra: Extra::Load(|visit| Box::pin(load(visit))),
+    extra: Extra::Edit(|visit| Box::pin(load(visit))),
     call: |input| {
         Ok(ChangeTeam {
             name: input.string("name"),

@@ -6,7 +6,7 @@ use inspect::amounts;
 
 use super::charts::Charts;
 use super::form::Form;
-use crate::limits::{CONSOLE_NAMES_MAX, CONSOLE_NEARLY_FULL_PERCENT};
+use crate::limits::{CONSOLE_DETAIL_BYTES_MAX, CONSOLE_NAMES_MAX, CONSOLE_NEARLY_FULL_PERCENT};
 
 pub(super) struct Page {
     pub(super) title: String,
@@ -375,6 +375,10 @@ impl Cell {
             detail: text.to_owned(),
             ..self
         }
+    }
+
+    pub(super) fn has_long_detail(&self) -> bool {
+        self.detail.len() > CONSOLE_DETAIL_BYTES_MAX
     }
 
     pub(super) fn buttons(buttons: impl IntoIterator<Item = Option<Button>>) -> Self {

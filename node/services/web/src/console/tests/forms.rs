@@ -172,6 +172,15 @@ async fn event_changes_nothing_before_its_preview_is_confirmed() {
     boss.get("/accounts").await.has(200, "ann@demo.test");
 }
 
+#[tokio::test]
+async fn form_that_edits_settings_is_sent_with_save() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    boss.get("/do/edit-account?address=boss@demo.test")
+        .await
+        .has(200, ">Save</button>");
+}
+
 #[test]
 fn every_form_shows_the_values_that_its_link_brings() {
     for dialog in actions().into_iter().map(|action| action.dialog()) {

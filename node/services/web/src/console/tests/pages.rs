@@ -101,6 +101,18 @@ async fn every_link_that_an_administrator_sees_works() {
 }
 
 #[tokio::test]
+async fn audit_log_collapses_long_arguments() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    let targets = Vec::from_iter((0..20).map(|number| format!("colleague{number}@example.net")));
+    let fields = format!("address=all@demo.test&targets={}", targets.join(","));
+    boss.post("add-alias", &fields).await;
+    let log = boss.get("/audit").await;
+    log.has(200, "<summary>Show the details</summary>");
+    log.has(200, "colleague19@example.net");
+}
+
+#[tokio::test]
 async fn every_link_that_another_role_sees_works() {
     let site = Site::new().await;
     fill(&site).await;
