@@ -1,11 +1,10 @@
 //! Finds accounts and aliases by a part of an address or of a name, and finds the shared accounts. Each search is one scan, which
 //! decodes as little as it can.
 
-use std::collections::HashSet;
 use std::ops::ControlFlow::{Break, Continue};
 
 use mail_model::{AccountId, Address, Domain};
-use minicbor::{Decode, Encode};
+use minicbor::{Decode, Decoder, Encode};
 use replication::{KeyRange, ShelfError};
 
 use super::listing::is_within;
@@ -33,7 +32,7 @@ pub struct AddressSearch {
 pub(super) fn accounts(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<(Address, AccountId)>, ShelfError> {
     let text = search.text.to_lowercase();
     let named = if text.is_empty() {
-        HashSet::new()
+        Vec::new()
     } else {
         persons_named(rows, &text)?
     };
@@ -42,7 +41,8 @@ pub(super) fn accounts(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<(
             return Ok(None);
         }
         let id = rows::decode::<AddressOwner>(row, value)?.account;
-        if !has_text && !named.contains(&id) {
+        let is_named = named.binary_search(&id.0).is_ok();
+        if !has_text && !is_named {
             return Ok(None);
         }
         let addresses = rows::account(rows, id)?
@@ -59,7 +59,7 @@ pub(super) fn accounts(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<(
         }
         let shown = addresses
             .into_iter()
-            .find(|address| named.contains(&id) || address.to_string().contains(&text));
+            .find(|address| is_named || contains(&address.to_string(), &text));
         Ok(shown
             .filter(|address| key::address(address) == row)
             .map(|address| (address, id)))
@@ -113,25 +113,45 @@ pub(super) fn shared_accounts(
     failure.map_or(Ok(Page { rows: found, has_more }), Err)
 }
 
-/// The fields of a person that a search compares.
-#[derive(Decode)]
+/// The fields of a person that a search compares, in lower case.
 struct NamesOnly {
-    #[n(1)]
     uid: String,
-    #[n(2)]
     name: String,
 }
 
-fn persons_named(rows: &dyn Rows, text: &str) -> Result<HashSet<AccountId>, ShelfError> {
-    let (mut found, mut failure) = (HashSet::new(), None);
+/// A derived decoder would also walk through all fields after the name.
+impl<'b, C> Decode<'b, C> for NamesOnly {
+    fn decode(decoder: &mut Decoder<'b>, _: &mut C) -> Result<Self, minicbor::decode::Error> {
+        decoder.array()?;
+        let _uuid = decoder.bytes()?;
+        let uid = decoder.str()?.to_lowercase();
+        let name = decoder.str()?.to_lowercase();
+        Ok(Self { uid, name })
+    }
+}
+
+/// Like `str::contains`, which takes a third of a search in the development build.
+fn contains(text: &str, part: &str) -> bool {
+    let (text, part) = (text.as_bytes(), part.as_bytes());
+    let (mut start, mut matched) = (0, 0);
+    while matched < part.len() && start + part.len() <= text.len() {
+        if text[start + matched] == part[matched] {
+            matched += 1;
+        } else {
+            start += 1;
+            matched = 0;
+        }
+    }
+    matched == part.len()
+}
+
+/// The ids of their accounts, in ascending order.
+fn persons_named(rows: &dyn Rows, text: &str) -> Result<Vec<u64>, ShelfError> {
+    let (mut found, mut failure) = (Vec::new(), None);
     rows.scan_rows(&KeyRange::prefix(key::PERSONS), &mut |row, value| {
         match rows::decode::<NamesOnly>(row, value) {
-            Ok(person)
-                if [&person.name, &person.uid]
-                    .iter()
-                    .any(|name| name.to_lowercase().contains(text)) =>
-            {
-                found.extend(key::last_u64(row).map(AccountId));
+            Ok(person) if contains(&person.name, text) || contains(&person.uid, text) => {
+                found.extend(key::last_u64(row));
             }
             Ok(_) => {}
             Err(error) => failure = Some(error),
@@ -171,8 +191,10 @@ fn scan<T>(
                 .and_then(|key| key.split_once('\0'));
             let (domain, local) = parts.unwrap_or_default();
             address.clear();
-            address.extend([local, "@", domain]);
-            match select(row, value, address.contains(&text)) {
+            address.push_str(local);
+            address.push('@');
+            address.push_str(domain);
+            match select(row, value, contains(&address, &text)) {
                 Ok(None) => {}
                 Ok(Some(_)) if found.len() == SEARCH_ROWS_MAX || bytes >= PAGE_BYTES_MAX => has_more = true,
                 Ok(Some(item)) => {
@@ -189,4 +211,46 @@ fn scan<T>(
         })?;
     }
     failure.map_or(Ok(Page { rows: found, has_more }), Err)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{NamesOnly, contains};
+    use crate::record::{self, Person};
+
+    #[test]
+    fn contains_agrees_with_the_standard_library() {
+        let samples = [
+            "",
+            "a",
+            "ab",
+            "aab",
+            "aaab",
+            "aba",
+            "b",
+            "müller",
+            "ü",
+            "ll",
+            "ann@example.org",
+            "n@e",
+        ];
+        for text in samples {
+            for part in samples {
+                assert_eq!(contains(text, part), text.contains(part), "{part:?} in {text:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn names_are_read_from_the_row_of_a_person() {
+        let person = Person {
+            uid: "AMueller".to_owned(),
+            name: "Änne Müller".to_owned(),
+            room: "12".to_owned(),
+            ..Person::default()
+        };
+        let names: NamesOnly = record::decode(&record::encode(&person)).unwrap();
+        assert_eq!(names.uid, "amueller");
+        assert_eq!(names.name, "änne müller");
+    }
 }
