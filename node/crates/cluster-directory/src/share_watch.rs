@@ -52,7 +52,8 @@ impl Directory {
 impl ShareWatch {
     /// Waits for the next signal. Never returns once the node has shut down. Cancel safe.
     pub async fn changed(&mut self) {
-        while !self.take_change().await {
+        // A session waits here after every command. Without an end date, only the feeds can signal, and they are polled below.
+        while matches!(self.next_end, NextEnd::Never) || !self.take_change().await {
             let delay = match self.next_end {
                 NextEnd::Never => None,
                 NextEnd::Unread => Some(SHARE_WATCH_RETRY_DELAY),
