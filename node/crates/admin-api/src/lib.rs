@@ -62,6 +62,7 @@ mod seats;
 mod secrets;
 mod send_as;
 mod sessions;
+mod shape;
 mod shares;
 mod shelves;
 mod sizes;
@@ -179,6 +180,7 @@ pub use seats::ResizeGroups;
 pub use secrets::without_secrets;
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, EndWebSessions, ListAccountSessions, ListSessions, SessionRow, SessionsEnded};
+pub use shape::has_array_for_object;
 pub use shares::{
     AccessChanged, AccessRow, AddSharedAccount, CollectionName, ConvertAccount, GetShares, GrantAccess, GranteeName,
     ListSharedAccounts, RemoveSharedAccount, RevokeAccess, SharedAccountRow, SharesReport,

@@ -43,7 +43,10 @@ fn filtered<'s>(value: Value, schemas: Vec<&'s Value>, definitions: &'s Map<Stri
 }
 
 /// Adds the schemas that `schemas` refer to or combine.
-fn with_alternatives<'s>(mut schemas: Vec<&'s Value>, definitions: &'s Map<String, Value>) -> Vec<&'s Value> {
+pub(crate) fn with_alternatives<'s>(
+    mut schemas: Vec<&'s Value>,
+    definitions: &'s Map<String, Value>,
+) -> Vec<&'s Value> {
     let mut index = 0;
     while let Some(schema) = schemas.get(index).copied() {
         let name = schema["$ref"]

@@ -6,9 +6,9 @@ use admin_api::{CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, Cop
 use backup::one_line;
 use inspect::amounts;
 use mail_model::{GroupId, MailboxId};
-use mailstore::Account;
 use mailstore::front::Retained;
 use mailstore::query::BodyHolder;
+use mailstore::{Account, Rejection, StoreError};
 
 use super::accounts::find;
 use super::failure::ApiError;
@@ -70,7 +70,12 @@ async fn check_retained(
     address: &str,
     cursor: &[u8],
 ) -> Result<MailCheckRow, ApiError> {
-    let unreadable = account.find_unreadable_retained(cursor).await?;
+    let unreadable = match account.find_unreadable_retained(cursor).await {
+        Err(StoreError::Rejected(Rejection::Malformed)) => {
+            return Err(ApiError::invalid("the cursor is not that of a previous reply"));
+        }
+        outcome => outcome?,
+    };
     let mut findings = Vec::new();
     for (retained, body) in unreadable.bodies {
         let (what, remedy) = match retained {

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use accounts::CreateError;
-use admin_api::{Failure, FailureCode, FailureKind};
+use admin_api::{Call, CallInfo, Failure, FailureCode, FailureKind, has_array_for_object};
 use auth::CredentialError;
 use cluster_directory::text::InvalidText;
 use cluster_directory::{ChangeError, Rejection, Unavailable};
@@ -12,7 +12,7 @@ use mailstore::StoreError;
 use mailstore::front::ErrorClass;
 use membership::upkeep::RetireError;
 use replication::ProposeError;
-use serde::de::DeserializeOwned;
+use serde_json::Value;
 
 /// A call that failed.
 #[derive(Debug)]
@@ -167,14 +167,23 @@ impl From<CreateError> for ApiError {
 }
 
 /// Parses a call.
-pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, ApiError> {
-    // serde would take an array for the fields in their order.
-    if body.trim_ascii_start().starts_with(b"[") {
-        return Err(ApiError::invalid(
-            "failed to parse the call: expected an object, not an array",
-        ));
+pub(super) fn from_json<C: Call>(body: &[u8]) -> Result<C, ApiError> {
+    ensure_shape(&C::INFO, body)?;
+    serde_json::from_slice(body).map_err(malformed)
+}
+
+fn ensure_shape(info: &CallInfo, body: &[u8]) -> Result<(), ApiError> {
+    if body.contains(&b'[') {
+        let request: Value = serde_json::from_slice(body).map_err(malformed)?;
+        if has_array_for_object(info, &request) {
+            return Err(malformed("expected an object, not an array"));
+        }
     }
-    serde_json::from_slice(body).map_err(|error| ApiError::invalid(format_args!("failed to parse the call: {error}")))
+    Ok(())
+}
+
+fn malformed(error: impl fmt::Display) -> ApiError {
+    ApiError::invalid(format_args!("failed to parse the call: {error}"))
 }
 
 /// Reads an address that names something that is stored. It checks no syntax, so that every stored address can be named.

@@ -3,6 +3,7 @@
 mod domain_limits;
 mod every_call;
 mod listings;
+mod malformed;
 mod notices;
 mod other_features;
 mod other_nodes;
