@@ -180,9 +180,18 @@ impl Input {
         !self.text(name).is_empty()
     }
 
-    /// The items of a field, which are separated by lines or commas.
+    /// The items of a field, which are separated by lines, or by commas or semicolons outside quotes.
     pub(super) fn list(&self, name: &str) -> Vec<String> {
-        let items = self.text(name).split(['\n', ',']).map(str::trim);
+        let mut is_quoted = false;
+        let is_separator = |character: char| {
+            match character {
+                '"' => is_quoted = !is_quoted,
+                '\n' => is_quoted = false,
+                _ => {}
+            }
+            !is_quoted && matches!(character, '\n' | ',' | ';')
+        };
+        let items = self.text(name).split(is_separator).map(str::trim);
         items.filter(|item| !item.is_empty()).map(str::to_owned).collect()
     }
 
@@ -279,6 +288,12 @@ mod tests {
             form.preset_size("size", bytes);
             assert_eq!(form.gibibytes("size").unwrap(), bytes);
         }
+    }
+
+    #[test]
+    fn list_keeps_a_quoted_name_with_its_address() {
+        let items = input("\"Doe, Jo\" <jo@a.org>; b@a.org,\"c\r\nd@a.org,").list("a");
+        assert_eq!(items, ["\"Doe, Jo\" <jo@a.org>", "b@a.org", "\"c", "d@a.org"]);
     }
 
     #[test]

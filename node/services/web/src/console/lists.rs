@@ -5,6 +5,7 @@ use admin_api::mailing_lists::{
     AddMembers, ChangeList, CreateList, DeliveryState, GetList, ListHeld, ListLists, ListMembers, ListRow,
     MemberAddress, MemberOutcome, Moderate, Moderation, NewMember, RemoveList, RemoveMembers, SendDigest,
 };
+use mail_model::TypedAddress;
 
 use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk, done};
 use super::form::{Field, Input};
@@ -229,7 +230,10 @@ async fn load(visit: &mut Visit) -> Result<(), Fault> {
 }
 
 fn add_members(input: &Input) -> Result<AddMembers, Fault> {
-    let member = |address| NewMember {
+    let member = |address: String| NewMember {
+        name: TypedAddress::parse(&address)
+            .map(|typed| typed.name)
+            .unwrap_or_default(),
         address,
         ..NewMember::default()
     };
