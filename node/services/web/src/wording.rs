@@ -3,7 +3,8 @@
 /// Capitalizes the first word, unless it may be a name or a command.
 pub(super) fn capitalized(text: &str) -> String {
     let first_word = text.split(' ').next().unwrap_or_default();
-    match first_word.bytes().all(|byte| byte.is_ascii_lowercase()) && first_word.len() > 1 && first_word != "holdfast" {
+    let is_word = first_word == "a" || first_word.len() > 1 && first_word.bytes().all(|byte| byte.is_ascii_lowercase());
+    match is_word && first_word != "holdfast" {
         true => text[..1].to_ascii_uppercase() + &text[1..],
         false => text.to_owned(),
     }

@@ -144,14 +144,21 @@ fn details(visit: &Visit, account: &AccountRow, address: &str) -> Section {
         "disabled" => visit.button(&ENABLE, &of_account),
         _ => visit.button(&DISABLE, &of_account),
     };
-    Section::new("Details").half().with(facts).with(Part::buttons([
-        visit.button(&EDIT, &of_account),
-        visit
-            .button(&LOCK, &of_account)
-            .filter(|_| !details.is_locked && !details.is_shared),
-        switch,
-        visit.link(&audit::LISTING, "Who changed it?", "/audit", &of_account),
-    ]))
+    let text =
+        "The next copy from your organisation's directory overwrites changes to the copied details. Change them there.";
+    let copy_hint = details.source_dn.is_some().then(|| Part::hint(text));
+    Section::new("Details")
+        .half()
+        .with(facts)
+        .with_all(copy_hint)
+        .with(Part::buttons([
+            visit.button(&EDIT, &of_account),
+            visit
+                .button(&LOCK, &of_account)
+                .filter(|_| !details.is_locked && !details.is_shared),
+            switch,
+            visit.link(&audit::LISTING, "Who changed it?", "/audit", &of_account),
+        ]))
 }
 
 fn mailbox(visit: &Visit, account: &AccountRow, address: &str, usage: Option<&UsageRow>) -> Section {

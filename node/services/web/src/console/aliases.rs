@@ -90,7 +90,7 @@ static ADD: Action<AddAlias> = Action {
         keys: &[],
         fields: &[
             Field::text("address", "Alias")
-                .hint("Such as info@example.org.")
+                .hint("Such as info@example.org. For a catch-all, use the page of the domain.")
                 .required(),
             TARGETS,
         ],

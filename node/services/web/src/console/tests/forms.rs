@@ -52,6 +52,7 @@ const FORMS: &[(&str, &str, u16, &str)] = &[
     ("remove-team", "name=inner", 200, "The team inner is removed."),
     ("create-token", "name=payroll&view-accounts=on", 200, "class=\"secret\""),
     ("create-token", "name=all&audit=on&domains=,", 422, "names nothing"),
+    ("create-token", "name=none", 422, "A token needs"),
     ("revoke-token", "name=payroll", 200, "There are no tokens."),
     ("add-list", "address=news@demo.test&who-may-post=members&join=confirm&archive=members", 200, "The list is added."),
     ("edit-list", "address=news@demo.test&who-may-post=moderators&join=closed&archive=off", 200, "Only moderators"),
