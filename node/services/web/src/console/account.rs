@@ -1,7 +1,7 @@
 //! One person or shared mailbox, whole.
 
 use admin_api::{
-    AccountItems, AccountRow, FindAccount, GetAccountItems, GetOutboundSettings, GetShares, GetUsage,
+    AccountItems, AccountRow, Call, FindAccount, GetAccountItems, GetOutboundSettings, GetShares, GetUsage,
     SetAccountEnabled, UnlockAccount, UsageRow,
 };
 
@@ -49,7 +49,9 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
     if account.details.is_list {
         return Ok(Page::redirect(url("/lists/show", &[("address", &address)])));
     }
+    let has_support = visit.allows(&UnlockAccount::INFO);
     narrow_to(&mut visit, &address).await;
+    let is_protected = has_support && !visit.allows(&UnlockAccount::INFO);
     let calls = (
         GetAccountItems {
             address: address.clone(),
@@ -101,6 +103,7 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
             visit.button(&SECURE, &of_account).filter(|_| is_person),
             visit.button(&REMOVE, &of_account),
         ])
+        .with(is_protected.then(protection))
         .with(is_person.then(|| case.login()))
         .with(Section {
             is_half: is_person,
@@ -122,6 +125,12 @@ pub(super) async fn narrow_to(visit: &mut Visit, address: &str) {
         })
         .await;
     visit.narrow(&SetAccountEnabled { address, enabled: true }).await;
+}
+
+/// Says why the usual buttons are missing.
+fn protection() -> Section {
+    let text = "It has a role with permissions that you lack, or it is outside the domains of your role. Ask an administrator.";
+    Section::plain().with(Note::new(Tone::Plain, "You cannot change this account", text))
 }
 
 fn details(visit: &Visit, account: &AccountRow, address: &str) -> Section {

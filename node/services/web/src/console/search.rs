@@ -13,7 +13,14 @@ pub(super) fn is_open_to(privileges: &Privileges) -> bool {
 /// The address or the Message-ID in text that was copied from a header, such as `Ann <ann@example.org>`.
 fn unwrap_brackets(text: &str) -> &str {
     let inner = text.rsplit_once('<').and_then(|(_, rest)| rest.split_once('>'));
-    inner.map_or(text, |(inner, _)| inner.trim())
+    let text = inner.map_or(text, |(inner, _)| inner.trim());
+    text.strip_prefix("mailto:").unwrap_or(text)
+}
+
+/// `ann@example.org` for `ann+shop@example.org`.
+fn without_tag(text: &str) -> Option<String> {
+    let (local, domain) = text.rsplit_once('@')?;
+    Some(format!("{}@{domain}", local.split_once('+')?.0))
 }
 
 pub(super) async fn show(visit: Visit) -> Shown {
@@ -36,17 +43,13 @@ pub(super) async fn show(visit: Visit) -> Shown {
         return Ok(Page::redirect(url("/accounts/show", &[("address", &row.address)])));
     }
     let is_unknown = found.rows.is_empty() && found_aliases.rows.is_empty();
-    // This also finds an address in a domain alias, and one that is a part of more others than a page has.
-    if (is_unknown || found.more)
-        && text.contains('@')
-        && visit
-            .call(&FindAccount {
-                address: text.to_owned(),
-            })
-            .await
-            .is_ok()
-    {
-        return Ok(Page::redirect(url("/accounts/show", &[("address", text)])));
+    // This also finds an address with a tag or in a domain alias, and one that is a part of more others than a page has.
+    let untagged = without_tag(text).filter(|_| is_unknown);
+    let find = FindAccount {
+        address: untagged.unwrap_or_else(|| text.to_owned()),
+    };
+    if (is_unknown || found.more) && text.contains('@') && visit.call(&find).await.is_ok() {
+        return Ok(Page::redirect(url("/accounts/show", &[("address", &find.address)])));
     }
     let removal = accounts::removal(&visit, text).await;
     let mut page = Page::new(&format!("Search for {text}")).with(Section::plain().with_all(removal));

@@ -54,3 +54,18 @@ async fn page_names_a_second_factor_that_is_required_or_blocked() {
     }
     boss.get(PAGE).await.has(200, "The next code is checked in");
 }
+
+#[tokio::test]
+async fn page_tells_the_help_desk_why_it_cannot_change_an_account() {
+    const NOTE: &str = "You cannot change this account";
+    let site = Site::new().await;
+    site.admin.account("ann@demo.test").await;
+    site.administrator().await;
+    let desk = site.person("desk@demo.test", Role::HelpDesk, Scope::Cluster).await;
+    let seen = desk.get("/accounts/show?address=boss@demo.test").await;
+    seen.has(200, NOTE);
+    assert!(!seen.text.contains("no login yet"), "{seen}");
+    let seen = desk.get(PAGE).await;
+    seen.has(200, "no login yet");
+    assert!(!seen.text.contains(NOTE), "{seen}");
+}

@@ -153,6 +153,7 @@ async fn search_finds_any_address_and_name_within_the_domains_of_the_role() {
     for (text, part) in [
         ("Ann <ANN@demo.test>", "Why can they not log in?"),
         ("secretary@demo.test", "Why can they not log in?"),
+        ("mailto:ann+shop@demo.test", "Why can they not log in?"),
         ("secret", "an address of ann@demo.test"),
         ("öZ", "/accounts/show?address=ann@demo.test"),
         ("info", "/aliases/show?address=info@demo.test"),
