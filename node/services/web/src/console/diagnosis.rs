@@ -37,11 +37,16 @@ impl Case<'_> {
     pub(super) fn login(&self) -> Section {
         let (visit, details) = (self.visit, &self.account.details);
         let obstacles = self.login_obstacles();
+        // A node that does not answer has an item, too.
+        let is_signed_in = self
+            .items("session")
+            .iter()
+            .any(|item| !item.detail.starts_with("unknown:"));
         let last_login = match details.last_login_ms {
             Some(time_ms) => format!("The last login was around {}.", visit.time(time_ms)),
-            None if self.items("session").is_empty() => "There has been no login yet.".to_owned(),
             // Nodes store the time of a login with a delay.
-            None => "The owner is signed in.".to_owned(),
+            None if is_signed_in => "The owner is signed in.".to_owned(),
+            None => "There has been no login yet.".to_owned(),
         };
         let text = format!(
             "{last_login} If it fails, the password is probably wrong, or an old one is saved in a mail client."

@@ -69,3 +69,11 @@ async fn page_tells_the_help_desk_why_it_cannot_change_an_account() {
     seen.has(200, "no login yet");
     assert!(!seen.text.contains(NOTE), "{seen}");
 }
+
+#[tokio::test]
+async fn node_that_is_down_is_no_session() {
+    let site = Site::of(AdminNode::with_other_nodes().await, false);
+    site.admin.account("ann@demo.test").await;
+    let boss = site.administrator().await;
+    boss.get(PAGE).await.has(200, "no login yet");
+}
