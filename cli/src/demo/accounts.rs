@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use admin_api::mailing_lists::{AddMembers, CreateList, NewMember};
 use admin_api::{
-    AccountRow, AccountSettings, AddAccount, AddDomain, AssignRole, ChangeAccount, ChangeTeam, Password, PosixFields,
-    PosixNumber, Role, RoleHolder, Scope, SetPosixSettings, TeamMembers,
+    AccountRow, AccountSettings, AddAccount, AddDomain, AssignRole, ChangeAccount, ChangeTeam, ListRoles, Password,
+    PosixFields, PosixNumber, Role, RoleHolder, Scope, SetPosixSettings, TeamMembers,
 };
 use anyhow::bail;
 use futures::stream::{self, StreamExt};
@@ -121,7 +121,7 @@ async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) ->
     if existing.is_empty() && level::has_reached(client, Level::LDAP).await? {
         add_names_and_team(client).await?;
     }
-    if existing.is_empty() && level::has_reached(client, Level::ADMIN_ROLES).await? {
+    if count > 0 && needs_roles(client, &existing).await? {
         for (number, role) in (1..=count).zip(ROLES) {
             let call = AssignRole {
                 holder: RoleHolder::Account(address(number)),
@@ -136,6 +136,17 @@ async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) ->
         Box::pin(add_mailing_list(client, count)).await?;
     }
     Ok(())
+}
+
+/// Whether nobody has a role yet, as after an interrupted first start. A cluster with addresses in other domains, such as a restored
+/// one, gets no administrator with the demo's password.
+async fn needs_roles(client: &AdminClient, addresses: &BTreeSet<String>) -> anyhow::Result<bool> {
+    let suffix = format!("@{DOMAIN}");
+    let is_demo = addresses.iter().all(|address| address.ends_with(&suffix));
+    if !is_demo || !level::has_reached(client, Level::ADMIN_ROLES).await? {
+        return Ok(false);
+    }
+    Ok(client.call_any(&ListRoles { address: None }).await?.is_empty())
 }
 
 /// Gives a new demo a list with its first three accounts as members. No mail is sent.
