@@ -34,6 +34,9 @@ pub struct UsageRow {
     /// The number of those messages.
     #[serde(default)]
     pub deleted_messages: Option<u64>,
+    /// Whether the shelves of the account's group are too full for new mail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_space: bool,
 }
 
 /// Lists all mailboxes of an account by name, INBOX first.

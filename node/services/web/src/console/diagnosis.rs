@@ -145,6 +145,10 @@ impl Case<'_> {
         if self.account.state == "disabled" {
             notes.push(Note::new(Tone::Bad, "New mail is refused", "The account is disabled."));
         }
+        if self.usage.is_some_and(|usage| usage.lacks_space) {
+            let text = "The shelves that store this mailbox are full. Tell an operator.";
+            notes.push(Note::new(Tone::Bad, "New mail cannot be stored", text));
+        }
         if self.usage.is_none() || !self.has_all_items {
             notes.push(Note::new(
                 Tone::Warning,
