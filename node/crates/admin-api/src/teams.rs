@@ -174,4 +174,7 @@ pub struct TeamReport {
     pub team: TeamRow,
     /// The people in it, by the id of their account.
     pub people: Page<MatchRow>,
+    /// Whether the team is copied from the LDAP source.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_copied: bool,
 }

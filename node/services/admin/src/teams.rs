@@ -66,6 +66,7 @@ pub(super) async fn get(node: CallContext, call: GetTeam) -> Result<TeamReport, 
         summary.team.members.accounts.clear();
     }
     Ok(TeamReport {
+        is_copied: summary.team.source.is_some(),
         team: row(summary),
         people: Page { rows, more },
     })

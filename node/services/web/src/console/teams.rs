@@ -7,7 +7,7 @@ use admin_api::{
 use super::Shown;
 use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk, done};
 use super::form::{Field, Input};
-use super::view::{Button, Cell, Page, Part, Section, abridged, url};
+use super::view::{Button, Cell, Note, Page, Part, Section, Tone, abridged, url};
 use super::visit::{Fault, Visit};
 
 pub(super) static ACTIONS: &[&dyn AnyAction] = &[&ADD, &EDIT, &ADD_MEMBERS, &REMOVE_PERSON, &REMOVE_NESTED, &REMOVE];
@@ -118,8 +118,15 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
     Ok(Page::new(&team.name)
         .subtitle("Team")
         .buttons([visit.button(&EDIT, &of_team), visit.button(&REMOVE, &of_team)])
+        .with(report.is_copied.then(source_warning))
         .with(Section::new("Details").with(facts))
         .with(members))
+}
+
+fn source_warning() -> Section {
+    let text = "The next copy may undo what you change here. Change the group in that directory instead.";
+    let headline = "This team is copied from your organisation's directory";
+    Section::plain().with(Note::new(Tone::Warning, headline, text))
 }
 
 fn members(input: &Input, addresses: Vec<String>, teams: Vec<String>) -> NamedMembers {
