@@ -3,16 +3,18 @@
 use std::fmt;
 
 use accounts::CreateError;
-use admin_api::{Call, CallInfo, Failure, FailureCode, FailureKind, has_array_for_object};
+use admin_api::{Call, CallInfo, Failure, FailureCode, FailureKind, Permission, Privileges, has_array_for_object};
 use auth::CredentialError;
 use cluster_directory::text::InvalidText;
-use cluster_directory::{ChangeError, Rejection, Unavailable};
-use mail_model::{Address, Domain, TypedAddress};
+use cluster_directory::{ChangeError, Directory, Rejection, Unavailable};
+use mail_model::{AccountId, Address, Domain, TypedAddress};
 use mailstore::StoreError;
 use mailstore::front::ErrorClass;
 use membership::upkeep::RetireError;
 use replication::ProposeError;
 use serde_json::Value;
+
+use crate::view::{View, addresses_of};
 
 /// A call that failed.
 #[derive(Debug)]
@@ -164,6 +166,28 @@ impl From<CreateError> for ApiError {
             CreateError::Unavailable(_) | CreateError::Mailboxes { .. } => Self::unavailable(error),
         }
     }
+}
+
+/// Replaces the number in "is taken by account 14" by that account's address, if the caller may see the account. The directory's
+/// rejection has the number only as text.
+pub(super) async fn with_owner_named(directory: &Directory, privileges: &Privileges, error: ApiError) -> ApiError {
+    const TAKEN: &str = " is taken by account ";
+    let text = error.to_string();
+    if error.code() == FailureCode::Exists
+        && let Some((start, number)) = text.rsplit_once(TAKEN)
+        && let Ok(id) = number.parse::<u64>()
+        && let Some(scope) = privileges.scope(Permission::ViewAccounts)
+        && let Ok(view) = View::of_scope(directory, scope).await
+        && let Ok(addresses) = addresses_of(directory, AccountId(id)).await
+        && view.has_addresses(&addresses)
+        && let Some(primary) = addresses.first()
+    {
+        return ApiError::new(
+            FailureCode::Exists,
+            format!("{start} is taken by the account {primary}"),
+        );
+    }
+    error
 }
 
 /// Parses a call.

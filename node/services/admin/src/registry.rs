@@ -13,7 +13,7 @@ use futures::future::BoxFuture;
 use serde_json::Value;
 
 use crate::CallContext;
-use crate::failure::{ApiError, from_json};
+use crate::failure::{ApiError, from_json, with_owner_named};
 use crate::level::ensure_level;
 
 /// The calls whose replies are only what the owner has entered. Redacted values would be stored with the next change.
@@ -62,7 +62,12 @@ pub(super) async fn execute(node: CallContext, info: &CallInfo, execution: Execu
     // A private reply is the account's own data, in which other domains are like other sites.
     let is_own_data = info.kind == CallKind::Private && !REDACTED_PRIVATE_REPLIES.contains(&info.path);
     let is_verbatim = is_own_data || VERBATIM_REPLIES.contains(&info.path);
-    match execution(node).await {
+    let (directory, privileges) = (node.directory.clone(), node.privileges.clone());
+    let outcome = match execution(node).await {
+        Err(error) => Err(Box::pin(with_owner_named(&directory, &privileges, error)).await),
+        outcome => outcome,
+    };
+    match outcome {
         outcome if view.is_cluster() => outcome,
         Ok(Reply::Json(json)) if !is_verbatim => {
             let mut reply: Value = serde_json::from_slice(&json).map_err(ApiError::uncertain)?;

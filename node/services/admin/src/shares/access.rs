@@ -254,6 +254,9 @@ pub(crate) fn end_of_day(node: &CallContext, day: &str) -> Result<Option<u64>, A
 
 pub(crate) async fn find_grantee(node: &CallContext, name: &GranteeName) -> Result<Grantee, ApiError> {
     match name {
+        GranteeName::Account(text) if !text.contains('@') => Err(ApiError::invalid(format_args!(
+            "{text:?} is not an address; a team needs --team"
+        ))),
         GranteeName::Account(address) => match find_person(node, address).await? {
             (id, account) if account.kind.is_person() => Ok(Grantee::Account(id)),
             _ => Err(ApiError::refused(format_args!(

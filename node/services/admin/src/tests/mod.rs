@@ -7,6 +7,7 @@ mod malformed;
 mod notices;
 mod other_features;
 mod other_nodes;
+mod refusals;
 mod requests;
 mod roles;
 
