@@ -28,7 +28,8 @@ pub(super) async fn list(visit: Visit) -> Shown {
     let rows = page.rows.iter().map(|row| {
         let alias = row.alias_of.as_ref().map(|target| format!("another name of {target}"));
         vec![
-            Cell::link(&row.domain, "/domains/show", &[("domain", &row.domain)]).detail(&alias.unwrap_or_default()),
+            Cell::link(&readable(&row.domain), "/domains/show", &[("domain", &row.domain)])
+                .detail(&alias.unwrap_or_default()),
             row.catch_all.as_deref().unwrap_or("is refused").into(),
             Cell::buttons([Some(check_button(&row.domain))]),
         ]
@@ -46,6 +47,14 @@ pub(super) async fn list(visit: Visit) -> Shown {
     Ok(Page::new("Domains")
         .buttons([visit.button(&ADD, &[]).map(Button::primary)])
         .with(Section::plain().with(table).with(next)))
+}
+
+/// An international domain in its own letters. The ASCII form follows, because different letters can look the same.
+fn readable(domain: &str) -> String {
+    match idna::domain_to_unicode(domain) {
+        (unicode, Ok(())) if unicode != domain => format!("{unicode} ({domain})"),
+        _ => domain.to_owned(),
+    }
 }
 
 fn check_button(domain: &str) -> Button {
@@ -81,7 +90,7 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
         is_checked: visit.input.has("check"),
     };
     let (settings, dns) = tokio::join!(settings(&visit, &row), visit.call(&call));
-    let page = Page::new(&row.domain)
+    let page = Page::new(&readable(&row.domain))
         .subtitle("Domain")
         .buttons([visit.button(&REMOVE, &[("domain", &row.domain)])]);
     let (check, records) = (
@@ -321,3 +330,17 @@ static REMOVE: Action<RemoveDomain> = Action {
     },
     outcome: done,
 };
+
+#[cfg(test)]
+mod tests {
+    use super::readable;
+
+    #[test]
+    fn international_domain_is_shown_in_both_forms() {
+        assert_eq!(
+            readable("xn--bcher-kva.example"),
+            "bücher.example (xn--bcher-kva.example)"
+        );
+        assert_eq!(readable("example.org"), "example.org");
+    }
+}
