@@ -6,7 +6,8 @@
 //! - Opening a link changes nothing, since mail scanners do that.
 //! - An account with a second factor needs a code of it, too.
 
-use std::sync::{Arc, PoisonError};
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::Context;
 use askama::Template;
@@ -132,8 +133,9 @@ pub(super) async fn request_link(
         visitor.client,
     );
     if name.len() <= SASL_TEXT_BYTES_MAX {
+        let pending = state.pending_resets.clone();
         state.context.clients.sessions.spawn(async move {
-            let outcome = timeout(ACCOUNT_CHANGE_TIMEOUT, Box::pin(send_link(&context, &name))).await;
+            let outcome = timeout(ACCOUNT_CHANGE_TIMEOUT, Box::pin(send_link(&context, &pending, &name))).await;
             if let Err(error) = outcome.unwrap_or_else(|elapsed| Err(elapsed.into())) {
                 counter!(METRIC, "step" => "not-sent").increment(1);
                 tracing::info!(%client, ?name, error = format!("{error:#}"), "sent no link to reset a password");
@@ -158,13 +160,39 @@ fn admit_request(state: &AccountPageState, visitor: &Visitor) -> bool {
     is_admitted
 }
 
-async fn send_link(context: &WebContext, name: &str) -> anyhow::Result<()> {
+/// Keeps an account in the set of pending resets until it is dropped. Two requests that overlap could queue their mails in the
+/// opposite order of their links, so the second one sends nothing.
+struct PendingReset<'a> {
+    pending: &'a Mutex<BTreeSet<AccountId>>,
+    account: AccountId,
+}
+
+impl<'a> PendingReset<'a> {
+    fn begin(pending: &'a Mutex<BTreeSet<AccountId>>, account: AccountId) -> Option<Self> {
+        let is_first = pending.lock().unwrap_or_else(PoisonError::into_inner).insert(account);
+        if is_first {
+            Some(Self { pending, account })
+        } else {
+            None
+        }
+    }
+}
+
+impl Drop for PendingReset<'_> {
+    fn drop(&mut self) {
+        let mut pending = self.pending.lock().unwrap_or_else(PoisonError::into_inner);
+        pending.remove(&self.account);
+    }
+}
+
+async fn send_link(context: &WebContext, pending: &Mutex<BTreeSet<AccountId>>, name: &str) -> anyhow::Result<()> {
     let (directory, origin) = (&context.directory, context.origin.as_ref().context("HTTPS is off")?);
     let login = directory
         .login_record(name, Read::Fresh)
         .await?
         .context("no such account")?;
     let (id, owner) = (login.account, login.address);
+    let _pending = PendingReset::begin(pending, id).context("a link is being sent already")?;
     let account = directory.account(id, Read::Local).await?.context("no such account")?;
     let verified = directory.account_recovery(id, Read::Local).await?.verified;
     let (address, _) = verified.context("the account has no recovery address")?;
@@ -178,6 +206,7 @@ async fn send_link(context: &WebContext, name: &str) -> anyhow::Result<()> {
         "Somebody has asked to reset the password of {owner}.\n\n\
          If that was you, open this link within an hour. It works once, and replaces earlier links.\n\n\
          {origin}/account/reset?account={}&key={}\n\n\
+         If you have asked more than once and this link does not work, use the link in the other mail.\n\n\
          If it was not you, ignore this mail. Your password stays as it is.\n",
         id.0,
         key.expose()

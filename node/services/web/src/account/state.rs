@@ -1,5 +1,6 @@
 //! What the handlers of the account page share, and how they learn who is asking.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
 use accounts::web_sessions::{Session, WebSessions};
@@ -9,7 +10,7 @@ use auth::{LoggedIn, LoginError, Purpose, report_denial};
 use axum::http::{HeaderName, StatusCode};
 use axum::response::{ErrorResponse, Html, IntoResponse, Response, Result};
 use cluster_directory::{Account, Read};
-use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
+use mail_model::{AccountId, SASL_TEXT_BYTES_MAX, Secret};
 use net::budget::RateLimiter;
 use tokio::sync::Semaphore;
 
@@ -45,6 +46,8 @@ pub(super) struct AccountPageState {
     pub(super) undelete_permits: Arc<Semaphore>,
     pub(super) rule_changes: Arc<Mutex<RateLimiter>>,
     pub(super) reset_requests: Arc<Mutex<RateLimiter>>,
+    /// The accounts for which this node is making and queueing a link to reset the password.
+    pub(super) pending_resets: Arc<Mutex<BTreeSet<AccountId>>>,
 }
 
 /// A valid session, which may still await its code.
@@ -104,6 +107,7 @@ impl AccountPageState {
                 RESET_REQUEST_BURST_MAX,
                 RESET_REQUEST_REFILL_PERIOD,
             ))),
+            pending_resets: Arc::default(),
             rule_changes: Arc::new(Mutex::new(RateLimiter::new(
                 RULE_CHANGE_BURST_MAX,
                 RULE_CHANGE_REFILL_PERIOD,
