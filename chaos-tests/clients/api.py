@@ -1,25 +1,28 @@
-"""Uses the HTTP API of a demo with other people's tools and with `holdfast --token`, and kills nodes between the audit
-record of a change and its outcome. Needs root.
+"""Uses the HTTP API of a demo with other people's tools and with `holdfast --token`, times the audit record of a
+change, and kills nodes between that record and its outcome. Needs root.
 
 api.py PROGRAMS PYTHON [PART...]
 
 PYTHON is the interpreter of a virtual environment with the tools that the Makefile names.
 """
 
+import contextlib
 import http.client
 import itertools
 import json
 import os
 import ssl
+import statistics
 import subprocess
 import sys
 import threading
+import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from rig.demo import ANN, BOB, CID, Demo
-from rig.host import is_listening, workplace
+from rig.host import is_listening, resolve_on_loopback, workplace
 from rig.wait import until
 
 # Not every resolver knows this name, so the clients connect to localhost and send it in the Host header.
@@ -27,6 +30,7 @@ CONSOLE = "console.localhost"
 NEW_PASSWORD = "lantern gravel mitten orbit"
 REQUEST_TIMEOUT_S = 60
 EXAMPLES_PER_CALL = 3
+TIMED_CALLS = 100
 KILLS = 6
 CLIENTS = 6
 CHANGES_BETWEEN_KILLS = 40
@@ -46,6 +50,24 @@ assert account_add.sync(client=client, body=request).code == FailureCode.EXISTS
 assert request.address in [row.addresses[0] for row in account_list.sync(client=client, body=ListAccounts()).rows]
 """
 
+# Replies contain ids and times. Inputs that were derived from them would differ between runs, despite the seed.
+SCHEMATHESIS_CONFIG = """
+hooks = "hooks"
+
+[phases.fuzzing]
+extra-data-sources.responses = false
+error-feedback.enabled = false
+"""
+SCHEMATHESIS_HOOKS = """
+import os, schemathesis
+
+@schemathesis.hook
+def before_call(context, case, kwargs):
+    # A random backup destination could name any host or directory, should the node ever fail to refuse it.
+    if isinstance(case.body, dict) and isinstance(case.body.get("place"), str):
+        case.body["place"] = os.path.abspath("no-archive")
+"""
+
 
 def create_token(demo: Demo, options: str) -> str:
     token = demo.tool(f"token create {options}").strip()
@@ -53,24 +75,30 @@ def create_token(demo: Demo, options: str) -> str:
     return token
 
 
+def connect(demo: Demo, node: int = 1, source: str = "127.0.0.1") -> http.client.HTTPSConnection:
+    context = ssl.create_default_context(cafile=demo.ca_file)
+    return http.client.HTTPSConnection(
+        "localhost", demo.port(node, 443), context=context, source_address=(source, 0), timeout=REQUEST_TIMEOUT_S
+    )
+
+
+def exchange(
+    connection: http.client.HTTPSConnection, path: str, body: Any, token: str, **headers: str
+) -> tuple[int, Any]:
+    """The status and the JSON of the reply. Without a body, the method is GET."""
+    headers = {"Host": CONSOLE, **headers} | ({"Authorization": f"Bearer {token}"} if token else {})
+    method, content = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
+    connection.request(method, f"/api/v1/{path}", content, headers)
+    response = connection.getresponse()
+    data = response.read()
+    return response.status, json.loads(data) if response.getheader("content-type") == "application/json" else data
+
+
 def request(
     demo: Demo, path: str, body: Any, token: str = "", *, node: int = 1, source: str = "127.0.0.1", **headers: str
 ) -> tuple[int, Any]:
-    """The status and the JSON of the reply. Without a body, the method is GET."""
-    context = ssl.create_default_context(cafile=demo.ca_file)
-    connection = http.client.HTTPSConnection(
-        "localhost", demo.port(node, 443), context=context, source_address=(source, 0), timeout=REQUEST_TIMEOUT_S
-    )
-    headers = {"Host": CONSOLE, **headers} | ({"Authorization": f"Bearer {token}"} if token else {})
-    try:
-        connection.request(
-            "GET" if body is None else "POST", f"/api/v1/{path}", None if body is None else json.dumps(body), headers
-        )
-        response = connection.getresponse()
-        data = response.read()
-        return response.status, json.loads(data) if response.getheader("content-type") == "application/json" else data
-    finally:
-        connection.close()
+    with contextlib.closing(connect(demo, node, source)) as connection:
+        return exchange(connection, path, body, token, **headers)
 
 
 def failure(reply: tuple[int, Any]) -> tuple[int, str]:
@@ -159,6 +187,8 @@ def tools(programs: str, work: Path, python: Path) -> None:
         options = "--path openapi.json --config client.json --meta none --output-path holdfast_client --fail-on-warning"
         run("openapi-python-client", "generate", *options.split())
         run("python", "-c", GENERATED_CLIENT, url, CONSOLE, demo.ca_file, token, NEW_PASSWORD)
+        (work / "schemathesis.toml").write_text(SCHEMATHESIS_CONFIG)
+        (work / "hooks.py").write_text(SCHEMATHESIS_HOOKS)
         run(
             "schemathesis",
             *f"run openapi.json --url {url} --tls-verify {demo.ca_file} --phases fuzzing --seed 1 --no-shrink".split(),
@@ -168,6 +198,28 @@ def tools(programs: str, work: Path, python: Path) -> None:
             *"--exclude-checks positive_data_acceptance --suppress-health-check all --warnings off".split(),
         )
         demo.tool("audit verify")
+
+
+def cost(programs: str, work: Path, _: Path) -> None:
+    """A read of private data gets no audit record if it repeats an earlier one. The reads differ only in that."""
+    numbers = range(1, TIMED_CALLS + 1)
+    reads = [{"address": CID, "filter": {"since_ms": number}, "limit": 1} for number in numbers]
+    aliases = [{"address": f"alias-{number}@demo.test", "targets": [ANN]} for number in numbers]
+    with Demo(programs, work / "cost", nodes=1).running() as demo, contextlib.closing(connect(demo)) as connection:
+        token = create_token(demo, "timed --role administrator")
+        for name, path, bodies in [
+            ("read with a record", "mailbox/deleted", reads),
+            ("read without a record", "mailbox/deleted", reads),
+            ("change with a record", "alias/add", aliases),
+        ]:
+            times_ms = []
+            for body in bodies:
+                start = time.perf_counter()
+                reply = exchange(connection, path, body, token)
+                times_ms.append(1000 * (time.perf_counter() - start))
+                assert reply[0] == 200, (path, reply)
+            print(f"{name}: median {statistics.median(times_ms):.2f} ms")
+        assert len(demo.told("audit --actor timed --limit 0")) == 2 * TIMED_CALLS
 
 
 def change_until(is_done: Callable[[], bool], demo: Demo, token: str, prefix: str, confirmed: set[str]) -> None:
@@ -230,12 +282,15 @@ def act_without_quorum(demo: Demo) -> None:
     assert failure(request(demo, "shelf/scrub", {"shelf": "shelf1"}, token)) == (503, "unavailable")
     demo.tool("shelf scrub n1/shelf1")
     assert demo.told("audit --call token/create"), "the audit log can be read"
-    assert (demo.directory / "n1/pending-audit").exists()
+    until("n1 has saved the record", (demo.directory / "n1/pending-audit").exists)
     demo.kill(1)
     demo.recover()
-    [record] = until("the record has followed", lambda: demo.told("audit --call shelf/scrub"))
-    assert record["via"] == "certificate", record
     until("the queue's file is gone", lambda: not (demo.directory / "n1/pending-audit").exists())
+    demo.wait_until_applied()
+    # If n1 was the leader, the record of the token's attempt may have been in its log, and is committed now.
+    records = demo.told("audit --call shelf/scrub")
+    assert [row["via"] for row in records].count("certificate") == 1, records
+    assert all(row["outcome"] != "done" for row in records if row["via"] == "token"), records
 
 
 def kills(programs: str, work: Path, _: Path) -> None:
@@ -252,10 +307,12 @@ def kills(programs: str, work: Path, _: Path) -> None:
 
 def main(programs: str, python: str, *names: str) -> None:
     with workplace() as work:
-        for part in [usage, tools, kills]:
+        resolve_on_loopback(work)
+        for part in [usage, tools, cost, kills]:
             if not names or part.__name__ in names:
+                start = time.monotonic()
                 part(programs, work, Path(python).absolute())
-                print(f"{part.__name__}: passed", flush=True)
+                print(f"{part.__name__}: passed in {time.monotonic() - start:.0f} s", flush=True)
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+CLONE_NEWNS = 0x0002_0000
 CLONE_NEWNET = 0x4000_0000
 
 
@@ -24,6 +25,14 @@ def workplace(parent: str | None = None) -> Iterator[Path]:
         # Postfix and Dovecot drop their privileges.
         os.chmod(directory, 0o755)
         yield Path(directory)
+
+
+def resolve_on_loopback(work: Path) -> None:
+    """Enters a new mount namespace, in which programs send their DNS queries to 127.0.0.1."""
+    assert ctypes.CDLL(None).unshare(CLONE_NEWNS) == 0, "a mount namespace needs root"
+    (work / "resolv.conf").write_text("nameserver 127.0.0.1\n")
+    subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+    subprocess.run(["mount", "--bind", work / "resolv.conf", "/etc/resolv.conf"], check=True)
 
 
 def is_listening(port: int) -> bool:
