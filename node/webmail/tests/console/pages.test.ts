@@ -28,7 +28,7 @@ const SOURCE = '../services/web/src';
 const LIST = 'demo-list@demo.test';
 /** The values for the forms to which no link leads while all is well. */
 const SAMPLE_QUERY =
-  '?q=e&address=user3@demo.test&other=ann@demo.test&node=n1&shelf=shelf1&name=staff&team=guests&job=1';
+  '?q=e&address=user3@demo.test&other=ann@demo.test&node=n1&shelf=shelf1&name=staff&team=guests&who=staff&job=1';
 
 const relay = await Relay.start();
 relay.isDeferring = true;

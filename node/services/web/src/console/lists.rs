@@ -409,7 +409,7 @@ static MODERATE: Action<Moderate> = Action {
     dialog: Dialog {
         name: "moderate",
         button: "Decide",
-        title: "Decide on {item}",
+        title: "Decide on the post or request {item}",
         effect: "An approved post goes to all members of {address}, and an approved person joins.",
         keys: &["address", "item"],
         fields: &[

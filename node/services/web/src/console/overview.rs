@@ -66,7 +66,20 @@ fn problem_note(visit: &Visit, problem: &Problem) -> Note {
     } else {
         Tone::Warning
     };
-    Note::new(tone, &capitalized(&problem.description), &sentence(&problem.advice)).buttons([remedy])
+    let (headline, text) = if matches!(problem.kind, NodeDown | ShelfDown) {
+        with_cause_below(&problem.description, &problem.advice)
+    } else {
+        (problem.description.as_str(), sentence(&problem.advice))
+    };
+    Note::new(tone, &capitalized(headline), &text).buttons([remedy])
+}
+
+/// Moves the cause, which ends the description in parentheses and can be long, from the headline to the text.
+fn with_cause_below<'a>(description: &'a str, advice: &str) -> (&'a str, String) {
+    match description.strip_suffix(')').and_then(|text| text.split_once(" (")) {
+        Some((headline, cause)) => (headline, format!("{} {}", sentence(cause), sentence(advice))),
+        None => (description, sentence(advice)),
+    }
 }
 
 fn figures(visit: &Visit, status: &ClusterStatus) -> Part {
@@ -127,4 +140,17 @@ async fn history(visit: &Visit) -> Section {
             choice("Month", "/?period=month", is_month),
         ])
         .with(charts)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::with_cause_below;
+
+    #[test]
+    fn cause_of_a_problem_is_not_in_its_headline() {
+        let (headline, text) = with_cause_below("node n1 is down (refused (os error 111))", "start it");
+        assert_eq!(headline, "node n1 is down");
+        assert_eq!(text, "Refused (os error 111). Start it.");
+        assert_eq!(with_cause_below("node n1 is down", "start it").0, "node n1 is down");
+    }
 }
