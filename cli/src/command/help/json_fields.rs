@@ -160,7 +160,8 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
          DN, after a rename), and if set `ssh_keys`, `posix` (`uid_number`, `gid_number`, `home`, `shell`, `gecos`) and \
          `is_posix_removed` (no automatic number). \
          `--by-size` adds `used_bytes`, `messages`, `limit_bytes` (the quota in force; null: \
-         none), and the `deleted_bytes` and `deleted_messages` that undelete keeps, unless they are unknown. `account \
+         none), and the `deleted_bytes` and `deleted_messages` that undelete keeps, unless they are unknown, and \
+         `lacks_space` if the account's shelves are too full for new mail. `account \
          show` has these fields for one account. `--without-scram` lists fewer accounts.",
     ),
     (
