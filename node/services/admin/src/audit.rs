@@ -21,8 +21,7 @@ use serde_json::Value;
 use tokio::time::timeout;
 
 use crate::CallContext;
-use crate::caller::Identity;
-use crate::dispatch::Nodes;
+use crate::caller::{Identity, Nodes};
 use crate::failure::ApiError;
 use crate::limits::{
     AUDIT_ACCOUNTS_MAX, AUDIT_CHANGE_BYTES_MAX, AUDIT_COMMIT_TIMEOUT, AUDIT_DOMAINS_MAX, AUDIT_REPEAT_PERIOD,

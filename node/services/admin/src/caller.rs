@@ -1,4 +1,5 @@
-//! Who makes a call. An entrance authenticates the caller; the dispatcher reads the caller's privileges at each call.
+//! Who makes a call, and for which nodes. An entrance authenticates the caller; the dispatcher reads the caller's privileges at each
+//! call.
 
 use std::net::IpAddr;
 
@@ -14,6 +15,17 @@ pub struct Caller {
     pub identity: Identity,
     /// The address that the request came from.
     pub client: Option<IpAddr>,
+}
+
+/// The nodes on which a call is to run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Nodes<'a> {
+    /// This node.
+    This,
+    /// The node of this name. A call that gives the same result everywhere runs on this node all the same.
+    Named(&'a str),
+    /// All nodes. The reply is a [`admin_api::NodeReplies`].
+    Each,
 }
 
 /// How a caller was authenticated.

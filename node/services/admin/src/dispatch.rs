@@ -13,23 +13,12 @@ use serde::de::DeserializeOwned;
 
 use crate::audit::{self, Audit};
 use crate::authorize::authorize;
-use crate::caller::Caller;
+use crate::caller::{Caller, Nodes};
 use crate::failure::ApiError;
 use crate::forward::{self, ForwardedCall};
 use crate::registry::{self, Execution, ParsedCall, Reply};
 use crate::view::View;
 use crate::{AdminContext, CallContext, handlers, privileges};
-
-/// The nodes on which a call is to run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Nodes<'a> {
-    /// This node.
-    This,
-    /// The node of this name. A call that gives the same result everywhere runs on this node all the same.
-    Named(&'a str),
-    /// All nodes. The reply is a [`NodeReplies`].
-    Each,
-}
 
 /// Runs the admin calls on this node. Cheap to clone.
 #[derive(Clone)]

@@ -110,11 +110,11 @@ use std::sync::Arc;
 use admin_api::Privileges;
 
 pub use self::audit_log::{AuditLog, rate_limit_key};
-pub use self::caller::{Caller, Identity};
+pub use self::caller::{Caller, Identity, Nodes};
 use self::checked::Checked;
 pub use self::config::Startup;
 pub use self::context::AdminContext;
-pub use self::dispatch::{Dispatcher, Nodes};
+pub use self::dispatch::Dispatcher;
 pub use self::lists::rule_rows;
 pub use self::move_audit::MoveAudit;
 pub use self::purge::PurgeJob;
