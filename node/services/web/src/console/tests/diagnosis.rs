@@ -7,14 +7,19 @@ use super::*;
 
 const PAGE: &str = "/accounts/show?address=ann@demo.test";
 
-#[tokio::test]
-async fn page_names_a_second_factor_that_is_required_or_blocked() {
-    let site = Site::new().await;
-    let boss = site.administrator().await;
+/// Adds the account with a password, so that nothing prevents a login.
+async fn add_ann(boss: &Browser) {
     let added = boss
         .post("add-account", "address=ann@demo.test&password=permanent")
         .await;
     added.has(200, "The account is added");
+}
+
+#[tokio::test]
+async fn page_names_a_second_factor_that_is_required_or_blocked() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    add_ann(&boss).await;
     // The policy does not apply to this sign-in.
     let by_openid = SignIn {
         is_by_openid: true,
@@ -59,12 +64,10 @@ async fn page_names_a_second_factor_that_is_required_or_blocked() {
 async fn page_tells_the_help_desk_why_it_cannot_change_an_account() {
     const NOTE: &str = "You cannot change this account";
     let site = Site::new().await;
-    site.admin.account("ann@demo.test").await;
-    site.administrator().await;
+    add_ann(&site.administrator().await).await;
     let desk = site.person("desk@demo.test", Role::HelpDesk, Scope::Cluster).await;
     let seen = desk.get("/accounts/show?address=boss@demo.test").await;
     seen.has(200, NOTE);
-    assert!(!seen.text.contains("no login yet"), "{seen}");
     let seen = desk.get(PAGE).await;
     seen.has(200, "no login yet");
     assert!(!seen.text.contains(NOTE), "{seen}");
@@ -73,7 +76,11 @@ async fn page_tells_the_help_desk_why_it_cannot_change_an_account() {
 #[tokio::test]
 async fn node_that_is_down_is_no_session() {
     let site = Site::of(AdminNode::with_other_nodes().await, false);
-    site.admin.account("ann@demo.test").await;
     let boss = site.administrator().await;
+    add_ann(&boss).await;
     boss.get(PAGE).await.has(200, "no login yet");
+    site.sign_in("ann@demo.test", by_password()).await;
+    let seen = boss.get(PAGE).await;
+    seen.has(200, "Nothing prevents a login");
+    assert!(!seen.text.contains("no login yet"), "{seen}");
 }
