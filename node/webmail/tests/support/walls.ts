@@ -107,8 +107,14 @@ export class Leaks {
     // Chromium calls its own services at any time. Until such a connection names its host, it looks like a leak.
     await waitUntil('each connection has named its host', () => this.site.silentConnections === 0);
     const foreign = connections.filter((bytes) => !isOwn(bytes) && !BROWSER_HOSTS.test(bytes));
-    return [...this.found, ...foreign.map((bytes) => `connection ${/([a-z\d-]+\.)+[a-z]{2,}/.exec(bytes)?.[0] ?? ''}`)];
+    return [...this.found, ...foreign.map((bytes) => `connection ${hostIn(bytes)}`)];
   }
+}
+
+/** The random bytes of a TLS handshake can look like a short name, so the longest one counts. */
+function hostIn(bytes: string): string {
+  const names: string[] = bytes.match(/([a-z\d-]+\.)+[a-z]{2,}/g) ?? [];
+  return names.reduce((longest, name) => (name.length > longest.length ? name : longest), '');
 }
 
 /** Shows each HTML in a page that has no sandbox and no policy. A request for another path of that page's server is a leak. */
