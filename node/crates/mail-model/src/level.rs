@@ -141,6 +141,10 @@ const LEVELS: &[LevelInfo] = &[
         release: "0.26.0",
         summary: "shared mailboxes, folders and address books, administrative roles, API tokens, the audit log, and password reset",
     },
+    LevelInfo {
+        release: "0.27.0",
+        summary: "snoozed and muted conversations, and mail from the cluster in people's own language",
+    },
 ];
 
 impl Level {
@@ -301,6 +305,15 @@ impl Level {
 
     /// From this level on, an account can have a recovery address, by which a forgotten password is reset.
     pub const PASSWORD_RESET: Self = Self(25);
+
+    /// From this level on, mail can be snoozed, and new mail of a muted conversation skips the inbox.
+    pub const SNOOZE: Self = Self(26);
+
+    /// From this level on, the site and each mailing list can have a language.
+    pub const LANGUAGES: Self = Self(26);
+
+    /// From this level on, `apply` checks special names and hidden children when a person changes the folders of another.
+    pub const SHARED_FOLDER_CHECKS: Self = Self(26);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

@@ -1,0 +1,1 @@
+//! The languages of pages and mail, and their catalogues.
