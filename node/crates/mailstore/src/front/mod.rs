@@ -41,6 +41,7 @@ mod metadata;
 mod objects;
 mod outbound;
 mod outgoing;
+mod preferences;
 mod push;
 mod queue;
 mod queued;
@@ -96,6 +97,7 @@ pub use message_list::{MessageList, ViewEntry};
 pub use objects::Condition;
 pub use outbound::{OutboundFeed, OutboundQueue};
 pub use outgoing::{GeneratedOutgoing, Outgoing};
+pub use preferences::AccountLanguages;
 pub use push::PushFeed;
 pub use queued::{BatchError, GeneratedMessage, GeneratedRecipient, GroupQueue, QueueBatch, QueuedDelivery};
 pub use restore::{
