@@ -129,6 +129,8 @@ pub struct ServiceConfig {
     pub people_book: Option<String>,
     /// The top folder of other people's mail in IMAP; `None` for `#shared`.
     pub shared_namespace: Option<String>,
+    /// The tag of the language for people whose own is unknown; `None` for English.
+    pub language: Option<String>,
     /// The names under which the listener `https` serves webmail; empty if webmail is off. None is in [`Self::all_names`].
     pub webmail_names: Vec<Domain>,
     /// The directory with the built files of webmail; if `None`, the node looks where they are installed.

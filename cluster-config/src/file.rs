@@ -72,6 +72,7 @@ pub(crate) struct ServiceTable {
     pub(crate) jmap_cache_messages: Option<Spanned<NonZeroUsize>>,
     pub(crate) people_book: Option<Spanned<String>>,
     pub(crate) shared_namespace: Option<Spanned<String>>,
+    pub(crate) language: Option<Spanned<String>>,
     pub(crate) webmail_names: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) webmail_dir: Option<Spanned<PathBuf>>,
     pub(crate) console_names: Option<Spanned<Vec<Spanned<String>>>>,

@@ -234,6 +234,9 @@ fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &Cluster
     if let Some(name) = &table.shared_namespace {
         rows.add("service: shared_namespace", name.get_ref(), Some(name.span()), DEFAULT);
     }
+    if let Some(tag) = &service.language {
+        rows.add("service: language", tag, span(&table.language), DEFAULT);
+    }
     if !service.webmail_names.is_empty() {
         let names = join_with_commas(&service.webmail_names);
         rows.add("service: webmail_names", names, span(&table.webmail_names), NONE);

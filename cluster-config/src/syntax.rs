@@ -1,7 +1,7 @@
 //! Checks the values of the cluster file that are written in other languages.
 //!
 //! The programs pass these checks in. Nearly every crate depends on this one, and would otherwise be recompiled with each change to the
-//! Sieve interpreter or the LDAP parser.
+//! Sieve interpreter, the LDAP parser or a translation.
 
 /// Each function returns why a text is invalid.
 #[derive(Clone, Copy, Debug)]
@@ -10,6 +10,8 @@ pub struct SyntaxChecks {
     pub script: fn(&str) -> Result<(), String>,
     /// Checks a distinguished name of LDAP.
     pub dn: fn(&str) -> Result<(), String>,
+    /// Checks a language tag. Its error lists the tags of the languages that have a catalogue.
+    pub language: fn(&str) -> Result<(), String>,
 }
 
 impl SyntaxChecks {
@@ -17,5 +19,6 @@ impl SyntaxChecks {
     pub const NONE: Self = Self {
         script: |_| Ok(()),
         dn: |_| Ok(()),
+        language: |_| Ok(()),
     };
 }

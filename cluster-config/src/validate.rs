@@ -8,6 +8,7 @@ mod acme;
 mod alerts;
 mod console;
 mod inbound;
+mod language;
 mod ldap_source;
 mod ldap_table;
 mod machine;
@@ -370,6 +371,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         jmap_cache_messages: table.jmap_cache_messages.as_ref().map(|count| count.get_ref().get()),
         people_book: table.people_book.as_ref().map(|title| title.get_ref().clone()),
         shared_namespace: shared_namespace::read(report, table),
+        language: language::read(report, table),
         webmail_names: service_names(report, webmail::NAMES_KEY, webmail::listed_names(table), &[]),
         webmail_dir: table.webmail_dir.as_ref().map(|dir| report.path(dir.get_ref())),
         console: console::read(report, table),

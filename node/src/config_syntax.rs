@@ -1,4 +1,4 @@
-//! The checks of the Sieve scripts and distinguished names in the cluster file.
+//! The checks of the Sieve scripts, distinguished names and language tags in the cluster file.
 
 use cluster_config::SyntaxChecks;
 use ldap_tree::Dn;
@@ -12,6 +12,10 @@ pub(crate) const SYNTAX: SyntaxChecks = SyntaxChecks {
             .map_err(|error| error.to_string())
     },
     dn: |text| Dn::parse(text).map(drop).map_err(|error| error.to_string()),
+    language: |tag| match localization::Language::from_tag(tag) {
+        Some(_) => Ok(()),
+        None => Err(localization::Language::ALL.map(localization::Language::tag).join(", ")),
+    },
 };
 
 #[cfg(test)]
@@ -22,5 +26,11 @@ mod tests {
     fn invalid_scripts_and_names_are_refused() {
         assert!((SYNTAX.script)("keep;").is_ok() && (SYNTAX.script)("keep").is_err());
         assert!((SYNTAX.dn)("dc=example,dc=org").is_ok() && (SYNTAX.dn)("example.org").is_err());
+    }
+
+    #[test]
+    fn unknown_language_is_refused_with_the_known_ones() {
+        assert_eq!((SYNTAX.language)("pt-BR"), Ok(()));
+        assert!((SYNTAX.language)("German").unwrap_err().starts_with("en, de, "));
     }
 }

@@ -217,6 +217,7 @@ impl Cluster<'_> {
         let delivery = DeliveryContext {
             list_check: Default::default(),
             zone: Default::default(),
+            languages: Default::default(),
             dkim: Default::default(),
             filters: Default::default(),
             relay_policy: Default::default(),

@@ -61,6 +61,7 @@ impl SmtpNode {
         let delivery = Arc::new(DeliveryContext {
             list_check: Default::default(),
             zone: Default::default(),
+            languages: Default::default(),
             dkim: Default::default(),
             filters: Default::default(),
             relay_policy,

@@ -84,7 +84,7 @@ fn every_documented_key_has_a_setting() {
                    password_file = 'p'\npeople_base = 'o=a'\n";
     let services = "[service]\nmanagesieve = true\njmap = true\ncarddav = true\npeople_book = 'Staff'\n\
                     webmail_names = ['webmail.example.org']\nwebmail_dir = 'w'\njmap_cache_messages = 9\n\
-                    shared_namespace = 'Shared'\n\
+                    shared_namespace = 'Shared'\nlanguage = 'de'\n\
                     console_names = ['console.example.org']\nconsole_from = ['::1']\nconsole_second_factor = true";
     let file = FILE.replace("[service]", services);
     let file = file.replace("[cluster]", "[cluster]\nsearch_index = true");

@@ -5,6 +5,7 @@ mod carddav;
 mod cluster_file;
 mod console;
 mod jmap;
+mod language;
 mod ldap;
 mod ldap_source;
 mod mta_sts;

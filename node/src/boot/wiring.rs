@@ -11,13 +11,14 @@ use cluster_config::Listener;
 use cluster_directory::{Directory, Subject};
 use delivery::filtering::Filters;
 use delivery::log::DeliveryLog;
-use delivery::{DeliveryContext, RelayPolicy};
+use delivery::{DeliveryContext, Languages, RelayPolicy};
 use directory_sync::SourceSync;
 use dkim::Dkim;
 use imap_server::{ImapContext, LastLists, SharedRoot};
 use jmap_server::PushService;
 use ldap_server::LdapContext;
 use list_server::Lists;
+use localization::Language;
 use mail_session::SessionContext;
 use mailbox::{Index, MailLayer};
 use mailstore::Mailstore;
@@ -98,9 +99,11 @@ impl Wiring {
         });
         let ldap = setup.config.ldap.clone();
         let ldap = ldap.map(|config| Arc::new(LdapContext::new(session.clone(), directory.clone(), config)));
+        let language = service.language.as_deref().and_then(Language::from_tag);
         let delivery = DeliveryContext {
             list_check: Default::default(),
             zone: ClusterZone::default(),
+            languages: Languages::new(language.unwrap_or_default()),
             dkim: setup
                 .config
                 .outbound

@@ -64,6 +64,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "cluster-config",
             "inspect",
             "ldap-tree",
+            "localization",
             "mail-files",
             "mail-model",
             "mail-transfer",

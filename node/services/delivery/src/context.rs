@@ -2,6 +2,8 @@
 
 use cluster_directory::Directory;
 use dkim::Dkim;
+use futures::future::BoxFuture;
+use localization::Language;
 use mailstore::Mailstore;
 use node_base::settings::Settings;
 use node_base::time_zone::ClusterZone;
@@ -9,7 +11,7 @@ use screening::Screening;
 
 use crate::log::DeliveryLog;
 use crate::script_cache::Filters;
-use crate::{ListCheckSlot, RelayPolicy};
+use crate::{Languages, ListCheckSlot, MailReader, RelayPolicy};
 
 /// What a delivery uses to resolve, screen, store and queue a message.
 pub struct DeliveryContext {
@@ -19,6 +21,8 @@ pub struct DeliveryContext {
     pub directory: Directory,
     /// The time zone for dates.
     pub zone: ClusterZone,
+    /// The site's language, for pages and mail.
+    pub languages: Languages,
     /// Signs outgoing mail.
     pub dkim: Dkim,
     /// Decides who may send to other sites.
@@ -33,4 +37,16 @@ pub struct DeliveryContext {
     pub delivery_log: DeliveryLog,
     /// Settings from the cluster file.
     pub settings: Settings,
+}
+
+impl DeliveryContext {
+    /// The language of a mail to `reader`. Cancel safe.
+    pub async fn mail_language(&self, reader: MailReader<'_>) -> Language {
+        self.own_language(reader).await.unwrap_or(self.languages.site)
+    }
+
+    /// Like [`Self::mail_language`], but `None` in place of the site's language. Cancel safe.
+    pub fn own_language<'a>(&'a self, reader: MailReader<'a>) -> BoxFuture<'a, Option<Language>> {
+        self.languages.of_reader(&self.directory, &self.store, reader)
+    }
 }

@@ -44,6 +44,7 @@ mod closer;
 mod context;
 pub mod filtering;
 pub mod identity;
+mod language;
 pub mod limits;
 mod list_check;
 pub mod log;
@@ -69,6 +70,7 @@ pub mod undeliverable;
 pub use self::closer::CloseWorker;
 pub use self::context::DeliveryContext;
 
+pub use language::{Languages, MailReader};
 pub use list_check::{ListCheck, ListCheckSlot, ListOffer};
 pub use mailstore::front::OpenDeliveries;
 pub use notifier::{DsnRecipients, Notifier, NotifyError};

@@ -94,6 +94,11 @@ pub const QUEUE_MOVE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The delay between the attempts in that time.
 pub const QUEUE_MOVE_RETRY_DELAY: Duration = Duration::from_millis(250);
 
+/// Timeout for reading the language of a mail's reader. After it the mail is written in the site's language.
+pub const LANGUAGE_TIMEOUT: Duration = Duration::from_secs(1);
+/// Time after such a timeout in which the group is not asked for languages.
+pub const LANGUAGE_RETRY_DELAY: Duration = Duration::from_secs(10);
+
 /// Time that a change waits for the notice to its account's owner to be stored. The notice then goes on in the background.
 pub const SECURITY_NOTICE_WAIT: Duration = Duration::from_secs(2);
 /// Attempts to store such a notice.
@@ -169,7 +174,7 @@ mail_model::limits_table!("node: delivery":
     QUEUE_COUNT_INTERVAL_ROUNDS as "QUEUE_COUNT_TURNS", QUEUE_CHANGE_TIMEOUT as "QUEUE_CHANGED_WITHIN",
     FOREIGN_FROM_RECORD_TIMEOUT as "FOREIGN_FROM_NOTED_WITHIN", SENT_COPY_WAIT, SENT_COPY_ATTEMPTS_MAX, SENT_COPY_RETRY_DELAY,
     SECURITY_NOTICE_WAIT, SECURITY_NOTICE_ATTEMPTS_MAX, SECURITY_NOTICE_RETRY_DELAY, SECURITY_NOTICE_TARGETS_MAX,
-    FORWARDING_NOTICE_PERIOD_MS,
+    FORWARDING_NOTICE_PERIOD_MS, LANGUAGE_TIMEOUT, LANGUAGE_RETRY_DELAY,
     SCRIPT_CACHE_BYTES_MAX, INLINE_SCRIPT_STEPS_MAX, FILTER_TIMEOUT, REDIRECT_HOPS_MAX, REDIRECT_TARGETS_MAX,
     SCRIPT_CACHE_ENTRY_BYTES, FILTER_DELAY_MS_MAX, REPLY_POLL_INTERVAL, REPLY_RETRY_DELAY, REPLY_CONCURRENCY,
     NOTIFICATION_BYTES_MAX,

@@ -418,6 +418,7 @@ fn node_at_level(
         let access_task = spawn(access.clone());
         let delivery = DeliveryContext {
             zone: ClusterZone::default(),
+            languages: Default::default(),
             dkim,
             relay_policy,
             screening: Screening::new(inbound.map(|(config, _)| config), senders, dir.path().to_owned()),
@@ -482,6 +483,7 @@ impl OtherNode {
         let auth = Authenticator::new(directory.clone()).expect("random bytes");
         let mut delivery = DeliveryContext {
             zone: original.zone.clone(),
+            languages: Default::default(),
             dkim: original.dkim.clone(),
             relay_policy: original.relay_policy.clone(),
             screening: original.screening.clone(),
