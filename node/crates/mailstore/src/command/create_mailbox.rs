@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::command::GroupCommand;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, WriteBuffer};
-use crate::state::{AccountTxn, TOP, child, find};
+use crate::state::{AccountTxn, TOP, check_special_name, child, find};
 
 /// Creates a mailbox. Replies with its id: MAILBOXID (RFC 8474).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -24,6 +24,7 @@ impl GroupCommand for CreateMailbox {
 
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
+        check_special_name(buffer, self.account, &self.name, None)?;
         let mut account = AccountTxn::begin(buffer, self.account)?;
         account.inherits_grants = true;
         let id = create_selectable(&mut account, &self.name)?;

@@ -1,7 +1,7 @@
 //! DeleteMailbox: DELETE (RFC 3501, section 6.3.4). If the mailbox has children, its name remains as `\Noselect`. The messages
 //! disappear at once; their rows are removed in batches, by this command and by later sweeps.
 
-use mail_model::{AccountId, MailboxId, MailboxName};
+use mail_model::{AccountId, Level, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
@@ -76,9 +76,10 @@ pub(super) fn delete_mailbox(
         account.remove_empty_parents(row.parent)?;
     } else {
         let placeholder = account.create(row.parent, &row.leaf, None)?;
+        // New children would inherit the grants (RFC 4314, section 4). At level 25, `front/delete.rs` removes them afterwards.
+        let keeps_grants = account.buffer.level() < Level::SHARED_FOLDER_CHECKS;
         let placeholder_row = account.touch(placeholder)?;
-        // `front/delete.rs` then removes these grants.
-        (placeholder_row.no_select, placeholder_row.grants) = (true, row.grants);
+        (placeholder_row.no_select, placeholder_row.grants) = (true, row.grants.filter(|_| keeps_grants));
         for (child_key, bytes) in children {
             let child = codec::decode("name row", &bytes)?;
             account.buffer.delete(child_key);

@@ -1,5 +1,7 @@
 //! What each command needs if somebody other than the owner sends it (RFC 4314, section 4).
 //!
+//! `CreateMailbox` and `RenameMailbox` also check the new name themselves; see `state/special_names.rs`.
+//!
 //! Invariant: the match has no wildcard, so a new command does not compile until it has a rule. If in doubt, it is for the owner.
 
 use mail_model::{EntryName, FlagSet, MailboxId, MailboxName, Rights};
@@ -9,12 +11,12 @@ use super::{
     StoreUnchanged,
 };
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{Visitor, allow_if, find, settable_flags};
 
 impl AnyCommand {
     /// Checks that `visitor` may send the command, and returns it without the flags that the visitor may not set.
-    pub(super) fn permitted_for(mut self, visitor: &Visitor<'_, impl Rows>) -> Result<Self, Failure> {
+    pub(super) fn permitted_for(mut self, visitor: &Visitor<'_, WriteBuffer<'_, '_>>) -> Result<Self, Failure> {
         let id_of = |name: &MailboxName| find(visitor.rows, visitor.account, name);
         match &mut self {
             Self::AppendMessages(append) => permit_append(visitor, append)?,
@@ -32,7 +34,9 @@ impl AnyCommand {
             Self::Expunge(command) | Self::ExpungeRetaining(Retaining(command)) => {
                 visitor.require_in_selected(command.mailbox, Rights::EXPUNGE)?;
             }
-            Self::CreateMailbox(create) => visitor.require_free_name(&create.name)?,
+            Self::CreateMailbox(create) => {
+                visitor.require_free_name(&create.name)?;
+            }
             Self::CreateWithUses(CreateWithUses { create, uses }) => {
                 visitor.require_free_name(&create.name)?;
                 allow_if(uses.is_empty() || visitor.actor.manages_all())?;
@@ -41,8 +45,12 @@ impl AnyCommand {
                 visitor.require(id_of(&command.name)?, Rights::DELETE_MAILBOX)?;
             }
             Self::RenameMailbox(command) => {
-                visitor.require_renamable(id_of(&command.from)?)?;
-                visitor.require_free_name(&command.to)?;
+                let id = id_of(&command.from)?;
+                let moves_hidden = visitor.require_renamable(id)?;
+                let new_ancestor = visitor.require_free_name(&command.to)?;
+                if moves_hidden {
+                    visitor.require_no_move_into_trash(id, new_ancestor)?;
+                }
             }
             Self::SetMetadata(command) => permit_metadata(visitor, command)?,
             Self::AssignSpecialUse(_) | Self::ChangeScripts(_) => allow_if(visitor.actor.manages_all())?,

@@ -14,7 +14,9 @@ use crate::limits::{MESSAGES_PER_COPY, SUBSCRIPTIONS_MAX};
 use crate::record::ExpungeReason;
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{AccountTxn, INBOX, all_mailboxes, child, find, full_names, hot_rows, recount_restored};
+use crate::state::{
+    AccountTxn, INBOX, all_mailboxes, check_special_name, child, find, full_names, hot_rows, recount_restored,
+};
 use crate::uid_set::UidSet;
 
 /// Renames a mailbox and its descendants.
@@ -42,6 +44,7 @@ impl GroupCommand for RenameMailbox {
             Err(Failure::Rejected(Rejection::NoSuchMailbox)) => {}
             Err(failure) => return Err(failure),
         }
+        check_special_name(buffer, self.account, &self.to, Some(&self.from))?;
         if id == INBOX {
             return self.move_inbox(buffer);
         }

@@ -55,6 +55,7 @@ impl Reader {
         &self,
         account: AccountId,
         plain: Command,
+        group_level: Level,
     ) -> BoxFuture<'_, Result<Command, StoreError>> {
         Box::pin(async move {
             let acting = Acting {
@@ -65,7 +66,8 @@ impl Reader {
             Ok(Command {
                 payload: codec::encode(&AnyCommand::Acting(acting)).into(),
                 blob: plain.blob,
-                level: plain.level.max(Level::SHARING),
+                // The node may have left checks to the group, so no group of a lower level must apply it.
+                level: (plain.level.max(Level::SHARING)).max(group_level.min(Level::SHARED_FOLDER_CHECKS)),
             })
         })
     }
@@ -134,6 +136,11 @@ impl Account {
     #[must_use]
     pub fn supports_sharing(&self) -> bool {
         self.store().client().level(self.group()) >= Level::SHARING
+    }
+
+    /// Whether its group is known to have [`Level::SHARED_FOLDER_CHECKS`], so that this node need not make those checks.
+    pub(super) fn group_checks_shared_folders(&self) -> bool {
+        self.store().client().level(self.group()) >= Level::SHARED_FOLDER_CHECKS
     }
 
     /// A handle whose change log has only these mailboxes; see [`AccountRights::readable_mailboxes`]. Its

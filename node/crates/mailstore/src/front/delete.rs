@@ -36,20 +36,20 @@ impl Account {
     }
 
     async fn delete_once(&self, command: DeleteMailbox, may_retain: bool) -> Result<(), StoreError> {
-        let name = command.name.clone();
+        let (name, group_removes_grants) = (command.name.clone(), self.group_checks_shared_folders());
         if may_retain {
             self.run_deleting(command).await?;
         } else {
             self.run(command, None).await?;
         }
         // The mailbox is deleted, so its client must not get an error.
-        if let Err(error) = self.remove_placeholder_grants(name).await {
+        if !group_removes_grants && let Err(error) = self.remove_placeholder_grants(name).await {
             tracing::warn!(account = %self.id(), %error, "failed to remove the grants of a deleted mailbox");
         }
         Ok(())
     }
 
-    /// The group leaves the grants on the placeholder, where new children would inherit them (RFC 4314, section 4).
+    /// A group at level 25 leaves the grants on the placeholder, where new children would inherit them (RFC 4314, section 4).
     fn remove_placeholder_grants(&self, name: MailboxName) -> BoxFuture<'_, Result<(), StoreError>> {
         Box::pin(async move {
             if !self.supports_sharing() {

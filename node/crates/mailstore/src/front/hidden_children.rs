@@ -1,10 +1,7 @@
-//! RENAME and DELETE of a mailbox that has children which its reader cannot list.
+//! For a group at level 25: RENAME and DELETE of a mailbox that has children which its reader cannot list.
 //!
-//! The group refuses some of these, which would tell the reader of the children. RFC 4314, section 4, and Dovecot ask for `x` only
-//! on the mailbox itself. So after such a refusal, this node checks what the reader can see, and sends a command that the group
-//! accepts. Hidden children keep their mail and their grants.
-//!
-//! Invariant: no reader moves a hidden mailbox into Trash, which clients empty together with the mailboxes below it.
+//! Such a group refuses some of these, which would tell the reader of the children. So after a refusal, this node checks the rules of
+//! `state/hidden_children.rs`, and sends a command that the group accepts. The mailboxes can change in between.
 
 use std::sync::Arc;
 
@@ -44,6 +41,7 @@ impl Account {
     ) -> BoxFuture<'a, Result<Outcome, StoreError>> {
         Box::pin(async move {
             match operation {
+                _ if self.group_checks_shared_folders() => Err(rejection.into()),
                 Operation::UpdateMailbox(id, settings) if rejection == Rejection::Forbidden => {
                     let mut new_prefix = String::new();
                     if let Some(parent) = settings.parent.filter(|parent| *parent != TOP) {

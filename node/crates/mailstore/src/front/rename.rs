@@ -14,10 +14,11 @@ impl Account {
     /// See [`StoreError`]. `Uncertain` if a large INBOX was only partly moved; each message is then in one of the two mailboxes.
     pub async fn rename(&self, from: MailboxName, to: MailboxName) -> Result<(), StoreError> {
         self.check_new_name(&to, Some(&from)).await?;
+        let may_retry = self.is_shared() && !self.group_checks_shared_folders();
         let (account, name) = (self.id(), to.clone());
         let command = RenameMailbox { account, from, to };
         match self.run(command.clone(), None).await {
-            Err(StoreError::Rejected(Rejection::Forbidden)) if self.is_shared() => {
+            Err(StoreError::Rejected(Rejection::Forbidden)) if may_retry => {
                 self.rename_with_hidden_children(command).await
             }
             Err(StoreError::Rejected(Rejection::Limit(LimitKind::Messages))) => {

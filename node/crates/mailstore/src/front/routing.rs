@@ -162,7 +162,10 @@ impl Account {
         timeout: Duration,
     ) -> Result<Bytes, StoreError> {
         let command = match self.reader() {
-            Some(reader) => reader.wrap_command(self.id(), command).await?,
+            Some(reader) => {
+                let group_level = self.store().client().level(self.group());
+                reader.wrap_command(self.id(), command, group_level).await?
+            }
             None => command,
         };
         let (mut request, mut prepared_groups) = (self.begin_request(is_bound, timeout)?, Vec::new());

@@ -1,22 +1,14 @@
-//! Keeps a reader from giving a shared mailbox a name that brings a special use.
-//!
-//! At the top level or directly below INBOX, a mailbox such as `Sent` may get that use by its name. The owner's clients would then
-//! file mail there that its grantees were never given. So a reader of single mailboxes gives no such name, and a reader of the whole
-//! account gives none to a mailbox that is shared with others. A manager of the account may. The group does not check this.
+//! For a group at level 25: checks the rules of `state/special_names.rs` before a command is sent. The mailboxes can change in between.
 
 use futures::future::BoxFuture;
-use mail_model::{Grantee, MailboxId, MailboxName};
+use mail_model::{MailboxId, MailboxName};
 
 use super::{Account, Freshness, StoreError};
-use crate::actor::Actor;
+use crate::actor::{Actor, Grants};
 use crate::command::{MailboxSettings, Operation};
 use crate::query::{MailboxInfo, MailboxRef};
 use crate::rejection::Rejection;
-use crate::state::{INBOX, TOP, allow_if, use_of};
-
-fn brings_use(name: &MailboxName) -> bool {
-    use_of(name.leaf()).is_some() && name.parent().is_none_or(|parent| parent.is_inbox())
-}
+use crate::state::{INBOX, SpecialName, TOP, allow_if, brings_use, exposes_mail};
 
 fn settings_bring_use(settings: &MailboxSettings) -> bool {
     let leaf = settings.leaf.as_deref().and_then(|leaf| MailboxName::new(leaf).ok());
@@ -31,21 +23,17 @@ impl Account {
         renamed: Option<&'a MailboxName>,
     ) -> BoxFuture<'a, Result<(), StoreError>> {
         Box::pin(async move {
-            let Some(actor) = self.actor().await?.filter(|actor| !actor.manages_all()) else {
+            let Some(actor) = self.actor_to_check().await? else {
                 return Ok(());
             };
-            let special = std::iter::successors(Some(name.clone()), MailboxName::parent).find(brings_use);
-            let Some(special) = special else { return Ok(()) };
-            let is_parent = special != *name;
-            let granting = match renamed {
-                Some(renamed) if !is_parent => Some(renamed.clone()),
-                _ => special.parent(),
-            };
-            if !self.may_expose_mail(&actor, granting.map(MailboxRef::from)).await? {
+            let Some(special) = SpecialName::of(name, renamed) else {
                 return Ok(());
+            };
+            let granting = special.granting.clone().map(MailboxRef::from);
+            if self.may_expose_mail(&actor, granting).await? {
+                let existing = self.owners_mailbox(special.name.clone().into()).await?;
+                allow_if(existing.is_some_and(|info| special.leaves_existing(info.no_select)))?;
             }
-            let existing = self.owners_mailbox(special.into()).await?;
-            allow_if(existing.is_some_and(|info| is_parent || !info.no_select))?;
             Ok(())
         })
     }
@@ -57,7 +45,7 @@ impl Account {
     ) -> BoxFuture<'a, Result<Vec<usize>, StoreError>> {
         Box::pin(async move {
             let mut removed = Vec::new();
-            let Some(actor) = self.actor().await?.filter(|actor| !actor.manages_all()) else {
+            let Some(actor) = self.actor_to_check().await? else {
                 return Ok(removed);
             };
             for (index, mut operation) in std::mem::take(operations).into_iter().enumerate() {
@@ -69,6 +57,14 @@ impl Account {
             }
             Ok(removed)
         })
+    }
+
+    /// Who uses this handle, if this node has to check that person's names.
+    async fn actor_to_check(&self) -> Result<Option<Actor>, StoreError> {
+        if self.group_checks_shared_folders() {
+            return Ok(None);
+        }
+        Ok(self.actor().await?.filter(|actor| !actor.manages_all()))
     }
 
     async fn gives_refused_name(&self, actor: &Actor, operation: &mut Operation) -> Result<bool, StoreError> {
@@ -91,16 +87,13 @@ impl Account {
 
     /// Whether a special use would give somebody more mail to read, if its mailbox has the grants of `granting`.
     async fn may_expose_mail(&self, actor: &Actor, granting: Option<MailboxRef>) -> Result<bool, StoreError> {
-        if !actor.reads_all() {
-            return Ok(true);
+        let mut grants = Grants::new();
+        if let Some(granting) = granting
+            && let Some(info) = self.owners_mailbox(granting).await?
+        {
+            grants = self.as_owner().stored_grants(info.id.into(), Freshness::Seen).await?;
         }
-        let Some(granting) = granting else { return Ok(false) };
-        let Some(info) = self.owners_mailbox(granting).await? else {
-            return Ok(false);
-        };
-        let owner = self.as_owner();
-        let grants = owner.stored_grants(info.id.into(), Freshness::Seen).await?;
-        Ok(grants.keys().any(|grantee| *grantee != Grantee::Account(actor.account)))
+        Ok(exposes_mail(actor, &grants))
     }
 
     /// Makes an update that has only a parent or only a leaf have both. Otherwise two updates could give such a name together.

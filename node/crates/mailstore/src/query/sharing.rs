@@ -2,32 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, BookId, DEPTH_MAX, Level, MailboxId, Rights, SendRight};
+use mail_model::{AccountId, BookId, Level, MailboxId, Rights, SendRight};
 use minicbor::{Decode, Encode};
 
 use crate::actor::{Actor, Grants};
 use crate::limits::DETAILS_BYTES;
 use crate::query::{GetMailbox, GroupQuery, Selected};
-use crate::record::{Collection, MailboxRow, ReaderSettings};
+use crate::record::{Collection, ReaderSettings};
 use crate::rows::{Failure, Rows};
-use crate::state::{account_row, administered_grants, all_mailboxes, books};
+use crate::state::{account_row, administered_grants, all_mailboxes, books, hidden_placeholders};
 use crate::{codec, key};
-
-/// The `\Noselect` mailboxes below which `actor` can list nothing. They exist only for hidden children, so they are hidden too.
-pub(super) fn hidden_placeholders(mailboxes: &BTreeMap<MailboxId, MailboxRow>, actor: &Actor) -> BTreeSet<MailboxId> {
-    let mut hidden = BTreeSet::from_iter(mailboxes.values().filter(|row| row.no_select).map(|row| row.id));
-    if hidden.is_empty() || actor.rights.contains(Rights::LOOKUP) {
-        return BTreeSet::new();
-    }
-    for row in mailboxes.values() {
-        if !row.no_select && actor.rights_with(row.grants.as_ref()).contains(Rights::LOOKUP) {
-            for ancestor in std::iter::successors(Some(row), |row| mailboxes.get(&row.parent)).take(DEPTH_MAX) {
-                hidden.remove(&ancestor.id);
-            }
-        }
-    }
-    hidden
-}
 
 /// The collections that have grants, ascending, without the placeholders that are hidden from `actor`.
 fn granted_collections(

@@ -12,6 +12,7 @@ mod contacts;
 mod deleted;
 mod deleted_purge;
 mod email_copies;
+mod hidden_children;
 mod holding;
 mod junk;
 mod keywords;
@@ -32,6 +33,7 @@ mod rights;
 mod sending;
 mod sent;
 mod special;
+mod special_names;
 mod stored_senders;
 mod submissions;
 mod threads;
@@ -57,6 +59,7 @@ pub(crate) use deleted_purge::{DRAFT_LIMIT, DeletedMailPurger, PurgeScope, trim_
 #[cfg(test)]
 pub(crate) use email_copies::visible_copies;
 pub(crate) use email_copies::{Visibility, copy_row_of, is_visible_mailbox, readable_copies, visibility};
+pub(crate) use hidden_children::hidden_placeholders;
 pub use holding::Holding;
 pub(crate) use keywords::{keyword_bits, keywords_row, registered_bits};
 pub(crate) use list::{list_record, list_records};
@@ -79,6 +82,7 @@ pub(crate) use rights::{REVEALING_RIGHTS, Visitor, administered_grants, allow_if
 pub(crate) use sending::{remember_recipients, sending_activity, unknown_recipients};
 pub(crate) use sent::sent_allowance;
 pub(crate) use special::{is_in_trash, special_use_holders, uses_of};
+pub(crate) use special_names::{SpecialName, brings_use, check_special_name, exposes_mail};
 pub(crate) use stored_senders::store_sender;
 pub(crate) use submissions::{
     cancel_overdue_submissions, expire_submission, lease_submission, replace_submission, submission_row,

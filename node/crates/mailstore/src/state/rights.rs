@@ -2,14 +2,14 @@
 //!
 //! Invariant: a collection on which the actor has neither `l` nor `r` is rejected like one that does not exist.
 
-use mail_model::{AccountId, BookId, DEPTH_MAX, FlagSet, MailboxId, MailboxName, Rights, SystemFlags};
+use mail_model::{AccountId, BookId, FlagSet, MailboxId, MailboxName, Rights, SystemFlags};
 
 use crate::actor::{Actor, Grants};
 use crate::record::{Collection, HotRow, KeywordBits};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::contacts::book_row;
-use crate::state::{AccountTxn, INBOX, TOP, all_mailboxes, child, mailbox_row};
+use crate::state::{AccountTxn, TOP, child, mailbox_row};
 
 /// With one of these rights, an actor knows that a mailbox exists.
 pub(crate) const REVEALING_RIGHTS: Rights = Rights::LOOKUP.union(Rights::READ);
@@ -113,37 +113,25 @@ impl<'a, R: Rows> Visitor<'a, R> {
         Ok(rights)
     }
 
-    /// Checks that the actor has `k` on the nearest existing parent of `name`, and that no hidden mailbox has the name.
-    pub(crate) fn require_free_name(&self, name: &MailboxName) -> Result<(), Failure> {
+    /// Checks that the actor has `k` on the nearest existing ancestor of `name`, and that no hidden mailbox has the name. Returns that
+    /// ancestor.
+    pub(crate) fn require_free_name(&self, name: &MailboxName) -> Result<MailboxId, Failure> {
         let mut parent = TOP;
         for leaf in name.parent().iter().flat_map(MailboxName::leaves) {
-            match child(self.rows, self.account, parent, leaf)? {
-                Some(id) => parent = id,
-                None => return Ok(allow_if(self.rights(parent)?.contains(Rights::CREATE))?),
-            }
+            let Some(id) = child(self.rows, self.account, parent, leaf)? else {
+                allow_if(self.rights(parent)?.contains(Rights::CREATE))?;
+                return Ok(parent);
+            };
+            parent = id;
         }
         allow_if(self.rights(parent)?.contains(Rights::CREATE))?;
-        self.require_no_hidden_child(parent, name.leaf())
+        self.require_no_hidden_child(parent, name.leaf())?;
+        Ok(parent)
     }
 
     pub(crate) fn require_no_hidden_child(&self, parent: MailboxId, leaf: &str) -> Result<(), Failure> {
         if let Some(existing) = child(self.rows, self.account, parent, leaf)? {
             allow_if(self.rights(existing)?.intersects(REVEALING_RIGHTS))?;
-        }
-        Ok(())
-    }
-
-    /// Checks that the actor has `x` on a mailbox and on all below it. A rename moves those too, perhaps into Trash.
-    pub(crate) fn require_renamable(&self, id: MailboxId) -> Result<(), Failure> {
-        self.require(id, Rights::DELETE_MAILBOX)?;
-        // RENAME of INBOX moves its messages out, which takes other rights.
-        allow_if(id != INBOX)?;
-        let mailboxes = all_mailboxes(self.rows, self.account)?;
-        for row in mailboxes.values() {
-            let mut ancestors = std::iter::successors(Some(row), |row| mailboxes.get(&row.parent)).take(DEPTH_MAX);
-            if ancestors.any(|ancestor| ancestor.id == id) {
-                allow_if((self.actor.rights_with(row.grants.as_ref())).contains(Rights::DELETE_MAILBOX))?;
-            }
         }
         Ok(())
     }

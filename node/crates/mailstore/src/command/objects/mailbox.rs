@@ -13,8 +13,8 @@ use crate::key;
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
-    AccountTxn, DeletedMailFate, INBOX, TOP, all_mailboxes, child, is_in_trash, is_visible_mailbox, mailbox_row,
-    name_of, special_use_holders, uses_of,
+    AccountTxn, DeletedMailFate, INBOX, TOP, Visitor, all_mailboxes, child, is_in_trash, is_visible_mailbox,
+    mailbox_row, name_of, special_use_holders, uses_of,
 };
 
 /// The properties to set. `None` leaves one as it is, or at its default.
@@ -144,12 +144,21 @@ pub(super) fn destroy(
     let row = mailbox_row(buffer, account, id)?;
     if id == INBOX {
         Err(Rejection::InboxStays.into())
-    } else if !buffer.is_empty(&key::children(account, id))? {
+    } else if has_known_children(buffer, account, id)? {
         Err(Rejection::HasChildren.into())
     } else if !with_mail && row.messages > row.deleted {
         Err(Rejection::MailboxNotEmpty.into())
     } else {
         delete_mailbox(buffer, account, id, fate).map(|()| Outcome::Done)
+    }
+}
+
+/// Whether `id` has children that count for the sender of the command. Others stay, below a placeholder.
+fn has_known_children(buffer: &WriteBuffer<'_, '_>, account: AccountId, id: MailboxId) -> Result<bool, Failure> {
+    let has_children = !buffer.is_empty(&key::children(account, id))?;
+    match buffer.actor() {
+        Some(actor) if has_children => Ok(!Visitor::new(buffer, account, &actor).ignores_children_of(id)?),
+        _ => Ok(has_children),
     }
 }
 

@@ -64,7 +64,7 @@ pub enum Operation {
     /// Changes a mailbox.
     #[n(4)]
     UpdateMailbox(#[n(0)] MailboxId, #[n(1)] MailboxSettings),
-    /// Deletes a mailbox without children. It has to be empty, unless the flag is set.
+    /// Deletes a mailbox without children that the sender can list. It has to be empty, unless the flag is set.
     #[n(5)]
     DestroyMailbox(#[n(0)] MailboxId, #[n(1)] bool),
     /// Stores an uploaded file.

@@ -12,7 +12,7 @@ use crate::state::{REVEALING_RIGHTS, TOP, Visitor, allow_if, mailbox_row, settab
 
 impl Operation {
     /// Checks that `visitor` may send the operation, and returns it without the parts that do not concern the owner's data.
-    pub(super) fn permitted_for(mut self, visitor: &Visitor<'_, impl Rows>) -> Result<Self, Failure> {
+    pub(super) fn permitted_for(mut self, visitor: &Visitor<'_, WriteBuffer<'_, '_>>) -> Result<Self, Failure> {
         match &mut self {
             Self::CreateEmail(new) => {
                 for mailbox in &new.mailboxes {
@@ -90,9 +90,9 @@ pub(super) fn rights_to_change(old: &FlagSet, new: &FlagSet) -> Rights {
 }
 
 /// The rights on a mailbox that an operation names by id.
-fn known_rights(visitor: &Visitor<'_, impl Rows>, id: MailboxId) -> Result<Rights, Failure> {
+fn known_rights(visitor: &Visitor<'_, WriteBuffer<'_, '_>>, id: MailboxId) -> Result<Rights, Failure> {
     let rights = visitor.rights(id)?;
-    if !rights.intersects(REVEALING_RIGHTS) {
+    if !rights.intersects(REVEALING_RIGHTS) || visitor.is_hidden_placeholder(id)? {
         return Err(Rejection::NoSuchObject.into());
     }
     Ok(rights)
@@ -120,7 +120,7 @@ fn permit_creation(visitor: &Visitor<'_, impl Rows>, settings: &mut MailboxSetti
 }
 
 fn permit_update(
-    visitor: &Visitor<'_, impl Rows>,
+    visitor: &Visitor<'_, WriteBuffer<'_, '_>>,
     id: MailboxId,
     settings: &mut MailboxSettings,
 ) -> Result<(), Failure> {
@@ -133,11 +133,14 @@ fn permit_update(
     let parent = settings.parent.unwrap_or(row.parent);
     let leaf = settings.leaf.as_ref().unwrap_or(&row.leaf);
     if (parent, leaf) != (row.parent, &row.leaf) {
-        visitor.require_renamable(id)?;
+        let moves_hidden = visitor.require_renamable(id)?;
         if parent != row.parent {
             require_parent(visitor, parent)?;
         }
         visitor.require_no_hidden_child(parent, leaf)?;
+        if moves_hidden {
+            visitor.require_no_move_into_trash(id, parent)?;
+        }
     }
     Ok(permit_settings(visitor, settings)?)
 }

@@ -5,14 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{EntryName, Level, MailboxId, ModSeq, Rights, SEPARATOR};
 
 use crate::actor::Actor;
-use crate::query::sharing::hidden_placeholders;
 use crate::query::{
     Changes, GetChanges, GetEntries, GetMailbox, GroupQuery, ListEntries, ListMailboxes, MailboxList, Quota, Selected,
 };
 use crate::record::EntryValue;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
-use crate::state::{TOP, Visitor, account_row, all_mailboxes, require};
+use crate::state::{TOP, Visitor, account_row, all_mailboxes, hidden_placeholders, require};
 
 /// The totals include hidden mailboxes, so only a reader of the whole account gets them.
 pub(super) fn usage(actor: &Actor, quota: Quota) -> Quota {

@@ -7,11 +7,10 @@ use mail_model::{DEPTH_MAX, MailboxId, Rights};
 use crate::actor::Actor;
 use crate::codec;
 use crate::id::derive_number;
-use crate::query::sharing::hidden_placeholders;
 use crate::query::{AccountStates, VisibleVersions};
 use crate::record::MailboxRow;
 use crate::rows::{Failure, Rows};
-use crate::state::{Visitor, all_mailboxes, books};
+use crate::state::{Visitor, all_mailboxes, books, hidden_placeholders};
 
 type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 

@@ -55,6 +55,11 @@ fn expect_ok_from(log: &mut Recorder, actor: &Actor, command: impl Into<AnyComma
 }
 
 fn rights(log: &mut Recorder) {
+    rights_with_final_grants(log, 5);
+}
+
+/// Ends by removing Bob's grants, of which there have to be `count`.
+pub(super) fn rights_with_final_grants(log: &mut Recorder, count: u64) {
     let bob = &bob_with(Rights::NONE);
     log.expect_ok(ensure(ANN, None));
     log.expect_ok(StartChangeLog { account: ANN });
@@ -118,7 +123,7 @@ fn rights(log: &mut Recorder) {
     };
     log.expect_rejected(Rejection::TooManyGrants, grants(team, update));
     let grantee = Grantee::Account(BOB);
-    assert_eq!(log.expect_ok(RemoveGrants { account: ANN, grantee }), 5);
+    assert_eq!(log.expect_ok(RemoveGrants { account: ANN, grantee }), count);
     log.expect_rejected(Rejection::NoSuchAccount, RemoveGrants { account: BOB, grantee });
 }
 

@@ -57,6 +57,7 @@ mod level_25_recovery;
 mod level_25_rights;
 mod level_25_roles;
 mod level_25_shares;
+mod level_26_shares;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -278,6 +279,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-24/directory-posix", Level(24)),
     ("level-24/directory-modifications", Level(24)),
     ("level-4/directory-forming", Level(24)),
+    ("level-25/mail-rights", Level(25)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.
@@ -453,6 +455,7 @@ fn every_script_has_its_log() {
         .chain(level_23_openid::SCRIPTS)
         .chain(level_25_recovery::SCRIPTS)
         .chain(level_25_shares::SCRIPTS)
+        .chain(level_26_shares::SCRIPTS)
         .chain(level_25_rights::SCRIPTS)
         .chain(level_25_roles::SCRIPTS)
         .chain(level_23_source::SCRIPTS)
