@@ -21,9 +21,12 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("dkim-canonical", &["mail-model"]),
     ("sieve", &["mail-message", "mail-model"]),
     ("managesieve-wire", &["line-wire", "mail-model"]),
-    ("mailing-list", &["cluster-config", "mail-message", "mail-model"]),
+    (
+        "mailing-list",
+        &["cluster-config", "localization", "mail-message", "mail-model"],
+    ),
     ("bounce-reader", &["mail-message", "mail-model"]),
-    ("mailman", &["mail-message", "mail-model"]),
+    ("mailman", &["localization", "mail-message", "mail-model"]),
     ("ldap-wire", &["mail-model"]),
     ("ldap-tree", &["ldap-wire", "mail-model"]),
     ("jmap-wire", &["mail-model"]),
@@ -31,6 +34,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("mail-html", &["mail-model"]),
     ("dav-wire", &["mail-model"]),
     ("vcard", &["mail-model"]),
+    ("localization", &[]),
     ("jscontact", &["mail-model", "vcard"]),
     (
         "user-files",
@@ -197,6 +201,7 @@ const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("ldap3", &["directory-sync"]),
     ("calcard", &["jscontact"]),
     ("ammonia", &["mail-html"]),
+    ("fluent-bundle", &["localization"]),
     ("smtp-proto", &["smtp-wire"]),
 ];
 
@@ -272,6 +277,7 @@ const PURE_CRATES: &[&str] = &[
     "dav-wire",
     "vcard",
     "jscontact",
+    "localization",
     "user-files",
     "sieve",
     "mailing-list",

@@ -12,6 +12,7 @@ mod jscontact;
 mod ldap_tree;
 mod ldap_wire;
 mod legacy_hash;
+mod localization;
 mod mail_client;
 mod mail_files;
 mod mail_index;

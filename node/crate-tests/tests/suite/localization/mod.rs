@@ -1,0 +1,5 @@
+//! Tests of `localization`, and of its catalogues.
+
+mod catalogues;
+mod formats;
+mod sources;
