@@ -3,6 +3,7 @@
 //! `server` implements HTTP, with the limits of `route_kind`. `service_page` is the service page, `admin` its part for administrators, and `account` the page for
 //! account owners. `lists` has the pages of mailing lists. `jmap` and `dav` have the routes of JMAP and CardDAV, and
 //! `mail_client` the login and the limits of both.
+//! `language` finds the language of a request, and `translation` the texts in it.
 //! `console` is administration in the browser, and `hosts` chooses the routes by host name.
 //! `webmail` serves the web client. `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
 //! `node/services/web/templates`.
@@ -27,6 +28,7 @@ mod download;
 mod history;
 mod hosts;
 mod jmap;
+mod language;
 mod latest;
 pub mod limits;
 mod lists;
@@ -40,6 +42,7 @@ mod settings;
 mod sharing_probe;
 #[cfg(test)]
 mod testing;
+mod translation;
 mod visitor;
 mod webmail;
 mod wording;
@@ -56,6 +59,7 @@ use cluster_config::tls::{Credentials, SignInTokenVerifier};
 use cluster_config::{Listener, NodeConfig};
 use ingress::acme::{self, Acme};
 use inspect::selftest::{SHARING_PATH, Selftest};
+use localization::Language;
 use mail_model::Domain;
 use membership::cluster_reports::ClusterReports;
 use membership::context::NodeContext;
@@ -71,6 +75,7 @@ use self::redirect::Origin;
 pub use self::route_kind::{RequestLimits, RouteKind, TooManyRequests};
 pub use self::server::WebServer;
 use self::settings::Server;
+use self::translation::{Text, Translator};
 
 /// HSTS: browsers use only HTTPS for this name, for half a year.
 const HSTS_VALUE: HeaderValue = HeaderValue::from_static("max-age=15552000");
@@ -161,7 +166,7 @@ impl Site {
             ),
         );
         let (node, branding) = (self.node.clone(), self.branding.clone());
-        let service = &node.config.service;
+        let (service, site_language) = (&node.config.service, self.context.delivery.languages.site);
         let account = account::routes(
             self.context.clone(),
             branding.clone(),
@@ -175,7 +180,7 @@ impl Site {
         let shared = common.clone().merge(jmap::routes(&self.context));
         let needs_second_factor = service.console.needs_second_factor;
         let api = api::routes(dispatcher.clone(), service.trusted_from.clone());
-        let account_page = account.of_console(dispatcher.clone());
+        let account_page = language::apply_to(account.of_console(dispatcher.clone()), site_language);
         let console = console::routes(&self.context, dispatcher, branding.clone(), needs_second_factor);
         let console = console.merge(api).merge(account_page).merge(common);
         let site = Router::new()
@@ -194,6 +199,7 @@ impl Site {
             client.merge(account.of_webmail).merge(shared.clone()),
             site.merge(account.of_site).merge(shared),
         );
+        let routes = language::apply_to(routes, site_language);
         let routes = hosts::split_off_console(&service.console, console, routes);
         // Send HSTS only on the standard port: a browser applies the header to all ports of a name, and a demo must not do that
         // to localhost.
@@ -230,10 +236,14 @@ struct Time {
 
 impl Time {
     fn new(zone: &ClusterZone, time_ms: u64) -> Self {
+        Self::local(zone, time_ms, Language::English)
+    }
+
+    fn local(zone: &ClusterZone, time_ms: u64, language: Language) -> Self {
         let time = zone.zoned_datetime(time_ms);
         Self {
             exact: time.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string(),
-            minute: time.strftime("%-d %B %Y, %H:%M %Z").to_string(),
+            minute: language.date_time(&time),
             second: time.strftime("%H:%M:%S %Z").to_string(),
         }
     }
@@ -243,30 +253,70 @@ impl Time {
 #[derive(Debug, Template)]
 #[template(path = "refusal.html")]
 struct ErrorPage {
+    t: Translator,
     status: StatusCode,
-    title: &'static str,
+    title: String,
     text: String,
+    /// Goes with the response, so that [`language::apply_to`] can render the page in the language of the request.
+    source: Option<Box<Text>>,
 }
 
 impl ErrorPage {
+    /// A page for administrators or programs, which stays English.
     fn new(status: StatusCode, text: impl Into<String>) -> Self {
-        let (title, text) = (status.canonical_reason().unwrap_or("Error"), text.into());
-        Self { status, title, text }
+        Self {
+            t: Translator::default(),
+            status,
+            title: status.canonical_reason().unwrap_or("Error").to_owned(),
+            text: text.into(),
+            source: None,
+        }
+    }
+
+    /// A page in the language of the request.
+    fn translated(status: StatusCode, text: Text) -> Self {
+        let page = Self::in_language(status, &text, Language::English);
+        let source = Some(Box::new(text));
+        Self { source, ..page }
+    }
+
+    /// A page in a language that the handler knows.
+    fn in_language(status: StatusCode, text: &Text, language: Language) -> Self {
+        let title = match status {
+            StatusCode::BAD_REQUEST => "common-status-bad-request",
+            StatusCode::FORBIDDEN => "common-status-forbidden",
+            StatusCode::NOT_FOUND => "common-status-not-found",
+            StatusCode::PAYLOAD_TOO_LARGE => "common-status-too-large",
+            StatusCode::TOO_MANY_REQUESTS => "common-status-too-many-requests",
+            StatusCode::INTERNAL_SERVER_ERROR => "common-status-internal",
+            StatusCode::SERVICE_UNAVAILABLE => "common-status-unavailable",
+            _ => "common-status-other",
+        };
+        Self {
+            t: Translator::new(language),
+            title: language.text(title),
+            ..Self::new(status, text.plain(language))
+        }
     }
 
     fn not_found() -> Self {
-        Self::new(StatusCode::NOT_FOUND, "There is no such page.")
+        Self::translated(StatusCode::NOT_FOUND, Text::new("common-error-not-found"))
     }
 
-    /// Replaces the heading, which by default names the HTTP status.
-    fn with_title(self, title: &'static str) -> Self {
+    /// Replaces the heading of an English page, which by default names the HTTP status.
+    fn with_title(self, title: &str) -> Self {
+        let title = title.to_owned();
         Self { title, ..self }
     }
 }
 
 impl IntoResponse for ErrorPage {
     fn into_response(self) -> Response {
-        (self.status, Html(render(&self))).into_response()
+        let mut response = (self.status, Html(render(&self))).into_response();
+        if let Some(text) = self.source {
+            response.extensions_mut().insert(*text);
+        }
+        response
     }
 }
 

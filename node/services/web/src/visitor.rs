@@ -5,9 +5,11 @@ use std::net::IpAddr;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode, header};
+use localization::Language;
 
 use crate::connection::ClientAddress;
-use crate::{ErrorPage, RequestLimits};
+use crate::translation::Text;
+use crate::{ErrorPage, RequestLimits, language};
 
 /// A request from a script with the session cookie has to carry this header, with any value. A page of another origin cannot.
 pub(super) const OWN_HEADER: &str = "x-holdfast-request";
@@ -20,6 +22,8 @@ pub(super) struct Visitor {
     pub(super) authority: String,
     pub(super) headers: HeaderMap,
     pub(super) limits: Option<RequestLimits>,
+    /// The language of the request. The choice of an account goes before it.
+    pub(super) language: Language,
 }
 
 impl<S: Sync> FromRequestParts<S> for Visitor {
@@ -28,8 +32,8 @@ impl<S: Sync> FromRequestParts<S> for Visitor {
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ErrorPage> {
         let authority = requested_authority(parts).to_owned();
         if parts.method == Method::POST && is_from_another_site(&parts.headers, &authority) {
-            let text = "This form came from another site. Nothing was changed.";
-            return Err(ErrorPage::new(StatusCode::FORBIDDEN, text));
+            let text = Text::new("common-error-other-site");
+            return Err(ErrorPage::translated(StatusCode::FORBIDDEN, text));
         }
         let ClientAddress(client) = *parts.extensions.get().expect("the server adds it to every request");
         Ok(Self {
@@ -37,6 +41,7 @@ impl<S: Sync> FromRequestParts<S> for Visitor {
             authority,
             headers: parts.headers.clone(),
             limits: parts.extensions.get().cloned(),
+            language: language::of_request(&parts.headers, &parts.extensions),
         })
     }
 }

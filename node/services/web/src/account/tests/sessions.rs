@@ -412,6 +412,7 @@ async fn sign_in_that_the_openid_provider_remembered_is_not_recent() {
         authority: String::new(),
         headers: axum::http::HeaderMap::new(),
         limits: None,
+        language: Default::default(),
     };
     for (age_ms, status, text) in [(3_600_000, 422, "Sign in again first"), (0, 200, "\"secret\">")] {
         let admitted = state.admit(&user, &account, Some(now_ms() - age_ms), false, &visitor);

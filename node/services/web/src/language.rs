@@ -1,0 +1,95 @@
+//! Finds the language of a page: the one that the account has chosen, else that of the picker's cookie, else the browser's, else
+//! the site's.
+
+use axum::Router;
+use axum::body::Body;
+use axum::extract::Request;
+use axum::http::{Extensions, HeaderMap, HeaderValue, header};
+use axum::middleware::{Next, from_fn};
+use axum::response::Response;
+use localization::Language;
+use tokio::time::timeout;
+
+use crate::cookie::Cookie;
+use crate::limits::PAGE_LANGUAGE_TIMEOUT;
+use crate::translation::Text;
+use crate::{ErrorPage, render};
+
+/// Holds a language tag. The picker sets it, and so does the script of webmail.
+pub(super) const LANGUAGE_COOKIE: Cookie = Cookie("language");
+
+/// The site's language, as an extension of a request.
+#[derive(Clone, Copy)]
+struct SiteLanguage(Language);
+
+/// The language of a request, regardless of any account.
+pub(super) fn of_request(headers: &HeaderMap, extensions: &Extensions) -> Language {
+    let accepted = || Language::negotiate(headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()?);
+    let of_site = || extensions.get::<SiteLanguage>().map(|site| site.0);
+    picked(headers).or_else(accepted).or_else(of_site).unwrap_or_default()
+}
+
+/// The language in the picker's cookie.
+pub(super) fn picked(headers: &HeaderMap) -> Option<Language> {
+    LANGUAGE_COOKIE.get(headers).and_then(Language::from_tag)
+}
+
+/// The language that the owner of an account has chosen. `None` also if the account's group does not answer in time.
+pub(super) async fn chosen_by(account: &mailstore::Account) -> Option<Language> {
+    let languages = timeout(PAGE_LANGUAGE_TIMEOUT, Box::pin(account.languages())).await;
+    Language::from_tag(&languages.ok()?.ok()?.chosen?)
+}
+
+/// Tells the handlers of `routes` the site's language, translates their error pages, and marks their pages as negotiated.
+pub(super) fn apply_to(routes: Router, site: Language) -> Router {
+    routes.layer(from_fn(move |request: Request, next: Next| {
+        respond(site, request, next)
+    }))
+}
+
+async fn respond(site: Language, mut request: Request, next: Next) -> Response {
+    request.extensions_mut().insert(SiteLanguage(site));
+    let language = of_request(request.headers(), request.extensions());
+    let mut response = next.run(request).await;
+    if let Some(text) = response.extensions_mut().remove::<Text>() {
+        let page = ErrorPage::in_language(response.status(), &text, language);
+        *response.body_mut() = Body::from(render(&page));
+        response.headers_mut().remove(header::CONTENT_LENGTH);
+    }
+    let media_type = response.headers().get(header::CONTENT_TYPE);
+    if media_type.is_some_and(|media_type| media_type.as_bytes().starts_with(b"text/html")) {
+        let fields = HeaderValue::from_static("Accept-Language, Cookie");
+        response.headers_mut().append(header::VARY, fields);
+    }
+    response
+}
+
+#[cfg(test)]
+mod tests {
+    use hyper::service::Service;
+    use hyper_util::service::TowerToHyperService;
+
+    use super::*;
+    use crate::testing::Answer;
+
+    #[tokio::test]
+    async fn error_page_has_the_language_of_the_cookie_the_browser_or_the_site() {
+        let routes = apply_to(Router::new().fallback(async || ErrorPage::not_found()), Language::Dutch);
+        for (cookie, accepted, language) in [
+            ("__Host-language=ar", "de", Language::Arabic),
+            ("__Host-language=xx", "sv, de;q=0.5", Language::German),
+            ("language=fr", "sv", Language::Dutch),
+        ] {
+            let request = axum::http::Request::get("/").header("cookie", cookie);
+            let request = request.header("accept-language", accepted).body(Body::empty());
+            let response = TowerToHyperService::new(routes.clone()).call(request.unwrap()).await;
+            let answer = Answer::read(response.unwrap()).await;
+            let page = String::from_utf8_lossy(&answer.body);
+            let root = format!("<html lang=\"{}\" dir=\"{}\">", language.tag(), language.direction());
+            assert!(page.contains(&root), "{page}");
+            assert!(page.contains(&language.text("common-error-back")), "{page}");
+            assert_eq!(answer.status, 404);
+            assert_eq!(answer.header("vary"), "Accept-Language, Cookie");
+        }
+    }
+}
