@@ -2,9 +2,13 @@
 //!
 //! Invariants
 //! - These names serve only the client, JMAP and the account page. No other name serves the client.
-//! - Scripts come from `/assets/` alone. The same origin also serves attachments, which must never run.
+//! - Scripts come from `/assets/` alone, and the service worker from one fixed path. The same origin also serves attachments,
+//!   which must never run.
+//! - No file of the client depends on who asks for it.
 
 mod files;
+mod manifest;
+mod policy;
 #[cfg(test)]
 mod tests;
 
@@ -14,13 +18,14 @@ use std::sync::Arc;
 use askama::Template;
 use axum::Router;
 use axum::extract::{Path as UrlPath, State};
-use axum::http::uri::Authority;
-use axum::http::{HeaderMap, StatusCode, Uri, header};
+use axum::http::{StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::get;
-use mail_model::Domain;
+use inspect::selftest::MISSING_FILE_HEADER;
 
-use self::files::Files;
+use self::files::{Files, ICONS, JAVASCRIPT, SERVICE_WORKER};
+use self::manifest::{MANIFEST, manifest};
+use self::policy::{Policies, REMOTE_FRAME_POLICY, UNSUBSCRIBE_FRAME_POLICY};
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
 use crate::visitor::Visitor;
@@ -28,14 +33,6 @@ use crate::{ErrorPage, render};
 
 /// The place in `index.html` for [`SiteTags`].
 const SITE_PLACEHOLDER: &str = "<!--site-->";
-
-/// The policy of a message whose reader has asked for its remote images.
-const REMOTE_FRAME_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src https: http: data:; form-action 'none'; \
-    base-uri 'none'; frame-ancestors 'self'; sandbox allow-same-origin allow-modals allow-popups allow-popups-to-escape-sandbox";
-
-/// The policy of the frame that sends a one-click unsubscription (RFC 8058). It holds no message.
-const UNSUBSCRIBE_FRAME_POLICY: &str =
-    "default-src 'none'; connect-src https:; form-action 'none'; base-uri 'none'; frame-ancestors 'self'";
 
 struct Client {
     files: Files,
@@ -57,13 +54,19 @@ struct SiteTags<'a> {
 pub(super) fn routes(directory: Option<&Path>, branding: Arc<Branding>) -> Router {
     let files = Files::new(directory);
     let mut routes = Router::new().route("/", get(page));
-    for view in ["mail", "search", "contacts", "settings"] {
+    for view in ["mail", "search", "contacts", "settings", "compose"] {
         routes = routes
             .route(&format!("/{view}"), get(page))
             .route(&format!("/{view}/{{*rest}}"), get(page));
     }
+    for name in ICONS.map(|icon| icon.name) {
+        let serve = move |State(client): State<Arc<Client>>| icon(client, name);
+        routes = routes.route(&format!("/{name}"), get(serve));
+    }
     routes
-        .route("/assets/{name}", get(asset))
+        .route("/assets/{*name}", get(asset))
+        .route(&format!("/{SERVICE_WORKER}"), get(service_worker))
+        .route(&format!("/{MANIFEST}"), get(app_manifest))
         .route("/remote-frame", get(async || empty_frame(REMOTE_FRAME_POLICY)))
         .route(
             "/unsubscribe-frame",
@@ -83,10 +86,13 @@ async fn page(State(client): State<Arc<Client>>, visitor: Visitor, uri: Uri) -> 
     // The page has no mail in it, so JMAP alone checks the session. That saves a read from the account's group.
     if SESSION_COOKIE.get(&visitor.headers).is_none() {
         count("sign_in");
-        return Redirect::to(&sign_in_url(&uri)).into_response();
+        // The self-test has no session either.
+        let missing = client.files.first_missing(&index).await;
+        let missing = missing.map(|name| [(MISSING_FILE_HEADER, name)]);
+        return (missing, Redirect::to(&sign_in_url(&uri))).into_response();
     }
-    let Some(policy) = content_policy(&visitor.authority) else {
-        return ErrorPage::new(StatusCode::BAD_REQUEST, "The Host header is not valid.").into_response();
+    let Some(policy) = Policies::of(&visitor.authority).map(|policies| policies.page()) else {
+        return invalid_host();
     };
     count("ok");
     let branding = &client.branding;
@@ -96,37 +102,70 @@ async fn page(State(client): State<Arc<Client>>, visitor: Visitor, uri: Uri) -> 
 }
 
 fn sign_in_url(uri: &Uri) -> String {
-    match uri.path() {
+    // The sign-in leads back only to a plain path, but a `mailto:` link or a search can have any text. The client decodes it.
+    let encode = |byte: u8| match byte.is_ascii_alphanumeric() || b"-_~%/=".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    match String::from_iter(uri.path().bytes().map(encode)).as_str() {
         "/" => "/account/sign-in".to_owned(),
         path => format!("/account/sign-in?next={}", mailing_list::path_segment(path)),
     }
 }
 
-/// Message frames inherit this policy and narrow it. They and the editor need inline styles.
-fn content_policy(authority: &str) -> Option<String> {
-    let authority = Authority::try_from(authority).ok()?;
-    Domain::new(authority.host()).ok()?;
-    let port = authority.port_u16().map(|port| format!(":{port}")).unwrap_or_default();
-    Some(format!(
-        "default-src 'none'; script-src https://{}{port}/assets/; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; \
-         connect-src 'self'; frame-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
-        authority.host()
-    ))
+fn invalid_host() -> Response {
+    ErrorPage::new(StatusCode::BAD_REQUEST, "The Host header is not valid.").into_response()
 }
 
-async fn asset(State(client): State<Arc<Client>>, UrlPath(name): UrlPath<String>, headers: HeaderMap) -> Response {
-    let accepted = headers.get(header::ACCEPT_ENCODING).and_then(|text| text.to_str().ok());
+async fn asset(State(client): State<Arc<Client>>, UrlPath(name): UrlPath<String>, visitor: Visitor) -> Response {
+    let Some(policies) = Policies::of(&visitor.authority) else {
+        return invalid_host();
+    };
+    let accepted = visitor.headers.get(header::ACCEPT_ENCODING);
+    let accepted = accepted.and_then(|text| text.to_str().ok());
     let Some(asset) = client.files.asset(&name, accepted.unwrap_or_default()).await else {
         return ErrorPage::not_found().into_response();
     };
     let headers = [
         (header::CONTENT_TYPE, asset.media_type),
-        // The name of an asset has a hash of its content.
+        // The name of an asset, or that of its directory, has a hash of its content.
         (header::CACHE_CONTROL, "public, immutable, max-age=31536000"),
         (header::VARY, "Accept-Encoding"),
     ];
+    let policy = [(header::CONTENT_SECURITY_POLICY, policies.asset())];
     let encoding = asset.encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
-    (headers, encoding, asset.bytes).into_response()
+    (headers, policy, encoding, asset.bytes).into_response()
+}
+
+/// Its path gives it the scope `/`.
+async fn service_worker(State(client): State<Arc<Client>>, visitor: Visitor) -> Response {
+    let Some(policies) = Policies::of(&visitor.authority) else {
+        return invalid_host();
+    };
+    let Some(script) = client.files.read(SERVICE_WORKER).await else {
+        return ErrorPage::not_found().into_response();
+    };
+    let policy = [(header::CONTENT_SECURITY_POLICY, policies.service_worker())];
+    (policy, with_fixed_name(JAVASCRIPT, script)).into_response()
+}
+
+async fn icon(client: Arc<Client>, name: &'static str) -> Response {
+    match client.files.read(name).await {
+        Some(image) => with_fixed_name("image/png", image),
+        None => ErrorPage::not_found().into_response(),
+    }
+}
+
+/// A browser requests it without cookies.
+async fn app_manifest(State(client): State<Arc<Client>>) -> Response {
+    let json = manifest(&client.branding.name).to_string();
+    with_fixed_name("application/manifest+json", json.into_bytes())
+}
+
+/// A file that keeps its name in the next release.
+fn with_fixed_name(media_type: &'static str, bytes: Vec<u8>) -> Response {
+    let headers = [(header::CONTENT_TYPE, media_type), (header::CACHE_CONTROL, "no-cache")];
+    (headers, bytes).into_response()
 }
 
 /// An empty document for a frame. Unlike one that the client creates, it does not inherit the policy of the page.

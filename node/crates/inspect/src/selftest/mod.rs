@@ -31,6 +31,7 @@ use self::port::Port;
 pub use self::port::{Mode, Service};
 pub use self::report::{Cell, Check, Report, Row, State, Verdict};
 pub use self::sharing::SHARING_PATH;
+pub use self::webmail::MISSING_FILE_HEADER;
 
 /// A test client that trusts the same CAs as mail clients.
 #[derive(Clone)]

@@ -8,6 +8,8 @@ use axum::http::request::Builder;
 use cluster_config::SiteConfig;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
+use mail_model::Domain;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::*;
@@ -19,10 +21,14 @@ const HOST: &str = "webmail.a.org";
 
 fn installed() -> TempDir {
     let directory = TempDir::new().unwrap();
-    fs::create_dir(directory.path().join("assets")).unwrap();
+    fs::create_dir_all(directory.path().join("assets/pdf-A1")).unwrap();
     for (name, text) in [
         ("index.html", "<head><!--site--></head>"),
         ("secret.js", "secret"),
+        ("service-worker.js", "worker"),
+        ("icon-192.png", "small"),
+        ("icon-512.png", "large"),
+        ("icon-maskable-512.png", "maskable"),
         ("assets/main-A1.js", "plain"),
         ("assets/main-A1.js.br", "brotli"),
         ("assets/main-A1.js.gz", "gzip"),
@@ -69,7 +75,16 @@ async fn page_has_the_name_of_the_site_and_runs_only_its_assets() {
 
 #[tokio::test]
 async fn visitor_without_a_session_is_led_to_the_sign_in_and_back() {
-    for (path, target) in [("/", ""), ("/settings/security", "?next=%2Fsettings%2Fsecurity")] {
+    for (path, target) in [
+        ("/", ""),
+        ("/settings/security", "?next=%2Fsettings%2Fsecurity"),
+        ("/compose", "?next=%2Fcompose"),
+        // The sign-in would not lead back to a path with these characters.
+        (
+            "/compose/mailto%3Aa..!",
+            "?next=%2Fcompose%2Fmailto%253Aa%252E%252E%2521",
+        ),
+    ] {
         let answer = send(&installed(), request(path)).await;
         assert_eq!(answer.status, 303);
         assert_eq!(answer.header("location"), format!("/account/sign-in{target}"));
@@ -78,7 +93,15 @@ async fn visitor_without_a_session_is_led_to_the_sign_in_and_back() {
 
 #[tokio::test]
 async fn other_names_do_not_serve_the_client() {
-    for path in ["/", "/assets/main-A1.js", "/remote-frame", "/unsubscribe-frame"] {
+    for path in [
+        "/",
+        "/assets/main-A1.js",
+        "/remote-frame",
+        "/unsubscribe-frame",
+        "/service-worker.js",
+        "/manifest.webmanifest",
+        "/icon-192.png",
+    ] {
         let answer = send(&installed(), Request::get(path).header("host", "mail.a.org")).await;
         assert_eq!(answer.body, "site");
     }
@@ -110,6 +133,10 @@ async fn no_name_leads_out_of_the_assets() {
     for name in [
         "..%2Fsecret.js",
         "%2E%2E%2Fsecret.js",
+        "../secret.js",
+        "pdf-A1/../../secret.js",
+        "pdf-A1/../main-A1.js",
+        "%2Fmain-A1.js",
         "main-A1.js.br",
         "missing.js",
         "main-A1.js%00",
@@ -134,4 +161,99 @@ async fn only_the_frame_for_unsubscribing_may_post_to_other_sites() {
     let page = send(&installed(), request("/").header("cookie", "__Host-session=x")).await;
     let policy = page.header("content-security-policy");
     assert!(policy.contains("connect-src 'self'; ") && policy.contains("form-action 'self'; "));
+}
+
+/// The sources that a directive of the response's policy allows.
+fn sources(answer: &Answer, directive: &str) -> String {
+    let policy = answer.header("content-security-policy");
+    let found = policy.split("; ").find_map(|it| it.strip_prefix(directive));
+    let found = found.unwrap_or_else(|| panic!("{policy} lacks {directive}"));
+    found.trim().replace("https://webmail.a.org:8443", "")
+}
+
+#[tokio::test]
+async fn page_takes_workers_fonts_and_its_manifest_only_from_its_own_files() {
+    let request = request("/compose/mailto%3Aann%40a.org").header("cookie", "__Host-session=x");
+    let page = send(&installed(), request).await;
+    for (directive, expected) in [
+        ("default-src", "'none'"),
+        ("script-src", "/assets/"),
+        ("worker-src", "/assets/ /service-worker.js"),
+        ("manifest-src", "/manifest.webmanifest"),
+        ("font-src", "/assets/"),
+    ] {
+        assert_eq!(sources(&page, directive), expected);
+    }
+}
+
+#[tokio::test]
+async fn service_worker_is_always_checked_for_changes_and_stays_within_the_origin() {
+    let worker = send(&installed(), request("/service-worker.js")).await;
+    assert_eq!(worker.body, "worker");
+    assert_eq!(worker.header("content-type"), "text/javascript; charset=utf-8");
+    assert_eq!(worker.header("cache-control"), "no-cache");
+    let allowed = ["default-src", "script-src", "connect-src"].map(|directive| sources(&worker, directive));
+    assert_eq!(allowed, ["'none'", "/assets/", "'self'"]);
+    let answer = send(&TempDir::new().unwrap(), request("/service-worker.js")).await;
+    assert_eq!(answer.status, 404);
+}
+
+#[tokio::test]
+async fn asset_that_runs_as_a_worker_reaches_only_other_assets() {
+    let script = send(&installed(), request("/assets/main-A1.js")).await;
+    let allowed = ["default-src", "script-src", "connect-src"].map(|directive| sources(&script, directive));
+    assert_eq!(allowed, ["'none'", "/assets/ 'wasm-unsafe-eval'", "/assets/"]);
+}
+
+#[tokio::test]
+async fn files_of_the_pdf_viewer_have_their_media_types() {
+    let directory = installed();
+    for (name, media_type) in [
+        ("pdf.worker-A1.mjs", "text/javascript; charset=utf-8"),
+        ("de-A1.json", "application/json"),
+        ("badge-A1.png", "image/png"),
+        ("pdf-A1/qcms_bg.wasm", "application/wasm"),
+        ("pdf-A1/UniJIS-UTF16-H.bcmap", "application/octet-stream"),
+        ("pdf-A1/FoxitSerif.pfb", "application/octet-stream"),
+        ("pdf-A1/LiberationSans-Bold.ttf", "font/ttf"),
+        ("pdf-A1/CGATS001Compat-v2-micro.icc", "application/vnd.iccprofile"),
+    ] {
+        fs::write(directory.path().join("assets").join(name), name).unwrap();
+        let answer = send(&directory, request(&format!("/assets/{name}"))).await;
+        assert_eq!(answer.body, name);
+        assert_eq!(answer.header("content-type"), media_type);
+    }
+}
+
+#[tokio::test]
+async fn manifest_needs_no_session_and_names_the_site_its_icons_and_a_mailto_handler() {
+    let directory = installed();
+    let answer = send(&directory, request("/manifest.webmanifest")).await;
+    assert_eq!(answer.header("content-type"), "application/manifest+json");
+    let found: Value = serde_json::from_slice(&answer.body).unwrap();
+    assert_eq!(
+        json!([found["name"], found["start_url"], found["display"]]),
+        json!(["\"Lab\"", "/", "standalone"])
+    );
+    let handlers = json!([{"protocol": "mailto", "url": "/compose/%s"}]);
+    assert_eq!(found["protocol_handlers"], handlers);
+    for (index, content) in ["small", "large", "maskable"].into_iter().enumerate() {
+        let image = send(&directory, request(found["icons"][index]["src"].as_str().unwrap())).await;
+        assert_eq!(image.body, content);
+        assert_eq!(image.header("content-type"), "image/png");
+    }
+}
+
+#[tokio::test]
+async fn selftest_is_told_of_a_missing_file() {
+    let directory = installed();
+    let index = r#"<script type="module" src="/assets/main-A1.js"></script>"#;
+    fs::write(directory.path().join("index.html"), index).unwrap();
+    assert_eq!(send(&directory, request("/")).await.header(MISSING_FILE_HEADER), "");
+    for name in ["assets/main-A1.js", "service-worker.js", "icon-512.png"] {
+        fs::remove_file(directory.path().join(name)).unwrap();
+        let answer = send(&directory, request("/")).await;
+        assert_eq!(answer.status, 303);
+        assert_eq!(answer.header(MISSING_FILE_HEADER), name);
+    }
 }
