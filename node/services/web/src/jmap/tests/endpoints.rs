@@ -173,7 +173,7 @@ async fn s6_2_download_has_the_requested_type_and_name_and_cannot_act_as_a_page(
         ),
         ("x-content-type-options", "nosniff"),
         ("cache-control", "private, immutable, max-age=31536000"),
-        ("vary", "Authorization, Cookie"),
+        ("vary", "Authorization, Cookie, Sec-Fetch-Dest"),
         ("cross-origin-resource-policy", "same-origin"),
     ] {
         assert_eq!(answer.header(name), value);

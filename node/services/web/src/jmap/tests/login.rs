@@ -268,6 +268,42 @@ async fn s8_2_cookie_works_only_from_our_own_pages() {
 }
 
 #[tokio::test]
+async fn s6_2_download_cannot_become_a_script_a_worker_or_a_manifest() {
+    let site = Site::start().await;
+    let (_, session) = site.sign_in(false).await;
+    let upload = as_owner(Request::post("/jmap/upload/A1"));
+    let blob = site.send(upload, "alert(1)").await.json();
+    let download = |media_type: &str| {
+        let id = blob["blobId"].as_str().unwrap();
+        Request::get(format!("/jmap/download/A1/{id}/a.js?type={media_type}"))
+    };
+    let destinations = ["script", "worker", "sharedworker", "serviceworker", "manifest", "style"];
+    let headers = destinations.map(|destination| ("sec-fetch-dest", destination));
+    for (name, value) in headers.into_iter().chain([("service-worker", "script")]) {
+        let request = with_cookie(download("text/javascript"), &session).header(name, value);
+        site.get(request).await.assert_problem(403, "part of a page");
+    }
+    for (media_type, expected) in [
+        ("text/javascript", "application/octet-stream"),
+        ("Application/X-ECMAScript", "application/octet-stream"),
+        ("application/wasm", "application/octet-stream"),
+        ("application/manifest%2Bjson", "application/octet-stream"),
+        ("image/png;,text/html", "application/octet-stream"),
+        ("image/png", "image/png"),
+        ("application/pdf", "application/pdf"),
+    ] {
+        let request = with_cookie(download(media_type), &session).header("sec-fetch-dest", "empty");
+        let answer = site.get(request).await;
+        assert_eq!(answer.body, "alert(1)");
+        assert_eq!(answer.header("content-type"), expected);
+        assert_eq!(answer.header("x-content-type-options"), "nosniff");
+        assert!(answer.header("content-security-policy").ends_with("; sandbox"));
+    }
+    let of_mail_client = site.get(as_owner(download("text/javascript"))).await;
+    assert_eq!(of_mail_client.header("content-type"), "text/javascript");
+}
+
+#[tokio::test]
 async fn s8_2_other_origins_may_send_authorization_but_no_cookie() {
     let site = Site::start().await;
     let foreign = |request: Builder| {
