@@ -191,8 +191,9 @@ calls! {
     read ListAliases, "alias/list" -> Page<AliasRow>, needs ViewAccounts, on [rows];
     read FindAlias, "alias/find" -> Option<AliasRow>, needs ViewAccounts, on [rows];
     change AddAlias, "alias/add" -> Done, needs Accounts, on [address(address), target(targets)];
-    change RemoveAlias, "alias/remove" -> Done, needs Accounts, on [address(address)];
-    change SetCatchAll, "alias/catch-all" -> Done, needs Accounts, on [domain(domain), target(target)], retry safe;
+    change RemoveAlias, "alias/remove" -> Done, needs Accounts, on [address(address), removed_targets()];
+    change SetCatchAll, "alias/catch-all" -> Done,
+        needs Accounts, on [domain(domain), catch_all(domain), target(target)], retry safe;
 
     change AddAnnouncement, "announcement/add" -> u64, needs Operate, level SERVICE_ADDRESSES;
     change WithdrawAnnouncement, "announcement/withdraw" -> Done, needs Operate, level SERVICE_ADDRESSES;

@@ -1,8 +1,8 @@
 //! The accounts, addresses and domains that a call is about. `on [...]` in `calls.rs` names methods of [`Subjects`].
 
 use crate::{
-    AccountSettings, GranteeName, ImportRow, ListRules, Permission, PosixFields, RemovalTarget, RoleHolder, SetSendAs,
-    SetSubaddressing,
+    AccountSettings, GranteeName, ImportRow, ListRules, Permission, PosixFields, RemovalTarget, RemoveAlias,
+    RoleHolder, SetSendAs, SetSubaddressing,
 };
 
 /// Something that a call names, or a further condition for making the call.
@@ -26,6 +26,10 @@ pub enum Subject {
     Domain(String),
     /// A domain all of whose addresses the call affects. The caller also needs the privileges of everybody who has one of them.
     WholeDomain(String),
+    /// A domain whose catch-all the call replaces. The caller needs the privileges of everybody whom it leads to now.
+    CatchAll(String),
+    /// An alias, and the targets that it loses; all, if none is named. The caller needs the privileges of everybody behind them.
+    RemovedTargets(String, Vec<String>),
     /// A team that the call changes. Teams belong to no domain, so the caller needs the whole cluster, and the team's privileges.
     Team(String),
     /// The call may let the caller log in to its accounts. What these may read or send as in other accounts counts as a subject
@@ -127,6 +131,15 @@ impl Subjects {
 
     pub(crate) fn domain(&mut self, field: &impl Values<String>) {
         self.add(Subject::Domain, field);
+    }
+
+    pub(crate) fn catch_all(&mut self, field: &impl Values<String>) {
+        self.add(Subject::CatchAll, field);
+    }
+
+    pub(crate) fn removed_targets(&mut self, call: &RemoveAlias) {
+        let subject = Subject::RemovedTargets(call.address.clone(), call.targets.clone());
+        self.0.push(subject);
     }
 
     pub(crate) fn team(&mut self, field: &impl Values<String>) {

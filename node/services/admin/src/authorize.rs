@@ -3,6 +3,7 @@
 //! Invariants
 //! - Nobody changes, or reads the private data of, an account or a team that has a privilege which they lack.
 //! - Nor do they change what gets that account's forwarded mail, or log in to an account that may send as it.
+//! - Nor do they take it out of an alias or a catch-all, or add to an alias of that account whose mail they could not get anyway.
 //! - An account or a domain outside the caller's domains gets the answer of a missing one. That answer repeats only the request.
 //! - The check of a certificate needs no quorum, and never fails for a subject.
 
@@ -10,13 +11,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use admin_api::{CallInfo, FailureKind, Permission, Privileges, Scope, Subject, Subjects};
-use cluster_directory::{
-    Directory, Holding, Read, Rejection, ResolveError, RoleAssignment, RoleHolder, SendAs, Target,
-};
+use cluster_directory::{Directory, Read, Rejection, RoleAssignment, RoleHolder, SendAs, Target};
 use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, Domain, Grantee};
 use node_base::clock::now_ms;
 
+use crate::alias_members::AliasMembers;
 use crate::checked::Checked;
 use crate::failure::{ApiError, address, domain, new_address, typed_address};
 use crate::view::{View, addresses_of};
@@ -48,6 +48,7 @@ pub(crate) fn authorize<'a>(
             checked: Checked::default(),
             seen: BTreeSet::new(),
             recipients: Vec::new(),
+            members: AliasMembers::new(&node.directory),
         };
         let outcome = if node.caller.is_certificate() {
             check.for_certificate(subjects).await;
@@ -109,6 +110,7 @@ struct Check<'a> {
     seen: BTreeSet<AccountId>,
     /// The accounts, addresses and teams whose privileges the caller must cover.
     recipients: Vec<Target>,
+    members: AliasMembers<'a>,
 }
 
 impl Check<'_> {
@@ -236,6 +238,8 @@ impl Check<'_> {
             Subject::Target(text) => self.target(text),
             Subject::Domain(text) => self.domain(domain(text)?),
             Subject::WholeDomain(text) => self.whole_domain(domain(text)?).await,
+            Subject::CatchAll(text) => Box::pin(self.catch_all(text)).await,
+            Subject::RemovedTargets(alias, targets) => Box::pin(self.removed_targets(alias, targets)).await,
             Subject::Team(name) => self.team(name).await,
             Subject::Login
             | Subject::Rows
@@ -279,44 +283,74 @@ impl Check<'_> {
                 for name in self.directory.teams_with_address(&address, Read::Local).await? {
                     self.ensure_covered(RoleHolder::Team(name), "team").await?;
                 }
-                if !Box::pin(self.covers_alias(&address)).await? {
-                    return Err(ApiError::forbidden(
-                        "the alias leads only to people with permissions that you lack: ask an administrator",
-                    ));
-                }
+                Box::pin(self.alias(&address)).await?;
             }
         }
         Ok(())
     }
 
-    /// False if `address` is an alias, and the caller has the privileges of none of the accounts that get its mail. A catch-all
-    /// does not count, because no address could be added to its domain then.
-    async fn covers_alias(&self, address: &Address) -> Result<bool, ApiError> {
-        // Resolving an unused address would take a quorum read.
-        let holdings = self
-            .directory
-            .holdings(std::slice::from_ref(address), Read::Local)
-            .await?;
-        if !holdings.contains(&Holding::Shared) {
-            return Ok(true);
+    /// Checks `address` if it is an alias, or an alias with a tag. A catch-all does not count, because no address could be added to
+    /// its domain then.
+    async fn alias(&mut self, address: &Address) -> Result<(), ApiError> {
+        if let Some(members) = self.members.of_alias(address).await? {
+            // The caller could forward the mail of such a member, and so gains nothing by adding a target.
+            for id in &members {
+                if self.could_forward(*id).await? {
+                    return Ok(());
+                }
+            }
+            return self.ensure_members_covered(&members, "alias").await;
         }
-        let recipients = match self.directory.resolve(address).await {
-            Ok(route) => route.accounts,
-            Err(ResolveError::Unavailable(error)) => return Err(error.into()),
-            Err(_) => return Ok(true),
+        // An address with a tag would take that mail from all members.
+        let Some((base, _)) = address.split_detail() else {
+            return Ok(());
         };
-        let Some(first) = recipients.first() else {
-            return Ok(true);
+        let members = self.members.of_alias(&base).await?.unwrap_or_default();
+        self.ensure_members_covered(&members, "alias").await
+    }
+
+    async fn could_forward(&self, id: AccountId) -> Result<bool, ApiError> {
+        Ok(self.view.has_account(self.directory, id).await?
+            && self.is_covered(RoleHolder::Account(id)).await?
+            && self.covers_forwarders_to(&[Target::Account(id)]).await?)
+    }
+
+    async fn removed_targets(&mut self, alias: &str, targets: &[String]) -> Result<(), ApiError> {
+        let Some(alias) = address(alias).ok().filter(|_| self.privileges.is_some()) else {
+            return Ok(());
         };
-        if self.directory.alias(&first.address, Read::Local).await?.is_none() {
-            return Ok(true);
+        // Only members count, so that the answer tells nothing about other accounts.
+        let mut members = self.members.of_alias(&alias).await?.unwrap_or_default();
+        if !targets.is_empty() {
+            let named = Vec::from_iter(
+                targets
+                    .iter()
+                    .filter_map(|text| address(text).ok())
+                    .map(Target::Address),
+            );
+            let removed = self.members.of_targets(named).await?;
+            members.retain(|id| removed.contains(id));
         }
-        for recipient in &recipients {
-            if self.is_covered(RoleHolder::Account(recipient.account)).await? {
-                return Ok(true);
+        self.ensure_members_covered(&members, "alias").await
+    }
+
+    async fn catch_all(&mut self, text: &str) -> Result<(), ApiError> {
+        if self.privileges.is_none() {
+            return Ok(());
+        }
+        let members = self.members.of_catch_all(&domain(text)?).await?;
+        self.ensure_members_covered(&members, "catch-all").await
+    }
+
+    async fn ensure_members_covered(&self, members: &BTreeSet<AccountId>, what: &str) -> Result<(), ApiError> {
+        for id in members {
+            if !self.is_covered(RoleHolder::Account(*id)).await? {
+                return Err(ApiError::forbidden(format_args!(
+                    "the {what} leads to somebody with permissions that you lack: ask an administrator"
+                )));
             }
         }
-        Ok(false)
+        Ok(())
     }
 
     fn target(&self, text: &str) -> Result<(), ApiError> {

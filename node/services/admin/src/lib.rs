@@ -13,6 +13,7 @@
 mod account_items;
 mod account_moves;
 mod accounts;
+mod alias_members;
 mod aliases;
 mod announcements;
 mod applications;

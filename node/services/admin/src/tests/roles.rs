@@ -322,6 +322,41 @@ async fn nobody_changes_an_alias_that_leads_only_to_administrators() {
 }
 
 #[tokio::test]
+async fn nobody_takes_an_alias_or_a_catch_all_from_an_administrator() {
+    let (admin, caller) = two_domains().await;
+    admin
+        .person("boss@b.org", &[(Role::Administrator, Scope::Cluster)])
+        .await;
+    let alias = |address: &str, targets: &[&str]| json!({"address": address, "targets": targets});
+    let catch_all = |target: Option<&str>| json!({"domain": "a.org", "target": target});
+    let calls = [
+        ("alias/add", alias("pair@a.org", &["boss@b.org", "bob@b.org"])),
+        ("alias/add", alias("all@a.org", &["boss@b.org", "ann@a.org"])),
+        ("alias/add", alias("outer@a.org", &["all@a.org", "admin@a.org"])),
+        ("alias/catch-all", catch_all(Some("all@a.org"))),
+    ];
+    admin.set_up(&calls).await;
+    let calls = [
+        (FORBIDDEN, "alias/catch-all", catch_all(Some("admin@a.org"))),
+        (FORBIDDEN, "alias/catch-all", catch_all(None)),
+        // Bob has no role, but is outside the caller's domain.
+        (FORBIDDEN, "alias/add", alias("pair@a.org", &["admin@a.org"])),
+        (FORBIDDEN, "alias/add", alias("pair@alias.org", &["admin@a.org"])),
+        (FORBIDDEN, "alias/add", alias("all+bank@a.org", &["admin@a.org"])),
+        (FORBIDDEN, "alias/remove", alias("all@a.org", &["boss@b.org"])),
+        (FORBIDDEN, "alias/remove", alias("outer@a.org", &["all@alias.org"])),
+        (FORBIDDEN, "alias/remove", on("outer@a.org")),
+        (OK, "alias/add", alias("all@a.org", &["admin@a.org"])),
+        (OK, "alias/remove", alias("all@a.org", &["ann@a.org"])),
+    ];
+    admin.expect(&caller, &calls).await;
+
+    admin.set_up(&[("alias/catch-all", catch_all(Some("ann@a.org")))]).await;
+    let repoint = (OK, "alias/catch-all", catch_all(Some("admin@a.org")));
+    admin.expect(&caller, &[repoint]).await;
+}
+
+#[tokio::test]
 async fn nobody_joins_a_team_that_reads_the_mail_of_an_administrator() {
     let (admin, _) = two_domains().await;
     admin

@@ -53,7 +53,7 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
         .await?;
     let alias = alias.ok_or_else(|| Fault::not_found("There is no such alias."))?;
     visit
-        .narrow(&RemoveAlias {
+        .narrow(&AddAlias {
             address: alias.address.clone(),
             targets: Vec::new(),
         })
