@@ -2,24 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use crate::{css, markup, urls};
+use crate::{markup, urls};
 
 type Attributes = BTreeMap<String, String>;
 
+/// Templates select `body[yahoo]` to hide rules from one webmail.
+const COPIED_ATTRIBUTES: [&str; 6] = ["class", "dir", "id", "lang", "style", "yahoo"];
+
 /// Puts `content` into a `<div>` that stands for the body, if the body has an attribute worth keeping.
 pub(crate) fn wrap(body: &Attributes, content: String) -> String {
-    let image = body.get("background").and_then(|url| urls::css_image(url));
-    let style = [
-        color(body, "bgcolor").map(|color| format!("background-color:{color}")),
-        color(body, "text").map(|color| format!("color:{color}")),
-        image.map(|image| format!("background-image:{image}")),
-        body.get("style").cloned(),
-    ];
-    let style = Vec::from_iter(style.into_iter().flatten()).join(";");
-    let copied = ["class", "dir", "id", "lang"].map(|name| Some((name, body.get(name)?)));
     let mut attributes = String::new();
-    for (name, value) in copied.into_iter().flatten().chain([("style", &style)]) {
-        if let Some(value) = markup::attribute(name, value) {
+    for name in COPIED_ATTRIBUTES {
+        if let Some(value) = body.get(name).and_then(|value| markup::attribute(name, value)) {
             attributes.extend([" ", name, "=\"", &escape(&value), "\""]);
         }
     }
@@ -29,10 +23,18 @@ pub(crate) fn wrap(body: &Attributes, content: String) -> String {
     }
 }
 
-/// The rule for the attribute `link`. As in a browser, any other rule overrides it.
-pub(crate) fn link_rule(body: &Attributes) -> String {
-    let rule = color(body, "link").map(|color| format!(":where(a[href]){{color:{color}}}"));
-    css::sheet(&rule.unwrap_or_default(), "")
+/// The rules for the attributes that set colours and the background. As in a browser, any other rule overrides them.
+pub(crate) fn rules(body: &Attributes) -> String {
+    let image = body.get("background").and_then(|url| urls::css_image(url));
+    let of_body = [
+        color(body, "bgcolor").map(|color| format!("background-color:{color}")),
+        color(body, "text").map(|color| format!("color:{color}")),
+        image.map(|image| format!("background-image:{image}")),
+    ];
+    let of_body = Vec::from_iter(of_body.into_iter().flatten()).join(";");
+    let body_rule = (!of_body.is_empty()).then(|| format!(":where(body){{{of_body}}}"));
+    let link_rule = color(body, "link").map(|color| format!(":where(a[href]){{color:{color}}}"));
+    body_rule.into_iter().chain(link_rule).collect()
 }
 
 /// The colour in an attribute, for CSS. HTML allows hexadecimal digits without `#`.

@@ -10,11 +10,12 @@ use html5ever::tokenizer::{BufferQueue, Tag, TagKind, Token, TokenSink, TokenSin
 const ELEMENTS: &str = "a abbr acronym address article aside b bdi bdo big blockquote br caption center cite code col colgroup \
     dd del details dfn div dl dt em figcaption figure font footer h1 h2 h3 h4 h5 h6 header hgroup hr i img ins kbd li main mark \
     nav nobr ol p pre q rp rt ruby s samp section small span strike strong style sub summary sup table tbody td tfoot th thead \
-    time tr tt u ul var wbr";
+    time tr tt u ul var wbr dialog dir fieldset label legend menu picture";
 const INERT_ATTRIBUTES: &str = "align alt aria-hidden aria-label bgcolor border bordercolor cellpadding cellspacing class clear \
     color colspan dir face frame height hidden hspace lang noshade nowrap open rel reversed role rowspan rules scope size span \
-    start target title type valign value vspace width";
-const IMAGE_PREFIXES: &str = "cid: remote:https:// data:image/png data:image/gif data:image/jpeg data:image/webp";
+    start target title type valign value vspace width data-marker data-smartmail yahoo";
+const IMAGE_PREFIXES: &str =
+    "cid: remote:https:// data:image/png data:image/gif data:image/jpeg data:image/jpg data:image/webp";
 
 /// Panics if `output` could run a script or cause a request.
 pub(crate) fn assert_safe(output: &str) {

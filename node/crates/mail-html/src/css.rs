@@ -1,5 +1,5 @@
 //! Sanitises style sheets and `style` attributes. The output is built from allowed tokens, and has no `<`. A declaration
-//! or a rule with any other token is dropped whole.
+//! or a rule with any other token is dropped whole. Selectors are rewritten so that they match the sanitised markup.
 
 use cssparser::{ParseError, Parser, ToCss, Token};
 
@@ -10,8 +10,11 @@ use crate::urls;
 const VALUE_FUNCTIONS: &str = "rgb rgba hsl hsla hwb lab lch oklab oklch color color-mix light-dark calc min max clamp var \
     linear-gradient radial-gradient conic-gradient repeating-linear-gradient repeating-radial-gradient -webkit-linear-gradient \
     translate translatex translatey scale scalex scaley rotate skew skewx skewy matrix rect inset circle ellipse polygon \
+    translate3d scale3d rotatex rotatey \
     repeat minmax fit-content counter counters blur brightness contrast grayscale invert opacity drop-shadow cubic-bezier";
 const SELECTOR_FUNCTIONS: &str = "not is where lang dir nth-child nth-last-child nth-of-type nth-last-of-type";
+/// Replaces the URL of an image that is not allowed. A `background` then keeps its colour, on which its text may depend.
+const NO_IMAGE: &str = "none ";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
@@ -147,19 +150,26 @@ fn append_token(mut text: String, parser: &mut Parser<'_>, token: &Token<'_>, pl
             _ => None,
         })
     };
+    // The attributes of `<body>` have moved to its only child.
+    let tests_attribute = matches!(token, Token::Delim('.') | Token::IDHash(_) | Token::SquareBracketBlock);
+    if place == Place::Selector && tests_attribute && ends_in_body(&text) {
+        text.push('>');
+    }
     let css = match token {
         // Without the space, the tokens around a comment would join into one that was never checked.
         Token::WhiteSpace(_) | Token::Comment(_) => " ".to_owned(),
         Token::QuotedString(_) => token.to_css_string().replace('<', "\\3c "),
         Token::IDHash(name) if place == Place::Selector => Token::IDHash(urls::id(name).into()).to_css_string(),
-        Token::UnquotedUrl(url) if place == Place::Value => urls::css_image(url)?,
+        Token::UnquotedUrl(url) if place == Place::Value => urls::css_image(url).unwrap_or_else(|| NO_IMAGE.to_owned()),
         Token::Function(name) if place == Place::Value && name.eq_ignore_ascii_case("url") => {
-            nested(parser, |parser| urls::css_image(parser.expect_string().ok()?))?
+            let image = nested(parser, |parser| urls::css_image(parser.expect_string().ok()?));
+            image.unwrap_or_else(|| NO_IMAGE.to_owned())
         }
         Token::Function(name) if is_allowed_function(name, place) => format!("{name}({})", content(parser)?),
         // Some browsers read `u+1url(` as a range and a URL, and cssparser as a number with a unit and a block.
         Token::ParenthesisBlock if text.ends_with(char::is_alphanumeric) => return None,
         Token::ParenthesisBlock => format!("({})", content(parser)?),
+        Token::SquareBracketBlock if place == Place::Selector => format!("[{}]", with_id_prefix(content(parser)?)),
         Token::SquareBracketBlock => format!("[{}]", content(parser)?),
         Token::Ident(_)
         | Token::Hash(_)
@@ -179,6 +189,28 @@ fn append_token(mut text: String, parser: &mut Parser<'_>, token: &Token<'_>, pl
     };
     text.push_str(&css);
     (!css.contains('<')).then_some(text)
+}
+
+/// Whether a selector ends with the type selector `body`.
+fn ends_in_body(selector: &str) -> bool {
+    let bytes = selector.as_bytes();
+    let (before, name) = bytes.split_at(bytes.len().saturating_sub("body".len()));
+    name.eq_ignore_ascii_case(b"body") && before.last().is_none_or(|byte| b" ,>+~".contains(byte))
+}
+
+/// The content of an attribute selector. One that compares the start of an id gets the prefix of ids.
+fn with_id_prefix(condition: String) -> String {
+    let Some((start, value)) = condition.split_once('=') else {
+        return condition;
+    };
+    let (name, value) = (start.trim_end_matches(['^', '|', '~']), value.trim_ascii_start());
+    if !name.trim_ascii().eq_ignore_ascii_case("id") {
+        return condition;
+    }
+    match value.strip_prefix('"') {
+        Some(quoted) => format!("{start}=\"{}", urls::id(quoted)),
+        None => format!("{start}={}", urls::id(value)),
+    }
 }
 
 fn is_allowed_function(name: &str, place: Place) -> bool {

@@ -60,7 +60,7 @@ impl<S: AsRef<str>> Surveyed<S> {
     #[must_use]
     pub fn sanitize(&self) -> String {
         let Self { html, survey } = self;
-        let mut sheet = body::link_rule(&survey.body_attributes);
+        let mut sheet = body::rules(&survey.body_attributes);
         sheet.extend(survey.sheets.iter().map(|it| css::sheet(&it.text, &it.media)));
         let content = body::wrap(&survey.body_attributes, markup::clean(html.as_ref()));
         if sheet.is_empty() {

@@ -33,8 +33,70 @@ fn a_document_keeps_its_sheets_and_the_attributes_of_its_body() {
         @font-face{font-family:a;src:url(//a.test/f)} /* c */ p.MsoNormal, #a{margin:0cm; color:#111}\n--></style>\
         <style media=print>b{color:red}</style><!--[if mso]><xml>x</xml><![endif]--></head>\
         <body bgcolor=FFEECC text=navy link=red style='margin:0' onload=a()><p id=a>b<o:p></o:p></p></body></html>";
-    let expected = "<style>:where(a[href]){color:red}p.MsoNormal, #mail-a{margin:0cm;color:#111}@media print{b{color:red}}</style>\
-        <div dir=\"rtl\" style=\"background-color:#FFEECC;color:navy;margin:0\"><p id=\"mail-a\">b</p></div>";
+    let expected = "<style>:where(body){background-color:#FFEECC;color:navy}:where(a[href]){color:red}\
+        p.MsoNormal, #mail-a{margin:0cm;color:#111}@media print{b{color:red}}</style>\
+        <div dir=\"rtl\" style=\"margin:0\"><p id=\"mail-a\">b</p></div>";
+    assert_eq!(clean(html), expected);
+    assert_eq!(
+        clean("<body background=http://a.test/b>a"),
+        r#"<style>:where(body){background-image:url("remote:https://a.test/b")}</style>a"#
+    );
+}
+
+#[test]
+fn what_hides_content_stays() {
+    for html in [
+        r#"<div style="display:none !important;visibility:hidden;max-height:0;overflow:hidden;mso-hide:all">a</div>"#,
+        r#"<span style="opacity:0;font-size:0;position:absolute;left:-9999px;clip:rect(0, 0, 0, 0)">a</span>"#,
+        r#"<p hidden="">a</p><label class="b">c</label><fieldset hidden="">d</fieldset><dialog>e</dialog>"#,
+        "<style>.a{display:none}@media only screen and (max-width:480px){.a{display:block !important}}</style>",
+    ] {
+        assert_eq!(clean(html), html);
+    }
+    assert_eq!(
+        clean("<form hidden><button style='color:red'>a</button></form><marquee class=b>c</marquee>"),
+        r#"<div hidden=""><span style="color:red">a</span></div><div class="b">c</div>"#
+    );
+}
+
+#[test]
+fn selectors_follow_the_ids_and_the_attributes_of_the_body() {
+    for (selector, expected) in [
+        ("div[id=a]", "div[id=mail-a]"),
+        ("[ID ^= 'a']", r#"[ID ^="mail-a"]"#),
+        ("[id$=a],[id],[valid=a]", "[id$=a],[id],[valid=a]"),
+        ("BODY.a p,html body#b", "BODY>.a p,html body>#mail-b"),
+        ("body[yahoo] .a", "body>[yahoo] .a"),
+        ("body .a,tbody.a,.body.a", "body .a,tbody.a,.body.a"),
+    ] {
+        let sheet = |selector: &str| format!("<style>{selector}{{display:none}}</style>");
+        assert_eq!(clean(&sheet(selector)), sheet(expected));
+    }
+    assert_eq!(
+        clean("<body yahoo=fix class=a>b"),
+        r#"<div class="a" yahoo="fix">b</div>"#
+    );
+}
+
+#[test]
+fn a_background_keeps_its_colour_without_its_image() {
+    for url in ["b.gif", "''"] {
+        assert_eq!(
+            clean(&format!("<p style=\"background:navy url({url})no-repeat\">a</p>")),
+            r#"<p style="background:navy none no-repeat">a</p>"#
+        );
+    }
+}
+
+#[test]
+fn the_marks_of_quoted_history_stay() {
+    let html = "<div id=\"appendonsend\"></div><hr><div id=\"divRplyFwdMsg\">a</div>\
+        <div style=\"border:none;border-top:solid #E1E1E1 1pt\"><a name=\"_MailOriginal\">b</a></div>\
+        <div class=\"gmail_quote\"><div class=\"gmail_attr\">c</div></div><blockquote type=\"cite\">d</blockquote>\
+        <div name=\"quote\">e</div><div data-marker=\"__QUOTED_TEXT__\">f</div>";
+    let expected = html
+        .replace(" id=\"", " id=\"mail-")
+        .replace(" name=\"", " name=\"mail-");
     assert_eq!(clean(html), expected);
 }
 
@@ -62,7 +124,7 @@ fn remote_images_get_a_scheme_that_loads_nothing() {
     ] {
         assert_eq!(
             clean(&format!("<img src='{url}' style='background:url({url})'>")),
-            "<img>"
+            r#"<img style="background:none">"#
         );
     }
 }
@@ -85,13 +147,14 @@ fn active_content_is_removed() {
         "<script>b()</script>a",
         "<style>p{a:u+1url(b\"x);background:url(//b.test/);\")}</style>a",
         "<svg><style>b{color:red}</style><a href=//b.test>b</a></svg>a",
-        "<form action=//b.test><input name=b><button>a</button></form>",
         "<base href=//b.test><link rel=stylesheet href=//b.test><meta http-equiv=refresh content=0>a",
         "<iframe src=//b.test>b</iframe><video poster=//b.test><source src=//b.test>a</video>",
         "<style>@import 'b';@namespace url(b);p{background:image-set('b' 1x);width:expression(b);position:fixed}</style>a",
     ] {
         assert_eq!(clean(html), "a", "{html}");
     }
+    let form = "<form action=//b.test><input name=b><button formaction=//b.test>a</button></form>";
+    assert_eq!(clean(form), "<div><span>a</span></div>");
     let output = clean(r"<style>p{content:'\3c/style>';background:url/**/(b)}</style>");
     assert_eq!(output, r#"<style>p{content:"\3c /style>";background:url (b)}</style>"#);
 }
@@ -159,7 +222,7 @@ fn long_threads_large_images_and_deep_css_are_not_refused() {
 const PIECES: &str = "<style>|</style>|<style>p{a:|<p style='a:|<body style='a:|<a href='|<img src='|<td background='|'>|'|\"|<|>|\
     </|<!--|-->|<svg>|<math>|<mtext>|<table>|<noscript>|<template>|<select>|<textarea>|<title>|<script>|<b>|</b>|<p>|</a>| id=a| \
     onerror=a |url(|url|u\\72l(|image-set(|rgb(|(|)|{|}|[|]|;|:|/*|*/|/|*|\\|\\ |\\3c |&quot;|&lt;|@import |@media |//a.test/|\
-    https://a.test/|javascript:|remote:|cid:|data:image/png,|#|a|1|e|-|\n|\0|\u{feff}";
+    https://a.test/|javascript:|remote:|cid:|data:image/png,|<form>|<button |body.|[id=|#|a|1|e|-|\n|\0|\u{feff}";
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 1_000, rng_seed: RngSeed::Fixed(52), ..ProptestConfig::default() })]

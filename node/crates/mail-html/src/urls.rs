@@ -3,7 +3,7 @@
 use url::Url;
 
 const ID_PREFIX: &str = "mail-";
-const DATA_TYPES: [&str; 4] = ["image/png", "image/gif", "image/jpeg", "image/webp"];
+const DATA_TYPES: [&str; 5] = ["image/png", "image/gif", "image/jpeg", "image/jpg", "image/webp"];
 
 /// An id or the name of an anchor. The prefix keeps it from shadowing a global variable or an id of the page.
 pub(crate) fn id(name: &str) -> String {
