@@ -4,8 +4,8 @@
 
 use libfuzzer_sys::fuzz_target;
 use mail_message::{
-    Accents, FieldReader, MessageRewriter, SearchScope, SentDate, StructureRow, TextMatch, TextSearch, decode_text,
-    fold, unfold,
+    Accents, BodyText, FieldReader, HeaderCharset, MessageRewriter, MimeFields, SearchScope, SentDate, StructureRow,
+    TextMatch, TextSearch, decode_text, fold, unfold,
 };
 
 // The invariants for any message, shared with the crate's own tests.
@@ -57,6 +57,20 @@ fuzz_target!(|message: &[u8]| {
         reader.finish()
     };
     assert_eq!(fields(3), fields(usize::MAX));
+    let mime = MimeFields {
+        media_type: b"text"[..].into(),
+        subtype: b"enriched"[..].into(),
+        ..MimeFields::default()
+    };
+    let enriched = |cut: usize| {
+        let (mut body, mut text) = (BodyText::displayed(&mime), String::new());
+        message.chunks(cut).for_each(|chunk| body.push(chunk, &mut text));
+        body.finish(&mut text);
+        text
+    };
+    assert_eq!(enriched(3), enriched(usize::MAX));
+    let charset = HeaderCharset::of(&structure, 0);
+    let _ = (charset.decode(message), charset.file_name(&structure.parts[0].mime));
     for new in [MessageRewriter::for_short_lines, MessageRewriter::for_seven_bits] {
         let rewrite = |cut: usize| {
             let (mut completion, mut out) = (new(), Vec::new());

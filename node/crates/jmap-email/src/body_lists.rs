@@ -1,9 +1,9 @@
 //! Sorts the parts of a message into `textBody`, `htmlBody` and `attachments`, with the results of the algorithm that RFC 8621
 //! 4.1.4 suggests. Every part that is not a multipart ends up in at least one list.
 
-use mail_message::{MimeFields, Part, PartKind, Structure};
+use mail_message::{HeaderCharset, MimeFields, Part, PartKind, Structure};
 
-use crate::body_part::{has_disposition, has_type, is_child_of, name};
+use crate::body_part::{has_disposition, has_type, is_child_of};
 
 /// The three lists, as ascending indexes of parts.
 #[derive(Debug, Default)]
@@ -19,21 +19,24 @@ struct Scope {
     takes_text: bool,
     takes_html: bool,
     is_within_alternative: bool,
+    /// Whether enriched text counts as plain text, unless it is only an alternative.
+    takes_enriched: bool,
 }
 
 /// The `hasAttachment` property: whether `attachments` has a part that a client should offer for download.
 #[must_use]
 pub fn has_attachment(structure: &Structure) -> bool {
-    BodyLists::of(structure).has_attachment(structure)
+    BodyLists::of(structure, false).has_attachment(structure)
 }
 
 impl BodyLists {
-    pub(crate) fn of(structure: &Structure) -> Self {
+    pub(crate) fn of(structure: &Structure, takes_enriched: bool) -> Self {
         let mut lists = Self::default();
         let mut scope = Scope {
             takes_text: true,
             takes_html: true,
             is_within_alternative: false,
+            takes_enriched,
         };
         lists.add(structure, 0, true, &mut scope);
         lists
@@ -55,14 +58,16 @@ impl BodyLists {
                 *scope,
             );
         }
+        let is_enriched = scope.takes_enriched && !scope.is_within_alternative && part.mime.is_enriched_text();
         let (is_plain, is_html) = (
-            has_type(&part.mime, "text", "plain"),
+            is_enriched || has_type(&part.mime, "text", "plain"),
             has_type(&part.mime, "text", "html"),
         );
         let is_media = is_media(&part.mime);
+        let has_name = || HeaderCharset::default().file_name(&part.mime).is_some();
         let is_inline = (is_plain || is_html || is_media)
             && !has_disposition(&part.mime, "attachment")
-            && (is_first || (!is_child_of(structure, part, "related") && (is_media || name(&part.mime).is_none())));
+            && (is_first || (!is_child_of(structure, part, "related") && (is_media || !has_name())));
         let (is_in_text, is_in_html) = if !is_inline {
             (false, false)
         } else if is_child_of(structure, part, "alternative") {

@@ -59,15 +59,6 @@ pub(crate) fn media_type(mime: &MimeFields) -> String {
     format!("{}/{}", raw(&mime.media_type), raw(&mime.subtype)).to_ascii_lowercase()
 }
 
-pub(crate) fn name(mime: &MimeFields) -> Option<String> {
-    let non_empty = |params, name| param_value(params, name).filter(|value| !value.is_empty());
-    let file_name = mime
-        .disposition
-        .as_ref()
-        .and_then(|value| non_empty(&value.params, "filename"));
-    file_name.or_else(|| non_empty(&mime.params, "name"))
-}
-
 pub(crate) fn charset(part: &Part, has_content_type: bool) -> Option<String> {
     let has_implicit_charset = part.kind == PartKind::Text || !has_content_type;
     let named = param_value(&part.mime.params, "charset").filter(|label| !label.is_empty());

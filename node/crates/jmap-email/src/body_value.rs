@@ -42,14 +42,19 @@ pub(crate) struct ValueReader {
 }
 
 impl ValueReader {
-    pub(crate) fn new(mime: &MimeFields, bytes_max: usize) -> Self {
+    pub(crate) fn new(mime: &MimeFields, bytes_max: usize, decodes_enriched: bool) -> Self {
         let is_known = |name: &[u8]| {
             KNOWN_ENCODINGS
                 .iter()
                 .any(|known| name.eq_ignore_ascii_case(known.as_bytes()))
         };
+        let body = if decodes_enriched && mime.is_enriched_text() {
+            BodyText::displayed(mime)
+        } else {
+            BodyText::with_markup(mime)
+        };
         Self {
-            body: BodyText::with_markup(mime),
+            body,
             text: String::new(),
             bytes_max,
             piece_bytes_left: DECODED_PIECE_BYTES,

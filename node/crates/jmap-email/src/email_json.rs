@@ -3,16 +3,19 @@
 use std::collections::BTreeMap;
 
 use mail_message::limits::VALUE_OVERHEAD;
-use mail_message::{Field, Part, PartKind, Structure};
+use mail_message::{Field, HeaderCharset, Part, PartKind, Structure};
 use serde_json::{Map, Value, json};
 
 use crate::body_lists::BodyLists;
 use crate::body_part::{self, part_id};
 use crate::body_value::BodyValue;
 use crate::header_form::{self, null_if_empty, raw};
-use crate::header_property::HeaderProperty;
+use crate::header_property::{Form, HeaderProperty};
 use crate::limits::{HEADER_JSON_BYTES_MAX, JSON_OBJECT_BYTES};
 use crate::projection::{EmailProperty, PartProperty, Projection};
+
+/// The subject of an attached message. Clients do not name this property, because a node of an older release would refuse that.
+const ATTACHED_SUBJECT: &str = "holdfast.invalid:subject";
 
 /// What was read from the bytes of a message, by index of the part.
 #[derive(Default)]
@@ -31,6 +34,7 @@ pub(crate) struct EmailJson<'a> {
     blob_id: &'a str,
     lists: &'a BodyLists,
     findings: Findings,
+    charset: HeaderCharset,
     header_bytes_left: usize,
 }
 
@@ -48,6 +52,7 @@ impl<'a> EmailJson<'a> {
             blob_id,
             lists,
             findings,
+            charset: HeaderCharset::of(structure, 0),
             header_bytes_left: HEADER_JSON_BYTES_MAX,
         }
     }
@@ -68,7 +73,7 @@ impl<'a> EmailJson<'a> {
             EmailProperty::BodyValues => {
                 let values = self.findings.values.drain(..);
                 values
-                    .map(|(index, value)| (part_id(index), value.into_json(self.projection.marks_html)))
+                    .map(|(index, value)| (part_id(index), value.into_json(self.projection.is_for_display)))
                     .collect()
             }
             EmailProperty::TextBody => lists.text.iter().map(|index| self.part(*index)).collect(),
@@ -95,6 +100,9 @@ impl<'a> EmailJson<'a> {
                 structure.children(index).map(|child| self.part(child)).collect(),
             );
         }
+        if part.kind == PartKind::Message && self.projection.is_for_display && self.projection.has_of_part("name") {
+            object.extend(attached_subject(structure, index).map(|subject| (ATTACHED_SUBJECT.to_owned(), subject)));
+        }
         object.into()
     }
 
@@ -111,7 +119,7 @@ impl<'a> EmailJson<'a> {
             }
             PartProperty::Headers => self.headers(index),
             PartProperty::Header(header) => self.header(index, header),
-            PartProperty::Name => body_part::name(&part.mime).into(),
+            PartProperty::Name => self.charset.file_name(&part.mime).into(),
             PartProperty::Type => body_part::media_type(&part.mime).into(),
             PartProperty::Charset => {
                 let fields = self.findings.headers.get(&index).filter(|_| index > 0);
@@ -137,9 +145,10 @@ impl<'a> EmailJson<'a> {
     fn header(&mut self, index: usize, property: &HeaderProperty) -> Value {
         let fields = self.findings.headers.get(&index).into_iter().flatten();
         let mut instances = fields.filter(|field| field.name.eq_ignore_ascii_case(property.field.as_bytes()));
+        let charset = self.charset;
         let render = |field: &Field| {
             charged(&mut self.header_bytes_left, || {
-                header_form::read(property.form, &field.value)
+                header_form::read(property.form, &field.value, charset)
             })
         };
         if property.is_all {
@@ -148,6 +157,12 @@ impl<'a> EmailJson<'a> {
             instances.next_back().and_then(render).into()
         }
     }
+}
+
+/// The subject of the message in the message/rfc822 part at `index`, whose only child follows it. `None` if that is empty.
+fn attached_subject(structure: &Structure, index: usize) -> Option<Value> {
+    let subject = structure.parts.get(index + 1)?.envelope.as_ref()?.subject.as_deref()?;
+    (!subject.is_empty()).then(|| header_form::read(Form::Text, subject, HeaderCharset::of(structure, index)))
 }
 
 /// Builds a value and charges its memory to `bytes_left`. Returns `None` once that is used up.

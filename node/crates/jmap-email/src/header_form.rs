@@ -3,8 +3,8 @@
 use jiff::Timestamp;
 use jiff::tz::Offset;
 use mail_message::{
-    EnvelopeAddress, SentDate, addresses, comment_len, decode_charset, decode_text_strictly, message_ids, quoted,
-    unfold,
+    EnvelopeAddress, HeaderCharset, SentDate, addresses, comment_len, decode_charset, decode_text_strictly,
+    message_ids, quoted, unfold,
 };
 use serde_json::{Value, json};
 use unicode_normalization::UnicodeNormalization;
@@ -12,9 +12,11 @@ use unicode_normalization::UnicodeNormalization;
 use crate::header_property::Form;
 
 /// Parses the folded `value` of a field.
-pub(crate) fn read(form: Form, value: &[u8]) -> Value {
+pub(crate) fn read(form: Form, value: &[u8], charset: HeaderCharset) -> Value {
+    let has_words = matches!(form, Form::Text | Form::Addresses | Form::GroupedAddresses);
     let unfolded = || {
-        let mut bytes = unfold(value);
+        let converted = charset.to_utf8(value).filter(|_| has_words);
+        let mut bytes = converted.unwrap_or_else(|| unfold(value));
         bytes.retain(|byte| *byte != 0);
         bytes
     };

@@ -96,7 +96,7 @@ pub struct Projection {
     pub(crate) fetches_html_values: bool,
     pub(crate) fetches_all_values: bool,
     pub(crate) value_bytes_max: usize,
-    pub(crate) marks_html: bool,
+    pub(crate) is_for_display: bool,
 }
 
 impl Projection {
@@ -125,14 +125,17 @@ impl Projection {
                 0 => usize::MAX,
                 bytes => usize::try_from(bytes).unwrap_or(usize::MAX),
             },
-            marks_html: false,
+            is_for_display: false,
         })
     }
 
-    /// Sets whether each EmailBodyValue has the extra property `isHtml`, which is true for a text/html part.
+    /// Sets whether the Email has these additions to RFC 8621:
+    /// - Each EmailBodyValue has `isHtml`, which is true for a text/html part.
+    /// - Enriched text is in the bodies, and its value is plain text.
+    /// - An attached message has its subject beside its `name`.
     #[must_use]
-    pub fn marking_html(self, marks_html: bool) -> Self {
-        Self { marks_html, ..self }
+    pub fn for_display(self, is_for_display: bool) -> Self {
+        Self { is_for_display, ..self }
     }
 
     /// Whether `property` is requested. The server supplies the metadata (RFC 8621 4.1.1) itself.

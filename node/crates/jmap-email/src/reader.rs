@@ -59,12 +59,12 @@ impl<'a> EmailReader<'a> {
             structure,
             prefix_len,
             blob_id: blob_id.to_owned(),
-            lists: BodyLists::of(structure),
+            lists: BodyLists::of(structure, projection.is_for_display),
             steps: steps.into_iter(),
             current: None,
             preview: projection
                 .has("preview")
-                .then(|| Preview::new(structure, prefix_len))
+                .then(|| Preview::with_enriched(structure, prefix_len))
                 .flatten(),
             findings: Findings::default(),
             header_bytes_left: KEPT_HEADER_BYTES_MAX,
@@ -145,7 +145,7 @@ impl<'a> EmailReader<'a> {
             size: needs_size.then(|| SizeReader::new(encoding)),
             value: self
                 .needs_value(index, part)
-                .then(|| ValueReader::new(&part.mime, value_bytes_max)),
+                .then(|| ValueReader::new(&part.mime, value_bytes_max, self.projection.is_for_display)),
             preview: preview.map(|(preview, range)| PreviewReader {
                 preview,
                 bytes_left: range.end.saturating_sub(start),

@@ -1,6 +1,7 @@
 //! Streams the readable text of a text part by decoding transfer encoding, charset and markup, in that order.
 
 use crate::charset::CharsetReader;
+use crate::enriched_text::EnrichedText;
 use crate::flowed_text::FlowedText;
 use crate::html_text::HtmlText;
 use crate::params::param_value;
@@ -12,6 +13,7 @@ pub(crate) enum Markup {
     Plain,
     Flowed(FlowedText),
     Html(HtmlText),
+    Enriched(EnrichedText),
 }
 
 impl Markup {
@@ -33,6 +35,7 @@ impl Markup {
             Self::Plain => out.push_str(source),
             Self::Flowed(flowed) => flowed.push(source, out),
             Self::Html(html) => html.push(source, out),
+            Self::Enriched(enriched) => enriched.push(source, out),
         }
     }
 }
@@ -51,6 +54,16 @@ impl BodyText {
     #[must_use]
     pub fn readable(mime: &MimeFields) -> Self {
         Self::of(mime, Markup::of(mime))
+    }
+
+    /// Like [`Self::readable`], and also decodes enriched text, which searches and Sieve read with its commands.
+    #[must_use]
+    pub fn displayed(mime: &MimeFields) -> Self {
+        if !mime.is_enriched_text() {
+            return Self::readable(mime);
+        }
+        let is_richtext = mime.subtype.eq_ignore_ascii_case(b"richtext");
+        Self::of(mime, Markup::Enriched(EnrichedText::new(is_richtext)))
     }
 
     /// Decodes only the transfer encoding and the charset of a part.
@@ -108,6 +121,7 @@ impl BodyText {
             Markup::Plain => {}
             Markup::Flowed(flowed) => flowed.finish(out),
             Markup::Html(html) => html.finish(out),
+            Markup::Enriched(enriched) => enriched.finish(out),
         }
         has_problem
     }

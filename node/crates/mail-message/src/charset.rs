@@ -24,6 +24,14 @@ pub(crate) fn is_known_charset(label: &[u8]) -> bool {
     !matches!(Coding::of(label), Coding::Unknown)
 }
 
+/// The encoding that a label names. `None` for ASCII, and for a label that `encoding_rs` does not know.
+pub(crate) fn named_encoding(label: &[u8]) -> Option<&'static Encoding> {
+    match Coding::of(label) {
+        Coding::Incremental(encoding) => Some(encoding),
+        Coding::LineByLine(_) | Coding::Guess | Coding::Unknown => None,
+    }
+}
+
 fn decode_utf8_or_windows_1252(bytes: &[u8]) -> String {
     match std::str::from_utf8(bytes) {
         Ok(text) => text.to_owned(),

@@ -150,6 +150,12 @@ fn next_word(bytes: &[u8]) -> Option<(&[u8], EncodedWord<'_>, &[u8])> {
     }
 }
 
+/// Like [`next_word`], with the word as written. Without a word, the last two slices are empty.
+pub(crate) fn split_at_word(bytes: &[u8]) -> (&[u8], &[u8], &[u8]) {
+    let (before, after) = next_word(bytes).map_or((bytes, &[][..]), |(before, _, after)| (before, after));
+    (before, &bytes[before.len()..bytes.len() - after.len()], after)
+}
+
 /// Parses a word after its opening `=?`. Also returns its length through the closing `?=`.
 fn word_at(bytes: &[u8]) -> Option<(EncodedWord<'_>, usize)> {
     let charset_end = memchr::memchr(b'?', bytes)?;

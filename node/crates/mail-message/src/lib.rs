@@ -18,8 +18,10 @@ mod collation;
 mod date;
 mod downgrade;
 mod encoded_word;
+mod enriched_text;
 mod field_scan;
 mod flowed_text;
+mod header_charset;
 mod header_draft;
 mod header_filter;
 mod header_text;
@@ -48,6 +50,7 @@ pub use collation::collation_key;
 pub use date::SentDate;
 pub use downgrade::{Downgrader, Edits, downgraded, encoded_words, quoted};
 pub use encoded_word::{decode_text, decode_text_strictly, unfold};
+pub use header_charset::HeaderCharset;
 pub use header_filter::HeaderFilter;
 pub use header_text::{Field, FieldReader};
 pub use imap_form::{append_body, append_body_structure, append_envelope, append_nstring, append_string};
@@ -63,7 +66,7 @@ pub use text_match::{Folder, TextMatch, fold, fold_ignoring_accents};
 pub use text_reader::{TextPlace, TextReader, TextSink, text_version};
 pub use transfer::{TransferEncoding, TransferReader};
 pub use write::{
-    Author, AutoReply, DefaultFields, Dsn, DsnAction, HeaderTooLarge, MessageRewriter, Notice, Notification, Received,
-    Rejection, ReportedRecipient, authors, delivered_to_field, encoded_field, return_path_field, rfc5322_date,
-    was_authenticated,
+    Author, AutoReply, DefaultFields, Dsn, DsnAction, DsnText, HeaderTooLarge, MessageRewriter, Notice, Notification,
+    Received, Rejection, ReportedRecipient, authors, delivered_to_field, encoded_field, one_line, return_path_field,
+    rfc5322_date, was_authenticated, wrapped,
 };

@@ -120,6 +120,13 @@ impl MimeFields {
     pub fn is_global_message(&self) -> bool {
         self.media_type.eq_ignore_ascii_case(b"message") && self.subtype.eq_ignore_ascii_case(b"global")
     }
+
+    /// Whether the type is text/enriched (RFC 1896) or its predecessor text/richtext.
+    #[must_use]
+    pub fn is_enriched_text(&self) -> bool {
+        let has_subtype = |subtype: &[u8]| self.subtype.eq_ignore_ascii_case(subtype);
+        self.media_type.eq_ignore_ascii_case(b"text") && (has_subtype(b"enriched") || has_subtype(b"richtext"))
+    }
 }
 
 /// One row of an address list as RFC 3501 7.4.2 shows it. A group starts with a row that has a mailbox (its name) and

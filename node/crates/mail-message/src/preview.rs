@@ -2,12 +2,10 @@
 
 use std::ops::Range;
 
-use crate::body_text::{BodyText, Markup};
+use crate::body_text::BodyText;
 use crate::limits::{PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX, SEARCH_CHUNK_BYTES};
-use crate::params::param_value;
-use crate::part::{Part, PartKind, Structure};
+use crate::part::{MimeFields, Part, PartKind, Structure};
 use crate::text_match::is_invisible;
-use crate::transfer::TransferEncoding;
 
 /// Builds the preview from a streamed text part.
 pub struct Preview {
@@ -28,13 +26,26 @@ impl Preview {
     /// outside attachments and enclosed messages.
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64) -> Option<(Self, Range<u64>)> {
+        Self::of_first(structure, prefix_len, is_plain_or_html)
+    }
+
+    /// Like [`Self::new`], and takes enriched text if there is no other. IMAP shows no preview of that.
+    #[must_use]
+    pub fn with_enriched(structure: &Structure, prefix_len: u64) -> Option<(Self, Range<u64>)> {
+        Self::new(structure, prefix_len).or_else(|| Self::of_first(structure, prefix_len, MimeFields::is_enriched_text))
+    }
+
+    fn of_first(
+        structure: &Structure,
+        prefix_len: u64,
+        has_type: fn(&MimeFields) -> bool,
+    ) -> Option<(Self, Range<u64>)> {
         let mut parts = structure.parts.iter().enumerate();
-        let (index, Part { mime, .. }) = parts.find(|(_, part)| is_inline_text(structure, part))?;
+        let (index, Part { mime, .. }) =
+            parts.find(|(_, part)| has_type(&part.mime) && is_inline_text(structure, part))?;
         let Range { start, end } = structure.body_range(index, prefix_len)?;
-        let charset = param_value(&mime.params, "charset").unwrap_or_default();
-        let encoding = TransferEncoding::of(mime.encoding.as_deref());
         let preview = Self {
-            body: BodyText::new(encoding, charset.as_bytes(), Markup::of(mime)),
+            body: BodyText::displayed(mime),
             line: PreviewLine::default(),
         };
         Some((preview, start..end.min(start + PREVIEW_SOURCE_BYTES_MAX)))
@@ -78,10 +89,13 @@ impl PreviewLine {
     }
 }
 
-/// Whether a part is plain text or HTML that is neither attached nor inside another message.
+fn is_plain_or_html(mime: &MimeFields) -> bool {
+    mime.subtype.eq_ignore_ascii_case(b"plain") || mime.subtype.eq_ignore_ascii_case(b"html")
+}
+
+/// Whether a part is text that is neither attached nor inside another message.
 fn is_inline_text(structure: &Structure, part: &Part) -> bool {
-    let is_text = part.kind == PartKind::Text
-        && (part.mime.subtype.eq_ignore_ascii_case(b"plain") || part.mime.subtype.eq_ignore_ascii_case(b"html"));
+    let is_text = part.kind == PartKind::Text;
     let mut ancestors = std::iter::successors(Some(part), |part| structure.parts.get(part.parent? as usize));
     is_text
         && !ancestors.any(|part| {

@@ -165,6 +165,12 @@ impl TextMatch {
         self.is_settled || self.matched == self.key.len()
     }
 
+    /// Whether it was created with [`Accents::Ignored`].
+    #[must_use]
+    pub fn ignores_accents(&self) -> bool {
+        self.folder.remover.is_some()
+    }
+
     /// Whether the key was found, whatever text follows.
     pub(crate) fn is_settled(&self) -> bool {
         self.is_settled

@@ -56,7 +56,10 @@ pub enum Filter {
     Header(String, String),
     /// The message's decoded text contains the string.
     Text(SearchScope, String),
-    /// The filter matches if its strings are compared without accents.
+    /// The file name of some part contains the string.
+    FileName(String),
+    /// The filter matches if its strings are compared without accents. Raw bytes in the subject and in names are then also read in
+    /// the charset of the body. IMAP does neither.
     IgnoringAccents(Box<Filter>),
     /// The function accepts the message's MIME structure.
     Structure(fn(&Structure) -> bool),

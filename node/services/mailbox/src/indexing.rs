@@ -5,13 +5,13 @@ use std::ops::Range;
 
 use mail_index::limits::RECORD_BYTES_MAX;
 use mail_index::{Builder, Column, Scope};
-use mail_message::{HeaderFilter, Preview, Structure, StructureRow, TextReader};
+use mail_message::{HeaderCharset, HeaderFilter, Preview, Structure, StructureRow, TextReader};
 use mailstore::query::Details;
 use mailstore::{Account, StoreError};
 use tokio::task::yield_now;
 
 use crate::AddressField;
-use crate::envelope::{address_texts, subject_text};
+use crate::envelope::{address_texts, file_names, subject_text};
 use crate::keys::{Key, Message};
 use crate::limits::SEARCH_BYTES_PER_YIELD;
 use crate::search::part_in;
@@ -82,6 +82,7 @@ async fn add_content(
     }
     extractor.finish(builder);
     add_envelope(builder, &row.structure);
+    mark_raw_texts(builder, &row.structure);
     let (hot, structure, mut record) = (&details.summary.hot, Some(&row.structure), Vec::new());
     for key in Key::ALL {
         record.clear();
@@ -92,13 +93,34 @@ async fn add_content(
 }
 
 fn add_envelope(builder: &mut Builder, structure: &Structure) {
-    builder.add_text(Scope::Subject, &subject_text(structure).unwrap_or_default());
+    let charset = HeaderCharset::default();
+    builder.add_text(Scope::Subject, &subject_text(structure, charset).unwrap_or_default());
     let Some(envelope) = structure.envelope() else { return };
     for field in AddressField::ALL {
-        address_texts(envelope, field).for_each(|text| builder.add_text(field.scope(), &text));
+        address_texts(envelope, field, charset).for_each(|text| builder.add_text(field.scope(), &text));
         if !envelope.has_all_addresses() {
             builder.mark_incomplete(field.scope());
         }
+    }
+}
+
+/// The dictionaries have raw bytes of a header as IMAP reads them. Other searches also read them in the charset of the body, so no
+/// lookup may rule out a message in which that gives another text.
+fn mark_raw_texts(builder: &mut Builder, structure: &Structure) {
+    let (of_imap, of_body) = (HeaderCharset::default(), HeaderCharset::of(structure, 0));
+    let Some(envelope) = structure.envelope().filter(|_| of_body != of_imap) else {
+        return;
+    };
+    if subject_text(structure, of_body) != subject_text(structure, of_imap) {
+        builder.mark_incomplete(Scope::Subject);
+    }
+    for field in AddressField::ALL {
+        if address_texts(envelope, field, of_body).ne(address_texts(envelope, field, of_imap)) {
+            builder.mark_incomplete(field.scope());
+        }
+    }
+    if file_names(structure, of_body).ne(file_names(structure, of_imap)) {
+        builder.mark_incomplete(Scope::Header);
     }
 }
 

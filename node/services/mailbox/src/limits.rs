@@ -27,6 +27,8 @@ pub const SEARCH_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 pub const SEARCH_PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 /// Maximum number of strings that one search looks for in messages. Each string costs time for every octet read.
 pub const SEARCH_STRINGS_MAX: usize = 64;
+/// Strings that one search looks up in the index. Further ones are looked for in messages. A word of JMAP's `text` counts as six.
+pub const SEARCH_LOOKUPS_MAX: usize = 192;
 /// Maximum bytes of selected header fields that a search buffers per message.
 pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
 /// Octets that a search scans before the task yields: less than a millisecond.
@@ -51,6 +53,18 @@ pub const CATALOG_CACHE_EMAILS_MAX: usize = 1 << 20;
 pub const CATALOG_EMAILS_MIN: usize = 64;
 /// Attempts to read a catalog while its account changes faster than the change log can tell.
 pub const CATALOG_LOAD_ATTEMPTS_MAX: usize = 3;
+/// Sent messages of an account whose recipients are suggested. Of more, the newest ones count.
+pub const RECIPIENT_MESSAGES_MAX: usize = 200_000;
+/// Bytes of the name of a suggested recipient. The rest is cut off.
+pub const RECIPIENT_NAME_BYTES_MAX: usize = 255;
+/// Memory for the recipients of one account. Beyond this, those of the oldest messages are left out.
+pub const RECIPIENT_BYTES_PER_ACCOUNT: usize = 48 << 20;
+/// Memory for the recipients of all accounts at a node. 50,000 messages to 5,000 people take about 5 MiB.
+pub const RECIPIENT_CACHE_BYTES_MAX: usize = 192 << 20;
+/// What an account with few recipients counts as in that cache.
+pub const RECIPIENT_CACHE_ENTRY_BYTES_MIN: usize = 64 << 10;
+/// The age at which a sent message counts half as much for the rank of its recipients.
+pub const RECIPIENT_HALF_LIFE: Duration = Duration::from_hours(180 * 24);
 /// How long a change of grants waits for the groups that store its notifications.
 pub const SHARE_NOTIFICATION_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a heavy operation waits for a permit.
@@ -58,6 +72,7 @@ pub const HEAVY_PERMIT_TIMEOUT: Duration = Duration::from_mins(5);
 /// How often a waiting operation checks whether it was cancelled.
 pub const CANCEL_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
+const _: () = assert!(2 * RECIPIENT_BYTES_PER_ACCOUNT <= RECIPIENT_CACHE_BYTES_MAX);
 const _: () = assert!(HEAVY_PERMIT_TIMEOUT.as_secs() < SEARCH_TIMEOUT.as_secs());
 const _: () = assert!(SEARCH_PROGRESS_INTERVAL.as_secs() < SEARCH_TIMEOUT.as_secs());
 
@@ -72,5 +87,7 @@ mail_model::limits_table!("node: imap":
     THREAD_MISSING_MAX, THREAD_STEPS_MAX, LIGHT_MESSAGES_MAX, HEAVY_PERMIT_TIMEOUT as "TURN_WITHIN",
     CANCEL_CHECK_INTERVAL as "TURN_CHECKED_EVERY", CATALOG_CACHE_EMAILS_MAX, CATALOG_EMAILS_MIN,
     CATALOG_LOAD_ATTEMPTS_MAX, SHARE_NOTIFICATION_TIMEOUT,
-    ACTOR_CACHE_TTL_MS,
+    RECIPIENT_MESSAGES_MAX, RECIPIENT_NAME_BYTES_MAX, RECIPIENT_BYTES_PER_ACCOUNT, RECIPIENT_CACHE_BYTES_MAX,
+    RECIPIENT_CACHE_ENTRY_BYTES_MIN, RECIPIENT_HALF_LIFE,
+    ACTOR_CACHE_TTL_MS, SEARCH_LOOKUPS_MAX,
 );

@@ -187,6 +187,7 @@ fn s4_1_4_has_attachment_ignores_inline_and_embedded_images() {
     let cases = [
         ("mixed", "application/pdf", true),
         ("mixed", "message/rfc822 inline", true),
+        ("mixed", "application/ms-tnef inline", true),
         ("mixed", "image/png inline", false),
         ("related", "image/png", true),
         ("related", "image/png\r\nContent-ID:<a>", false),

@@ -28,6 +28,17 @@ fn s4_1_2_1_raw_drops_nul_and_replaces_invalid_utf8() {
 }
 
 #[test]
+fn raw_bytes_are_read_in_the_charset_of_the_body_before_a_field_is_parsed() {
+    // In Big5, the second byte of both characters of the name is a backslash.
+    let message = b"Subject: \xa4\xa4\r\n \xa4\xe5\r\nFrom: \"\xb3\x5c\xa5\x5c\" <a@b>\r\n\
+                    Content-Type: text/plain; charset=big5; name=\xa4\xa4.txt\r\n\r\n";
+    assert_eq!(get(message, "subject"), "中 文");
+    assert_eq!(get(message, "from"), json!([{ "name": "許功", "email": "a@b" }]));
+    assert_eq!(get(message, "bodyStructure")["name"], "中.txt");
+    assert!(get(message, "header:Subject").as_str().unwrap().contains('\u{fffd}'));
+}
+
+#[test]
 fn s4_1_2_2_text_is_unfolded_decoded_and_normalized() {
     assert_eq!(form("Text", "  a\r\n\tb "), "a\tb ");
     assert_eq!(

@@ -62,6 +62,31 @@ async fn plain_text_stays_and_an_attached_message_is_sanitised() {
 }
 
 #[tokio::test]
+async fn enriched_text_is_a_body_and_an_attached_message_has_its_subject_only_for_display() {
+    let (_node, client) = start().await;
+    let message = "Content-Type: multipart/mixed; boundary=o\n\n\
+        --o\nContent-Type: text/enriched\n\n<bold>a</bold>\n<<b>\n\
+        --o\nContent-Type: multipart/digest; boundary=i\n\n\
+        --i\n\nSubject: =?utf-8?q?=C3=A4?=\n\nc\n--i\n\nTo: d@a.test\n\ne\n--i--\n--o--\n";
+    let id = client.import(message, json!({})).await;
+    let subjects = |email: &Value| {
+        let parts = email["attachments"].as_array().unwrap().iter();
+        Value::from_iter(parts.map(|part| json!([part["name"], part["holdfast.invalid:subject"]])))
+    };
+    let email = sanitized(&client, &id).await;
+    assert_eq!(values(&email), json!([["a <b>", false]]));
+    assert_eq!(subjects(&email), json!([[null, "\u{e4}"], [null, null]]));
+
+    let standard = client
+        .call("Email/get", json!({"ids": [id], "fetchAllBodyValues": true}))
+        .await;
+    let standard = &standard["list"][0];
+    assert_eq!(values(standard), json!([["<bold>a</bold>\n<<b>", null]]));
+    assert_eq!(subjects(standard), json!([[null, null], [null, null], [null, null]]));
+    assert_eq!(standard["preview"], "a <b>");
+}
+
+#[tokio::test]
 async fn html_that_is_too_complex_comes_back_as_text() {
     let (_node, client) = start().await;
     let message = format!("Content-Type: text/html\n\n{}deep\n", "<div>\n".repeat(2_000));

@@ -14,4 +14,5 @@ mod rfc8621;
 mod rfc9425;
 mod rfc9610;
 mod rfc9661;
+mod search;
 mod sharing;

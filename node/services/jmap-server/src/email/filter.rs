@@ -4,16 +4,21 @@
 
 use jmap_wire::{Arguments, FilterTree, MethodError, Operator, UnsignedInt, UtcDate};
 use mail_message::SearchScope;
-use mail_model::MailboxId;
+use mail_model::{MailboxId, ThreadId};
 use mailbox::emails::{EmailFilter, Label};
 use mailbox::limits::SEARCH_STRINGS_MAX;
 use mailbox::{AddressField, Filter};
 
 use super::keywords::label;
 use crate::call::Call;
+use crate::capability::EXTENSIONS;
 
 /// No mailbox has this id.
 const NO_MAILBOX: MailboxId = MailboxId(0);
+/// The condition on the file names of an email's parts.
+const ATTACHMENT_NAME: &str = "holdfast.invalid:attachmentName";
+/// The condition by which a client learns which emails of one thread match a search.
+const IN_THREAD: &str = "holdfast.invalid:inThread";
 
 pub(super) fn translate(call: &Call<'_>, tree: FilterTree) -> Result<EmailFilter, MethodError> {
     let combine = |operator, filters| match operator {
@@ -48,6 +53,13 @@ fn condition(call: &Call<'_>, name: &str, value: &mut Arguments) -> Result<Optio
             each_term(&value.required::<String>(name)?, |term| in_field(name, term))?
         }
         "header" => header(&value.required::<Vec<String>>(name)?)?,
+        ATTACHMENT_NAME if call.using.contains(EXTENSIONS) => {
+            each_term(&value.required::<String>(name)?, Filter::FileName)?
+        }
+        IN_THREAD if call.using.contains(EXTENSIONS) => match ThreadId::parse(&value.required::<String>(name)?) {
+            Some(thread) => EmailFilter::InThread(thread),
+            None => EmailFilter::InMailbox(NO_MAILBOX),
+        },
         _ => return Ok(None),
     }))
 }

@@ -3,8 +3,9 @@
 use jmap_email::{Projection, ProjectionArgs};
 use jmap_wire::{Arguments, MethodError, UnsignedInt};
 
+use super::snooze::SNOOZED;
 use crate::call::Call;
-use crate::capability::EXTENSIONS;
+use crate::capability::{EXTENSIONS, SNOOZE};
 use crate::error::Result;
 
 /// The property that says what the node has recorded about the author.
@@ -16,6 +17,7 @@ pub(super) struct Selection {
     /// With `sanitizeHtml`, it marks the body values that the sanitiser has to replace.
     pub(super) projection: Projection,
     pub(super) has_sender_check: bool,
+    pub(super) has_snoozed: bool,
 }
 
 impl Selection {
@@ -34,6 +36,11 @@ impl Selection {
                 names.retain(|name| name != SENDER_CHECK);
             }
         }
+        let mut has_snoozed = false;
+        if let Some(names) = properties.as_mut().filter(|_| !for_parse && call.using.contains(SNOOZE)) {
+            has_snoozed = names.iter().any(|name| name == SNOOZED);
+            names.retain(|name| name != SNOOZED);
+        }
         let projection = ProjectionArgs {
             properties,
             body_properties: arguments.optional("bodyProperties")?,
@@ -45,8 +52,9 @@ impl Selection {
         arguments.finish()?;
         let projection = Projection::new(&projection, for_parse).map_err(MethodError::invalid)?;
         Ok(Self {
-            projection: projection.marking_html(sanitizes_html),
+            projection: projection.for_display(sanitizes_html),
             has_sender_check,
+            has_snoozed,
         })
     }
 }

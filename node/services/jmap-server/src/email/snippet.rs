@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use jmap_email::{highlight, part_content};
 use jmap_wire::limits::JMAP_GET_OBJECTS_MAX;
 use jmap_wire::{Arguments, FilterTree, MethodError, Operator};
-use mail_message::{BodyText, PartKind, Structure, decode_text};
+use mail_message::{BodyText, HeaderCharset, PartKind, Structure};
 use mail_model::EmailId;
 use mailbox::limits::SEARCH_STRINGS_MAX;
 use mailstore::StoreError;
@@ -83,7 +83,8 @@ async fn snippet(
 ) -> Result<(Option<String>, Option<String>), StoreError> {
     let structure = call.stored_structure(details).await?;
     let subject = structure.envelope().and_then(|envelope| envelope.subject.as_ref());
-    let subject = subject.and_then(|subject| highlight(&decode_text(subject), &terms.subject, None));
+    let charset = HeaderCharset::of(&structure, 0);
+    let subject = subject.and_then(|subject| highlight(&charset.decode(subject), &terms.subject, None));
     let preview = match terms.body.is_empty() {
         true => None,
         false => preview(call, details, &structure, &terms.body).await?,
@@ -114,7 +115,7 @@ async fn preview(
             .read(details, range.start..range.start + length)
             .read_head(usize::MAX)
             .await?;
-        let (mut decoder, mut text) = (BodyText::readable(&part.mime), String::new());
+        let (mut decoder, mut text) = (BodyText::displayed(&part.mime), String::new());
         decoder.push(&source, &mut text);
         decoder.finish(&mut text);
         let text = Vec::from_iter(text.split_whitespace()).join(" ");

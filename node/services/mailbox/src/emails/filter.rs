@@ -20,6 +20,8 @@ pub enum EmailFilter {
     InMailbox(MailboxId),
     /// The email is in a mailbox other than these.
     OutsideOf(BTreeSet<MailboxId>),
+    /// The email is in this thread.
+    InThread(ThreadId),
     /// It has arrived in this range of seconds since 1970.
     Received(Range<i64>),
     /// Its size is in this range.
@@ -88,6 +90,7 @@ impl EmailFilter {
             Self::Not(filter) => filter.evaluate(catalog, email, known).map(|matches| !matches),
             Self::InMailbox(id) => Some(email.mailboxes().any(|mailbox| mailbox == *id)),
             Self::OutsideOf(ids) => Some(email.mailboxes().any(|mailbox| !ids.contains(&mailbox))),
+            Self::InThread(id) => Some(row.thread == *id),
             Self::Received(seconds) => Some(seconds.contains(&row.received)),
             Self::Size(bytes) => Some(bytes.contains(&row.size.into())),
             Self::Has(label) => Some(catalog.has(email, label)),

@@ -15,6 +15,7 @@ use mailstore::{Account, Rejection, StoreError};
 use tokio::task::yield_now;
 
 use super::filter::Matches;
+use super::snooze_order::SnoozeOrder;
 use super::{Catalog, Email, EmailFilter};
 use crate::keys::{Key, visit_keys};
 use crate::limits::{LIGHT_MESSAGES_MAX, MESSAGES_PER_YIELD};
@@ -28,6 +29,9 @@ use crate::{Cancelled, Error, Filter, MailLayer, Observer, Progress, Unobserved,
 pub enum EmailOrder {
     /// The time of arrival.
     Received,
+    /// The time at which an email wakes or has woken, and for others that of arrival. With a mailbox, that time counts only if the
+    /// email waits there or has returned there.
+    SnoozedUntil(Option<MailboxId>),
     /// The size.
     Size,
     /// Whether this condition on keywords matches. Those that do not match come first.
@@ -81,7 +85,7 @@ impl EmailQuery {
     }
 
     fn has_newest_first(&self) -> bool {
-        let is_time = |order: &EmailOrder| matches!(order, EmailOrder::Received | EmailOrder::Header(SortKey::Date));
+        let is_time = |order: &EmailOrder| matches!(order, EmailOrder::Received | EmailOrder::SnoozedUntil(_) | EmailOrder::Header(SortKey::Date));
         let by_time = self.order.iter().find(|(order, _)| is_time(order));
         by_time.is_some_and(|(_, is_descending)| *is_descending)
     }
@@ -120,6 +124,10 @@ impl MailLayer {
         let ids = match query.order[..] {
             [] | [(EmailOrder::Received, true)] => run.first_results(catalog.emails().rev(), count).await,
             [(EmailOrder::Received, false)] => run.first_results(catalog.emails(), count).await,
+            [(EmailOrder::SnoozedUntil(mailbox), is_descending)] => {
+                let sorted = SnoozeOrder::new(catalog, mailbox, is_descending);
+                run.first_results(sorted, count).await
+            }
             _ => {
                 let mut matching = run.select(Some(true)).await?;
                 if query.has_newest_first() {
@@ -163,6 +171,10 @@ struct QueryRun<'a> {
 
 impl<'a> QueryRun<'a> {
     fn evaluate(&self, email: &Email) -> Option<bool> {
+        // Below a NOT or in an OR, a search that has not found it would make it a result.
+        if self.unreadable.contains(&email.id) {
+            return Some(false);
+        }
         self.query.filter.evaluate(self.catalog, email, &self.known)
     }
 
@@ -319,6 +331,7 @@ fn add_keys(
     let row = &email.first().row;
     let numbers = Vec::from_iter(query.order.iter().map(|(order, _)| match order {
         EmailOrder::Received => (row.received ^ i64::MIN).to_be_bytes(),
+        EmailOrder::SnoozedUntil(mailbox) => (email.snooze_key(*mailbox).0 ^ i64::MIN).to_be_bytes(),
         EmailOrder::Size => u64::from(row.size).to_be_bytes(),
         EmailOrder::Matches(filter) => u64::from(filter.evaluate(catalog, email, known) == Some(true)).to_be_bytes(),
         EmailOrder::Header(_) => [0; 8],

@@ -8,7 +8,7 @@ use mailstore::Account;
 use mailstore::query::MailboxInfo;
 
 /// Incremented whenever a message gets other records or texts than before.
-const CONTENT_VERSION: u32 = 1;
+const CONTENT_VERSION: u32 = 2;
 
 /// Identifies the files of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -11,7 +11,7 @@ use mailstore::front::MailboxView;
 
 use super::facts::MessageData;
 use super::lookup::Lookup;
-use crate::limits::SEARCH_STRINGS_MAX;
+use crate::limits::{SEARCH_LOOKUPS_MAX, SEARCH_STRINGS_MAX};
 use crate::{AddressField, Filter, LimitExceeded};
 
 /// The compiled filter of one search.
@@ -56,6 +56,7 @@ pub(super) enum Predicate {
     Larger(u64),
     Smaller(u64),
     Subject(TextMatch),
+    FileName(TextMatch),
     /// The number is the index in [`Criteria::fields`], which is used if the envelope has only part of the address list.
     Address(AddressField, TextMatch, usize),
     /// The header field at this index in [`Criteria::fields`] matches.
@@ -134,6 +135,12 @@ impl Criteria {
                 let predicate = self.address(*field, text, accents)?;
                 self.indexed(Lookup::new(&[field.scope()], text, accents), predicate)
             }
+            Filter::FileName(text) => {
+                let predicate = Predicate::FileName(self.text_match(text, accents)?);
+                // The name of the outermost part is among the words of the header.
+                let lookup = Lookup::new(&[Scope::Header, Scope::Body], text, accents);
+                self.indexed(lookup.map(Lookup::only_ruling_out), predicate)
+            }
             Filter::Header(name, text) => {
                 self.fields.push((name.clone(), self.text_match(text, accents)?));
                 let lookup = Lookup::new(&[Scope::Header], text, accents).map(Lookup::only_ruling_out);
@@ -151,7 +158,7 @@ impl Criteria {
     }
 
     fn indexed(&mut self, lookup: Option<Lookup>, predicate: Predicate) -> Predicate {
-        let Some(lookup) = lookup.filter(|_| self.lookups.len() < SEARCH_STRINGS_MAX) else {
+        let Some(lookup) = lookup.filter(|_| self.lookups.len() < SEARCH_LOOKUPS_MAX) else {
             return predicate;
         };
         self.lookups.push(lookup);

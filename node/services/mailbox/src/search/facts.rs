@@ -1,6 +1,6 @@
 //! Three-valued evaluation of a filter on the data read so far: true, false or unknown.
 
-use mail_message::{Structure, TextMatch};
+use mail_message::{HeaderCharset, Structure, TextMatch};
 use mail_model::CalendarDate;
 use mailstore::front::ViewEntry;
 use mailstore::record::{ColdRow, HotRow};
@@ -9,7 +9,7 @@ use node_base::time_zone::ClusterZone;
 use super::criteria::Predicate;
 use super::lookup::Lookup;
 use crate::AddressField;
-use crate::envelope::{address_texts, subject_text};
+use crate::envelope::{address_texts, file_names, subject_text};
 
 /// The data read so far for one message.
 #[derive(Clone, Copy)]
@@ -105,6 +105,7 @@ impl<'a> MessageData<'a> {
             }),
             Predicate::Structure(test) => self.structure.map(test),
             Predicate::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
+            Predicate::FileName(text) => self.structure.map(|structure| in_file_names(structure, text)),
             Predicate::Address(field, text, number) => in_addresses(self.structure?, *field, text)
                 .or_else(|| self.strings.map(|strings| is_match_at(&strings.fields, *number))),
             Predicate::Field(number) => self.strings.map(|strings| is_match_at(&strings.fields, *number)),
@@ -129,9 +130,22 @@ fn is_match_at(found: &[bool], number: usize) -> bool {
     found.get(number).copied().unwrap_or(false)
 }
 
+/// The charsets in which a search reads raw bytes of a header. See [`crate::Filter::IgnoringAccents`].
+fn charsets(structure: &Structure, text: &TextMatch) -> impl Iterator<Item = HeaderCharset> {
+    let of_imap = HeaderCharset::default();
+    let of_body = text.ignores_accents().then(|| HeaderCharset::of(structure, 0));
+    std::iter::once(of_imap).chain(of_body.filter(|charset| *charset != of_imap))
+}
+
 fn in_subject(structure: &Structure, text: &TextMatch) -> bool {
     // An empty string matches if the field is present.
-    subject_text(structure).is_some_and(|subject| text.clone().push(&subject))
+    charsets(structure, text)
+        .filter_map(|charset| subject_text(structure, charset))
+        .any(|subject| text.clone().push(&subject))
+}
+
+fn in_file_names(structure: &Structure, text: &TextMatch) -> bool {
+    file_names(structure, HeaderCharset::of(structure, 0)).any(|name| text.clone().push(&name))
 }
 
 /// Whether an address in the field contains the text. `None` if none does and the envelope may omit addresses.
@@ -139,6 +153,8 @@ fn in_addresses(structure: &Structure, field: AddressField, text: &TextMatch) ->
     let Some(envelope) = structure.envelope() else {
         return Some(false);
     };
-    let is_found = address_texts(envelope, field).any(|address| text.clone().push(&address));
+    let is_found = charsets(structure, text)
+        .flat_map(|charset| address_texts(envelope, field, charset))
+        .any(|address| text.clone().push(&address));
     (is_found || envelope.has_all_addresses()).then_some(is_found)
 }

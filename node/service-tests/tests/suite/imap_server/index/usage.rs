@@ -95,6 +95,18 @@ async fn words_with_and_without_accents_need_no_body_and_imap_tells_them_apart()
 }
 
 #[tokio::test]
+async fn imap_does_not_read_a_raw_subject_in_the_charset_of_the_body() {
+    let mut fixture = Fixture::new().await;
+    let message = b"Subject: \xcd\xc9\xd2\r\nContent-Type: text/plain; charset=koi8-r\r\n\r\ntext\r\n";
+    fixture.append("INBOX", message).await;
+    fixture.append_numbered("INBOX", 2..=40).await;
+    fixture.update(Depth::Changes).await;
+    fixture.open("INBOX").await;
+    assert_found(&fixture.compare("SEARCH SUBJECT \"ÍÉÒ\"").await, "1");
+    assert_found(&fixture.compare("SEARCH OR SUBJECT \"мир\" SUBJECT word7x").await, "7");
+}
+
+#[tokio::test]
 async fn sorting_threading_and_envelope_searches_need_no_row() {
     let mut fixture = Fixture::with_messages(40).await;
     let searches = ["SUBJECT", "FROM", "TO", "CC", "BCC"].map(|key| format!("SEARCH {key} word7x"));
