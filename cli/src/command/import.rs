@@ -6,6 +6,7 @@
 use std::process::ExitCode;
 
 use admin_api::{RenewImport, SetImporting};
+use localization::Language;
 use mail_model::{Address, InternalDate};
 use mail_transfer::source::Problem;
 use mail_transfer::{CopyOptions, Error, FetchedScripts, Progress, Report, Scripts, import_scripts};
@@ -113,7 +114,10 @@ async fn import_account(
     let storing = async {
         match scripts? {
             Some(FetchedScripts::Found(scripts)) => {
-                store_scripts(&scripts, (&target, &person.address), options.is_dry_run, &mut report).await?;
+                let tag = client.config().service.language.as_deref();
+                let language = tag.and_then(Language::from_tag).unwrap_or_default();
+                let owner = (&target, &person.address);
+                store_scripts(&scripts, owner, language, options.is_dry_run, &mut report).await?;
             }
             Some(FetchedScripts::Skipped(note)) => report.record(Problem::Note(note)),
             None => {}
@@ -132,6 +136,7 @@ async fn import_account(
 async fn store_scripts(
     scripts: &Scripts,
     (target, owner): (&RemoteEndpoint<'_>, &Address),
+    language: Language,
     is_dry_run: bool,
     report: &mut Report,
 ) -> Result<(), Error> {
@@ -141,7 +146,7 @@ async fn store_scripts(
             utc_seconds: jiff::Timestamp::now().as_second(),
             offset_minutes: 0,
         };
-        script.tell_owner(target, owner, now).await?;
+        script.tell_owner(target, owner, language, now).await?;
         report
             .notes
             .push("a message in the INBOX tells the owner that the script is not active".to_owned());

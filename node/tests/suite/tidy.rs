@@ -46,7 +46,13 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("legacy-hash", &["mail-model"]),
     (
         "mail-transfer",
-        &["mail-client", "mail-files", "mail-message", "mail-model"],
+        &[
+            "localization",
+            "mail-client",
+            "mail-files",
+            "mail-message",
+            "mail-model",
+        ],
     ),
     ("shelf", &["mail-model"]),
     ("placement", &["mail-model"]),

@@ -48,7 +48,7 @@ pub use mail_client::Login;
 pub use mail_files::{ExportFormat, GlobalAcl, ReadOptions, write_maildir_acl};
 pub use mirror::{Mirror, MirrorOutcome, is_sudden_loss};
 pub use names::{FolderMap, NamedFolder, name_folders};
-pub use notice::InactiveScript;
+pub use notice::{InactiveReason, InactiveScript};
 pub use progress::Progress;
 pub use report::{FolderReport, Report};
 pub use rights::{Findings, MISSING_RIGHTS, read_rights, rights_outcome};

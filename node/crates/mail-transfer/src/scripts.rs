@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use async_trait::async_trait;
 
 use crate::error::Error;
-use crate::notice::InactiveScript;
+use crate::notice::{InactiveReason, InactiveScript};
 use crate::report::Report;
 use crate::source::Problem;
 
@@ -81,28 +81,24 @@ impl ImportedScripts {
 enum Outcome {
     /// It is active, and was stored now.
     Activated,
-    /// It is stored now or was before, and is not active.
-    Inactive,
-    /// The same, because it has this error.
-    Invalid(String),
-    /// It is not stored, for this reason.
-    Refused(String),
-    /// The account has another script of this name.
-    NameTaken,
     /// The account runs it already.
     Running,
+    /// It is not active.
+    Inactive(InactiveReason),
 }
 
 impl Outcome {
-    /// The rest of a sentence that begins with "the script". The owner's notice quotes it, so a repeated import gives the same.
+    /// For a script that the account has, but does not run.
+    fn stored(error: Option<String>) -> Self {
+        Self::Inactive(error.map_or(InactiveReason::NotActivated, InactiveReason::Invalid))
+    }
+
+    /// The rest of a sentence that begins with "the script".
     fn text(&self) -> String {
         match self {
             Self::Activated => "is imported and active".to_owned(),
-            Self::Inactive => "is imported, and not active".to_owned(),
-            Self::Invalid(error) => format!("is imported, but cannot run here until it is corrected: {error}"),
-            Self::Refused(error) => format!("is not imported: {error}"),
-            Self::NameTaken => "is not imported, because the account has a different script of that name".to_owned(),
             Self::Running => "is active already".to_owned(),
+            Self::Inactive(reason) => reason.to_string(),
         }
     }
 }
@@ -118,7 +114,7 @@ pub async fn import_scripts(
 ) -> Result<ImportedScripts, Error> {
     let mut imported = ImportedScripts::default();
     if let Some(name) = scripts.active.clone().filter(|_| scripts.active_script().is_none()) {
-        let reason = "is not imported, because it is no regular file in the directory sieve".to_owned();
+        let reason = InactiveReason::NoFile;
         imported.inactive = Some(InactiveScript { name, reason });
     }
     if scripts.texts.is_empty() {
@@ -131,8 +127,8 @@ pub async fn import_scripts(
             let is_same = store.get_script(name).await? == *text;
             match error {
                 _ if is_same && active_here.as_ref() == Some(name) => Outcome::Running,
-                _ if !is_same => Outcome::NameTaken,
-                error => error.map_or(Outcome::Inactive, Outcome::Invalid),
+                _ if !is_same => Outcome::Inactive(InactiveReason::NameTaken),
+                error => Outcome::stored(error),
             }
         } else {
             let activates = was_active && active_here.is_none() && error.is_none();
@@ -143,18 +139,19 @@ pub async fn import_scripts(
             };
             match stored {
                 Ok(()) if activates => Outcome::Activated,
-                Ok(()) => error.map_or(Outcome::Inactive, Outcome::Invalid),
-                Err(Error::Permanent(cause)) => Outcome::Refused(cause),
+                Ok(()) => Outcome::stored(error),
+                Err(Error::Permanent(cause)) => Outcome::Inactive(InactiveReason::Refused(cause)),
                 Err(error) => return Err(error),
             }
         };
-        if was_active && !matches!(outcome, Outcome::Activated | Outcome::Running) {
-            let (name, reason) = (name.clone(), outcome.text());
-            imported.inactive = Some(InactiveScript { name, reason });
-        } else {
-            imported
+        match outcome {
+            Outcome::Inactive(reason) if was_active => {
+                let name = name.clone();
+                imported.inactive = Some(InactiveScript { name, reason });
+            }
+            outcome => imported
                 .notes
-                .push(format!("the Sieve script {name:?} {}", outcome.text()));
+                .push(format!("the Sieve script {name:?} {}", outcome.text())),
         }
     }
     Ok(imported)

@@ -139,6 +139,10 @@ pub struct Notification {
     pub fields: Vec<(String, String)>,
     /// The text.
     pub body: String,
+    /// If `subject` is the default, which the caller may translate: the subject of the message, or an empty string.
+    pub default_subject_about: Option<String>,
+    /// Whether `body` is the default, which the caller may translate.
+    pub has_default_body: bool,
 }
 
 /// The target of `fileinto`.
@@ -181,6 +185,8 @@ pub struct Vacation {
     pub own_address: Address,
     /// The subject.
     pub subject: String,
+    /// Whether neither the script nor the message has a subject. The caller may then translate `subject`.
+    pub has_default_subject: bool,
     /// The text, or a MIME entity.
     pub body: String,
     /// Whether `body` is a MIME entity.

@@ -135,6 +135,7 @@ impl Mailer<'_> {
             date: alert.date,
             id: &format!("alert.{}", alert.id),
             body: &alert.text.body,
+            language: "en",
         };
         Ok(notice.message())
     }

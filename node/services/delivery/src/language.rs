@@ -53,20 +53,80 @@ impl Languages {
     ) -> BoxFuture<'a, Option<Language>> {
         Box::pin(async move {
             let deadline = Instant::now() + LANGUAGE_TIMEOUT;
-            let (account, group) = timeout_at(deadline, locate(directory, reader)).await.ok()??;
-            let last_timeout = lock(&self.timeouts).get(&group).copied();
-            if last_timeout.is_some_and(|time| time.elapsed() < LANGUAGE_RETRY_DELAY) {
-                return None;
-            }
-            let account = store.account(account, group);
-            let Ok(answer) = timeout_at(deadline, account.languages()).await else {
-                lock(&self.timeouts).insert(group, Instant::now());
-                return None;
-            };
-            let languages = answer.ok()?;
-            let mut tags = [languages.chosen, languages.browser].into_iter().flatten();
-            tags.find_map(|tag| Language::from_tag(&tag))
+            let place = timeout_at(deadline, locate(directory, reader)).await.ok()??;
+            self.of_account(store, place, deadline).await
         })
+    }
+
+    /// The languages of a report to the sender of a message. `None` stands for somebody who cannot have an account.
+    pub(crate) fn of_sender<'a>(
+        &'a self,
+        directory: &'a Directory,
+        store: &'a Mailstore,
+        sender: Option<MailReader<'a>>,
+    ) -> BoxFuture<'a, SenderLanguages> {
+        Box::pin(async move {
+            let deadline = Instant::now() + LANGUAGE_TIMEOUT;
+            let Some(sender) = sender else {
+                return SenderLanguages::with_english(self.site);
+            };
+            let Ok(Some(place)) = timeout_at(deadline, locate(directory, sender)).await else {
+                return SenderLanguages::with_english(self.site);
+            };
+            SenderLanguages::only(self.of_account(store, place, deadline).await.unwrap_or(self.site))
+        })
+    }
+
+    async fn of_account(
+        &self,
+        store: &Mailstore,
+        (account, group): (AccountId, GroupId),
+        deadline: Instant,
+    ) -> Option<Language> {
+        let last_timeout = lock(&self.timeouts).get(&group).copied();
+        if last_timeout.is_some_and(|time| time.elapsed() < LANGUAGE_RETRY_DELAY) {
+            return None;
+        }
+        let account = store.account(account, group);
+        let Ok(answer) = timeout_at(deadline, account.languages()).await else {
+            lock(&self.timeouts).insert(group, Instant::now());
+            return None;
+        };
+        let languages = answer.ok()?;
+        let mut tags = [languages.chosen, languages.browser].into_iter().flatten();
+        tags.find_map(|tag| Language::from_tag(&tag))
+    }
+}
+
+/// The languages in which a report to a sender is written, one after the other. A sender here gets their own. Any other sender may
+/// not know the site's language, and gets English too.
+#[derive(Clone, Debug)]
+pub struct SenderLanguages(Vec<Language>);
+
+impl SenderLanguages {
+    pub(crate) fn only(language: Language) -> Self {
+        Self(vec![language])
+    }
+
+    fn with_english(language: Language) -> Self {
+        let mut languages = vec![language, Language::English];
+        languages.dedup();
+        Self(languages)
+    }
+
+    /// The value of Content-Language.
+    pub(crate) fn tags(&self) -> String {
+        self.join(", ", |language| language.tag().to_owned())
+    }
+
+    /// A subject in each of the languages.
+    pub(crate) fn subject(&self, write: impl Fn(Language) -> String) -> String {
+        self.join(" / ", write)
+    }
+
+    /// A text in each of the languages.
+    pub(crate) fn join(&self, separator: &str, write: impl Fn(Language) -> String) -> String {
+        Vec::from_iter(self.0.iter().copied().map(write)).join(separator)
     }
 }
 

@@ -28,6 +28,7 @@
 //! | | write a line to the delivery log | `transaction::record` |
 //!
 //! `queue` retries queued deliveries to local accounts. `notifier` delivers every delivery status notification (DSN).
+//! `dsn_text` words it, and `language` chooses the language of every mail that the cluster writes to a person.
 //! `undeliverable` expires and releases forwarded mail that has failed. `filtering` also sends the replies that scripts have caused.
 //! `identity` has the stored name, signature, Bcc and Reply-To of a sender address.
 //! `reroute` delivers mail here that was queued for the old server of a migration.
@@ -42,6 +43,7 @@
 
 mod closer;
 mod context;
+mod dsn_text;
 pub mod filtering;
 pub mod identity;
 mod language;
@@ -70,14 +72,15 @@ pub mod undeliverable;
 pub use self::closer::CloseWorker;
 pub use self::context::DeliveryContext;
 
-pub use language::{Languages, MailReader};
+pub use dsn_text::{DsnRemark, DsnWording, QueueFailure};
+pub use language::{Languages, MailReader, SenderLanguages};
 pub use list_check::{ListCheck, ListCheckSlot, ListOffer};
 pub use mailstore::front::OpenDeliveries;
 pub use notifier::{DsnRecipients, Notifier, NotifyError};
 pub use outcome::Refusal;
 pub use owner_notice::{OwnerNotice, notify_owner};
 pub use queue::{QueueWorker, queue_row};
-pub use recovery_mail::RecoveryRecipient;
+pub use recovery_mail::{RecoveryMail, RecoveryRecipient};
 pub use relay_policy::{RelayPolicy, Relayer, is_site};
 pub use reroute::{Rerouting, reroute};
 pub use sender::{check_sender, is_send_as_host, send_right};

@@ -11,6 +11,7 @@
 use cluster_directory::{Directory, Forward, Read, Recipient, ResolveError, Unavailable};
 use dkim::{Dkim, NotReady};
 use futures::future::BoxFuture;
+use localization::Language;
 use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{AccountId, Address, GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::command::{RecipientSelection, RemoteRecipient};
@@ -19,7 +20,7 @@ use mailstore::record::{DsnTarget, Forwarded, Hold, LocalCopy, Originator, Outbo
 use mailstore::{Allowance, Mailstore, StoreError};
 
 use super::RelayPolicy;
-use crate::DeliveryContext;
+use crate::{DeliveryContext, Languages, MailReader, SenderLanguages};
 
 /// Resolves the recipients of DSNs and delivers to them. Cheap to clone.
 #[derive(Clone)]
@@ -32,12 +33,16 @@ pub struct Notifier {
     pub relay_policy: RelayPolicy,
     /// The keys for signing DSNs.
     pub dkim: Dkim,
+    /// Chooses the languages of DSNs.
+    pub languages: Languages,
 }
 
 /// The recipients of one DSN.
 pub struct DsnRecipients {
     accounts: Vec<Recipient>,
     remote: Vec<Mailbox>,
+    /// The address that has resolved to them; `None` for the postmaster.
+    sender: Option<Address>,
 }
 
 impl DsnRecipients {
@@ -94,6 +99,7 @@ impl Notifier {
             directory: context.directory.clone(),
             relay_policy: context.relay_policy.clone(),
             dkim: context.dkim.clone(),
+            languages: context.languages.clone(),
         }
     }
 
@@ -105,13 +111,17 @@ impl Notifier {
         let Some(address) = sender.address() else {
             return Ok(None);
         };
-        match self.directory.resolve(&address).await {
-            Ok(route) => self.recipients_of(route).await.map(Some),
+        let resolved = self.directory.resolve(&address).await;
+        match resolved {
+            Ok(route) => self.recipients_of(route, Some(address)).await.map(Some),
             Err(ResolveError::NoSuchDomain)
                 if matches!(to, DsnTarget::Trusted(_)) && self.is_outbound_enabled().await? =>
             {
-                let (accounts, remote) = (Vec::new(), vec![sender.clone()]);
-                Ok(Some(DsnRecipients { accounts, remote }))
+                Ok(Some(DsnRecipients {
+                    accounts: Vec::new(),
+                    remote: vec![sender.clone()],
+                    sender: Some(address),
+                }))
             }
             Err(error) if error.is_permanent() => Ok(None),
             Err(error) => Err(error.into()),
@@ -120,7 +130,22 @@ impl Notifier {
 
     /// Resolves the recipients of the postmaster's mail.
     pub async fn resolve_postmaster(&self) -> Result<DsnRecipients, NotifyError> {
-        self.recipients_of(self.directory.resolve_postmaster().await?).await
+        self.recipients_of(self.directory.resolve_postmaster().await?, None)
+            .await
+    }
+
+    /// The languages of a DSN to `recipients`. Cancel safe.
+    pub async fn dsn_languages(&self, recipients: &DsnRecipients) -> SenderLanguages {
+        // A mailing list searches the text for the cause of a failure.
+        if recipients.accounts.iter().any(|to| to.is_list) {
+            return SenderLanguages::only(Language::English);
+        }
+        let reader = match (&recipients.sender, &recipients.accounts[..]) {
+            (Some(sender), _) => Some(MailReader::Address(sender)),
+            (None, [postmaster]) => Some(MailReader::Account(postmaster.account)),
+            (None, _) => None,
+        };
+        self.languages.of_sender(&self.directory, &self.store, reader).await
     }
 
     /// Stores a DSN in the local mailboxes, ignoring their quota, and queues it in `group` for remote recipients.
@@ -243,7 +268,11 @@ impl Notifier {
         Ok(self.store.send_generated(group, message, outgoing).await?)
     }
 
-    async fn recipients_of(&self, route: cluster_directory::Route) -> Result<DsnRecipients, NotifyError> {
+    async fn recipients_of(
+        &self,
+        route: cluster_directory::Route,
+        sender: Option<Address>,
+    ) -> Result<DsnRecipients, NotifyError> {
         let is_outbound_enabled = !route.remote.is_empty() && self.is_outbound_enabled().await?;
         let forwards = route.remote.iter().filter(|_| is_outbound_enabled);
         let remote = forwards.filter_map(Forward::mailbox);
@@ -253,6 +282,7 @@ impl Notifier {
         Ok(DsnRecipients {
             remote: remote.collect(),
             accounts: route.accounts,
+            sender,
         })
     }
 

@@ -5,6 +5,7 @@
 //! Must not know: what a notice says, and when one is due.
 
 use cluster_directory::{Account, Read, Stage};
+use localization::Language;
 use mail_message::{Notice, delivered_to_field, return_path_field};
 use mail_model::{AccountId, Address, Mailbox, ReversePath};
 use mailstore::front::{GeneratedMessage, GeneratedRecipient};
@@ -16,7 +17,10 @@ use crate::{DeliveryContext, NotifyError};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnerNotice {
     /// Notices to one account with the same key are stored once, within the six days for which a group detects duplicates.
+    /// It must not depend on the language.
     pub key: String,
+    /// The language of subject and text, from [`DeliveryContext::mail_language`].
+    pub language: Language,
     /// The subject.
     pub subject: String,
     /// The text, with LF between lines.
@@ -51,6 +55,7 @@ pub async fn notify_owner(
         date,
         id: &format!("notice.{}", DeliveryId(key)),
         body: &notice.text,
+        language: notice.language.tag(),
     };
     let message = GeneratedMessage {
         bytes: &mail.message(),

@@ -8,6 +8,8 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use cluster_directory::Read;
+use localization::Language;
+use mail_message::one_line;
 use mail_model::AccountId;
 use mailstore::DeliveryId;
 use mailstore::front::Freshness;
@@ -18,7 +20,7 @@ use crate::limits::{
     FORWARDING_NOTICE_PERIOD_MS, SECURITY_NOTICE_ATTEMPTS_MAX, SECURITY_NOTICE_RETRY_DELAY,
     SECURITY_NOTICE_TARGETS_MAX, SECURITY_NOTICE_WAIT,
 };
-use crate::{DeliveryContext, NotifyError, OwnerNotice, notify_owner};
+use crate::{DeliveryContext, MailReader, NotifyError, OwnerNotice, notify_owner};
 
 /// What is new in an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,9 +34,9 @@ pub enum SecurityChange {
     /// Forwarding to these targets.
     Forwarding(Vec<String>),
     /// Access to the whole account for this person or team.
-    Delegation(String),
+    Delegation(NamedGrantee),
     /// Access to folders or address books for these people or teams.
-    Grants(Vec<String>),
+    Grants(Vec<NamedGrantee>),
     /// This recovery address.
     RecoveryAddress(String),
     /// A password that was set by a link to the recovery address.
@@ -51,13 +53,37 @@ pub enum SecurityChange {
     RestoredInto(String),
 }
 
+/// Who was given access.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum NamedGrantee {
+    /// The person with this address.
+    Person(String),
+    /// The team with this name.
+    Team(String),
+    /// Everyone who can log in.
+    Everyone,
+}
+
+/// Where a user can change an account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Interface {
+    /// The account page.
+    AccountPage,
+    /// The account page inside webmail.
+    Webmail,
+    /// JMAP, which webmail uses too.
+    Jmap,
+    /// ManageSieve.
+    ManageSieve,
+}
+
 /// Who has made a change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ChangedBy {
     /// Somebody who has logged in to the account.
     User {
-        /// The way in, as in "the account page".
-        through: &'static str,
+        /// What they have used.
+        through: Interface,
         /// Their address.
         client: IpAddr,
     },
@@ -70,18 +96,13 @@ pub enum ChangedBy {
 /// Mails the owner of `account` about `change`. Returns when the mail is stored, or after [`SECURITY_NOTICE_WAIT`]. Cancel safe.
 pub async fn report_change(context: &Arc<DeliveryContext>, account: AccountId, change: SecurityChange, by: ChangedBy) {
     let (context, time_ms) = (context.clone(), now_ms());
-    let time = context
-        .zone
-        .zoned_datetime(time_ms)
-        .strftime("%-d %b %Y, %H:%M")
-        .to_string();
-    let offset = context.zone.internal_date(time_ms).offset_minutes;
-    let sign = if offset < 0 { '-' } else { '+' };
-    let time = format!("{time} (UTC{sign}{:02}:{:02})", offset.abs() / 60, offset.abs() % 60);
-    let notice = change.notice(&by, &time, time_ms);
+    let key = change.key(&by, time_ms);
     let task = tokio::spawn(async move {
         for attempts_left in (0..SECURITY_NOTICE_ATTEMPTS_MAX).rev() {
-            match Box::pin(store(&context, account, &by, notice.clone())).await {
+            let language = context.mail_language(MailReader::Account(account)).await;
+            let time = language.date_time(&context.zone.zoned_datetime(time_ms));
+            let notice = change.notice(language, &by, &time, key.clone());
+            match Box::pin(store(&context, account, &by, notice)).await {
                 Ok(()) => return,
                 Err(error) if attempts_left == 0 => {
                     tracing::warn!(%account, %error, "failed to tell the owner of an account about a change");
@@ -121,104 +142,13 @@ async fn is_unused(context: &DeliveryContext, account: AccountId) -> Result<bool
 }
 
 impl SecurityChange {
-    fn notice(&self, by: &ChangedBy, time: &str, time_ms: u64) -> OwnerNotice {
-        let (subject, what, remedy) = match self {
-            Self::SecondFactor => (
-                "A second factor was set up for your account",
-                "A second factor was set up for your account. The web sign-in now asks for its codes.".to_owned(),
-                "have the second factor removed",
-            ),
-            Self::RecoveryCodes => (
-                "Your recovery codes were replaced",
-                "New recovery codes were made for your second factor. The old ones no longer work.".to_owned(),
-                "make new recovery codes there",
-            ),
-            Self::RecoveryAddress(address) => (
-                "Your account has a new recovery address",
-                format!("Whoever reads the mail of {address:?} can now reset your password."),
-                "remove the recovery address there",
-            ),
-            Self::PasswordReset => (
-                "Your password was reset",
-                "A new password was set by a link to your recovery address.".to_owned(),
-                "remove the recovery address there",
-            ),
-            Self::Password => (
-                "Your password was changed",
-                "A new password was set for your account. Whoever knows it can read your mail.".to_owned(),
-                "sign out all other sessions there",
-            ),
-            Self::SecondFactorRemoved => (
-                "Your second factor was removed",
-                "The second factor of your account was removed. Your password alone now opens it.".to_owned(),
-                "set up a second factor there",
-            ),
-            Self::OpenidReset => (
-                "The link to your organisation's sign-in was reset",
-                "The next identity that signs in under your name becomes that of your account.".to_owned(),
-                "sign out all other sessions there",
-            ),
-            Self::SendAs(sender) => (
-                "Somebody may send in your name",
-                format!("{sender:?} may now send mail from one of your addresses."),
-                "have that right revoked",
-            ),
-            Self::RestoredInto(address) => (
-                "Your mail is being copied to another account",
-                format!("Your mail or contacts are being restored from the backup into the account {address:?}."),
-                "have that copy removed",
-            ),
-            Self::AppPassword(name) => (
-                "An app password was made for your account",
-                format!("An app password with the name {name:?} was made for your account."),
-                "revoke the app password there",
-            ),
-            Self::Delegation(grantee) => (
-                "Somebody was given access to your account",
-                format!("{grantee:?} was given access to your mail and contacts, or the right to send in your name."),
-                "revoke that access there",
-            ),
-            Self::Grants(grantees) => (
-                "Somebody was given access to your account",
-                format!(
-                    "One or more of your folders or address books are now shared with:\n\n{}",
-                    list(grantees)
-                ),
-                "revoke that access there",
-            ),
-            Self::Forwarding(targets) => (
-                "Your mail is forwarded to a new address",
-                format!(
-                    "Your mail, or some of it, is now forwarded, or reported in notifications, to:\n\n{}",
-                    list(targets)
-                ),
-                "remove the forwarding or the filter rule",
-            ),
-        };
-        let (who, advice) = match by {
-            ChangedBy::User { through, client } => (
-                format!("From: {client}, through {through}"),
-                format!(
-                    "If this was you, you need to do nothing.\n\nIf it was not you, somebody else can use your account. Tell your \
-                     administrator at once, change your password on the account page, and {remedy}."
-                ),
-            ),
-            ChangedBy::Delegate(address) => (
-                format!("By: {address:?}, who has the right to share them"),
-                "The account page shows who has access to what, and you can revoke it there.".to_owned(),
-            ),
-            ChangedBy::Administrator(name) => (
-                format!("By: the administrator {name:?}"),
-                "If you have not asked for this and do not expect it, contact your administrator.".to_owned(),
-            ),
-        };
-        let key = match self {
+    fn key(&self, by: &ChangedBy, time_ms: u64) -> String {
+        let period = time_ms / FORWARDING_NOTICE_PERIOD_MS;
+        match self {
             // Some filter editors switch their script off and on again to save it.
-            Self::Forwarding(targets) => {
-                format!("forwarding {targets:?} {who} {}", time_ms / FORWARDING_NOTICE_PERIOD_MS)
-            }
+            Self::Forwarding(targets) => format!("forwarding {targets:?} {by:?} {period}"),
             // A client shares a tree of folders one by one.
-            Self::Grants(grantees) => format!("grants {grantees:?} {who} {}", time_ms / FORWARDING_NOTICE_PERIOD_MS),
+            Self::Grants(grantees) => format!("grants {grantees:?} {by:?} {period}"),
             Self::SecondFactor
             | Self::RecoveryCodes
             | Self::Delegation(_)
@@ -230,22 +160,129 @@ impl SecurityChange {
             | Self::SendAs(_)
             | Self::RestoredInto(_)
             | Self::AppPassword(_) => DeliveryId::random().to_string(),
-        };
+        }
+    }
+
+    fn notice(&self, language: Language, by: &ChangedBy, time: &str, key: String) -> OwnerNotice {
+        let (subject, remedy) = self.subject_and_remedy();
+        let when = language.format("mail-security-when", &[("time", time.into())]);
+        let (who, advice) = by.name_and_advice(language, remedy);
         OwnerNotice {
             key,
-            subject: subject.to_owned(),
-            text: format!("{what}\n\nWhen: {time}\n{who}\n\n{advice}\n"),
+            language,
+            subject: language.text(subject),
+            text: format!("{}\n\n{when}\n{who}\n\n{advice}\n", self.describe(language)),
+        }
+    }
+
+    /// The ids of those two texts.
+    fn subject_and_remedy(&self) -> (&'static str, &'static str) {
+        match self {
+            Self::SecondFactor => (
+                "mail-security-second-factor-subject",
+                "mail-security-remedy-second-factor",
+            ),
+            Self::RecoveryCodes => (
+                "mail-security-recovery-codes-subject",
+                "mail-security-remedy-recovery-codes",
+            ),
+            Self::RecoveryAddress(_) => (
+                "mail-security-recovery-address-subject",
+                "mail-security-remedy-recovery-address",
+            ),
+            Self::PasswordReset => (
+                "mail-security-password-reset-subject",
+                "mail-security-remedy-recovery-address",
+            ),
+            Self::Password => ("mail-security-password-subject", "mail-security-remedy-sessions"),
+            Self::SecondFactorRemoved => (
+                "mail-security-second-factor-removed-subject",
+                "mail-security-remedy-no-second-factor",
+            ),
+            Self::OpenidReset => ("mail-security-openid-subject", "mail-security-remedy-sessions"),
+            Self::SendAs(_) => ("mail-security-send-as-subject", "mail-security-remedy-send-as"),
+            Self::RestoredInto(_) => ("mail-security-restored-subject", "mail-security-remedy-restored"),
+            Self::AppPassword(_) => (
+                "mail-security-app-password-subject",
+                "mail-security-remedy-app-password",
+            ),
+            Self::Delegation(_) | Self::Grants(_) => ("mail-security-access-subject", "mail-security-remedy-access"),
+            Self::Forwarding(_) => ("mail-security-forwarding-subject", "mail-security-remedy-forwarding"),
+        }
+    }
+
+    fn describe(&self, language: Language) -> String {
+        match self {
+            Self::SecondFactor => language.text("mail-security-second-factor"),
+            Self::RecoveryCodes => language.text("mail-security-recovery-codes"),
+            Self::RecoveryAddress(address) => with_name(language, "mail-security-recovery-address", address),
+            Self::PasswordReset => language.text("mail-security-password-reset"),
+            Self::Password => language.text("mail-security-password"),
+            Self::SecondFactorRemoved => language.text("mail-security-second-factor-removed"),
+            Self::OpenidReset => language.text("mail-security-openid"),
+            Self::SendAs(sender) => with_name(language, "mail-security-send-as", sender),
+            Self::RestoredInto(address) => with_name(language, "mail-security-restored", address),
+            Self::AppPassword(name) => with_name(language, "mail-security-app-password", name),
+            Self::Delegation(NamedGrantee::Person(address)) => {
+                with_name(language, "mail-security-access-person", address)
+            }
+            Self::Delegation(NamedGrantee::Team(name)) => with_name(language, "mail-security-access-team", name),
+            Self::Delegation(NamedGrantee::Everyone) => language.text("mail-security-access-everyone"),
+            Self::Grants(grantees) => {
+                let names = grantees.iter().map(|grantee| match grantee {
+                    NamedGrantee::Person(address) => address.clone(),
+                    NamedGrantee::Team(name) => with_name(language, "mail-security-shared-team", name),
+                    NamedGrantee::Everyone => language.text("mail-security-shared-everyone"),
+                });
+                with_list(language, "mail-security-shared", &Vec::from_iter(names))
+            }
+            Self::Forwarding(targets) => with_list(language, "mail-security-forwarding", targets),
         }
     }
 }
 
-/// One indented line for each target, so that none can pass for our own text.
-fn list(targets: &[String]) -> String {
+impl ChangedBy {
+    /// The line that names them, and what the owner should do. `remedy` is the id of the advice against an intruder.
+    fn name_and_advice(&self, language: Language, remedy: &str) -> (String, String) {
+        match self {
+            Self::User { through, client } => {
+                let id = match through {
+                    Interface::AccountPage => "mail-security-from-account-page",
+                    Interface::Webmail => "mail-security-from-webmail",
+                    Interface::Jmap => "mail-security-from-jmap",
+                    Interface::ManageSieve => "mail-security-from-managesieve",
+                };
+                let [if_you, if_not, remedy] =
+                    ["mail-security-if-you", "mail-security-if-not-you", remedy].map(|id| language.text(id));
+                (
+                    language.format(id, &[("client", client.to_string().into())]),
+                    format!("{if_you}\n\n{if_not}{}{remedy}", language.sentence_separator()),
+                )
+            }
+            Self::Delegate(address) => (
+                with_name(language, "mail-security-by-delegate", address),
+                language.text("mail-security-advice-delegate"),
+            ),
+            Self::Administrator(name) => (
+                with_name(language, "mail-security-by-administrator", name),
+                language.text("mail-security-advice-administrator"),
+            ),
+        }
+    }
+}
+
+/// The name stays in its line, so that it cannot pass for our own text.
+fn with_name(language: Language, id: &str, name: &str) -> String {
+    language.format(id, &[("name", one_line(name).into())])
+}
+
+/// One indented line for each target, for the same reason.
+fn with_list(language: Language, heading: &str, targets: &[String]) -> String {
     let shown = targets.iter().take(SECURITY_NOTICE_TARGETS_MAX);
-    let mut lines = Vec::from_iter(shown.map(|target| format!("    {:.320}", target.replace(char::is_control, " "))));
+    let mut lines = Vec::from_iter(shown.map(|target| format!("{:.320}", one_line(target))));
     let more = targets.len() - lines.len();
-    lines.extend((more > 0).then(|| format!("    and {more} more")));
-    lines.join("\n")
+    lines.extend((more > 0).then(|| language.format("mail-more", &[("count", more.into())])));
+    format!("{}\n\n    {}", language.text(heading), lines.join("\n    "))
 }
 
 #[cfg(test)]
@@ -255,7 +292,7 @@ mod tests {
     #[test]
     fn notice_says_when_and_from_where_and_keeps_the_users_text_in_its_line() {
         let by = ChangedBy::User {
-            through: "the account page",
+            through: Interface::AccountPage,
             client: [192, 0, 2, 1].into(),
         };
         let forged = "a\nFrom: your office".to_owned();
@@ -264,7 +301,7 @@ mod tests {
             (SecurityChange::AppPassword(forged), "revoke the app password"),
             (SecurityChange::Forwarding(many), "and 2 more"),
         ] {
-            let text = change.notice(&by, "noon", 0).text;
+            let text = change.notice(Language::English, &by, "noon", String::new()).text;
             assert!(
                 text.contains("\nWhen: noon\nFrom: 192.0.2.1, through the account page\n"),
                 "{text}"
@@ -274,5 +311,12 @@ mod tests {
                 "{text}"
             );
         }
+    }
+
+    #[test]
+    fn name_with_combining_marks_is_not_escaped() {
+        let name = "هَاتِف";
+        let text = SecurityChange::AppPassword(name.to_owned()).describe(Language::Arabic);
+        assert!(text.contains(name), "{text}");
     }
 }

@@ -9,7 +9,7 @@ use mail_model::{AccountId, Grantee};
 use node_base::share_reporter::ShareReporter;
 
 use crate::DeliveryContext;
-use crate::security_notice::{ChangedBy, SecurityChange, report_change};
+use crate::security_notice::{ChangedBy, NamedGrantee, SecurityChange, report_change};
 
 impl ShareReporter for DeliveryContext {
     fn report(
@@ -41,15 +41,15 @@ async fn mail_owner(
     let address = record.and_then(|record| record.primary().map(ToString::to_string));
     let mut shares = directory.given_shares(owner, Read::Fresh).await?;
     shares.retain(|summary| grantees.contains(&summary.grantee));
-    let change = SecurityChange::Grants(shares.into_iter().map(grantee_name).collect());
+    let change = SecurityChange::Grants(shares.into_iter().map(named_grantee).collect());
     report_change(context, owner, change, ChangedBy::Delegate(address.unwrap_or_default())).await;
     Ok(())
 }
 
-fn grantee_name(summary: ShareSummary) -> String {
+fn named_grantee(summary: ShareSummary) -> NamedGrantee {
     match summary.grantee {
-        Grantee::Account(_) => summary.grantee_name,
-        Grantee::Team(_) => format!("the team {}", summary.grantee_name),
-        Grantee::Everyone => "everyone who can log in".to_owned(),
+        Grantee::Account(_) => NamedGrantee::Person(summary.grantee_name),
+        Grantee::Team(_) => NamedGrantee::Team(summary.grantee_name),
+        Grantee::Everyone => NamedGrantee::Everyone,
     }
 }

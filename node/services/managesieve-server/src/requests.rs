@@ -6,7 +6,7 @@ use std::sync::Arc;
 use delivery::DeliveryContext;
 use delivery::filtering::new_forwarding::change_scripts;
 use delivery::filtering::{Filters, validate};
-use delivery::security_notice::ChangedBy;
+use delivery::security_notice::{ChangedBy, Interface};
 use mail_model::limits::SCRIPT_BYTES_MAX;
 use mailstore::command::ScriptChange;
 use mailstore::front::{ErrorClass, Freshness};
@@ -104,7 +104,7 @@ async fn execute(
         return Ok(Reply::NotUpgraded);
     }
     let by = ChangedBy::User {
-        through: "a filter editor (ManageSieve)",
+        through: Interface::ManageSieve,
         client,
     };
     change_scripts(delivery, account, by, change, None).await?;

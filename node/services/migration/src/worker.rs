@@ -10,6 +10,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use cluster_config::admin::StuckTransfers;
 use cluster_directory::{AccessUpdate, Directory, Read, Stage, TransferSummary, Unavailable};
+use localization::Language;
 use mail_model::{AccountId, GroupId, Level};
 use mail_transfer::Mirror;
 use mailstore::Mailstore;
@@ -75,10 +76,12 @@ impl MigrationWorker {
         old_server: Arc<OldServerAccess>,
         status: MigrationStatus,
     ) -> Self {
+        let language = node.config.service.language.as_deref().and_then(Language::from_tag);
         let context = JobContext {
             directory,
             store,
             allows_edit_header: node.config.sieve.editheader,
+            site_language: language.unwrap_or_default(),
             old_server,
         };
         Self { node, context, status }

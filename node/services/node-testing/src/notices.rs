@@ -1,10 +1,27 @@
 //! Reads the mails that a node has stored for the owner of an account, or queued for other sites.
 
 use cluster_directory::Read;
+use mail_message::{FieldReader, TransferEncoding, TransferReader};
 use mail_model::Uid;
 use mailstore::front::Freshness;
 
 use crate::{TestNode, TestServices};
+
+/// Whether a reader of `message` sees `text` in its subject or its body, however that is encoded and wrapped.
+#[must_use]
+pub fn says(message: &str, text: &str) -> bool {
+    let mut fields = FieldReader::new(&["Subject"], usize::MAX);
+    fields.push(message.as_bytes());
+    let subject = fields.finish().first().map(|field| field.text()).unwrap_or_default();
+    let (mut decoder, mut decoded) = (TransferReader::new(TransferEncoding::QuotedPrintable), Vec::new());
+    decoder.push(message.as_bytes(), &mut decoded);
+    decoder.finish(&mut decoded);
+    let without_spaces = |text: &str| text.replace(char::is_whitespace, "");
+    let forms = [subject, String::from_utf8_lossy(&decoded).into_owned()];
+    forms
+        .iter()
+        .any(|form| without_spaces(form).contains(&without_spaces(text)))
+}
 
 /// All messages in the INBOX of the login name `user`, oldest first, without the soft line breaks of quoted-printable.
 pub async fn inbox_texts(services: &TestServices, user: &str) -> Vec<String> {

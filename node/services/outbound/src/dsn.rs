@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use cluster_directory::{Read, ResolveError};
 use delivery::undeliverable::Retention;
-use delivery::{DsnRecipients, NotifyError};
+use delivery::{DsnRecipients, DsnRemark, DsnWording, NotifyError, QueueFailure};
 use mail_message::{Dsn, DsnAction, ReportedRecipient};
 use mail_model::{InternalDate, StatusCode};
 use mailstore::StoreError;
@@ -182,6 +182,7 @@ impl<P: OutboundEnv> SendTask<P> {
         to: &Addressee,
         date: InternalDate,
     ) -> Result<Vec<u8>, StoreError> {
+        let languages = self.context.notifier.dsn_languages(&to.recipients).await;
         let OutboundEntry { id: name, message, row } = &self.entry;
         let listed: Vec<_> = row
             .recipients
@@ -209,16 +210,16 @@ impl<P: OutboundEnv> SendTask<P> {
                 DsnKind::Relayed => DsnAction::Relayed,
             },
             recipients: &Vec::from_iter(listed.iter().map(|(to, address)| to_reported_recipient(to, address))),
+        };
+        let wording = DsnWording {
+            languages,
+            zone: &self.context.zone,
+            failure: Some(QueueFailure::Removed(None)),
             remark: match () {
-                () if is_retained && to.name.is_empty() => Some(
-                    "You get one such notice a day: other messages may have failed too. The command \"holdfast queue list \
-                     --reason undeliverable\" shows this one and all others that are kept.",
-                ),
-                () if to.is_daily => Some("You get one such notice a day: other messages may have failed too."),
-                () if any_has_progress(Progress::Expired) => Some("Delivery was tried for five days."),
-                () if any_has_progress(Progress::Bounced) => {
-                    Some("An attempt that had already begun may still have delivered it.")
-                }
+                () if is_retained && to.name.is_empty() => Some(DsnRemark::Retained),
+                () if to.is_daily => Some(DsnRemark::Daily),
+                () if any_has_progress(Progress::Expired) => Some(DsnRemark::Expired),
+                () if any_has_progress(Progress::Bounced) => Some(DsnRemark::MayBeDelivered),
                 () => None,
             },
         };
@@ -230,9 +231,9 @@ impl<P: OutboundEnv> SendTask<P> {
                 .await
         };
         match read.await {
-            Ok(head) => Ok(report.message(&head)),
+            Ok(head) => Ok(wording.message(&report, &head)),
             // Every copy is damaged, which is why the message was not sent.
-            Err(StoreError::Damaged(_)) => Ok(report.message(&[])),
+            Err(StoreError::Damaged(_)) => Ok(wording.message(&report, &[])),
             Err(error) => Err(error),
         }
     }
@@ -248,9 +249,7 @@ fn to_reported_recipient<'a>(recipient: &'a OutboundRecipient, address: &'a str)
         original: recipient.dsn.original.as_deref(),
         has_copy: recipient.copy() == Some(LocalCopy::InMailbox),
         status: last_outcome.map_or(StatusCode(5, 0, 0), |last_outcome| last_outcome.status),
-        reason: last_outcome.map_or("an administrator removed it from the queue", |last_outcome| {
-            &last_outcome.text
-        }),
+        reason: last_outcome.map_or("", |last_outcome| &last_outcome.text),
         is_reply: last_outcome.is_some_and(|last_outcome| last_outcome.is_reply),
         remote: last_outcome.and_then(|last_outcome| last_outcome.remote.as_deref()),
     }

@@ -2,7 +2,7 @@
 
 use bounce_reader::Bounce;
 use bounce_reader::limits::HEAD_BYTES;
-use mail_message::{Dsn, DsnAction, ReportedRecipient};
+use mail_message::{Dsn, DsnAction, DsnText, ReportedRecipient};
 use mail_model::{InternalDate, MessageDsn, StatusCode};
 
 use crate::bounce_reader::any_bytes::checked;
@@ -93,9 +93,13 @@ fn own_reports_are_classified() {
             date,
             action,
             recipients: &[recipient],
-            remark: None,
         };
-        dsn.message(b"Subject: spam is delayed\r\n\r\n")
+        let text = DsnText {
+            subject: "Ihre Nachricht",
+            body: "Der Status sagt, was geschehen ist.\n",
+            language: "de",
+        };
+        dsn.message(text, b"Subject: spam is delayed\r\n\r\n")
     };
     let failed = own(DsnAction::Failed, StatusCode(5, 1, 1), &reason);
     assert_eq!(checked(&failed), Bounce::Failed { reason: reason.clone() });

@@ -2,8 +2,8 @@
 
 use mail_model::{Address, InternalDate, Mailbox};
 
-use super::dsn::{text, text_part};
-use super::rfc5322_date;
+use super::dsn::text_part;
+use super::{rfc5322_date, text};
 use crate::limits::{DSN_HEADER_BYTES_MAX, OUTPUT_LINE_BYTES_MAX};
 use crate::{
     FieldReader, MimeFields, PartKind, StructureReader, TransferEncoding, TransferReader, decode_charset, downgraded,
@@ -26,6 +26,8 @@ pub struct AutoReply<'a> {
     pub id: &'a str,
     /// The header of the message.
     pub original: &'a [u8],
+    /// The value of Content-Language. The language of a text that a person has written is unknown.
+    pub language: Option<&'a str>,
 }
 
 /// The content of a reply that refuses a message.
@@ -34,8 +36,8 @@ pub struct Rejection<'a> {
     pub host: &'a str,
     /// The envelope recipient of the message.
     pub recipient: &'a str,
-    /// The recipient's text.
-    pub reason: &'a str,
+    /// The part for people, with the recipient's reason.
+    pub text: &'a str,
     /// Whether the report is a DSN, as `ereject` needs. Otherwise it is an MDN.
     pub is_dsn: bool,
 }
@@ -105,10 +107,6 @@ impl AutoReply<'_> {
     #[must_use]
     pub fn with_rejection(&self, rejection: &Rejection<'_>) -> Vec<u8> {
         let (host, id, recipient) = (rejection.host, self.id, text::one_line(rejection.recipient));
-        let text = format!(
-            "The filter of <{recipient}> has refused your message:\n\n{}",
-            rejection.reason
-        );
         let recipient = recipient.replace(|letter: char| !letter.is_ascii(), "?");
         let (kind, report) = match rejection.is_dsn {
             true => (
@@ -129,7 +127,7 @@ impl AutoReply<'_> {
         let header = self.original[..self.original.len().min(DSN_HEADER_BYTES_MAX)].split(|byte| *byte == b'\n');
         let header = header.map(<[u8]>::trim_ascii_end).take_while(|line| !line.is_empty());
         let parts = [
-            text_part("text/plain", text.lines().map(str::as_bytes)),
+            text_part("text/plain", rejection.text.lines().map(str::as_bytes)),
             format!("Content-Type: message/{kind}\r\n\r\n{report}").into_bytes(),
             text_part("text/rfc822-headers", header),
         ];
@@ -173,6 +171,9 @@ impl AutoReply<'_> {
             id = self.id,
             domain = self.from.domain(),
         );
+        if let Some(language) = self.language {
+            header += &format!("Content-Language: {language}\r\n");
+        }
         let thread = self.thread();
         if let Some(id) = thread.last() {
             header += &format!("In-Reply-To: {id}\r\nReferences: {}\r\n", thread.join("\r\n "));
@@ -241,6 +242,7 @@ mod tests {
             },
             id: "1",
             original: b"References: <a@b>\r\nMessage-ID: <c@d>\r\n\r\n",
+            language: None,
         });
         String::from_utf8(message).unwrap()
     }
@@ -265,7 +267,7 @@ mod tests {
             let rejection = Rejection {
                 host: "a.org",
                 recipient: "ann@a.org",
-                reason: "No.",
+                text: "No.",
                 is_dsn,
             };
             let (report, mut reader) = (reply(|reply| reply.with_rejection(&rejection)), StructureReader::new());

@@ -3,17 +3,19 @@
 //!
 //! Invariants
 //! - A DSN is marked as auto-submitted (RFC 3834). The caller sends it from `<>`, so that nothing replies to it.
-//! - Untrusted text never begins a line, so it cannot forge a field or end a part.
+//! - Untrusted text cannot forge a field or end a part.
 //! - A DSN is ASCII with short lines, which every server accepts. Only a message that is returned in full keeps its bytes.
+//!
+//! Must not know: the wording for people, and its languages.
 
 #[cfg(test)]
 mod tests;
-pub(super) mod text;
 
 use mail_model::{InternalDate, MessageDsn, Returned, StatusCode, typed_address};
 
 use super::date::rfc5322_date;
 use super::long_lines::{Piece, Recoder, Recoding};
+use super::text;
 use crate::downgrade::downgraded;
 use crate::limits::{DSN_HEADER_BYTES_MAX, DSN_RETURNED_MESSAGE_BYTES_MAX, OUTPUT_LINE_BYTES_MAX};
 
@@ -75,8 +77,17 @@ pub struct Dsn<'a> {
     pub action: DsnAction,
     /// The recipients to report on. At least one.
     pub recipients: &'a [ReportedRecipient<'a>],
-    /// An additional sentence for the human-readable part.
-    pub remark: Option<&'a str>,
+}
+
+/// What a DSN says to people.
+#[derive(Clone, Copy, Debug)]
+pub struct DsnText<'a> {
+    /// Line breaks and control characters are replaced, and a very long subject is truncated.
+    pub subject: &'a str,
+    /// The first part, with LF between lines.
+    pub body: &'a str,
+    /// The value of Content-Language, as in `de, en`.
+    pub language: &'a str,
 }
 
 impl Dsn<'_> {
@@ -95,22 +106,28 @@ impl Dsn<'_> {
         self.action == DsnAction::Failed && self.dsn.returned == Some(Returned::Full)
     }
 
+    /// Whether [`Self::message`] encloses the whole original message, and not only its header.
+    #[must_use]
+    pub fn returns_full_message(&self, original_prefix: &[u8]) -> bool {
+        self.may_return_full_message() && self.can_enclose(original_prefix)
+    }
+
     /// Builds the complete DSN. `original_prefix` holds the first [`Self::original_bytes_needed`] bytes of the original message,
     /// or the whole message if it is shorter. The prefix is empty if the message cannot be read.
     #[must_use]
-    pub fn message(&self, original_prefix: &[u8]) -> Vec<u8> {
-        let returns_full_message = self.may_return_full_message() && self.can_enclose(original_prefix);
+    pub fn message(&self, wording: DsnText<'_>, original_prefix: &[u8]) -> Vec<u8> {
+        let returns_full_message = self.returns_full_message(original_prefix);
         let is_8bit = returns_full_message && !original_prefix.is_ascii();
-        let text = text::human_readable_part(self, returns_full_message);
+        let lines = wording.body.lines().map(str::as_bytes);
         let parts = [
-            text_part("text/plain", text.lines().map(str::as_bytes)),
+            text_part("text/plain", lines.filter(|line| !self.is_delimiter(line))),
             self.status_part().into_bytes(),
             match returns_full_message {
                 true => enclosed_message_part(original_prefix),
                 false => text_part("text/rfc822-headers", self.lines_of_header(original_prefix)),
             },
         ];
-        let mut message = downgraded(self.header(is_8bit).as_bytes());
+        let mut message = downgraded(self.header(wording, is_8bit).as_bytes());
         for part in parts {
             message.extend_from_slice(format!("\r\n--{}\r\n", self.id).as_bytes());
             message.extend_from_slice(&part);
@@ -134,7 +151,7 @@ impl Dsn<'_> {
         whole_lines(header).take_while(|line| !line.is_empty() && !self.is_delimiter(line))
     }
 
-    fn header(&self, is_8bit: bool) -> String {
+    fn header(&self, wording: DsnText<'_>, is_8bit: bool) -> String {
         let Self {
             host,
             id,
@@ -154,9 +171,11 @@ impl Dsn<'_> {
              Message-ID: <notice.{id}.{mark}@{host}>\r\n\
              Auto-Submitted: auto-replied\r\n\
              MIME-Version: 1.0\r\n\
+             Content-Language: {language}\r\n\
              Content-Type: multipart/report; report-type=delivery-status;\r\n boundary=\"{id}\"\r\n\
              {encoding}",
-            subject = text::subject(self),
+            subject = text::one_line(wording.subject),
+            language = wording.language,
             date = rfc5322_date(self.date),
         )
     }
@@ -219,7 +238,7 @@ pub(super) fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + 
         false => (Recoding::Quote, "utf-8\r\nContent-Transfer-Encoding: quoted-printable"),
     };
     let mut part = format!("Content-Type: {kind}; charset={charset_and_encoding}\r\n\r\n").into_bytes();
-    let mut recoder = Recoder::new(recoding);
+    let mut recoder = Recoder::for_utf8(recoding);
     for text in lines {
         let (is_long, ends_line) = (false, true);
         recoder.push(

@@ -46,6 +46,8 @@ pub(super) struct Recoder {
     column: usize,
     /// Digits of an escape that are still to come.
     digits_remaining: u8,
+    /// Whether no soft line break falls within a character of UTF-8.
+    keeps_characters: bool,
 }
 
 impl Recoder {
@@ -54,6 +56,15 @@ impl Recoder {
             recoding,
             column: 0,
             digits_remaining: 0,
+            keeps_characters: false,
+        }
+    }
+
+    /// For a text that we write in UTF-8. A program that decodes it line by line gets whole characters.
+    pub(super) fn for_utf8(recoding: Recoding) -> Self {
+        Self {
+            keeps_characters: true,
+            ..Self::new(recoding)
         }
     }
 
@@ -68,12 +79,17 @@ impl Recoder {
         }
         if piece.ends_line {
             out.extend_from_slice(b"\r\n");
-            *self = Self::new(self.recoding);
+            (self.column, self.digits_remaining) = (0, 0);
         }
     }
 
     fn quote(&mut self, text: &[u8], out: &mut Vec<u8>) {
         for (index, &byte) in text.iter().enumerate() {
+            // The first byte of a character tells its length.
+            let escaped_bytes = "=XX".len() * byte.leading_ones().min(4) as usize;
+            if self.keeps_characters && byte >= 0xc0 && self.column + escaped_bytes >= ENCODED_LINE_BYTES_MAX {
+                self.soft_break(out);
+            }
             // Decoders drop a space at the end of a line.
             let is_inner_blank = byte == b' ' && index + 1 < text.len();
             if is_inner_blank || byte.is_ascii_graphic() && byte != b'=' {
@@ -107,8 +123,7 @@ impl Recoder {
             return self.put(&[byte], out);
         }
         if self.column + "=XX=".len() > ENCODED_LINE_BYTES_MAX {
-            out.extend_from_slice(b"=\r\n");
-            self.column = 0;
+            self.soft_break(out);
         }
         self.digits_remaining = if byte == b'=' { 2 } else { 0 };
         match (self.column, byte) {
@@ -116,6 +131,11 @@ impl Recoder {
             (0, b'-') => self.put(&escape(byte), out),
             _ => self.put(&[byte], out),
         }
+    }
+
+    fn soft_break(&mut self, out: &mut Vec<u8>) {
+        out.extend_from_slice(b"=\r\n");
+        self.column = 0;
     }
 
     fn put(&mut self, bytes: &[u8], out: &mut Vec<u8>) {

@@ -13,14 +13,16 @@ mod long_lines;
 mod notice;
 mod notification;
 mod raw_header;
+mod text;
 mod trace;
 
 pub use authors::{Author, authors};
 pub use auto_reply::{AutoReply, Rejection};
 pub use completion::{DefaultFields, HeaderTooLarge, MessageRewriter};
 pub use date::rfc5322_date;
-pub use dsn::{Dsn, DsnAction, ReportedRecipient};
+pub use dsn::{Dsn, DsnAction, DsnText, ReportedRecipient};
 pub use field::encoded_field;
 pub use notice::Notice;
 pub use notification::Notification;
+pub use text::{one_line, wrapped};
 pub use trace::{Received, delivered_to_field, return_path_field, was_authenticated};

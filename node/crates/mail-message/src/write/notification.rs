@@ -2,8 +2,8 @@
 
 use mail_model::{Address, InternalDate, Mailbox};
 
-use super::dsn::{text, text_part};
-use super::{encoded_field, rfc5322_date};
+use super::dsn::text_part;
+use super::{encoded_field, rfc5322_date, text};
 use crate::quoted;
 
 /// A notification. All its texts may come from the message that it reports.
@@ -26,6 +26,8 @@ pub struct Notification<'a> {
     pub fields: &'a [(String, String)],
     /// Plain text.
     pub body: &'a str,
+    /// The tag of its language, if that is known.
+    pub language: Option<&'a str>,
     /// The current time.
     pub date: InternalDate,
     /// The part of the Message-ID before the `@`. Letters, digits and dots.
@@ -61,6 +63,7 @@ impl Notification<'_> {
             ("Importance", importance.to_owned()),
             ("X-Priority", priority.to_owned()),
             ("MIME-Version", "1.0".to_owned()),
+            ("Content-Language", self.language.unwrap_or_default().to_owned()),
         ];
         let own_fields = own_fields.iter().map(|(name, value)| (*name, value));
         let fields = own_fields.chain(self.fields.iter().map(|(name, value)| (name.as_str(), value)));

@@ -28,10 +28,16 @@ impl Run<'_> {
             return self.add_remark(ActionKind::NoNotification("it has no new recipient"));
         }
         let message = command.message.as_ref().map(|text| self.expand(text)).transpose()?;
-        let subject = message.map(String::from).or(mailto.subject).unwrap_or_else(|| {
+        let subject = message.map(String::from).or(mailto.subject);
+        let default_subject_about = subject.is_none().then(|| {
             let original = self.current_values("Subject").into_iter().next();
+            truncated(original.unwrap_or_default().to_owned(), FIELD_VALUE_BYTES_MAX)
+        });
+        let subject = subject.unwrap_or_else(|| {
+            let original = default_subject_about.as_deref().filter(|original| !original.is_empty());
             format!("Notification: {}", original.unwrap_or("(no subject)"))
         });
+        let has_default_body = mailto.body.is_none();
         let body = mailto.body.unwrap_or_else(|| "A new message has arrived.".to_owned());
         let field = |(name, value): (String, String)| (name, truncated(value, FIELD_VALUE_BYTES_MAX));
         let notification = Notification {
@@ -41,6 +47,8 @@ impl Run<'_> {
             importance: command.importance,
             fields: mailto.fields.into_iter().map(field).collect(),
             body: truncated(body, REPLY_BYTES_MAX),
+            default_subject_about,
+            has_default_body,
         };
         self.add(ActionKind::Notify(Box::new(notification)), |_| false)
     }

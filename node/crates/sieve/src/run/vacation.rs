@@ -82,6 +82,9 @@ impl Run<'_> {
         };
         let original_subject = self.current_values("Subject").into_iter().next();
         let original_subject = original_subject.filter(|subject| !subject.is_empty());
+        let subject = subject.filter(|subject| !subject.is_empty());
+        let has_default_subject = subject.is_none() && original_subject.is_none();
+        // Other programs recognize the prefix (RFC 3834 3.1.5), so it is the same in every language.
         let default_subject =
             || original_subject.map_or("Automated reply".to_owned(), |subject| format!("Auto: {subject}"));
         let reason = self.expand_octets(&command.reason)?;
@@ -95,9 +98,8 @@ impl Run<'_> {
                 .or(addresses.first())
                 .unwrap_or(named)
                 .clone(),
-            subject: subject
-                .filter(|subject| !subject.is_empty())
-                .unwrap_or_else(default_subject),
+            subject: subject.unwrap_or_else(default_subject),
+            has_default_subject,
             is_mime: entity.is_some(),
             body: entity.map_or_else(|| values::reply_text(&reason), Ok)?,
             handle: self.expand(&command.handle)?.into_owned(),

@@ -6,6 +6,7 @@ mod edited_headers;
 mod faults;
 mod filtering;
 mod forwarding;
+mod languages;
 mod lists;
 mod lmtp;
 mod notifications;

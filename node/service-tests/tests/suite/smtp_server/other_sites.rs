@@ -15,7 +15,7 @@ const UNAUTHENTICATED_IP: &str = "192.0.2.7";
 
 /// Returns a client that has sent its greeting, and the extensions that it was offered. For submission, the client is logged in
 /// as `user1`.
-async fn client(node: &TestNode, profile: Profile, from: &str) -> (Client, String) {
+pub(super) async fn client(node: &TestNode, profile: Profile, from: &str) -> (Client, String) {
     let mut client = connect_from(&node.services, profile, Peer::Ip(from.parse().unwrap()), None);
     client.run("S: 220 …").await;
     let verb = if profile == Profile::Lmtp { "LHLO" } else { "EHLO" };

@@ -3,7 +3,7 @@
 use accounts::shares::{ShareError, give, revoke as revoke_share};
 use admin_api::{AccessChanged, CollectionName, GrantAccess, GranteeName, Permission, RevokeAccess, Scope};
 use cluster_directory::{Account, Read, SetShare, Share, Stage};
-use delivery::security_notice::{ChangedBy, SecurityChange, report_change};
+use delivery::security_notice::{ChangedBy, NamedGrantee, SecurityChange, report_change};
 use mail_model::{AccountId, Grantee, MailboxName, Rights, SendRight};
 use mailbox::{Access, GrantError};
 use mailstore::command::{GrantChange, GrantUpdate};
@@ -91,7 +91,11 @@ pub(crate) async fn grant(node: CallContext, call: GrantAccess) -> Result<Access
     let account = current.mail.id();
     tracing::info!(%account, grantee = ?current.grantee, "access given");
     if is_personal && (current.share().is_none() || !node.caller.is_certificate()) {
-        let change = SecurityChange::Delegation(call.grantee.to_string());
+        let change = SecurityChange::Delegation(match &call.grantee {
+            GranteeName::Account(address) => NamedGrantee::Person(address.clone()),
+            GranteeName::Team(name) => NamedGrantee::Team(name.clone()),
+            GranteeName::Everyone => NamedGrantee::Everyone,
+        });
         report_change(
             &node.delivery,
             account,

@@ -24,6 +24,7 @@ async fn owner_is_told_of_each_way_to_their_mail() {
     // An account that has had neither a login nor mail gets no notice.
     let first = OwnerNotice {
         key: "first".to_owned(),
+        language: Default::default(),
         subject: "First".to_owned(),
         text: String::new(),
     };
@@ -81,6 +82,7 @@ async fn securing_reports_a_new_password_only_if_it_has_set_one() {
         let account = admin.account(address).await;
         let first = OwnerNotice {
             key: "first".to_owned(),
+            language: Default::default(),
             subject: "First".to_owned(),
             text: String::new(),
         };

@@ -26,6 +26,7 @@ impl Plan<'_> {
         let (mut recipients, mut obstacle) = (Vec::new(), None);
         for to in notification.recipients.all() {
             let targets = self.runner.resolve_redirect(to).await?;
+            let targets = targets.map_err(|refusal| refusal.to_string());
             let cause = match targets.and_then(|targets| self.count_targets(targets)) {
                 Ok(targets) if self.arrival.is_junk && targets.accounts.is_empty() => {
                     "Junk is not reported to other sites".to_owned()
@@ -63,16 +64,31 @@ impl Plan<'_> {
         let recipient = Address::new(self.arrival.recipient).ok();
         let (_, owner) = self.allowed_author(None, recipient.as_ref()).await?;
         let (name, from) = self.allowed_author(notification.from.as_ref(), Some(&owner)).await?;
+        let (mut subject, mut body, mut tag) = (notification.subject.clone(), notification.body.clone(), None);
+        if notification.default_subject_about.is_some() || notification.has_default_body {
+            let language = self.runner.language_of(self.arrival.account).await;
+            match notification.default_subject_about.as_deref() {
+                Some("") => subject = language.text("mail-notification-no-subject"),
+                Some(original) => {
+                    subject = language.format("mail-notification-subject", &[("subject", original.into())])
+                }
+                None => {}
+            }
+            if notification.has_default_body {
+                (body, tag) = (language.text("mail-notification"), Some(language.tag()));
+            }
+        }
         let message = mail_message::Notification {
             name,
             from: &from,
             owner: &owner,
             to: &notification.recipients.to,
             cc: &notification.recipients.cc,
-            subject: &notification.subject,
+            subject: &subject,
             importance: notification.importance,
             fields: &notification.fields,
-            body: &notification.body,
+            body: &body,
+            language: tag,
             date: self.arrival.date,
             id: &format!("notification.{}", DeliveryId::random()),
         };

@@ -112,8 +112,10 @@ impl<'a> Plan<'a> {
             | ActionKind::NoHeaderEdit(_) => (Check::None, None),
             ActionKind::Redirect(to) => Box::pin(self.redirect(to, line, header)).await?,
             ActionKind::Notify(notification) => (Check::None, Box::pin(self.notify(notification, line)).await?),
-            ActionKind::Vacation(vacation) => (Check::Reply, Box::pin(self.vacation(vacation)).await?),
-            ActionKind::Reject { reason, is_extended } => (Check::None, self.reject(reason, *is_extended, line)?),
+            ActionKind::Vacation(vacation) => (Check::Reply, Box::pin(self.vacation(vacation, &line)).await?),
+            ActionKind::Reject { reason, is_extended } => {
+                (Check::None, Box::pin(self.reject(reason, *is_extended, line)).await?)
+            }
         };
         let source = action
             .source

@@ -1,19 +1,24 @@
 //! The actions that answer the sender: `vacation` and `reject`. Neither writes to a sender that is likely to be forged.
 
-use mail_message::{AutoReply, Rejection};
+use localization::Language;
+use mail_message::{AutoReply, Rejection, one_line};
 use mail_model::{Address, FlagSet, Mailbox, MailboxName, SpecialUse};
 use mailstore::command::FilterReply;
 use mailstore::record::{ReplyMessage, ScriptLine};
 use mailstore::{DeliveryId, RememberedId, derive_id};
-use sieve::{ActionKind, Folder, Outcome, Vacation};
+use sieve::{ActionKind, DEFAULT_REPLY_TEXT, Folder, Outcome, SETTINGS_SCRIPT, Vacation};
 
 use super::Postponed;
 use super::plan::Plan;
-use crate::is_site;
+use crate::{MailReader, is_site};
 
 impl Plan<'_> {
     /// Returns why no reply is sent, if so.
-    pub(super) async fn vacation(&mut self, vacation: &Vacation) -> Result<Option<String>, Postponed> {
+    pub(super) async fn vacation(
+        &mut self,
+        vacation: &Vacation,
+        line: &ScriptLine,
+    ) -> Result<Option<String>, Postponed> {
         if self.arrival.is_junk || self.results.is_sender_suspect {
             return Ok(Some(
                 "not sent, because the message is Junk or its sender has failed SPF or DMARC".to_owned(),
@@ -25,12 +30,26 @@ impl Plan<'_> {
         let (name, from) = self
             .allowed_author(vacation.from.as_ref(), Some(&vacation.own_address))
             .await?;
-        let message = self.write((name, &from), &vacation.to, &vacation.subject, |reply| {
-            match vacation.is_mime {
-                true => reply.with_entity(&vacation.body),
-                false => reply.with_text(&vacation.body),
+        let (mut subject, mut body, mut tag) = (vacation.subject.clone(), vacation.body.clone(), None);
+        let has_default_body = line.script == SETTINGS_SCRIPT && body == DEFAULT_REPLY_TEXT;
+        if vacation.has_default_subject || has_default_body {
+            let language = self.runner.language_of(self.arrival.account).await;
+            if vacation.has_default_subject {
+                subject = language.text("mail-vacation-subject");
             }
-        });
+            if has_default_body {
+                (body, tag) = (language.text("mail-vacation"), Some(language.tag()));
+            }
+        }
+        let message = self.write(
+            (name, &from),
+            &vacation.to,
+            (subject.as_str(), tag),
+            |reply| match vacation.is_mime {
+                true => reply.with_entity(&body),
+                false => reply.with_text(&body),
+            },
+        );
         let sender = vacation.to.to_string().to_lowercase();
         let id = RememberedId(derive_id(&[b"vacation", vacation.handle.as_bytes(), sender.as_bytes()]));
         let once = (vacation.period_seconds > 0).then_some((id, vacation.period_seconds * 1_000));
@@ -58,7 +77,7 @@ impl Plan<'_> {
     }
 
     /// Prepares the rejection of a message that is already accepted. Returns what is done instead, if the sender cannot be told.
-    pub(super) fn reject(
+    pub(super) async fn reject(
         &mut self,
         reason: &str,
         is_extended: bool,
@@ -79,14 +98,22 @@ impl Plan<'_> {
         let domain = Address::new(self.arrival.recipient).map(|address| address.domain().clone());
         let from = Address::of("mailer-daemon", domain.unwrap_or_else(|_| self.runner.host.clone()));
         let from = from.map_err(|error| Postponed::Other(error.to_string()))?;
+        let (runner, sender) = (self.runner, to.address());
+        let reader = sender.as_ref().map(MailReader::Address);
+        let languages = runner.languages.of_sender(runner.directory, runner.store, reader).await;
+        let recipient = one_line(self.arrival.recipient);
+        let write = |language: Language, id: &str| language.format(id, &[("recipient", recipient.as_str().into())]);
+        let subject = languages.subject(|language| write(language, "mail-reject-subject"));
+        let introduction = languages.join("\n", |language| write(language, "mail-reject"));
+        let (text, tags) = (format!("{introduction}\n\n{reason}"), languages.tags());
         let rejection = Rejection {
-            host: self.runner.host.as_str(),
+            host: runner.host.as_str(),
             recipient: self.arrival.recipient,
-            reason,
+            text: &text,
             is_dsn: is_extended,
         };
-        let subject = format!("Your message to {} was refused", self.arrival.recipient);
-        let message = self.write(("Mail delivery", &from), &to, &subject, |reply| {
+        let heading = (subject.as_str(), Some(tags.as_str()));
+        let message = self.write(("Mail delivery", &from), &to, heading, |reply| {
             reply.with_rejection(&rejection)
         });
         self.actions.reply = Some(FilterReply { message, once: None });
@@ -117,7 +144,7 @@ impl Plan<'_> {
         &self,
         (name, from): (&str, &Address),
         to: &Mailbox,
-        subject: &str,
+        (subject, language): (&str, Option<&str>),
         content: impl Fn(&AutoReply<'_>) -> Vec<u8>,
     ) -> ReplyMessage {
         let bytes = content(&AutoReply {
@@ -128,6 +155,7 @@ impl Plan<'_> {
             date: self.arrival.date,
             id: &format!("reply.{}", DeliveryId::random()),
             original: self.message.bytes.header(),
+            language,
         });
         ReplyMessage { to: to.clone(), bytes }
     }

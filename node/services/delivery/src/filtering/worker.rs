@@ -8,6 +8,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use cluster_directory::Read;
 use futures::{StreamExt, stream};
+use localization::Language;
 use mail_message::Notice;
 use mail_model::{AccountId, Address, GroupId, Mailbox};
 use mailstore::command::Filtering;
@@ -28,7 +29,7 @@ use super::{Arrival, Runner, StoredMessage};
 use crate::limits::{QUEUE_CONCURRENCY, REPLY_CONCURRENCY, REPLY_POLL_INTERVAL, REPLY_RETRY_DELAY};
 use crate::notifier::local_recipient;
 use crate::theft::TheftDetector;
-use crate::{DeliveryContext, Notifier, NotifyError};
+use crate::{DeliveryContext, MailReader, Notifier, NotifyError};
 
 /// Sends pending replies until it is dropped.
 pub struct ReplyWorker {
@@ -300,14 +301,16 @@ impl ReplyWorker {
         let Some(mailbox) = Mailbox::parse(&to.quoted()) else {
             return Ok(());
         };
-        let date = self.context.zone.now();
+        let language = self.context.mail_language(MailReader::Address(to)).await;
+        let (date, (subject, text)) = (self.context.zone.now(), note_text(language, owner, line, cause));
         let notice = Notice {
             from: &postmaster,
             to: &mailbox,
-            subject: &format!("The mail filter \"{}\" has failed", line.script),
+            subject: &subject,
             date,
             id: &format!("filter.{}", DeliveryId(key.0)),
-            body: &note_text(owner, line, cause),
+            body: &text,
+            language: language.tag(),
         };
         let message = GeneratedMessage {
             bytes: &notice.message(),
@@ -337,28 +340,43 @@ impl ReplyWorker {
     }
 }
 
-fn note_text(owner: &Address, line: &ScriptLine, cause: &FailureCause) -> String {
+/// Subject and text.
+fn note_text(language: Language, owner: &Address, line: &ScriptLine, cause: &FailureCause) -> (String, String) {
     let cause = match cause {
-        FailureCause::Text(text) => text.clone(),
+        FailureCause::Text(text) => language.format("mail-filter-cause", &[("reason", text.into())]),
         FailureCause::NotFiled(name, Rejection::NoSuchMailbox) => {
-            format!("the folder \"{}\" does not exist", name.as_str())
+            language.format("mail-filter-cause-no-folder", &[("folder", name.as_str().into())])
         }
-        FailureCause::NotFiled(name, rejection) => {
-            format!("the folder \"{}\" takes no mail: {rejection}", name.as_str())
-        }
-        FailureCause::TooMuchHeld => "too much mail was redirected to other sites today".to_owned(),
+        FailureCause::NotFiled(name, rejection) => language.format(
+            "mail-filter-cause-not-filed",
+            &[
+                ("folder", name.as_str().into()),
+                ("reason", rejection.to_string().into()),
+            ],
+        ),
+        FailureCause::TooMuchHeld => language.text("mail-filter-cause-too-much-redirected"),
     };
-    let advice = match line {
-        ScriptLine { is_site: true, .. } => "The script is in the table [sieve] of the cluster file.",
-        ScriptLine { script, .. } if script == sieve::SETTINGS_SCRIPT => {
-            "Please check the forwarding on your account page."
-        }
-        _ => "Please correct the filter in your mail client.",
+    let (script, advice) = if line.is_site {
+        (line.script.clone(), "mail-filter-advice-site")
+    } else if line.script == sieve::SETTINGS_SCRIPT {
+        (
+            language.text("mail-filter-account-page"),
+            "mail-filter-advice-account-page",
+        )
+    } else {
+        (line.script.clone(), "mail-filter-advice-client")
     };
-    format!(
-        "A filter could not handle a message to <{owner}>.\n\n    Script: {}, line {}\n    Cause: {cause}\n\n\
-         No mail is lost: unless another rule took the message, it is in INBOX, or in Junk if it looks like spam.\n{advice}\n\
-         This note is not repeated for each message.\n",
-        line.script, line.line
+    let failed = language.format("mail-filter-failed", &[("address", owner.to_string().into())]);
+    let place = language.format(
+        "mail-filter-script",
+        &[
+            ("script", script.as_str().into()),
+            ("line", line.line.to_string().into()),
+        ],
+    );
+    let closing = ["mail-filter-nothing-lost", advice, "mail-filter-not-repeated"].map(|id| language.text(id));
+    (
+        language.format("mail-filter-subject", &[("script", script.into())]),
+        format!("{failed}\n\n    {place}\n    {cause}\n\n{}\n", closing.join("\n")),
     )
 }

@@ -1,17 +1,17 @@
 //! DSNs for queued deliveries that have ended: their recipients and content.
 
 use mail_message::{Dsn, DsnAction, ReportedRecipient, was_authenticated};
-use mail_model::{Mailbox, StatusCode};
+use mail_model::{AccountId, Mailbox, StatusCode};
 use mailstore::front::{GeneratedMessage, GroupQueue, QueuedDelivery};
 use mailstore::record::{DsnTarget, QueuedRow, RequestedDsn};
 use mailstore::{DeliveryKey, StoreError};
 
 use super::{QueueWorker, Settled, Undeliverable};
-use crate::NotifyError;
 use crate::notifier::DsnRecipients;
 use crate::transaction::success::SUCCESS;
+use crate::{DsnRemark, DsnWording, NotifyError, QueueFailure};
 
-/// Returns the enhanced status code (RFC 3463) and the reason text.
+/// Returns the enhanced status code (RFC 3463) and the reason for the delivery log.
 pub(super) fn status(reason: Undeliverable) -> (StatusCode, &'static str) {
     match reason {
         Undeliverable::NoSuchAccount => (StatusCode(5, 1, 1), "the account has been removed"),
@@ -34,13 +34,15 @@ impl QueueWorker {
         };
         let (row, date) = (delivery.row(), self.zone.now());
         let RequestedDsn { message, recipient } = row.requested_dsn.clone().unwrap_or_default();
-        let (action, status, reason_text) = match outcome {
-            Settled::Placed(..) => (DsnAction::Delivered, SUCCESS, String::new()),
-            Settled::Undeliverable(cause) => {
-                let (status, reason) = status(*cause);
-                // Name the account, because an alias can have several.
-                (DsnAction::Failed, status, format!("{reason} (account {})", row.account))
-            }
+        let (action, status, failure) = match outcome {
+            Settled::Placed(..) => (DsnAction::Delivered, SUCCESS, None),
+            Settled::Undeliverable(cause) => (DsnAction::Failed, status(*cause).0, Some(failure(*cause, row.account))),
+        };
+        let wording = DsnWording {
+            languages: self.notifier.dsn_languages(&dsn_recipients).await,
+            zone: &self.zone,
+            failure,
+            remark: remark(outcome, key == delivery.daily_key()),
         };
         let report = Dsn {
             host: self.settings.host.as_str(),
@@ -56,18 +58,17 @@ impl QueueWorker {
                 original: recipient.original.as_deref(),
                 has_copy: false,
                 status,
-                reason: &reason_text,
+                reason: "",
                 is_reply: false,
                 remote: None,
             }],
-            remark: remark(outcome, key == delivery.daily_key()),
         };
         let message_head = match queue.read_head(delivery, report.original_bytes_needed()).await {
             // Every copy is damaged, which is why the message was not delivered.
             Err(StoreError::Damaged(_)) => Vec::new(),
             message_head => message_head?,
         };
-        let bytes = &report.message(&message_head);
+        let bytes = &wording.message(&report, &message_head);
         self.notifier
             .send(&dsn_recipients, &GeneratedMessage { bytes, date, key }, queue.group())
             .await
@@ -124,17 +125,20 @@ fn sender_of(row: &QueuedRow) -> DsnTarget {
     }
 }
 
-fn remark(outcome: &Settled, is_daily: bool) -> Option<&'static str> {
+fn failure(reason: Undeliverable, account: AccountId) -> QueueFailure {
+    match reason {
+        Undeliverable::NoSuchAccount => QueueFailure::NoSuchAccount(account),
+        Undeliverable::Expired => QueueFailure::Unreachable(account),
+        Undeliverable::Full => QueueFailure::Full(account),
+        Undeliverable::Removed => QueueFailure::Removed(Some(account)),
+    }
+}
+
+fn remark(outcome: &Settled, is_daily: bool) -> Option<DsnRemark> {
     match outcome {
-        _ if is_daily => {
-            Some("The sender had not logged in. You get one such notice a day: other messages may have failed too.")
-        }
-        Settled::Undeliverable(Undeliverable::Full) => {
-            Some("The postmaster hears of a full mailbox once in some days, not for each message.")
-        }
-        Settled::Undeliverable(Undeliverable::Removed) => {
-            Some("An attempt that had already begun may still have delivered it.")
-        }
+        _ if is_daily => Some(DsnRemark::NotLoggedIn),
+        Settled::Undeliverable(Undeliverable::Full) => Some(DsnRemark::FullMailbox),
+        Settled::Undeliverable(Undeliverable::Removed) => Some(DsnRemark::MayBeDelivered),
         Settled::Undeliverable(_) | Settled::Placed(..) => None,
     }
 }

@@ -84,6 +84,7 @@ impl World {
         let delivery_log = DeliveryLog::open(dir.path(), 30).unwrap();
         let notifier = Notifier {
             dkim: dkim::Dkim::default(),
+            languages: Default::default(),
             store: cluster.mailstore().clone(),
             directory: directory.clone(),
             relay_policy: RelayPolicy::default(),

@@ -10,7 +10,10 @@ use anyhow::Result;
 use async_trait::async_trait;
 use cluster_config::admin::SuspectedAccount;
 use cluster_directory::{Read, Subject, Suspicion, SuspicionChange};
+use localization::{Argument, Language};
 use mail_model::{AccountId, GroupId};
+use mailstore::limits::FIRST_TIME_RECIPIENTS_MAX;
+use mailstore::record::SuspicionReason;
 use node_base::clock::now_ms;
 use node_base::events::{EventKind, Journal};
 use node_base::worker::Worker;
@@ -20,7 +23,7 @@ use tokio::time::{Instant, sleep};
 use super::TheftDetector;
 use super::queue::QueueRule;
 use crate::limits::{SUSPICION_POLL_INTERVAL, SUSPICION_RESCAN_INTERVAL, SUSPICION_SPREAD_MS};
-use crate::{DeliveryContext, OwnerNotice, notify_owner};
+use crate::{DeliveryContext, MailReader, OwnerNotice, notify_owner};
 
 /// The worker that acts on suspicions.
 pub struct SuspicionMonitor {
@@ -131,7 +134,8 @@ impl SuspicionMonitor {
             suspicion,
             row,
         } = unannounced;
-        notify_owner(&self.context, id, owner_notice(&row, suspicion.since_ms)).await?;
+        let language = self.context.mail_language(MailReader::Account(id)).await;
+        notify_owner(&self.context, id, owner_notice(language, &row, suspicion.since_ms)).await?;
         detector
             .change(id, SuspicionChange::Announce(suspicion.since_ms))
             .await?;
@@ -151,21 +155,52 @@ impl SuspicionMonitor {
     }
 }
 
-fn owner_notice(row: &SuspectedAccount, since_ms: u64) -> OwnerNotice {
+fn owner_notice(language: Language, row: &SuspectedAccount, since_ms: u64) -> OwnerNotice {
     let SuspectedAccount { address, reason, .. } = row;
+    // The directory stores the reason as a text.
+    let findings = [
+        (SuspicionReason::FirstTimeRecipients, "mail-suspected-new-recipients"),
+        (SuspicionReason::Refusals, "mail-suspected-refusals"),
+        (SuspicionReason::Spam, "mail-suspected-spam"),
+    ];
+    let finding = findings.into_iter().find(|(known, _)| known.to_string() == *reason);
+    let arguments: [(&str, Argument); 3] = [
+        ("address", address.into()),
+        ("reason", reason.into()),
+        ("count", FIRST_TIME_RECIPIENTS_MAX.into()),
+    ];
     let consequence = if row.is_held {
-        "Your mail to other sites, including what your filters forward, now waits\n\
-         until an administrator has looked at it. Nothing was deleted."
+        "mail-suspected-held"
     } else {
-        "Your mail is still being sent. The administrators are being told."
+        "mail-suspected-not-held"
     };
+    let paragraphs = [
+        language.format(finding.map_or("mail-suspected-other", |(_, id)| id), &arguments),
+        language.text(consequence),
+        language.text("mail-suspected-advice"),
+    ];
     OwnerNotice {
         key: format!("suspicion {since_ms}"),
-        subject: "Somebody else may be using your mail account".to_owned(),
-        text: format!(
-            "The account {address} has sent unusual mail:\n{reason}.\n\n{consequence}\n\n\
-             Please tell your administrator whether you sent that mail. If you did not,\n\
-             somebody has your password: change it now, also wherever else you use it.\n"
-        ),
+        language,
+        subject: language.text("mail-suspected-subject"),
+        text: paragraphs.join("\n\n") + "\n",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn notice_translates_the_reason_and_has_one_key_in_all_languages() {
+        let row = SuspectedAccount {
+            address: "ann@a.org".to_owned(),
+            reason: SuspicionReason::Spam.to_string(),
+            is_held: true,
+        };
+        let [german, english] = [Language::German, Language::English].map(|language| owner_notice(language, &row, 7));
+        let expected = Language::German.format("mail-suspected-spam", &[("address", "ann@a.org".into())]);
+        assert!(german.text.starts_with(&expected), "{}", german.text);
+        assert_eq!(german.key, english.key);
     }
 }

@@ -22,7 +22,7 @@ use tokio::time::{sleep, timeout};
 use super::record::MessageInfo;
 use super::shared_sender::SharedSender;
 use crate::limits::{FIELDS_READ_BYTES, SENT_COPY_ATTEMPTS_MAX, SENT_COPY_RETRY_DELAY, SENT_COPY_WAIT};
-use crate::{DeliveryContext, OwnerNotice, Transaction, notify_owner};
+use crate::{DeliveryContext, MailReader, OwnerNotice, Transaction, notify_owner};
 
 /// Tells the readers of the copy who has sent the message. No recipient gets this field.
 const SENT_BY_FIELD: &str = "Holdfast-Sent-By";
@@ -76,13 +76,13 @@ impl SentCopy {
         metrics::counter!("holdfast_shared_sent_copies_total", "result" => result).increment(1);
         let Err(error) = outcome else { return };
         tracing::warn!(account = %self.owner, %error, "failed to file a sent message in a shared account");
+        let language = self.context.mail_language(MailReader::Account(self.person)).await;
+        let what = language.format("mail-sent-copy", &[("id", message_id.as_str().into())]);
         let notice = OwnerNotice {
             key: format!("sent copy {message_id}"),
-            subject: "Your message is missing from the shared Sent folder".to_owned(),
-            text: format!(
-                "Your message <{message_id}> was sent from a shared address. Its copy could not be filed in the Sent folder of \
-                 that account, which may be full, so your colleagues do not see it.\n\nYou can copy it there with your mail client.\n"
-            ),
+            language,
+            subject: language.text("mail-sent-copy-subject"),
+            text: format!("{what}\n\n{}\n", language.text("mail-sent-copy-advice")),
         };
         if let Err(error) = Box::pin(notify_owner(&self.context, self.person, notice)).await {
             tracing::debug!(account = %self.person, %error, "failed to report a missing copy of a sent message");

@@ -20,7 +20,7 @@ use super::record::sender_text;
 use super::resolve::{Destination, RemoteReason};
 use crate::limits::ORCPT_BYTES_MAX;
 use crate::outcome::{Outcome, StoredIn};
-use crate::{Answer, Notifier, NotifyError, Transaction};
+use crate::{Answer, DsnWording, Notifier, NotifyError, Transaction};
 
 /// The status of every success.
 pub(crate) const SUCCESS: StatusCode = StatusCode(2, 0, 0);
@@ -128,6 +128,12 @@ impl Transaction {
         ) else {
             return Ok(());
         };
+        let wording = DsnWording {
+            languages: notifier.dsn_languages(&dsn_recipients).await,
+            zone: &self.context.zone,
+            failure: None,
+            remark: None,
+        };
         let addresses: Vec<_> = recipients.iter().map(|recipient| recipient.path.to_string()).collect();
         let reported = recipients
             .iter()
@@ -157,9 +163,8 @@ impl Transaction {
             date,
             action,
             recipients: &reported.collect::<Vec<_>>(),
-            remark: None,
         };
-        let bytes = &report.message(message_head);
+        let bytes = &wording.message(&report, message_head);
         let hash = blake3::derive_key(action_name, &id.0);
         let key = DeliveryKey(std::array::from_fn(|index| hash[index]));
         notifier

@@ -4,7 +4,7 @@
 //! change, if that has left alone what the decision depends on.
 
 use delivery::filtering::new_forwarding::change_scripts;
-use delivery::security_notice::ChangedBy;
+use delivery::security_notice::{ChangedBy, Interface};
 use jmap_wire::{SetError, SetResponse};
 use mail_model::ScriptName;
 use mailstore::command::ScriptChange;
@@ -44,7 +44,7 @@ impl ScriptsCall {
         for _ in 0..JMAP_ATTEMPTS_MAX {
             Box::pin(forwarding::check(call, &self.scripts, &change)).await?;
             let by = ChangedBy::User {
-                through: "webmail or a mail client (JMAP)",
+                through: Interface::Jmap,
                 client: call.user.client,
             };
             let version = Some(self.scripts.version);

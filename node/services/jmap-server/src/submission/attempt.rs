@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use delivery::Answer;
+use localization::Language;
 use mailstore::record::{SubmissionProgress, SubmissionResult};
 
 use super::reply::Reply;
@@ -65,27 +66,28 @@ impl Attempt {
     }
 }
 
-/// The beginning of the subject and the text of the notice for the owner; `None` if all recipients have the message.
-pub(super) fn failure_text(result: &SubmissionResult, recipient_count: usize) -> Option<(&'static str, String)> {
-    let headline = match (result.refusals.is_empty(), result.unconfirmed.is_empty()) {
-        (true, true) => return None,
-        (true, false) => "Not confirmed",
-        (false, _) => "Not sent",
-    };
+/// The id of the subject of the notice for the owner; `None` if all recipients have the message.
+pub(super) fn failure_subject(result: &SubmissionResult) -> Option<&'static str> {
+    match (result.refusals.is_empty(), result.unconfirmed.is_empty()) {
+        (true, true) => None,
+        (true, false) => Some("mail-unsent-unconfirmed-subject"),
+        (false, _) => Some("mail-unsent-subject"),
+    }
+}
+
+/// The text of that notice.
+pub(super) fn failure_text(language: Language, result: &SubmissionResult, recipient_count: usize) -> String {
     let lists = [
-        ("Your message could not be sent to these recipients:", &result.refusals),
-        (
-            "These recipients may have got your message. Ask them before you send it again:",
-            &result.unconfirmed,
-        ),
+        ("mail-unsent", &result.refusals),
+        ("mail-unsent-unconfirmed", &result.unconfirmed),
     ];
     let mut paragraphs = Vec::new();
     for (heading, replies) in lists.into_iter().filter(|(_, replies)| !replies.is_empty()) {
         let lines = String::from_iter(replies.iter().map(|(to, reply)| format!("{to}: {reply}\n")));
-        paragraphs.push(format!("{heading}\n\n{lines}"));
+        paragraphs.push(format!("{}\n\n{lines}", language.text(heading)));
     }
     if result.refusals.len() + result.unconfirmed.len() < recipient_count {
-        paragraphs.push("It was sent to all other recipients.\n".to_owned());
+        paragraphs.push(language.text("mail-unsent-others") + "\n");
     }
-    Some((headline, paragraphs.join("\n")))
+    paragraphs.join("\n")
 }

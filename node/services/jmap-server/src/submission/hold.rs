@@ -4,8 +4,8 @@
 //! no second notice.
 
 use cluster_directory::{Read, Unavailable};
-use delivery::{OwnerNotice, notify_owner};
-use jiff::Timestamp;
+use delivery::{MailReader, OwnerNotice, notify_owner};
+use localization::Language;
 use mail_model::SubmissionId;
 use mailstore::command::SubmissionStep;
 use mailstore::record::{SubmissionHoldReason, SubmissionRow};
@@ -13,28 +13,16 @@ use mailstore::record::{SubmissionHoldReason, SubmissionRow};
 use super::send::Sender;
 use crate::limits::{JMAP_HOLD_NOTICE_MESSAGES_MAX, JMAP_HOLD_NOTICE_RECIPIENTS_MAX};
 
-const ADVICE: &str = "\
-To send a message, open Scheduled in webmail and choose Cancel sending.
-The message becomes a draft, and you can send or schedule it again. Your
-administrator can also release it by its id. It then leaves at its time,
-or at once if that time has passed.
-
-If you did not write one of these messages, tell your administrator:
-somebody else has used your account.
-";
-
 /// Why the work on a submission is left for a later round.
 pub(super) type WorkError = Box<dyn std::error::Error + Send + Sync>;
 
 /// The reason for a hold, in words for the owner.
-pub(super) fn describe(row: &SubmissionRow, reason: SubmissionHoldReason) -> &'static str {
-    match reason {
-        SubmissionHoldReason::Administrator if row.request.delegate.is_some() => {
-            "its author has lost access to this account, or an administrator has put the message on hold"
-        }
-        SubmissionHoldReason::Administrator => "an administrator has put the message on hold",
-        SubmissionHoldReason::NewPassword => "the password was changed after the message was scheduled",
-    }
+pub(super) fn describe(language: Language, row: &SubmissionRow, reason: SubmissionHoldReason) -> String {
+    language.text(match reason {
+        SubmissionHoldReason::Administrator if row.request.delegate.is_some() => "mail-held-reason-delegate",
+        SubmissionHoldReason::Administrator => "mail-held-reason-administrator",
+        SubmissionHoldReason::NewPassword => "mail-held-reason-password",
+    })
 }
 
 impl Sender {
@@ -77,24 +65,25 @@ impl Sender {
     }
 
     async fn hold_notice(&self, held: &[(SubmissionId, SubmissionRow)]) -> OwnerNotice {
-        let mut text = "These scheduled messages are held. They are not sent unless you act.\n\n".to_owned();
+        let language = self.context.mail_language(MailReader::Account(self.account.id())).await;
+        let mut paragraphs = vec![language.text("mail-held")];
         for (id, row) in held.iter().take(JMAP_HOLD_NOTICE_MESSAGES_MAX) {
-            text += &describe_message(*id, row, &self.subject_of(row).await);
+            let subject = self.subject_of(row).await;
+            let time = language.date_time(&self.context.zone.zoned_datetime(row.send_at_ms));
+            paragraphs.push(describe_message(language, *id, row, subject, time));
         }
-        if held.len() > JMAP_HOLD_NOTICE_MESSAGES_MAX {
-            text += &format!("... and {} more.\n\n", held.len() - JMAP_HOLD_NOTICE_MESSAGES_MAX);
-        }
+        let more = held.len().saturating_sub(JMAP_HOLD_NOTICE_MESSAGES_MAX);
+        paragraphs.extend((more > 0).then(|| language.format("mail-held-more-messages", &[("count", more.into())])));
+        paragraphs.extend([language.text("mail-held-advice"), language.text("mail-held-not-yours")]);
         // A release changes the time or the version, so a later hold of the same messages gets a new notice.
         let keys = held
             .iter()
             .map(|(id, row)| format!(" {id} {} {}", row.send_at_ms, row.password_version.unwrap_or(0)));
         OwnerNotice {
             key: format!("held submissions{}", String::from_iter(keys)),
-            subject: match held.len() {
-                1 => "Your scheduled message is held".to_owned(),
-                count => format!("Your {count} scheduled messages are held"),
-            },
-            text: text + ADVICE,
+            language,
+            subject: language.format("mail-held-subject", &[("count", held.len().into())]),
+            text: paragraphs.join("\n\n") + "\n",
         }
     }
 }
@@ -103,18 +92,31 @@ fn ids_of(submissions: &[(SubmissionId, SubmissionRow)]) -> Vec<SubmissionId> {
     submissions.iter().map(|(id, _)| *id).collect()
 }
 
-fn describe_message(id: SubmissionId, row: &SubmissionRow, subject: &str) -> String {
-    let recipients = &row.request.recipients;
-    let named = &recipients[..recipients.len().min(JMAP_HOLD_NOTICE_RECIPIENTS_MAX)];
-    let others = match recipients.len() - named.len() {
-        0 => String::new(),
-        count => format!(" and {count} more"),
+fn describe_message(
+    language: Language,
+    id: SubmissionId,
+    row: &SubmissionRow,
+    subject: String,
+    time: String,
+) -> String {
+    let all = &row.request.recipients;
+    let named = all[..all.len().min(JMAP_HOLD_NOTICE_RECIPIENTS_MAX)].join(", ");
+    let recipients = match all.len().saturating_sub(JMAP_HOLD_NOTICE_RECIPIENTS_MAX) {
+        0 => named,
+        more => language.format(
+            "mail-held-more-recipients",
+            &[("recipients", named.into()), ("count", more.into())],
+        ),
     };
-    let time = Timestamp::from_millisecond(row.send_at_ms.cast_signed()).unwrap_or(Timestamp::MAX);
-    format!(
-        "Subject: {subject}\nTo:      {}{others}\nTime:    {}\nReason:  {}\nId:      {id}\n\n",
-        named.join(", "),
-        time.strftime("%Y-%m-%d %H:%M UTC"),
-        row.hold().map_or("", |hold| describe(row, hold.reason)),
+    let reason = row.hold().map(|hold| describe(language, row, hold.reason));
+    language.format(
+        "mail-held-message",
+        &[
+            ("subject", subject.into()),
+            ("recipients", recipients.into()),
+            ("time", time.into()),
+            ("reason", reason.unwrap_or_default().into()),
+            ("id", id.to_string().into()),
+        ],
     )
 }

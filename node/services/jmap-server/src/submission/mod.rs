@@ -12,6 +12,7 @@ mod worker;
 use std::collections::BTreeSet;
 
 use jmap_wire::{Arguments, Object, QueryChangesArguments, UtcDate, Window, into_object};
+use localization::Language;
 use mail_model::SubmissionId;
 use mailstore::record::{DataKind, LogHead, SubmissionRow, SubmissionStage};
 use serde_json::{Value, json};
@@ -91,7 +92,10 @@ fn delivery_status(row: &SubmissionRow) -> Value {
         }
         SubmissionStage::Held(_, state) => (
             "queued",
-            format!("450 4.7.0 held: {}", hold::describe(row, state.reason)),
+            format!(
+                "450 4.7.0 held: {}",
+                hold::describe(Language::English, row, state.reason)
+            ),
         ),
         SubmissionStage::Cancelled => ("no", "554 5.0.0 cancelled".to_owned()),
         SubmissionStage::Finished(result) => {

@@ -9,7 +9,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use cluster_directory::Read;
-use delivery::{Answer, DeliveryContext, Origin, Refusal, Relayer, Transaction, check_sender};
+use delivery::{Answer, DeliveryContext, MailReader, Origin, Refusal, Relayer, Transaction, check_sender};
 use mail_message::{FieldReader, Notice, return_path_field};
 use mail_model::{
     AccountId, Address, ForwardPath, GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath, Rights, SendRight,
@@ -22,7 +22,7 @@ use mailstore::{Account, DeliveryKey, StoreError, derive_id};
 use net::peer::Peer;
 use node_base::clock::now_ms;
 
-use super::attempt::{Attempt, failure_text};
+use super::attempt::{Attempt, failure_subject, failure_text};
 use super::envelope::reverse_path;
 use super::reply::Reply;
 use crate::call::Call;
@@ -225,7 +225,7 @@ impl Sender {
         row: &SubmissionRow,
         result: &SubmissionResult,
     ) -> Result<(), StoreError> {
-        let Some((headline, body)) = failure_text(result, row.request.recipients.len()) else {
+        let Some(headline) = failure_subject(result) else {
             return Ok(());
         };
         let host = &self.context.settings.host;
@@ -233,13 +233,16 @@ impl Sender {
             Address::of("postmaster", host.clone()).map_err(|error| StoreError::Inconsistent(error.to_string()))?;
         let to = Mailbox::parse(&row.request.sender).or_else(|| Mailbox::parse(&from.quoted()));
         let Some(to) = to else { return Ok(()) };
+        let language = self.context.mail_language(MailReader::Account(self.account.id())).await;
+        let subject = self.subject_of(row).await;
         let notice = Notice {
             from: &from,
             to: &to,
-            subject: &format!("{headline}: {}", self.subject_of(row).await),
+            subject: &language.format(headline, &[("subject", subject.into())]),
             date: self.context.zone.now(),
             id: &format!("submission.{id}"),
-            body: &body,
+            body: &failure_text(language, result, row.request.recipients.len()),
+            language: language.tag(),
         };
         let message = GeneratedMessage {
             bytes: &notice.message(),

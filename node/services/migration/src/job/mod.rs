@@ -12,6 +12,7 @@ use std::sync::Arc;
 use cluster_directory::{
     ChangeTransfer, CopyResult, Directory, Read, Stage, Transfer, TransferReport, TransferRequest, TransferStep,
 };
+use localization::Language;
 use mail_model::AccountId;
 use mail_transfer::source::LiveSource;
 use mail_transfer::{Error, Mirror, Report};
@@ -33,6 +34,7 @@ pub(crate) struct JobContext {
     pub(crate) directory: Directory,
     pub(crate) store: Mailstore,
     pub(crate) allows_edit_header: bool,
+    pub(crate) site_language: Language,
     pub(crate) old_server: Arc<OldServerAccess>,
 }
 
@@ -44,6 +46,7 @@ pub(crate) struct Job<'j> {
     pub(crate) endpoint: &'j LocalEndpoint,
     pub(crate) source: &'j mut dyn LiveSource,
     pub(crate) mirror: &'j mut Mirror,
+    pub(crate) site_language: Language,
 }
 
 /// Does what the account's stage asks for, and records the result. `mirror` only saves work.
@@ -71,6 +74,7 @@ pub(crate) async fn run(context: &JobContext, account: AccountId, mirror: &mut O
                 endpoint: &endpoint,
                 source: &mut source,
                 mirror: mirror.get_or_insert_with(|| Mirror::new(transfer.id)),
+                site_language: context.site_language,
             };
             job.run().await?;
             source.close().await;

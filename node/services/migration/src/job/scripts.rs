@@ -64,7 +64,7 @@ impl Job<'_> {
         let telling = async {
             let account = self.directory.account(self.account, Read::Local).await;
             match account.map_err(temporary)?.as_ref().and_then(|it| it.primary()) {
-                Some(owner) => script.tell_owner(self.endpoint, owner, now).await,
+                Some(owner) => script.tell_owner(self.endpoint, owner, self.site_language, now).await,
                 None => Ok(()),
             }
         };

@@ -1,8 +1,10 @@
 //! Views, copies below one folder, and the notice about a script.
 
+use localization::Language;
 use mail_model::SpecialUse;
 use mail_transfer::source::View;
-use mail_transfer::{CopyOptions, FolderMap, InactiveScript, Progress, copy};
+use mail_transfer::{CopyOptions, FolderMap, InactiveReason, InactiveScript, Progress, copy};
+use node_testing::notices::says;
 
 use super::copy::import;
 use super::*;
@@ -138,7 +140,7 @@ async fn owner_is_told_once_under_a_uid_that_the_source_cannot_have() {
     };
     let script = InactiveScript {
         name: "rules".to_owned(),
-        reason: "is broken".to_owned(),
+        reason: InactiveReason::NameTaken,
     };
     for utc_seconds in [1, 2] {
         copy(&mut source, &target, &options, &Progress::default())
@@ -149,11 +151,13 @@ async fn owner_is_told_once_under_a_uid_that_the_source_cannot_have() {
             offset_minutes: 0,
         };
         let owner = Address::new("user1@demo.test").unwrap();
-        script.tell_owner(&target, &owner, now).await.unwrap();
+        script.tell_owner(&target, &owner, Language::German, now).await.unwrap();
     }
     let inbox = target.subjects("INBOX").await;
-    assert!(
-        matches!(&inbox[..], [(1, _), (1_000_000.., subject)] if subject.contains("filters")),
-        "{inbox:?}"
-    );
+    assert!(matches!(&inbox[..], [(1, _), (1_000_000.., _)]), "{inbox:?}");
+    let notice = target.folders().await.remove("INBOX").unwrap().messages.pop().unwrap();
+    let notice = String::from_utf8(notice.bytes).unwrap();
+    for id in ["mail-moved-script-subject", "mail-moved-script-name-taken"] {
+        assert!(says(&notice, &Language::German.text(id)), "{id} in {notice}");
+    }
 }

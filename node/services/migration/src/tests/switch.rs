@@ -71,6 +71,7 @@ impl Migration {
             endpoint: &self.target,
             source: &mut self.server,
             mirror: &mut self.mirror,
+            site_language: Default::default(),
         };
         let outcome = Box::pin(job.run()).await.map_err(|error| error.to_string());
         if let Err(error) = &outcome {

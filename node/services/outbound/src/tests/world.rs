@@ -244,6 +244,7 @@ impl World {
             },
             notifier: Notifier {
                 dkim: dkim::Dkim::default(),
+                languages: Default::default(),
                 store: self.cluster.other_node(),
                 directory: self.directory.clone(),
                 relay_policy: RelayPolicy::new(Some(config), Networks::default(), node_id, is_sender),

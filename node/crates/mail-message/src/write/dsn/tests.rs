@@ -1,4 +1,4 @@
-//! Tests of the human-readable and machine-readable parts of DSNs.
+//! Tests of the structure and the machine-readable part of DSNs.
 
 use super::*;
 use crate::StructureReader;
@@ -31,7 +31,12 @@ const DSN: Dsn<'static> = Dsn {
     date: DATE,
     action: DsnAction::Failed,
     recipients: &[UNKNOWN_RECIPIENT],
-    remark: None,
+};
+
+const TEXT: DsnText<'static> = DsnText {
+    subject: "Not delivered",
+    body: "It did not arrive.\n--4f2a--\n",
+    language: "en",
 };
 
 const RETURN_FULL: MessageDsn = MessageDsn {
@@ -41,7 +46,7 @@ const RETURN_FULL: MessageDsn = MessageDsn {
 
 fn render(notice: Dsn<'_>, message: &[u8]) -> String {
     let beginning = message.get(..notice.original_bytes_needed()).unwrap_or(message);
-    String::from_utf8(notice.message(beginning)).unwrap()
+    String::from_utf8(notice.message(TEXT, beginning)).unwrap()
 }
 
 fn types(message: &str) -> Vec<String> {
@@ -82,31 +87,19 @@ fn failure_dsn_names_recipient_message_and_reason() {
     };
     let expected = r#"From: Mail delivery <MAILER-DAEMON@mail.demo.test>
 To: <ann@demo.test>
-Subject: Your message was not delivered to 2 recipients
+Subject: Not delivered
 Date: Mon, 21 Sep 2026 14:13:20 +0000
 Message-ID: <notice.4f2a.7@mail.demo.test>
 Auto-Submitted: auto-replied
 MIME-Version: 1.0
+Content-Language: en
 Content-Type: multipart/report; report-type=delivery-status;
  boundary="4f2a"
 
 --4f2a
 Content-Type: text/plain; charset=us-ascii
 
-Your message of Mon, 21 Sep 2026 14:13:20 +0000
-could not be delivered to:
-
-  <bob@far.example>
-    This address does not exist. Check its spelling.
-    The server mx.far.example said:
-    > 550 5.1.1 no such user
-
-  <gone@demo.test>
-    Reason: the account has been removed.
-
-This server does not try again.
-The header of the message is attached.
-Your administrator finds it under the id 4f2a.
+It did not arrive.
 
 --4f2a
 Content-Type: message/delivery-status
@@ -212,7 +205,7 @@ fn dsn_for_utf8_addresses_is_ascii() {
     };
     let text = render(notice, "Subject: Grüße\r\nCut: of".as_bytes());
     assert!(text.is_ascii(), "{text}");
-    assert!(text.contains("utf-8; ann\\x{2B}\\x{E4}@b.example\r\n") && text.contains("<ann+=C3=A4@b.example>"));
+    assert!(text.contains("utf-8; ann\\x{2B}\\x{E4}@b.example\r\n"));
     assert!(
         text.ends_with("\r\nSubject: Gr=C3=BC=C3=9Fe\r\n\r\n--4f2a--\r\n"),
         "{text}"
@@ -221,30 +214,29 @@ fn dsn_for_utf8_addresses_is_ascii() {
 
 #[test]
 fn dsn_for_forwarded_mail_names_the_original_recipient() {
-    for (has_copy, subject, line) in [
-        (false, "was not delivered to joe@demo.test", "<joe@demo.test>)"),
-        (
-            true,
-            "to joe@demo.test arrived, but could not be forwarded",
-            "<joe@demo.test>, where it did arrive)",
-        ),
-    ] {
-        let forwarded = ReportedRecipient {
-            original: Some("rfc822;joe@demo.test"),
-            has_copy,
-            ..UNKNOWN_RECIPIENT
-        };
-        let notice = Dsn {
-            recipients: &[forwarded],
-            ..DSN
-        };
-        let text = String::from_utf8(notice.message(b"")).unwrap();
-        for part in [
-            &format!("Subject: Your message {subject}\r\n"),
-            &format!("  <bob@far.example>\r\n  (forwarded from {line}\r\n"),
-            "Original-Recipient: rfc822;joe@demo.test\r\nFinal-Recipient: rfc822; bob@far.example\r\n",
-        ] {
-            assert!(text.contains(part), "{part} in {text}");
-        }
-    }
+    let recipients = &[ReportedRecipient {
+        original: Some("rfc822;joe@demo.test"),
+        ..UNKNOWN_RECIPIENT
+    }];
+    let text = render(Dsn { recipients, ..DSN }, b"");
+    let fields = "Original-Recipient: rfc822;joe@demo.test\r\nFinal-Recipient: rfc822; bob@far.example\r\n";
+    assert!(text.contains(fields), "{text}");
+}
+
+#[test]
+fn text_in_another_script_is_encoded_and_leaves_the_status_fields_alone() {
+    let wording = DsnText {
+        subject: "メッセージを配信できませんでした\r\nBcc: eve@b.org",
+        body: "配信できませんでした。\n",
+        language: "ja, en",
+    };
+    let message = String::from_utf8(DSN.message(wording, b"")).unwrap();
+    assert!(message.is_ascii() && !message.contains("\nBcc:"), "{message}");
+    assert!(message.contains("\r\nContent-Language: ja, en\r\n") && message.contains(&DSN.status_part()));
+    let parsed = mail_parser::MessageParser::new().parse(&message).unwrap();
+    assert_eq!(
+        parsed.subject(),
+        Some("メッセージを配信できませんでした Bcc: eve@b.org")
+    );
+    assert_eq!(parsed.body_text(0).unwrap().trim_end(), wording.body.trim_end());
 }

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use cluster_directory::testing::credential;
 use cluster_directory::{Read, RemoveAccount, RenewCredentials, RestoreAccount, SetCredentials};
+use localization::Language;
 use mail_model::SubmissionId;
 use mailstore::command::{Operation, SubmissionStep};
 use mailstore::record::SubmissionHoldReason;
 use node_testing::node_at_latest_level;
+use node_testing::notices::says;
 
 use super::*;
 
@@ -47,6 +49,23 @@ async fn is_held(client: &Client, id: &str) -> bool {
     let submission = client.get("EmailSubmission", id).await;
     let reply = text(&submission["deliveryStatus"][TO]["smtpReply"]);
     submission["undoStatus"] == "pending" && reply.starts_with("450 4.7.0 held: ")
+}
+
+#[tokio::test]
+async fn notice_of_held_mail_is_in_the_language_of_its_owner() {
+    let (node, owner, _) = start().await;
+    owner.account.set_language(Some("de")).await.unwrap();
+    owner.schedule_draft(&[TO]).await;
+    set_password(&node, &owner).await;
+    pass_the_time(&node, &owner).await;
+    let notice = owner.inbox_sources().await.concat();
+    assert!(notice.contains("Content-Language: de"), "{notice}");
+    for expected in [
+        Language::German.format("mail-held-subject", &[("count", 1_u32.into())]),
+        Language::German.text("mail-held-reason-password"),
+    ] {
+        assert!(says(&notice, &expected), "{expected} in {notice}");
+    }
 }
 
 #[tokio::test]

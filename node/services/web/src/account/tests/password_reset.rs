@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use cluster_directory::limits::RECOVERY_LINK_TTL_MS;
 use cluster_directory::{PolicyChange, SetPolicy};
 use mail_model::AccountId;
-use node_testing::notices::{inbox_texts, outgoing_texts};
+use node_testing::notices::{inbox_texts, outgoing_texts, says};
 use node_testing::{TestNode, node_at_latest_level, node_without_outbound};
 
 use super::sessions::Browser;
@@ -230,5 +230,31 @@ async fn requests_for_links_are_limited_for_each_host() {
     for number in 0..=RESET_REQUEST_BURST_MAX {
         let response = send_to(routes.clone(), Request::post("/account/forgot"), "address=a".to_owned()).await;
         assert_eq!(response.status().is_success(), number < RESET_REQUEST_BURST_MAX);
+    }
+}
+
+#[tokio::test]
+async fn link_is_mailed_in_the_language_of_the_page_or_else_of_the_account() {
+    for (accepted, tag) in [("de-CH, en;q=0.5", "de"), ("sv", "fr")] {
+        let node = node_with_address().await;
+        let record = node
+            .services
+            .directory
+            .login_record("user1", cluster_directory::Read::Fresh);
+        let record = record.await.unwrap().unwrap();
+        let account = node.services.store.account(record.account, record.group);
+        account.set_language(Some("fr")).await.unwrap();
+        let AccountPageState { context, branding, .. } = page_state(&node.services);
+        let request = Request::post("/account/forgot").header("accept-language", accepted);
+        let routes = routes(context.clone(), branding, true).of_site;
+        send_to(routes, request, "address=user1@demo.test".to_owned()).await;
+        context.clients.sessions.close();
+        context.clients.sessions.wait().await;
+        let mut mails = outgoing_texts(&node).await.into_iter();
+        let mail = mails.find(|mail| mail.contains(&format!("Content-Language: {tag}\r\n")));
+        let (mail, language) = (mail.unwrap(), localization::Language::from_tag(tag).unwrap());
+        for text in [language.text("mail-reset-subject"), language.text("mail-reset-link")] {
+            assert!(says(&mail, &text), "{text} in {mail}");
+        }
     }
 }
