@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use admin_api::mailing_lists::{ChangeList, CreateList, ListRow};
 use anyhow::{Context, ensure};
+use localization::Language;
 use mailing_list::{SETTINGS, Setting, SettingKind, Settings};
 use serde::Serialize;
 
@@ -61,12 +62,14 @@ fn describe_settings() -> String {
             SettingKind::Number => "NUMBER".to_owned(),
             SettingKind::Size => "SIZE".to_owned(),
             SettingKind::ReplyTo => "author|list|ADDRESS".to_owned(),
+            SettingKind::Language => Language::ALL.map(Language::tag).join("|"),
         };
         let default = match setting.default {
             "" => String::new(),
             default => format!(" [default: {default}]"),
         };
-        let Setting { key, title, help, .. } = setting;
+        let key = setting.key;
+        let [title, help] = [setting.title_id, setting.help_id].map(|id| Language::English.text(id));
         format!("\n  {key}={values}{default}\n      {title}. {help}")
     };
     SETTINGS.iter().map(describe).collect()

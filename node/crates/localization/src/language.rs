@@ -68,7 +68,7 @@ impl Language {
 
     /// The tag, which is also the name of the catalogue's directory.
     #[must_use]
-    pub fn tag(self) -> &'static str {
+    pub const fn tag(self) -> &'static str {
         match self {
             Self::English => "en",
             Self::German => "de",
@@ -86,7 +86,7 @@ impl Language {
 
     /// What its speakers call it.
     #[must_use]
-    pub fn native_name(self) -> &'static str {
+    pub const fn native_name(self) -> &'static str {
         match self {
             Self::English => "English",
             Self::German => "Deutsch",

@@ -74,6 +74,12 @@ pub fn month_of(time_s: u64) -> String {
     time.unwrap_or(jiff::Timestamp::MAX).strftime("%Y-%m").to_string()
 }
 
+/// The first day of a month such as `2026-03`.
+#[must_use]
+pub fn first_day(month: &str) -> Option<jiff::civil::Date> {
+    format!("{month}-01").parse().ok()
+}
+
 /// The first second of a month such as `2026-03`, and the first second after it.
 #[must_use]
 pub fn month_range(month: &str) -> Option<(u64, u64)> {
@@ -106,5 +112,6 @@ mod tests {
             ["2025-11", "2025-12", "2025-12", "2026-01"]
         );
         assert_eq!(month_range("2025-13"), None);
+        assert_eq!(first_day("2025-12"), Some(jiff::civil::date(2025, 12, 1)));
     }
 }

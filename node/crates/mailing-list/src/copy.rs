@@ -4,6 +4,7 @@
 //! - By default the body and the author's own fields stay as they are, so the author's signature still passes.
 //! - From is rewritten if the copy might otherwise be refused under DMARC, or if our signature would vouch for a forgery.
 
+use localization::Language;
 use mail_message::HeaderFilter;
 use mail_model::{Address, ListRole};
 
@@ -50,7 +51,7 @@ impl CopyFrame {
     /// The frame of a post with the header `raw`. `post_id` is its name in the archive, and `boundary` is in no post.
     #[must_use]
     pub fn for_members(
-        (links, settings): (&Links, &Settings),
+        (links, settings, language): (&Links, &Settings, Language),
         raw: &[u8],
         known: Authentication,
         (post_id, boundary): (&str, &str),
@@ -66,7 +67,7 @@ impl CopyFrame {
         let is_changed = !draft.added.is_empty() || !footer.is_empty();
         let is_from_rewritten = draft.needs_new_from((links, settings.get("rewrite-from")), known, is_changed);
         if is_from_rewritten {
-            draft.rewrite_from(links, ListRole::Post);
+            draft.rewrite_from(links, ListRole::Post, language);
         }
         let (inner_head, tail) = match footer {
             "" => (Vec::new(), Vec::new()),
@@ -88,11 +89,11 @@ impl CopyFrame {
 
     /// The frame of a message to the owners.
     #[must_use]
-    pub fn for_owners(links: &Links, raw: &[u8], known: Authentication) -> Self {
+    pub fn for_owners((links, language): (&Links, Language), raw: &[u8], known: Authentication) -> Self {
         let mut draft = Draft::new(raw);
         let is_from_rewritten = draft.needs_new_from((links, "needed"), known, false);
         if is_from_rewritten {
-            draft.rewrite_from(links, ListRole::Owner);
+            draft.rewrite_from(links, ListRole::Owner, language);
         }
         let fields = format!("X-BeenThere: {}\r\n", links.address(ListRole::Owner, None).quoted());
         Self {
@@ -128,7 +129,8 @@ pub fn header_for_converted_copy(list: &Address, raw: &[u8]) -> Option<Vec<u8>> 
     if has_list_reply_to {
         draft.replace("Reply-To", links.list.quoted().as_bytes());
     }
-    draft.rewrite_from(&links, role);
+    // The settings of the list are not at hand where a copy is converted.
+    draft.rewrite_from(&links, role, Language::English);
     Some(draft.finish(""))
 }
 
@@ -197,15 +199,22 @@ impl<'a> Draft<'a> {
         !passes && (rule == "unaligned" || !known.has_lenient_policy)
     }
 
-    fn rewrite_from(&mut self, links: &Links, role: ListRole) {
+    fn rewrite_from(&mut self, links: &Links, role: ListRole, language: Language) {
         let (name, author) = (self.header.author_name(), self.header.author.clone());
         let shown = match &author {
             _ if !name.is_empty() => name.clone(),
             Some(author) => author.local().to_owned(),
-            None => "Unknown".to_owned(),
+            None => language.text("lists-from-unknown"),
         };
-        // A name that looks like an address is a sign of phishing to many filters.
-        let shown = phrase(&format!("{} via {}", shown.replace('@', " at "), links.list.local()));
+        // A name that looks like an address, or has invisible marks of direction, is a sign of phishing to many filters.
+        let shown = language.format(
+            "lists-from-via",
+            &[
+                ("author", shown.replace('@', " at ").into()),
+                ("name", links.list.local().into()),
+            ],
+        );
+        let shown = phrase(&shown.replace(['\u{2068}', '\u{2069}'], ""));
         self.replace(
             "From",
             format!("{shown}\r\n <{}>", links.address(role, None).quoted()).as_bytes(),
@@ -298,7 +307,7 @@ mod tests {
             is_from_parent_list: known.contains("parent"),
         };
         CopyFrame::for_members(
-            (&links, &Settings::of(settings)),
+            (&links, &Settings::of(settings), Language::English),
             header.as_bytes(),
             known,
             ("ID", "edge"),

@@ -5,7 +5,7 @@
 
 use mail_model::Address;
 
-use crate::{Automation, Member, PostHeader, Settings, Treatment, WhoMayPost};
+use crate::{Automation, Member, PostHeader, Reason, Settings, Treatment, WhoMayPost};
 
 /// A post, and what is known about its sender.
 #[derive(Clone, Copy, Debug)]
@@ -40,7 +40,7 @@ pub enum Verdict {
     /// It goes to the members only because it was written on a host of `relay_from`. Such posts have a rate limit.
     AcceptFromRelayHost,
     /// It does not, for this reason.
-    Stop(Treatment, String),
+    Stop(Treatment, Reason),
 }
 
 /// Whether the settings let the host of `relay_from` that has written this post do so.
@@ -60,20 +60,19 @@ fn is_from_allowed_host(settings: &Settings, post: &Submission<'_>) -> bool {
 /// Decides on a post to `list`.
 #[must_use]
 pub fn decide(list: &Address, settings: &Settings, post: &Submission<'_>) -> Verdict {
-    let stop = |treatment, reason: &str| Verdict::Stop(treatment, reason.to_owned());
     let (author, automation) = (
         post.header.author.as_ref().or(post.relay_author),
         post.header.automation(),
     );
     let is_host_allowed = is_from_allowed_host(settings, post);
     if post.header.has_been_at(list) {
-        return stop(Treatment::Discard, "it has been through this list before");
+        return Verdict::Stop(Treatment::Discard, Reason::Loop);
     }
     if post.has_null_sender && !is_host_allowed || automation == Automation::Reply {
-        return stop(Treatment::Discard, "it is a bounce or an automatic reply");
+        return Verdict::Stop(Treatment::Discard, Reason::AutomaticReply);
     }
     if author.is_some_and(|author| settings.banned().matches(author)) {
-        return stop(Treatment::Discard, "the author is banned");
+        return Verdict::Stop(Treatment::Discard, Reason::Banned);
     }
     let is_named = post.is_moderator || post.is_accepted;
     let is_passed_on = post.parent_list.is_some_and(|parent| settings.accepts(parent));
@@ -81,37 +80,30 @@ pub fn decide(list: &Address, settings: &Settings, post: &Submission<'_>) -> Ver
     let needs_no_proof = is_passed_on || who == WhoMayPost::Anyone;
     if !(needs_no_proof || is_named || who == WhoMayPost::Members && post.member.is_some()) {
         let reason = match who {
-            WhoMayPost::Moderators => "only moderators may post to this list",
-            _ => "only members may post to this list",
+            WhoMayPost::Moderators => Reason::OnlyModerators,
+            _ => Reason::OnlyMembers,
         };
-        return stop(settings.treatment("other-posts"), reason);
+        return Verdict::Stop(settings.treatment("other-posts"), reason);
     }
     if let Some(limit) = settings.number("size-limit").filter(|limit| post.bytes > *limit) {
-        let reason = format!(
-            "it has {} kB, and the limit of this list is {} kB",
-            post.bytes.div_ceil(1_000),
-            limit / 1_000
-        );
-        return stop(settings.treatment("large-posts"), &reason);
+        return Verdict::Stop(settings.treatment("large-posts"), Reason::TooLarge(post.bytes, limit));
     }
     let is_trusted = is_passed_on || is_named && post.is_proven;
     let is_open_to_it = who == WhoMayPost::Anyone && automation == Automation::None;
     let needs_host = post.has_null_sender || !is_trusted && !is_open_to_it;
     let reason = match () {
-        () if post.is_junk => "it looks like spam",
-        () if author.is_none() => "its From field does not name one author",
-        () if !(post.is_proven || needs_no_proof || is_host_allowed) => {
-            "nothing proves that its author has sent it to this list"
-        }
+        () if post.is_junk => Reason::Spam,
+        () if author.is_none() => Reason::NoAuthor,
+        () if !(post.is_proven || needs_no_proof || is_host_allowed) => Reason::Unproven,
         () if post.is_moderator && post.is_proven => return Verdict::Accept,
-        () if settings.is_on("moderate-all") => "all posts are moderated at the moment",
+        () if settings.is_on("moderate-all") => Reason::AllModerated,
         () if is_host_allowed && needs_host => return Verdict::AcceptFromRelayHost,
         () if is_trusted => return Verdict::Accept,
-        () if automation == Automation::Generated => "a program has written it",
-        () if post.member.is_some_and(|member| member.is_moderated) => "the posts of this member are moderated",
+        () if automation == Automation::Generated => Reason::Generated,
+        () if post.member.is_some_and(|member| member.is_moderated) => Reason::MemberModerated,
         () => return Verdict::Accept,
     };
-    stop(Treatment::Hold, reason)
+    Verdict::Stop(Treatment::Hold, reason)
 }
 
 #[cfg(test)]

@@ -17,6 +17,7 @@ mod member;
 pub mod notice;
 mod own_text;
 mod pattern;
+mod reason;
 mod request;
 mod settings;
 mod token;
@@ -27,9 +28,10 @@ pub use header::{Automation, PostHeader, header_len};
 pub use links::{Links, path_segment};
 pub use member::{Binding, Bounces, Member, MemberKey, MemberState};
 pub use pattern::SenderPatterns;
+pub use reason::Reason;
 pub use request::{Request, RequestText};
 pub use settings::{
     ArchiveAccess, DigestInterval, JoinPolicy, SETTINGS, Setting, SettingError, SettingKind, Settings, Treatment,
-    WhoMayPost,
+    ValueError, WhoMayPost,
 };
 pub use token::{ListSecret, Purpose};

@@ -168,6 +168,12 @@ impl Member {
         });
     }
 
+    /// Whether [`Self::suspend`] has stopped it, and no bounce.
+    #[must_use]
+    pub fn is_suspended(&self) -> bool {
+        self.bounces.as_ref().is_some_and(|bounces| bounces.days == 0)
+    }
+
     /// See [`MemberKey`].
     #[must_use]
     pub fn key(&self) -> MemberKey {

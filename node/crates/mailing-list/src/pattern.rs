@@ -6,15 +6,16 @@ use mail_model::{Address, Domain, TypedAddress};
 use regex_automata::meta::Regex;
 use regex_automata::util::syntax;
 
+use crate::ValueError;
 use crate::limits::EXPRESSION_BYTES_MAX;
 
 /// The pattern as it is stored, or why it is none.
-pub(crate) fn normalize(text: &str) -> Result<String, String> {
-    let invalid = || format!("{text:?} is no address, @domain or ^expression");
+pub(crate) fn normalize(text: &str) -> Result<String, ValueError> {
+    let invalid = || ValueError::NoPattern(text.to_owned());
     match text.strip_prefix('@') {
         _ if text.starts_with('^') => match compile(text) {
             Some(_) => Ok(text.to_owned()),
-            None => Err(format!("{text:?} is no valid regular expression, or too large")),
+            None => Err(ValueError::NoExpression(text.to_owned())),
         },
         Some(domain) => Domain::new(domain)
             .map(|domain| format!("@{domain}"))

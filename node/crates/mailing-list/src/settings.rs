@@ -1,13 +1,16 @@
 //! The settings of a list. They are text by key, so that the tool, the pages and the import share one table and one check.
 
 mod table;
+mod value_error;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use localization::Language;
 use mail_model::{Address, Mailbox};
 use minicbor::{Decode, Encode};
 
 pub use self::table::{SETTINGS, Setting, SettingKind};
+pub use self::value_error::ValueError;
 use crate::pattern::SenderPatterns;
 
 /// The settings that give rights to the addresses in them.
@@ -26,7 +29,7 @@ pub enum SettingError {
     Unknown(String),
     /// The key, and what is wrong with the value.
     #[error("{0}: {1}")]
-    Invalid(&'static str, String),
+    Invalid(&'static str, ValueError),
 }
 
 /// Who may post, beside the owners, the moderators and `accept-from`.
@@ -182,6 +185,12 @@ impl Settings {
         }
     }
 
+    /// `language`; `None` for the site's.
+    #[must_use]
+    pub fn language(&self) -> Option<Language> {
+        Language::from_tag(self.get("language"))
+    }
+
     /// A setting that is a number or a size; `None` for 0, which switches it off.
     #[must_use]
     pub fn number(&self, key: &str) -> Option<u64> {
@@ -305,6 +314,9 @@ mod tests {
             ("footer", "one\r\ntwo\r\n", Some("one\ntwo")),
             ("reply-to", "elsewhere", None),
             ("archive", "", Some("members")),
+            ("language", "DE-at", Some("de")),
+            ("language", "", Some("")),
+            ("language", "klingon", None),
         ] {
             let mut settings = Settings::default();
             let outcome = settings.set(key, text);

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashSet};
 
+use localization::Language;
 use mail_model::Address;
 use serde_json::Value;
 
@@ -367,6 +368,17 @@ impl<'a> Draft<'a> {
         self.set("bounce-days", days.to_string());
     }
 
+    /// Sets `language`. English is Mailman's default, so it does not override the language of the site.
+    fn set_language(&mut self) {
+        let code = self.text("preferred_language");
+        match Language::from_tag(&code.replace('_', "-")) {
+            Some(Language::English) => {}
+            Some(language) => self.set("language", language.tag()),
+            None if code.is_empty() => {}
+            None => self.report_setting("preferred_language", "Holdfast does not have this language"),
+        }
+    }
+
     /// Translates what both versions name alike, and reports each unsupported setting that differs from its default.
     pub(crate) fn finish(mut self, unsupported: &[Unsupported]) -> List {
         self.set_flag("listed", self.is_on("advertised"));
@@ -382,6 +394,7 @@ impl<'a> Draft<'a> {
         if self.number("administrivia") == Some(0) {
             self.set("administrivia", "accept");
         }
+        self.set_language();
         for (remark, settings) in UNSUPPORTED.iter().chain(unsupported) {
             for &(name, default) in *settings {
                 if !self.config[name].is_null() && shown(&self.config[name]) != default {

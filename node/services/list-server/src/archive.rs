@@ -19,7 +19,7 @@ use mailstore::record::{ListFolder, OLD_URL_RECORDS};
 use crate::limits::MEMBERS_PER_ENTRY;
 use crate::records::decode;
 use crate::txn::{Attempts, Txn};
-use crate::{List, ListError};
+use crate::{List, ListError, Missing};
 
 /// The name of the record with the UIDVALIDITY of the mailbox, and the first UID that is not indexed.
 pub(crate) const INDEXED: &str = "indexed";
@@ -237,10 +237,13 @@ impl List {
     /// Removes a post. `holdfast mailbox undelete` can bring it back for a while.
     pub async fn remove_post(&self, id: &str) -> Result<(), ListError> {
         let (mut attempts, mailbox) = (Attempts::default(), self.archive_mailbox().await?);
-        let mailbox: MailboxId = mailbox.ok_or(ListError::NotFound("post"))?.id;
+        let mailbox: MailboxId = mailbox.ok_or(ListError::NotFound(Missing::Post))?.id;
         loop {
             let mut txn = attempts.begin(&self.account).await?;
-            let post: Post = txn.get(&post_record(id)).await?.ok_or(ListError::NotFound("post"))?;
+            let post: Post = txn
+                .get(&post_record(id))
+                .await?
+                .ok_or(ListError::NotFound(Missing::Post))?;
             self.unindex(&mut txn, &post).await?;
             txn.step.removed.push((mailbox, post.uid));
             txn.step.retains_removed = self.context().store.retains_deleted();

@@ -2,14 +2,15 @@
 //!
 //! Invariant: nobody joins without having proved the address. What an unproven request returns does not show who is a member.
 
+use localization::Language;
 use mail_model::Mailbox;
 use mailing_list::{JoinPolicy, Member, MemberKey, Purpose};
 
 use crate::limits::{CONFIRMATION_TTL_MS, CONFIRMATIONS_PER_DAY_MAX, JOIN_REQUESTS_MAX};
-use crate::members::remove_member;
+use crate::members::{Welcome, remove_member};
 use crate::records::{self, DAY_MS, Pending, REQUESTS};
 use crate::txn::{Attempts, Txn};
-use crate::{AddOutcome, List, ListError};
+use crate::{AddOutcome, List, ListError, Missing, RefusalReason};
 
 /// A request to join.
 #[derive(Clone, Debug)]
@@ -22,6 +23,8 @@ pub struct JoinRequest {
     pub is_digest: bool,
     /// Whether the address is proven, for example by a sign-in.
     pub is_proven: bool,
+    /// The language of the page on which it was made; `None` for a request by mail.
+    pub page_language: Option<Language>,
 }
 
 /// What has become of a request to join.
@@ -61,18 +64,18 @@ impl List {
         self.pending_in(&mut Txn::new(&self.account), token).await
     }
 
-    /// Confirms a request to join.
+    /// Confirms a request to join, on a page in this language.
     ///
     /// # Errors
     /// See [`ListError`]; `NotFound` if the token is invalid, used or expired.
-    pub async fn confirm(&self, token: &str) -> Result<JoinOutcome, ListError> {
+    pub async fn confirm(&self, token: &str, page_language: Language) -> Result<JoinOutcome, ListError> {
         let mut attempts = Attempts::default();
         loop {
             let mut txn = attempts.begin(&self.account).await?;
             let (_, outcome) = self
-                .confirm_in(&mut txn, token)
+                .confirm_in(&mut txn, token, Some(page_language))
                 .await?
-                .ok_or(ListError::NotFound("request"))?;
+                .ok_or(ListError::NotFound(Missing::JoinRequest))?;
             if attempts.commit(txn).await? {
                 return Ok(outcome);
             }
@@ -84,7 +87,7 @@ impl List {
     /// # Errors
     /// See [`ListError`]; `NotFound` if the token is invalid.
     pub async fn leaver(&self, token: &str) -> Result<Option<Member>, ListError> {
-        let key = self.leaver_key(token).ok_or(ListError::NotFound("link"))?;
+        let key = self.leaver_key(token).ok_or(ListError::NotFound(Missing::Link))?;
         self.member_by_key(&mut Txn::new(&self.account), key).await
     }
 
@@ -99,7 +102,7 @@ impl List {
     pub async fn unsubscribe(&self, token: &str) -> Result<(), ListError> {
         let (mut attempts, key) = (
             Attempts::default(),
-            self.leaver_key(token).ok_or(ListError::NotFound("link"))?,
+            self.leaver_key(token).ok_or(ListError::NotFound(Missing::Link))?,
         );
         loop {
             let mut txn = attempts.begin(&self.account).await?;
@@ -119,24 +122,28 @@ impl List {
         };
         member.is_digest = request.is_digest;
         if request.is_proven && policy != JoinPolicy::Confirm {
-            return self.admit(txn, member).await;
+            return self.admit(txn, member, request.page_language).await;
         }
         if self.refusal_of(&member.address).is_none() {
-            self.ask_for_confirmation(txn, member).await?;
+            self.ask_for_confirmation(txn, member, request.page_language).await?;
         }
         Ok(JoinOutcome::ConfirmationSent)
     }
 
-    async fn ask_for_confirmation(&self, txn: &mut Txn, member: Member) -> Result<(), ListError> {
+    async fn ask_for_confirmation(
+        &self,
+        txn: &mut Txn,
+        member: Member,
+        page_language: Option<Language>,
+    ) -> Result<(), ListError> {
         let (key, now_ms) = (member.key(), txn.now_ms);
+        let to = (&member.address, page_language);
         if self.has_member(txn, &member.address).await? {
-            let notice = self
-                .notices()
-                .answer("Somebody has asked to add your address to this list. You are a member already.");
-            return txn
-                .notify_sparingly(("join", DAY_MS), &member.address, notice)
-                .await
-                .map(drop);
+            return self
+                .notify_sparingly(txn, ("join", DAY_MS), to, |notices| {
+                    notices.answer("lists-answer-asked-for-member")
+                })
+                .await;
         }
         // A repeated request keeps its token, so that the link in each of its mails works.
         let earlier = txn.get::<Pending>(&records::pending(&key)).await?;
@@ -149,10 +156,9 @@ impl List {
             return Ok(());
         }
         let expires_ms = expires_ms.unwrap_or(now_ms + CONFIRMATION_TTL_MS);
-        let notice = self
-            .notices()
-            .confirmation(&self.secret.token(Purpose::Confirm(expires_ms), &key));
-        txn.notify_sparingly(("join", DAY_MS), &member.address, notice).await?;
+        let token = self.secret.token(Purpose::Confirm(expires_ms), &key);
+        self.notify_sparingly(txn, ("join", DAY_MS), to, |notices| notices.confirmation(&token))
+            .await?;
         txn.put(records::pending(&key), &Pending { expires_ms, member });
         txn.expire(&records::pending(&key), expires_ms);
         Ok(())
@@ -174,16 +180,22 @@ impl List {
         &self,
         txn: &mut Txn,
         token: &str,
+        page_language: Option<Language>,
     ) -> Result<Option<(Member, JoinOutcome)>, ListError> {
         let Some(member) = self.pending_in(txn, token).await? else {
             return Ok(None);
         };
         txn.delete(records::pending(&member.key()));
-        Ok(Some((member.clone(), self.admit(txn, member).await?)))
+        Ok(Some((member.clone(), self.admit(txn, member, page_language).await?)))
     }
 
     /// Goes on with an address that is proven.
-    async fn admit(&self, txn: &mut Txn, mut member: Member) -> Result<JoinOutcome, ListError> {
+    async fn admit(
+        &self,
+        txn: &mut Txn,
+        mut member: Member,
+        page_language: Option<Language>,
+    ) -> Result<JoinOutcome, ListError> {
         let (key, policy) = (member.key(), self.settings.join());
         (member.is_moderated, member.joined_ms) = (self.settings.is_on("moderate-new-members"), txn.now_ms);
         if self.has_member(txn, &member.address).await? {
@@ -194,16 +206,14 @@ impl List {
         }
         if policy == JoinPolicy::Approve {
             if self.count(REQUESTS).await? >= JOIN_REQUESTS_MAX {
-                return Err(ListError::Refused(
-                    "too many requests wait for the moderators of this list".to_owned(),
-                ));
+                return Err(ListError::Refused(RefusalReason::TooManyRequests));
             }
             self.bind_members(std::slice::from_mut(&mut member)).await?;
             txn.put(records::request(&key), &member);
             return txn.alert_moderators().await.map(|()| JoinOutcome::AwaitsApproval);
         }
         self.check_room(1).await?;
-        let outcomes = Box::pin(self.add_in(txn, &[member], true)).await?;
+        let outcomes = Box::pin(self.add_in(txn, &[member], Welcome::Mail(page_language))).await?;
         Ok(if outcomes == [AddOutcome::Added] {
             JoinOutcome::Joined
         } else {

@@ -15,6 +15,7 @@ pub mod limits;
 mod lists;
 mod members;
 mod moderation;
+mod notifying;
 mod post_reader;
 mod records;
 mod removal;
@@ -25,7 +26,7 @@ mod txn;
 mod worker;
 
 pub use archive::{OldUrl, ThreadSummary};
-pub use error::ListError;
+pub use error::{ListError, Missing, RefusalReason};
 pub use joining::{JoinOutcome, JoinRequest};
 pub use lists::{FoundRoles, Health, List, ListStatus, Lists, PersonRoles, Principal, Role};
 pub use members::AddOutcome;

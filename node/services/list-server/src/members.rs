@@ -1,5 +1,6 @@
 //! Reads and changes the members, as an owner does.
 
+use localization::Language;
 use mail_model::Address;
 use mailing_list::{Binding, Member, MemberKey, MemberState};
 use mailstore::front::Freshness;
@@ -8,7 +9,7 @@ use mailstore::record::MEMBER_RECORDS;
 use crate::limits::{MEMBERS_MAX, MEMBERS_PER_ENTRY};
 use crate::records::{self, decode};
 use crate::txn::{Attempts, Txn};
-use crate::{List, ListError};
+use crate::{List, ListError, Missing, RefusalReason};
 
 /// What has become of an address that was to be added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,6 +22,14 @@ pub enum AddOutcome {
     Banned,
     /// It is an address of the list itself.
     OwnAddress,
+}
+
+/// What a new member is told.
+#[derive(Clone, Copy)]
+pub(crate) enum Welcome {
+    Nothing,
+    /// With the language of the page on which they have joined, if they have.
+    Mail(Option<Language>),
 }
 
 impl List {
@@ -51,12 +60,17 @@ impl List {
     /// See [`ListError`]. Some may be added; the call can be repeated.
     pub async fn add_members(&self, members: &[Member], sends_welcome: bool) -> Result<Vec<AddOutcome>, ListError> {
         let mut outcomes = Vec::with_capacity(members.len());
+        let welcome = if sends_welcome {
+            Welcome::Mail(None)
+        } else {
+            Welcome::Nothing
+        };
         // A welcome has its own copy of the list's text.
         for chunk in members.chunks(MEMBERS_PER_ENTRY / if sends_welcome { 5 } else { 1 }) {
             let (mut attempts, done) = (Attempts::default(), outcomes.len());
             loop {
                 let mut txn = attempts.begin(&self.account).await?;
-                outcomes.extend(Box::pin(self.add_in(&mut txn, chunk, sends_welcome)).await?);
+                outcomes.extend(Box::pin(self.add_in(&mut txn, chunk, welcome)).await?);
                 self.check_room(
                     outcomes[done..]
                         .iter()
@@ -106,7 +120,7 @@ impl List {
         let (mut attempts, key) = (Attempts::default(), MemberKey::of(address));
         loop {
             let mut txn = attempts.begin(&self.account).await?;
-            let mut member = txn.member(&key).await?.ok_or(ListError::NotFound("member"))?;
+            let mut member = txn.member(&key).await?.ok_or(ListError::NotFound(Missing::Member))?;
             let was_suspended = member.binding == Some(Binding::NoAccount) && member.state == MemberState::Disabled;
             change(&mut member);
             // Whoever resumes it confirms that it is for the present holder of the address.
@@ -126,7 +140,7 @@ impl List {
         &self,
         txn: &mut Txn,
         members: &[Member],
-        sends_welcome: bool,
+        welcome: Welcome,
     ) -> Result<Vec<AddOutcome>, ListError> {
         let mut members = members.to_vec();
         self.bind_members(&mut members).await?;
@@ -139,12 +153,12 @@ impl List {
         }
         Box::pin(self.update_members(txn, existing)).await?;
         for member in &members {
-            outcomes.push(self.add_member(txn, member, sends_welcome).await?);
+            outcomes.push(self.add_member(txn, member, welcome).await?);
         }
         Ok(outcomes)
     }
 
-    async fn add_member(&self, txn: &mut Txn, member: &Member, sends_welcome: bool) -> Result<AddOutcome, ListError> {
+    async fn add_member(&self, txn: &mut Txn, member: &Member, welcome: Welcome) -> Result<AddOutcome, ListError> {
         let key = member.key();
         let is_suspended =
             |existing: &Member| existing.binding == Some(Binding::NoAccount) && member.account().is_some();
@@ -156,11 +170,11 @@ impl List {
         }
         txn.put_member(member).await?;
         txn.delete(records::request(&key));
-        if let Some(to) = member
-            .mailbox()
-            .filter(|_| sends_welcome && member.state == MemberState::Active)
+        if let Welcome::Mail(page_language) = welcome
+            && let Some(to) = member.mailbox().filter(|_| member.state == MemberState::Active)
         {
-            txn.notify(&to, self.notices().welcome(), None);
+            let notices = self.notices_for(&to, page_language).await;
+            txn.notify(&to, notices.welcome(), None);
         }
         Ok(AddOutcome::Added)
     }
@@ -183,9 +197,7 @@ impl List {
         let (totals, _) = self.account.list_state(Freshness::Seen).await?;
         match totals.members as usize + new_members <= MEMBERS_MAX {
             true => Ok(()),
-            false => Err(ListError::Refused(format!(
-                "a mailing list has at most {MEMBERS_MAX} members"
-            ))),
+            false => Err(ListError::Refused(RefusalReason::TooManyMembers)),
         }
     }
 }

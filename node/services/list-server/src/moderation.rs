@@ -1,13 +1,14 @@
 //! What moderators decide on: held posts, and requests to join.
 
-use mail_model::{Address, Uid};
-use mailing_list::{Member, MemberKey};
+use mail_model::{Address, Mailbox, Uid};
+use mailing_list::{Member, MemberKey, Reason};
 use mailstore::query::Details;
 use mailstore::record::TaskQueue;
 
+use crate::members::Welcome;
 use crate::records::{self, Audience, Held, Incoming, REQUESTS, decode};
 use crate::txn::{Attempts, Txn};
-use crate::{List, ListError};
+use crate::{List, ListError, Missing, RefusalReason};
 
 /// A message that waits for a moderator.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,8 +17,10 @@ pub struct HeldPost {
     pub number: Uid,
     /// When it was held, in milliseconds since 1970.
     pub held_ms: u64,
-    /// Why.
+    /// Why, in English.
     pub reason: String,
+    /// The same for other languages. `None` if it was held below [`mail_model::Level::LANGUAGES`].
+    pub cause: Option<Reason>,
     /// The address in From.
     pub author: Option<Address>,
     /// Whether that address is proven.
@@ -62,6 +65,7 @@ impl List {
                 number,
                 held_ms: held.held_ms,
                 reason: held.reason,
+                cause: held.cause,
                 author: held.author,
                 is_proven: held.is_proven,
                 subject: held.subject,
@@ -86,11 +90,14 @@ impl List {
     /// # Errors
     /// See [`ListError`]; `NotFound` if somebody else has decided.
     pub async fn moderate(&self, post: &HeldPost, decision: &Decision) -> Result<(), ListError> {
-        let message = TaskQueue::message_of(&post.task).ok_or(ListError::NotFound("held post"))?;
+        let message = TaskQueue::message_of(&post.task).ok_or(ListError::NotFound(Missing::HeldPost))?;
         let mut attempts = Attempts::default();
         loop {
             let mut txn = attempts.begin(&self.account).await?;
-            let held: Held = txn.get(&post.task).await?.ok_or(ListError::NotFound("held post"))?;
+            let held: Held = txn
+                .get(&post.task)
+                .await?
+                .ok_or(ListError::NotFound(Missing::HeldPost))?;
             txn.delete(&post.task);
             if matches!(decision, Decision::Approve | Decision::ApproveAuthor) {
                 let approved_for = Some(held.audience);
@@ -122,14 +129,12 @@ impl List {
     ) -> Result<(), ListError> {
         let key = match decision {
             Decision::Reject(reason) if held.is_proven => {
-                let reason = Some(reason.trim())
-                    .filter(|reason| !reason.is_empty())
-                    .unwrap_or("a moderator has rejected it");
+                let reason = reason.trim();
                 let reason = &reason[..reason.floor_char_boundary(mailing_list::limits::TEXT_BYTES_MAX)];
-                let notice = self.notices().rejected(&held.subject, reason);
-                mail_model::Mailbox::parse(&author.quoted())
-                    .into_iter()
-                    .for_each(|to| txn.notify(&to, notice.clone(), None));
+                if let Some(to) = Mailbox::parse(&author.quoted()) {
+                    let notices = self.notices_for(&to, None).await;
+                    txn.notify(&to, notices.rejected(&held.subject, reason), None);
+                }
                 return Ok(());
             }
             Decision::Approve | Decision::Reject(_) | Decision::Discard => return Ok(()),
@@ -145,9 +150,7 @@ impl List {
             )
             .await?;
         if *decision == Decision::Ban && !held.is_proven && (member.is_some() || roles.is_moderator) {
-            return Err(ListError::Refused(format!(
-                "the post may be forged, so {author} is not banned for it: discard it"
-            )));
+            return Err(ListError::Refused(RefusalReason::MayBeForged(author.clone())));
         }
         if let Some(mut member) = member.filter(|member| member.is_moderated && *decision == Decision::ApproveAuthor) {
             member.is_moderated = false;
@@ -156,7 +159,7 @@ impl List {
         }
         // An address that begins with `^` or has a space would be read as another pattern.
         if author.quoted().starts_with(['^', '"']) {
-            return Err(ListError::Refused(format!("{author} cannot be written as a pattern")));
+            return Err(ListError::Refused(RefusalReason::NoPattern(author.clone())));
         }
         let (mut head, _) = self.current_head(txn).await?;
         head.settings
@@ -183,17 +186,14 @@ impl List {
         let (mut attempts, name) = (Attempts::default(), records::request(&MemberKey::of(address)));
         loop {
             let mut txn = attempts.begin(&self.account).await?;
-            let member: Member = txn.get(&name).await?.ok_or(ListError::NotFound("request to join"))?;
+            let member: Member = txn.get(&name).await?.ok_or(ListError::NotFound(Missing::JoinRequest))?;
             txn.delete(&name);
             if is_approved {
                 self.check_room(1).await?;
-                Box::pin(self.add_in(&mut txn, &[member], true)).await?;
+                Box::pin(self.add_in(&mut txn, &[member], Welcome::Mail(None))).await?;
             } else if let Some(to) = member.mailbox() {
-                txn.notify(
-                    &to,
-                    self.notices().answer("A moderator has declined your request to join."),
-                    None,
-                );
+                let notices = self.notices_for(&to, None).await;
+                txn.notify(&to, notices.answer("lists-answer-declined"), None);
             }
             if attempts.commit(txn).await? {
                 return Ok(());

@@ -25,7 +25,7 @@ use std::collections::BTreeMap;
 
 use mail_model::{AccountId, Address};
 use mailing_list::notice::Notice;
-use mailing_list::{Binding, ListSecret, Member, MemberKey, Settings};
+use mailing_list::{Binding, ListSecret, Member, MemberKey, Reason, Settings};
 use mailstore::StoreError;
 use mailstore::record::{MEMBER_RECORDS, ObjectValue};
 use minicbor::{Decode, Encode};
@@ -204,6 +204,7 @@ pub(crate) struct Held {
     pub(crate) held_ms: u64,
     #[n(1)]
     pub(crate) audience: Audience,
+    /// In English.
     #[n(2)]
     pub(crate) reason: String,
     #[n(3)]
@@ -214,6 +215,9 @@ pub(crate) struct Held {
     pub(crate) subject: String,
     #[n(6)]
     pub(crate) bytes: u64,
+    /// The reason, for other languages. From level 26 on.
+    #[n(7)]
+    pub(crate) cause: Option<Reason>,
 }
 
 /// A message that is handed out.

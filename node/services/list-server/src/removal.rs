@@ -51,8 +51,8 @@ impl List {
         let indexed: Option<(u32, u64)> = self.record(INDEXED.to_owned()).await?;
         let uid_validity = archive.uid_validity.get();
         if !indexed.is_some_and(|(known, next)| known == uid_validity && u64::from(uid.get()) < next) {
-            return Err(ListError::Refused(
-                "a post is still being added to the archive: repeat the command".to_owned(),
+            return Err(ListError::refused(
+                "a post is still being added to the archive: repeat the command",
             ));
         }
         let Some(id) = txn.get::<String>(&uid_record(uid)).await? else {

@@ -5,6 +5,7 @@
 //! - An account has its own sign-in, which may demand a second factor and can be locked. A link or a cookie never replaces it.
 
 use cluster_directory::{Read, ResolveError};
+use localization::Language;
 use mail_model::{AccountId, Address};
 use mailing_list::{ArchiveAccess, MemberKey, Purpose};
 use node_base::clock::now_ms;
@@ -28,7 +29,7 @@ impl List {
     ///
     /// # Errors
     /// See [`ListError`].
-    pub async fn send_sign_in_link(&self, address: &Address) -> Result<(), ListError> {
+    pub async fn send_sign_in_link(&self, address: &Address, page_language: Language) -> Result<(), ListError> {
         let pass = self
             .secret
             .pass(Purpose::SignIn, address, now_ms() + SIGN_IN_LINK_TTL_MS);
@@ -41,17 +42,16 @@ impl List {
         else {
             return Ok(());
         };
-        let notice = match person.account {
-            Some(_) => self
-                .notices()
-                .answer("To open the pages of this list, sign in with your mail account."),
-            None => self.notices().sign_in(&url),
-        };
-        let mut attempts = Attempts::default();
+        let (mut attempts, to) = (Attempts::default(), (address, Some(page_language)));
         loop {
             let mut txn = attempts.begin(&self.account).await?;
-            txn.notify_sparingly(("sign-in", SIGN_IN_LINK_TTL_MS), address, notice.clone())
-                .await?;
+            self.notify_sparingly(&mut txn, ("sign-in", SIGN_IN_LINK_TTL_MS), to, |notices| {
+                match person.account {
+                    Some(_) => notices.answer("lists-answer-use-account"),
+                    None => notices.sign_in(&url),
+                }
+            })
+            .await?;
             if attempts.commit(txn).await? {
                 return Ok(());
             }

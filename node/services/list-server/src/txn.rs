@@ -13,7 +13,7 @@ use minicbor::{Decode, Encode};
 use node_base::clock::now_ms;
 
 use crate::ListError;
-use crate::limits::{CONFLICT_ATTEMPTS_MAX, INDEXED_MEMBERSHIPS_MAX, NOTICES_PER_ADDRESS_MAX};
+use crate::limits::{CONFLICT_ATTEMPTS_MAX, INDEXED_MEMBERSHIPS_MAX};
 use crate::records::{self, EXPIRIES, MODERATION, Mailed, Moderation, QueuedNotice, decode, encode};
 
 pub(crate) struct Txn {
@@ -108,22 +108,6 @@ impl Txn {
         let name = format!("{NOTICE_RECORDS}{:016x}{:016x}", self.now_ms, rand::random::<u64>());
         let to = to.to_string();
         self.put(name, &QueuedNotice { to, notice, sender });
-    }
-
-    /// Like [`Self::notify`], for a notice that anybody may have caused. Returns false if the address has had too many of this
-    /// kind within `window_ms`.
-    pub(crate) async fn notify_sparingly(
-        &mut self,
-        (kind, window_ms): (&str, u64),
-        to: &Address,
-        notice: Notice,
-    ) -> Result<bool, ListError> {
-        let name = format!("{kind}/{}", MemberKey::of(to));
-        let is_allowed = self.count(&name, NOTICES_PER_ADDRESS_MAX, window_ms).await?;
-        if let Some(to) = Mailbox::parse(&to.quoted()).filter(|_| is_allowed) {
-            self.notify(&to, notice, None);
-        }
-        Ok(is_allowed)
     }
 
     /// Counts one event, unless there were `limit` in the current window. Returns whether it has.

@@ -16,6 +16,11 @@ use crate::command::mailing_list::members::refusal;
 use crate::command::{domain, level};
 
 const SETTINGS_KEY: &str = "settings";
+/// The settings that a cluster refuses below a level.
+const LEVELS_OF_SETTINGS: [(&str, Level); 2] = [
+    ("administrivia", Level::LIST_RELAY_POSTS),
+    ("language", Level::LANGUAGES),
+];
 
 /// The list that an import writes to.
 pub(super) struct Target<'r> {
@@ -60,16 +65,18 @@ pub(super) async fn import(run: &Run<'_>, old: &OldList, report: &mut ListReport
     let (client, list) = (run.client, old.list.address.to_string());
     let (mut settings, dropped) = plan::settings(&old.list);
     (report.address, report.dropped) = (list.clone(), dropped);
-    if let Some(index) = settings.iter().position(|(key, _)| key == "administrivia")
-        && !Box::pin(level::has_reached(client, Level::LIST_RELAY_POSTS)).await?
-    {
-        let (setting, value) = settings.remove(index);
-        report.dropped.push(plan::DroppedRow {
-            setting,
-            value,
-            remark: "set it after holdfast upgrade finish".to_owned(),
-            needs_check: false,
-        });
+    for (name, needed) in LEVELS_OF_SETTINGS {
+        if let Some(index) = settings.iter().position(|(key, _)| key == name)
+            && !Box::pin(level::has_reached(client, needed)).await?
+        {
+            let (setting, value) = settings.remove(index);
+            report.dropped.push(plan::DroppedRow {
+                setting,
+                value,
+                remark: "set it after holdfast upgrade finish".to_owned(),
+                needs_check: false,
+            });
+        }
     }
     run.bar.set_message(format!("{list}: settings"));
     Box::pin(domain::check_new_address(client, &list)).await?;

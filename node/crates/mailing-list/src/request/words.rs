@@ -10,23 +10,25 @@ pub(super) const LEAVE: &str = "unsubscribe unsubscribed unsub unsuscribe unsubc
 /// They mean leaving only if the line also names the list, or if the message has nothing else.
 pub(super) const MAYBE_LEAVE: &str = "leave remove removed delete take taken drop cancel abmelden abmeldung entfernen \
     löschen streichen nehmen retirer retirez supprimer supprimez enlever enlevez baja eliminar remover sair cancellami \
-    cancellatemi cancellare rimuovetemi rimuovere afmelden afmeld verwijder verwijderen wypisz 退会";
+    cancellatemi cancellare rimuovetemi rimuovere afmelden afmeld verwijder verwijderen wypisz 退会 إلغاء";
 
 /// They mean joining a list.
 pub(super) const JOIN: &str = "subscribe suscribe subcribe abonnieren suscribir suscribirme подписаться";
 
 /// They mean joining only if the message has nothing else.
-pub(super) const MAYBE_JOIN: &str = "join sub anmelden abonner iscrivimi aanmelden";
+pub(super) const MAYBE_JOIN: &str = "join sub anmelden abonner iscrivimi aanmelden subscrever inscrever \
+    zapisz 購読 入会 订阅 اشتراك";
 
 /// Other commands of Mailman, Sympa and Majordomo, and their translations. Each is also an ordinary word.
-pub(super) const OTHER: &str = "help info lists options who which review hilfe aide ayuda aiuto";
+pub(super) const OTHER: &str = "help info lists options who which review hilfe aide ayuda aiuto ajuda hulp \
+    pomoc ヘルプ 帮助 مساعدة";
 
 /// The options after `set`.
 pub(super) const OPTIONS: &str = "digest digests nodigest nomail delivery";
 
 /// Words for the list itself.
 pub(super) const LIST: &str = "list lists mailinglist mailing listserv group newsletter liste verteiler mailingliste \
-    lista lijst mailinglijst listan listy рассылки";
+    lista lijst mailinglijst listan listy рассылки القائمة الاشتراك";
 
 /// Words for the author.
 pub(super) const AUTHOR: &str = "me my myself i mich meine m moi mon mi darme mij mijn mig mnie меня";
@@ -48,7 +50,8 @@ pub(super) const FILLER: &str = "please pls plz kindly now from off of to the th
 pub(super) const QUESTION: &str = "how do wie kann comment cómo como come hoe";
 
 /// What mail clients put before a colon in the subject of a reply or a forward.
-pub(super) const REPLY_MARKS: &str = "re aw antw sv vs odp r rif res ynt отв fw fwd wg tr rv enc 回复 答复 回覆";
+pub(super) const REPLY_MARKS: &str =
+    "re aw antw sv vs odp r rif res ynt отв fw fwd wg tr rv enc 回复 答复 回覆 返信 رد";
 
 pub(super) fn has(table: &str, word: &str) -> bool {
     table.split(' ').any(|known| known == word)

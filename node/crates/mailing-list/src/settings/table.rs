@@ -2,9 +2,11 @@
 
 use std::collections::HashSet;
 
-use mail_model::{Mailbox, TypedAddress};
+use localization::Language;
+use mail_model::{InvalidAddress, Mailbox, TypedAddress};
 
 use self::SettingKind::{Addresses, Choice, Line, Number, Patterns, ReplyTo, Size, Text};
+use super::ValueError;
 use crate::limits::{EXPRESSIONS_MAX, LINE_BYTES_MAX, OWNERS_MAX, PATTERNS_BYTES_MAX, TEXT_BYTES_MAX};
 use crate::pattern;
 
@@ -13,14 +15,14 @@ use crate::pattern;
 pub struct Setting {
     /// Its name in commands and forms.
     pub key: &'static str,
-    /// Its label on a page.
-    pub title: &'static str,
+    /// The id of its label in the catalogue.
+    pub title_id: &'static str,
     /// Which values it takes.
     pub kind: SettingKind,
     /// Its value in a new list.
     pub default: &'static str,
-    /// What it does.
-    pub help: &'static str,
+    /// The id of the text that says what it does.
+    pub help_id: &'static str,
 }
 
 /// The values of a setting.
@@ -42,6 +44,8 @@ pub enum SettingKind {
     Size,
     /// `author`, `list` or an address.
     ReplyTo,
+    /// The tag of a language, or nothing for the site's.
+    Language,
 }
 
 const YES_NO: SettingKind = Choice(&["yes", "no"]);
@@ -50,178 +54,185 @@ const YES_NO: SettingKind = Choice(&["yes", "no"]);
 pub const SETTINGS: &[Setting] = &[
     Setting {
         key: "description",
-        title: "Description",
+        title_id: "lists-setting-description",
         kind: Line,
         default: "",
-        help: "One line, shown beside the name of the list.",
+        help_id: "lists-setting-description-help",
     },
     Setting {
         key: "info",
-        title: "About the list",
+        title_id: "lists-setting-info",
         kind: Text,
         default: "",
-        help: "Shown on the list's page.",
+        help_id: "lists-setting-info-help",
+    },
+    Setting {
+        key: "language",
+        title_id: "lists-setting-language",
+        kind: SettingKind::Language,
+        default: "",
+        help_id: "lists-setting-language-help",
     },
     Setting {
         key: "owners",
-        title: "Owners",
+        title_id: "lists-setting-owners",
         kind: Addresses,
         default: "",
-        help: "They change settings and members, and moderate.",
+        help_id: "lists-setting-owners-help",
     },
     Setting {
         key: "moderators",
-        title: "Moderators",
+        title_id: "lists-setting-moderators",
         kind: Addresses,
         default: "",
-        help: "They decide on held posts and on requests to join.",
+        help_id: "lists-setting-moderators-help",
     },
     Setting {
         key: "listed",
-        title: "Show on the page of all lists",
+        title_id: "lists-setting-listed",
         kind: YES_NO,
         default: "yes",
-        help: "An unlisted list can still be reached by its address.",
+        help_id: "lists-setting-listed-help",
     },
     Setting {
         key: "archive",
-        title: "Archive",
+        title_id: "lists-setting-archive",
         kind: Choice(&["public", "members", "owners", "off"]),
         default: "members",
-        help: "Who may read old posts. With off, new posts are not kept.",
+        help_id: "lists-setting-archive-help",
     },
     Setting {
         key: "join",
-        title: "Joining",
+        title_id: "lists-setting-join",
         kind: Choice(&["open", "confirm", "approve", "closed"]),
         default: "confirm",
-        help: "open: at once for a proven address. confirm: by a link in a mail. approve: a moderator decides. closed: only owners add members.",
+        help_id: "lists-setting-join-help",
     },
     Setting {
         key: "team",
-        title: "Team",
+        title_id: "lists-setting-team",
         kind: Line,
         default: "",
-        help: "The members of this team are members of the list. Only an administrator can set it.",
+        help_id: "lists-setting-team-help",
     },
     Setting {
         key: "welcome",
-        title: "Welcome text",
+        title_id: "lists-setting-welcome",
         kind: Text,
         default: "",
-        help: "Added to the mail that new members get.",
+        help_id: "lists-setting-welcome-help",
     },
     Setting {
         key: "banned",
-        title: "Banned senders",
+        title_id: "lists-setting-banned",
         kind: Patterns,
         default: "",
-        help: "They can neither join nor post. An address, @domain or ^expression on each line.",
+        help_id: "lists-setting-banned-help",
     },
     Setting {
         key: "who-may-post",
-        title: "Who may post",
+        title_id: "lists-setting-who-may-post",
         kind: Choice(&["members", "anyone", "moderators"]),
         default: "members",
-        help: "With moderators, the list is for announcements.",
+        help_id: "lists-setting-who-may-post-help",
     },
     Setting {
         key: "accept-from",
-        title: "Also accept posts from",
+        title_id: "lists-setting-accept-from",
         kind: Patterns,
         default: "",
-        help: "An address, @domain or ^expression on each line. It also covers cron mail and alerts that are written on a host of the cluster's relay_from.",
+        help_id: "lists-setting-accept-from-help",
     },
     Setting {
         key: "other-posts",
-        title: "Posts from others",
+        title_id: "lists-setting-other-posts",
         kind: Choice(&["hold", "reject", "discard"]),
         default: "hold",
-        help: "What happens to a post whose author may not post.",
+        help_id: "lists-setting-other-posts-help",
     },
     Setting {
         key: "administrivia",
-        title: "Requests sent as posts",
+        title_id: "lists-setting-administrivia",
         kind: Choice(&["hold", "accept"]),
         default: "hold",
-        help: "What happens to a post that only asks to leave or join, such as one with the subject unsubscribe.",
+        help_id: "lists-setting-administrivia-help",
     },
     Setting {
         key: "moderate-new-members",
-        title: "Moderate new members",
+        title_id: "lists-setting-moderate-new-members",
         kind: YES_NO,
         default: "no",
-        help: "Their posts are held until an owner changes that for the member.",
+        help_id: "lists-setting-moderate-new-members-help",
     },
     Setting {
         key: "moderate-all",
-        title: "Moderate all posts",
+        title_id: "lists-setting-moderate-all",
         kind: YES_NO,
         default: "no",
-        help: "For a heated discussion. Owners and moderators can still post.",
+        help_id: "lists-setting-moderate-all-help",
     },
     Setting {
         key: "paused",
-        title: "Paused",
+        title_id: "lists-setting-paused",
         kind: YES_NO,
         default: "no",
-        help: "Posts are accepted, and sent when the pause ends.",
+        help_id: "lists-setting-paused-help",
     },
     Setting {
         key: "size-limit",
-        title: "Size limit",
+        title_id: "lists-setting-size-limit",
         kind: Size,
         default: "10000000",
-        help: "The size of a post in bytes, or with a unit such as MB. 0 for no limit.",
+        help_id: "lists-setting-size-limit-help",
     },
     Setting {
         key: "large-posts",
-        title: "Larger posts",
+        title_id: "lists-setting-large-posts",
         kind: Choice(&["reject", "hold"]),
         default: "reject",
-        help: "What happens to a post over the size limit.",
+        help_id: "lists-setting-large-posts-help",
     },
     Setting {
         key: "subject-prefix",
-        title: "Subject prefix",
+        title_id: "lists-setting-subject-prefix",
         kind: Line,
         default: "",
-        help: "Such as [news]. It breaks the author's signature, so From may have to be rewritten.",
+        help_id: "lists-setting-subject-prefix-help",
     },
     Setting {
         key: "footer",
-        title: "Footer",
+        title_id: "lists-setting-footer",
         kind: Text,
         default: "",
-        help: "Added below each post. It breaks the author's signature, too.",
+        help_id: "lists-setting-footer-help",
     },
     Setting {
         key: "reply-to",
-        title: "Replies go to",
+        title_id: "lists-setting-reply-to",
         kind: ReplyTo,
         default: "author",
-        help: "author, list, or an address. The last two break the author's signature.",
+        help_id: "lists-setting-reply-to-help",
     },
     Setting {
         key: "rewrite-from",
-        title: "Rewrite From",
+        title_id: "lists-setting-rewrite-from",
         kind: Choice(&["needed", "unaligned", "always"]),
         default: "needed",
-        help: "needed: only if the copy would fail DMARC. unaligned: also if the author's domain has no DMARC record, and no signature for it survives.",
+        help_id: "lists-setting-rewrite-from-help",
     },
     Setting {
         key: "digest",
-        title: "Digests",
+        title_id: "lists-setting-digest",
         kind: Choice(&["daily", "weekly", "off"]),
         default: "daily",
-        help: "How often members who ask for digests get one.",
+        help_id: "lists-setting-digest-help",
     },
     Setting {
         key: "bounce-days",
-        title: "Days with bounces",
+        title_id: "lists-setting-bounce-days",
         kind: Number,
         default: "3",
-        help: "After so many, a member gets a probe, and is disabled if that bounces too. 0 ignores bounces.",
+        help_id: "lists-setting-bounce-days-help",
     },
 ];
 
@@ -233,7 +244,7 @@ impl Setting {
     }
 
     /// The value as it is stored, or what is wrong with it.
-    pub(super) fn normalize(&self, text: &str) -> Result<String, String> {
+    pub(super) fn normalize(&self, text: &str) -> Result<String, ValueError> {
         let text = text.replace("\r\n", "\n");
         let (text, word) = (text.trim(), text.trim().to_ascii_lowercase());
         let (bytes_max, has_lines) = match self.kind {
@@ -242,10 +253,10 @@ impl Setting {
             _ => (LINE_BYTES_MAX, false),
         };
         if text.len() > bytes_max {
-            return Err(format!("the value has more than {bytes_max} bytes"));
+            return Err(ValueError::TooLong(bytes_max));
         }
         if text.contains(|letter: char| letter.is_control() && !(has_lines && matches!(letter, '\n' | '\t'))) {
-            return Err("the value has a line break or a control character".to_owned());
+            return Err(ValueError::ControlCharacter);
         }
         match self.kind {
             _ if text.is_empty() => Ok(self.default.to_owned()),
@@ -256,53 +267,55 @@ impl Setting {
             Number => word
                 .parse::<u16>()
                 .map(|number| number.to_string())
-                .map_err(|_| format!("{text:?} is no number")),
+                .map_err(|_| ValueError::NoNumber(text.to_owned())),
             Size => size(&word)
                 .map(|bytes| bytes.to_string())
-                .ok_or_else(|| format!("{text:?} is no size such as 10 MB")),
+                .ok_or_else(|| ValueError::NoSize(text.to_owned())),
             ReplyTo if word == "author" || word == "list" => Ok(word),
             ReplyTo => mailbox(text)
                 .map(|mailbox| mailbox.to_string())
-                .map_err(|error| error + ", nor author or list"),
+                .map_err(|cause| ValueError::NoReplyTarget(text.to_owned(), cause)),
+            SettingKind::Language => Language::from_tag(&word)
+                .map(|language| language.tag().to_owned())
+                .ok_or_else(|| ValueError::NoChoice(word.clone(), Language::ALL.map(Language::tag).to_vec())),
         }
     }
 }
 
-fn choice(words: &[&str], word: &str) -> Result<String, String> {
+fn choice(words: &[&'static str], word: &str) -> Result<String, ValueError> {
     let word = match word {
         "true" | "on" if words.contains(&"yes") => "yes",
         "false" | "off" if words.contains(&"no") => "no",
         word => word,
     };
-    match words.contains(&word) {
-        true => Ok(word.to_owned()),
-        false => Err(format!("{word:?} is none of {}", words.join(", "))),
-    }
+    let known = words.iter().copied().find(|known| *known == word);
+    known
+        .map(str::to_owned)
+        .ok_or_else(|| ValueError::NoChoice(word.to_owned(), words.to_vec()))
 }
 
-fn mailbox(text: &str) -> Result<Mailbox, String> {
-    let mailbox = TypedAddress::parse(text).map(|typed| typed.mailbox);
-    mailbox.map_err(|cause| format!("{text:?} is no address ({cause})"))
+fn mailbox(text: &str) -> Result<Mailbox, InvalidAddress> {
+    TypedAddress::parse(text).map(|typed| typed.mailbox)
 }
 
-fn addresses(text: &str) -> Result<String, String> {
+fn addresses(text: &str) -> Result<String, ValueError> {
     let (mut seen, mut lines) = (HashSet::new(), Vec::new());
     for word in text.split([',', ';', ' ', '\t', '\n']).filter(|word| !word.is_empty()) {
-        let mailbox = mailbox(word)?;
+        let mailbox = mailbox(word).map_err(|cause| ValueError::NoAddress(word.to_owned(), cause))?;
         if seen.insert(mailbox.address()) {
             lines.push(mailbox.to_string());
         }
     }
     match lines.len() <= OWNERS_MAX {
         true => Ok(lines.join("\n")),
-        false => Err(format!("there are more than {OWNERS_MAX} addresses")),
+        false => Err(ValueError::TooManyAddresses),
     }
 }
 
-fn patterns(text: &str) -> Result<String, String> {
+fn patterns(text: &str) -> Result<String, ValueError> {
     let lines = text.lines().map(str::trim);
     if lines.clone().filter(|line| line.starts_with('^')).count() > EXPRESSIONS_MAX {
-        return Err(format!("there are more than {EXPRESSIONS_MAX} regular expressions"));
+        return Err(ValueError::TooManyExpressions);
     }
     let (mut seen, mut all) = (HashSet::new(), Vec::new());
     for line in lines {

@@ -133,6 +133,15 @@ fn texts_lose_their_placeholders_and_their_charset() {
 }
 
 #[test]
+fn the_preferred_language_is_taken_if_holdfast_has_it() {
+    for (code, tag) in [("de", Some("de")), ("pt_BR", Some("pt")), ("en", None), ("ru", None)] {
+        let list = changed(vec![("preferred_language", Python::text(code))]);
+        assert_eq!(list.setting("language"), tag);
+        assert_eq!(is_reported(&list, "preferred_language", "language"), code == "ru");
+    }
+}
+
+#[test]
 fn requests_are_counted() {
     let dropped = read_requests(b"}(U\x07version(K\0K\x01tK\x05(K\x01NtK\x06(K\x01Ntu.").unwrap();
     assert!(matches!(&dropped[..], [held] if held.setting == "held posts" && held.value == "2"));

@@ -66,7 +66,6 @@ pub(super) const SETTINGS: &[Unsupported] = &[
     (
         "there is no such setting",
         &[
-            ("preferred_language", "en"),
             ("msg_header", ""),
             ("personalize", "0"),
             ("private_roster", "1"),

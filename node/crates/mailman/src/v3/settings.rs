@@ -43,7 +43,6 @@ const UNSUPPORTED: &[Unsupported] = &[
     (
         "there is no such setting",
         &[
-            ("preferred_language", "en"),
             ("personalize", "none"),
             ("member_roster_visibility", "moderators"),
             ("allow_list_posts", "1"),

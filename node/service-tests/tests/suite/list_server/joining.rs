@@ -13,6 +13,7 @@ fn request(is_proven: bool) -> JoinRequest {
         name: "Buy pills".to_owned(),
         is_digest: false,
         is_proven,
+        page_language: None,
     }
 }
 

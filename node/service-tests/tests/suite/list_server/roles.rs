@@ -349,7 +349,9 @@ async fn a_link_never_stands_in_for_an_account() {
     for _ in ["before the upgrade", "after it"] {
         let list = world.list().await;
         assert_eq!(world.role(ONE).await, Role::Owner);
-        list.send_sign_in_link(&address(CHAIR)).await.unwrap();
+        list.send_sign_in_link(&address(CHAIR), Language::English)
+            .await
+            .unwrap();
         assert!(world.copies().await[0].text.contains("sign in with your mail account"));
         for (name, session, is_accepted) in [
             (CHAIR, None, false),
@@ -486,6 +488,7 @@ async fn ending_the_roles_of_a_person_drops_the_request_to_join() {
         name: String::new(),
         is_digest: false,
         is_proven: true,
+        page_language: None,
     };
     list.join(&request).await.unwrap();
     assert!(world.lists.roles_of(&person).await.unwrap().lists[0].has_request);

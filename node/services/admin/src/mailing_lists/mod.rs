@@ -9,7 +9,7 @@ use admin_api::mailing_lists::{
     Moderation, PostName, RemovePost, SendDigest, SettleRestored,
 };
 use cluster_directory::{Account, AccountState, Read};
-use list_server::{Decision, HeldPost, List, ListError, OldUrl};
+use list_server::{Decision, HeldPost, List, ListError, Missing, OldUrl};
 use mail_model::{AccountId, GroupId};
 use mailing_list::SETTINGS;
 
@@ -162,7 +162,7 @@ pub(super) async fn moderate(node: CallContext, call: Moderate) -> Result<Done, 
     };
     let posts = list.held().await?;
     let post = posts.into_iter().find(|post| post.number.get() == number);
-    let post = post.ok_or(ListError::NotFound("held post"))?;
+    let post = post.ok_or(ListError::NotFound(Missing::HeldPost))?;
     let decision = match call.decision {
         Moderation::Approve => Decision::Approve,
         Moderation::Reject(reason) => Decision::Reject(reason),
@@ -183,7 +183,7 @@ pub(super) async fn remove_post(node: CallContext, call: RemovePost) -> Result<D
         PostName::Id(id) => Some(id),
         PostName::OldPage(number) => list.old_url(&OldUrl::Page(number)).await?,
     };
-    let id = id.ok_or(ListError::NotFound("post"))?;
+    let id = id.ok_or(ListError::NotFound(Missing::Post))?;
     Box::pin(list.remove_post(&id)).await?;
     Ok(Done {})
 }

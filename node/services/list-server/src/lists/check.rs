@@ -51,7 +51,7 @@ impl ListCheck for Check {
         let reason = match list.role_at(recipient) {
             // The members may be behind the team.
             (ListRole::Post, _) if list.settings.get("team").is_empty() => match list.verdict(&arrival).await.ok()? {
-                Verdict::Stop(Treatment::Reject, reason) => reason,
+                Verdict::Stop(Treatment::Reject, reason) => reason.to_string(),
                 Verdict::Stop(..) | Verdict::Accept | Verdict::AcceptFromRelayHost => return None,
             },
             (ListRole::Leave, Some(token)) if list.leaver_key(&token).is_some() => return None,
@@ -61,6 +61,7 @@ impl ListCheck for Check {
             }
             _ => return None,
         };
+        // An SMTP reply is ASCII, so it is in English.
         Some(format!(
             "The list {} does not take this message: {reason}",
             list.address()

@@ -4,7 +4,6 @@ use std::sync::OnceLock;
 
 use delivery::DeliveryContext;
 use mail_model::{Address, ListAddress, ListRole, MailboxId, Uid};
-use mailing_list::notice::Notices;
 use mailing_list::{Links, ListSecret, SenderPatterns, Settings};
 use mailstore::Account;
 use mailstore::query::Details;
@@ -146,13 +145,6 @@ impl List {
 
     pub(crate) fn context(&self) -> &DeliveryContext {
         &self.lists.context
-    }
-
-    pub(crate) fn notices(&self) -> Notices<'_> {
-        Notices {
-            links: &self.links,
-            settings: &self.settings,
-        }
     }
 
     /// Whether the list's group has [`mail_model::Level::LIST_RELAY_POSTS`].

@@ -23,10 +23,10 @@ pub use self::list::{List, ListStatus};
 pub(crate) use self::roles::Holder;
 pub use self::roles::{FoundRoles, PersonRoles, Principal, Role};
 use self::roles::{RoleContext, bind_named};
-use crate::ListError;
 use crate::limits::{DELAYED_AFTER_MS, LIST_LOAD_CONCURRENCY, NAME_BYTES_MAX};
 use crate::records::{BoundRoles, Head};
 use crate::txn::Txn;
+use crate::{ListError, Missing, RefusalReason};
 
 /// The mailing lists of the cluster, as one node sees them. Cheap to clone.
 #[derive(Clone)]
@@ -72,7 +72,7 @@ impl Lists {
             .split('.')
             .all(|atom| !atom.is_empty() && atom.bytes().all(is_atom_byte));
         if local.len() > NAME_BYTES_MAX || !local.is_ascii() || !is_plain {
-            return Err(ListError::Refused(format!(
+            return Err(ListError::refused(format!(
                 "the name of a mailing list has at most {NAME_BYTES_MAX} ASCII characters, and needs no quotes"
             )));
         }
@@ -106,26 +106,33 @@ impl Lists {
         account.change_list(Default::default(), None).await?;
         self.find(address, Read::Fresh)
             .await?
-            .ok_or(ListError::NotFound("mailing list"))
+            .ok_or(ListError::NotFound(Missing::List))
     }
 
     /// Sets values in `settings`, and checks that a team that they name exists.
     pub(crate) async fn apply(&self, settings: &mut Settings, values: &[(String, String)]) -> Result<(), ListError> {
-        let earlier_team = settings.get("team").to_owned();
+        let (earlier_team, earlier_language) = (settings.get("team").to_owned(), settings.language());
         for (key, text) in values {
             settings.set(key, text)?;
         }
-        if settings.get("administrivia") != "hold"
-            && !self.context.store.supports_list_relay_posts(GroupId::SYSTEM)
-            && self.context.directory.level(Read::Fresh).await? < Level::LIST_RELAY_POSTS
-        {
-            return Err(ListError::Refused(
-                "administrivia needs a finished upgrade: run holdfast upgrade finish".to_owned(),
-            ));
+        if settings.get("administrivia") != "hold" {
+            self.ensure_level("administrivia", Level::LIST_RELAY_POSTS).await?;
+        }
+        if settings.language().is_some() && settings.language() != earlier_language {
+            self.ensure_level("language", Level::LANGUAGES).await?;
         }
         let team = settings.get("team");
         if !team.is_empty() && team != earlier_team && self.context.directory.team(team, Read::Fresh).await?.is_none() {
-            return Err(ListError::Refused(format!("there is no team {team:?}")));
+            return Err(ListError::refused(format!("there is no team {team:?}")));
+        }
+        Ok(())
+    }
+
+    /// Refuses the setting `key` below `level`, since older nodes would ignore it.
+    async fn ensure_level(&self, key: &'static str, level: Level) -> Result<(), ListError> {
+        let (store, directory) = (&self.context.store, &self.context.directory);
+        if store.level(GroupId::SYSTEM) < level && directory.level(Read::Fresh).await? < level {
+            return Err(ListError::Refused(RefusalReason::NeedsUpgrade(key)));
         }
         Ok(())
     }

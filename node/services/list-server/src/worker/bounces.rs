@@ -46,9 +46,10 @@ impl List {
                     && let Some(to) = member.mailbox()
                 {
                     let token = self.secret.token(Purpose::Probe(txn.now_ms), &member.key());
+                    let notices = self.notices_for(&to, None).await;
                     txn.notify(
                         &to,
-                        self.notices().probe(),
+                        notices.probe(),
                         Some(self.links.address(ListRole::Bounces, Some(&token))),
                     );
                 }
@@ -106,8 +107,10 @@ impl List {
             .filter_map(|owner| owner.address());
         let owner = owners.find(|owner| MemberKey::of(owner) == *key);
         if let Some((owner, postmaster)) = owner.zip(self.postmaster().and_then(|mailbox| mailbox.address())) {
-            let notice = self.notices().unreachable_owner(&owner, reason);
-            txn.notify_sparingly(("owner", DAY_MS), &postmaster, notice).await?;
+            self.notify_sparingly(txn, ("owner", DAY_MS), (&postmaster, None), |notices| {
+                notices.unreachable_owner(&owner, reason)
+            })
+            .await?;
         }
         Ok(())
     }
@@ -115,8 +118,10 @@ impl List {
     async fn disable(&self, txn: &mut Txn, member: &mut Member, reason: &str) -> Result<(), ListError> {
         member.state = MemberState::Disabled;
         for owner in self.settings.owners().iter().filter_map(Mailbox::address) {
-            txn.notify_sparingly(("disabled", DAY_MS), &owner, self.notices().disabled(member, reason))
-                .await?;
+            self.notify_sparingly(txn, ("disabled", DAY_MS), (&owner, None), |notices| {
+                notices.disabled(member, reason)
+            })
+            .await?;
         }
         Ok(())
     }

@@ -13,7 +13,10 @@ use crate::records::DAY_MS;
 use crate::txn::Txn;
 use crate::{JoinOutcome, JoinRequest, List, ListError};
 
-const LEFT: &str = "You have left the list, and get no more mail from it.";
+const LEFT: &str = "lists-answer-left";
+
+/// Whom a command was for, and the id of the text that answers it, if one does. `None` if it was for nobody.
+type Answer = Option<(Address, Option<&'static str>)>;
 
 impl List {
     pub(super) async fn handle_command(
@@ -64,16 +67,16 @@ impl List {
             (ListRole::Leave, .., Some(author)) => {
                 let member = Box::pin(self.membership_to_end(txn, arrival, author)).await?;
                 let member = remove_member(txn, member).await?;
-                let text = member.map_or("You are no member of the list.", |_| LEFT);
-                Ok(Some((author.clone(), Some(text))))
+                let id = member.map_or("lists-answer-no-member", |_| LEFT);
+                Ok(Some((author.clone(), Some(id))))
             }
-            (.., Some(author)) => Ok(Some((author.clone(), Some("These are the addresses of the list.")))),
+            (.., Some(author)) => Ok(Some((author.clone(), Some("lists-answer-help")))),
             (.., None) => Ok(None),
         };
         match answer {
-            Ok(Some((address, text))) => {
-                if let Some(text) = text {
-                    txn.notify_sparingly(("answer", DAY_MS), &address, self.notices().answer(text))
+            Ok(Some((address, id))) => {
+                if let Some(id) = id {
+                    self.notify_sparingly(txn, ("answer", DAY_MS), (&address, None), |notices| notices.answer(id))
                         .await?;
                 }
                 Ok(("command", format!("{role:?} for {address}").to_lowercase()))
@@ -82,7 +85,7 @@ impl List {
                 "discarded",
                 "its sender is not proven, or its token is not valid".to_owned(),
             )),
-            Err(ListError::Refused(reason)) => Ok(("discarded", reason)),
+            Err(ListError::Refused(reason)) => Ok(("discarded", reason.to_string())),
             Err(error) => Err(error),
         }
     }
@@ -110,12 +113,8 @@ impl List {
         }
     }
 
-    async fn confirm_by_mail(
-        &self,
-        txn: &mut Txn,
-        token: &str,
-    ) -> Result<Option<(Address, Option<&'static str>)>, ListError> {
-        let confirmed = self.confirm_in(txn, token).await?;
+    async fn confirm_by_mail(&self, txn: &mut Txn, token: &str) -> Result<Answer, ListError> {
+        let confirmed = self.confirm_in(txn, token, None).await?;
         Ok(confirmed.map(|(member, outcome)| (member.address, answer_to(outcome))))
     }
 
@@ -124,28 +123,29 @@ impl List {
         txn: &mut Txn,
         author: &Address,
         (name, is_digest): (String, bool),
-    ) -> Result<Option<(Address, Option<&'static str>)>, ListError> {
+    ) -> Result<Answer, ListError> {
         let Some(mailbox) = Mailbox::parse(&author.quoted()) else {
             return Ok(None);
         };
         if self.has_member(txn, author).await? {
-            return Ok(Some((author.clone(), Some("You are a member already."))));
+            return Ok(Some((author.clone(), Some("lists-answer-member-already"))));
         }
         let request = JoinRequest {
             mailbox,
             name,
             is_digest,
             is_proven: true,
+            page_language: None,
         };
         Ok(Some((author.clone(), answer_to(self.join_in(txn, &request).await?))))
     }
 }
 
-/// `None` if the outcome has caused its own mail.
+/// The id of a text; `None` if the outcome has caused its own mail.
 fn answer_to(outcome: JoinOutcome) -> Option<&'static str> {
     match outcome {
         JoinOutcome::Joined | JoinOutcome::ConfirmationSent => None,
-        JoinOutcome::AwaitsApproval => Some("Your request to join waits for a moderator."),
-        JoinOutcome::Refused => Some("You cannot join this list by yourself. Ask its owners."),
+        JoinOutcome::AwaitsApproval => Some("lists-answer-awaits-approval"),
+        JoinOutcome::Refused => Some("lists-answer-cannot-join"),
     }
 }

@@ -52,7 +52,8 @@ impl List {
         }
         if !messages.is_empty() {
             let (delivery, date) = (DeliveryId::random(), self.context().zone.now());
-            let frame = DigestFrame::new((&self.links, &self.settings), &items, &delivery.to_string(), date);
+            let list = (&self.links, &self.settings, self.language());
+            let frame = DigestFrame::new(list, &items, &delivery.to_string(), date);
             let mut writer = OutgoingWriter::new(self);
             writer.push(frame.head.as_bytes()).await?;
             for details in &messages {

@@ -110,10 +110,10 @@ impl List {
                 .map(|(author, subject)| format!("{author}: {subject}")),
         );
         if held.len() + requests > 0 {
-            let notice = self.notices().moderation((held.len(), requests), &lines);
-            self.moderators_or_postmaster()
-                .iter()
-                .for_each(|to| txn.notify(to, notice.clone(), None));
+            for to in self.moderators_or_postmaster() {
+                let notices = self.notices_for(&to, None).await;
+                txn.notify(&to, notices.moderation((held.len(), requests), &lines), None);
+            }
         }
         let (has_news, notified_ms) = (false, txn.now_ms);
         txn.put(MODERATION, &Moderation { has_news, notified_ms });

@@ -10,7 +10,8 @@ use mail_model::{Address, InternalDate, ListFacts, ListRole};
 use mailing_list::archive::{post_id, post_id_without_message_id};
 use mailing_list::digest::DigestItem;
 use mailing_list::{
-    ArchiveAccess, Authentication, Automation, CopyFrame, DigestInterval, MemberKey, RequestText, Treatment, Verdict,
+    ArchiveAccess, Authentication, Automation, CopyFrame, DigestInterval, MemberKey, Reason, RequestText, Treatment,
+    Verdict,
 };
 use mailstore::DeliveryId;
 use mailstore::command::ListMessage;
@@ -57,7 +58,7 @@ impl OutgoingWriter {
         }
         rewriter.push(tail, &mut out);
         let finished = rewriter.finish(&mut out);
-        finished.map_err(|error| ListError::Refused(error.to_string()))?;
+        finished.map_err(|error| ListError::refused(error.to_string()))?;
         self.push(&out).await
     }
 
@@ -116,37 +117,38 @@ impl List {
         let (arrival, subject) = (&message.arrival, message.arrival.header.subject());
         let verdict = self.verdict(arrival).await?;
         let is_request = verdict != Verdict::AcceptFromRelayHost && self.is_administrivia(message);
-        let hold = |reason: &str| (Treatment::Hold, reason.to_owned());
         let (treatment, reason) = match verdict {
             Verdict::Stop(treatment, reason) => (treatment, reason),
-            _ if is_request => hold("it looks like a request to the list, such as one to leave it"),
+            _ if is_request => (Treatment::Hold, Reason::Administrivia),
             Verdict::AcceptFromRelayHost if !count_relay_post(txn, arrival).await? => {
-                hold("its host has sent too many posts of this author within an hour")
+                (Treatment::Hold, Reason::RelayLimit)
             }
-            _ if self.is_repeat(txn, arrival).await? => hold("a post with its Message-ID has been sent before"),
+            _ if self.is_repeat(txn, arrival).await? => (Treatment::Hold, Reason::Repeated),
             Verdict::Accept | Verdict::AcceptFromRelayHost => {
                 return self
                     .accept_or_hold(txn, message, Audience::All, "the author may post")
                     .await;
             }
         };
-        let notice = match treatment {
-            Treatment::Hold if is_request => self.notices().held_request(&subject),
-            Treatment::Hold => self.notices().held(&subject, &reason),
-            Treatment::Reject => self.notices().rejected(&subject, &reason),
-            Treatment::Discard => return Ok(("discarded", reason)),
-        };
+        if treatment == Treatment::Discard {
+            return Ok(("discarded", reason.to_string()));
+        }
         let is_person = !arrival.is_junk && arrival.header.is_personal();
         if let Some(author) = arrival
             .proven
             .as_ref()
             .filter(|_| is_person && arrival.facts.parent_list.is_none())
         {
-            txn.notify_sparingly(("post", DAY_MS), author, notice).await?;
+            self.notify_sparingly(txn, ("post", DAY_MS), (author, None), |notices| match treatment {
+                Treatment::Hold if is_request => notices.held_request(&subject),
+                Treatment::Hold => notices.held(&subject, &reason),
+                _ => notices.rejected(&subject, &reason.text(notices.language)),
+            })
+            .await?;
         }
         match treatment {
             Treatment::Hold => self.hold(txn, message, Audience::All, reason).await,
-            _ => Ok(("rejected", reason)),
+            _ => Ok(("rejected", reason.to_string())),
         }
     }
 
@@ -174,8 +176,7 @@ impl List {
         if is_loop || arrival.has_null_sender || arrival.header.automation() == Automation::Reply {
             Ok(("discarded", "it is a bounce, an automatic reply or a loop".to_owned()))
         } else if arrival.is_junk {
-            self.hold(txn, message, Audience::Owners, "it looks like spam".to_owned())
-                .await
+            self.hold(txn, message, Audience::Owners, Reason::Spam).await
         } else {
             self.accept_or_hold(txn, message, Audience::Owners, "for the owners")
                 .await
@@ -194,7 +195,7 @@ impl List {
             Ok(()) => Ok(("accepted", reason.to_owned())),
             Err(error) if error.is_temporary() => Err(error),
             Err(error) => {
-                self.hold(txn, message, audience, format!("it cannot be sent: {error}"))
+                self.hold(txn, message, audience, Reason::Unsendable(error.to_string()))
                     .await
             }
         }
@@ -205,7 +206,7 @@ impl List {
         txn: &mut Txn,
         message: &Message,
         audience: Audience,
-        reason: String,
+        reason: Reason,
     ) -> Result<Handled, ListError> {
         let arrival = &message.arrival;
         let is_doubtful = arrival.is_junk || arrival.proven.is_none();
@@ -218,11 +219,12 @@ impl List {
         let held = Held {
             held_ms: txn.now_ms,
             audience,
-            reason,
+            reason: reason.to_string(),
             author: arrival.header.author.clone(),
             is_proven: arrival.proven.is_some(),
             subject: arrival.header.subject(),
             bytes: arrival.bytes,
+            cause: self.has_languages_level().then_some(reason),
         };
         file(txn, message, ListFolder::Held, Some((TaskQueue::Held, encode(&held))));
         txn.alert_moderators().await?;
@@ -232,18 +234,19 @@ impl List {
     async fn accept(&self, txn: &mut Txn, message: &Message, audience: Audience) -> Result<(), ListError> {
         let header_len = message
             .header_len
-            .ok_or_else(|| ListError::Refused("its header is too large".to_owned()))?;
+            .ok_or_else(|| ListError::refused("its header is too large"))?;
         let (arrival, details) = (&message.arrival, &message.details);
         let (raw, known) = (&message.head[..header_len], self.authentication(message).await?);
         let message_id = arrival.header.message_id();
         let frame = if audience == Audience::Owners {
-            CopyFrame::for_owners(&self.links, raw, known)
+            CopyFrame::for_owners((&self.links, self.language()), raw, known)
         } else {
             let id = message_id
                 .as_deref()
                 .map_or_else(|| post_id_without_message_id(raw), post_id);
             let boundary = format!("list{:032x}", rand::random::<u128>());
-            CopyFrame::for_members((&self.links, &self.settings), raw, known, (&id, &boundary))
+            let list = (&self.links, &self.settings, self.language());
+            CopyFrame::for_members(list, raw, known, (&id, &boundary))
         };
         let mut head = [own_trace(&message.trace), frame.head.clone()].concat();
         head.extend(self.missing_fields(message).bytes());

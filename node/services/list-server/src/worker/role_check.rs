@@ -3,7 +3,7 @@
 //! The first run binds the roles to accounts. Later runs delete the roles of removed accounts, and follow changed addresses.
 
 use cluster_directory::{AccountState, Read};
-use mail_model::{GroupId, Mailbox};
+use mail_model::{Address, GroupId, Mailbox};
 use mailing_list::Member;
 use mailstore::record::{MEMBER_RECORDS, RESTORING_RECORD, ROLE_CHECK_RECORD, ROLES_ORIGIN_RECORD, RolesOrigin};
 
@@ -60,9 +60,9 @@ impl List {
             members.push(decode::<Member>(value)?);
         }
         for address in Box::pin(self.update_members(&mut txn, members)).await? {
-            stopped.push(format!("members: {address}"));
+            stopped.push(("members", address));
         }
-        self.report_stopped(&mut txn, &stopped);
+        self.report_stopped(&mut txn, &stopped).await;
         let mut next = RoleCheck {
             due_ms: 0,
             after: page.last().map(|(name, _)| name.clone()),
@@ -76,14 +76,12 @@ impl List {
         AGAIN
     }
 
-    /// Returns a line for each role that has stopped.
-    async fn check_named(&self, txn: &mut Txn) -> Result<Vec<String>, ListError> {
+    /// Returns the roles that have stopped, each with the key of its setting.
+    async fn check_named(&self, txn: &mut Txn) -> Result<Vec<(&'static str, Address)>, ListError> {
         let (mut head, mut roles) = self.current_head(txn).await?;
         self.put_head(txn, &mut head).await?;
         roles.retain(|role| role.holder.address(&role.address).is_none());
-        Ok(Vec::from_iter(
-            roles.iter().map(|role| format!("{}: {}", role.key, role.address)),
-        ))
+        Ok(Vec::from_iter(roles.into_iter().map(|role| (role.key, role.address))))
     }
 
     async fn finish_check(&self, txn: &mut Txn, is_restoring: bool) -> Result<(), ListError> {
@@ -104,7 +102,7 @@ impl List {
         Ok(())
     }
 
-    fn report_stopped(&self, txn: &mut Txn, roles: &[String]) {
+    async fn report_stopped(&self, txn: &mut Txn, roles: &[(&'static str, Address)]) {
         if roles.is_empty() {
             return;
         }
@@ -114,7 +112,8 @@ impl List {
             recipients.extend(self.postmaster());
         }
         for to in recipients {
-            txn.notify(&to, self.notices().stopped_roles(roles), None);
+            let notices = self.notices_for(&to, None).await;
+            txn.notify(&to, notices.stopped_roles(roles), None);
         }
     }
 }

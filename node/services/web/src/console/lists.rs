@@ -5,6 +5,7 @@ use admin_api::mailing_lists::{
     AddMembers, ChangeList, CreateList, DeliveryState, GetList, ListHeld, ListLists, ListMembers, ListRow,
     MemberAddress, MemberOutcome, Moderate, Moderation, NewMember, RemoveList, RemoveMembers, SendDigest,
 };
+use localization::Language;
 use mail_model::TypedAddress;
 
 use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk, done};
@@ -18,8 +19,20 @@ pub(super) static ACTIONS: &[&dyn AnyAction] = &[&ADD, &EDIT, &REMOVE, &ADD_MEMB
 
 const MEMBERS_PAGE: &str = "/lists/members?address={address}";
 
+/// The values of the setting `language`, each with its label.
+const LANGUAGES: [(&str, &str); Language::ALL.len() + 1] = {
+    let mut choices = [("", "That of the site"); Language::ALL.len() + 1];
+    let mut index = 0;
+    while index < Language::ALL.len() {
+        let language = Language::ALL[index];
+        index += 1;
+        choices[index] = (language.tag(), language.native_name());
+    }
+    choices
+};
+
 /// Each field is named by the key of its setting.
-const SETTINGS: [Field; 5] = [
+const SETTINGS: [Field; 6] = [
     Field::text("description", "Description"),
     Field::lines("owners", "Owners")
         .hint("They moderate, and change members and all other settings on the list's own page."),
@@ -52,6 +65,8 @@ const SETTINGS: [Field; 5] = [
             ("off", "None"),
         ],
     ),
+    Field::choice("language", "Language", &LANGUAGES)
+        .hint("For digests, and for mail to people whose own language is not known."),
 ];
 
 pub(super) async fn list(visit: Visit) -> Shown {
@@ -300,6 +315,7 @@ static ADD: Action<CreateList> = Action {
             SETTINGS[2],
             SETTINGS[3],
             SETTINGS[4],
+            SETTINGS[5],
         ],
         risk: Risk::Low,
         done: "The list is added.",

@@ -11,7 +11,7 @@ use node_base::clock::now_ms;
 use super::holder::{Holder, StoredRole, new_bindings};
 use crate::records::{self, Head};
 use crate::txn::Txn;
-use crate::{List, ListError};
+use crate::{List, ListError, Missing};
 
 /// An address in a setting, as it is stored.
 #[derive(Clone)]
@@ -25,7 +25,7 @@ impl List {
     /// Reads the settings for a change, and [updates](Self::update_head) them.
     pub(crate) async fn current_head(&self, txn: &mut Txn) -> Result<(Head, Vec<NamedRole>), ListError> {
         let head = txn.get(SETTINGS_RECORD).await?;
-        let mut head = head.ok_or(ListError::NotFound("mailing list"))?;
+        let mut head = head.ok_or(ListError::NotFound(Missing::List))?;
         let roles = Box::pin(self.update_head(&mut head)).await?;
         Ok((head, roles))
     }

@@ -56,6 +56,7 @@ const FORMS: &[(&str, &str, u16, &str)] = &[
     ("revoke-token", "name=payroll", 200, "There are no tokens."),
     ("add-list", "address=news@demo.test&who-may-post=members&join=confirm&archive=members", 200, "The list is added."),
     ("edit-list", "address=news@demo.test&who-may-post=moderators&join=closed&archive=off", 200, "Only moderators"),
+    ("edit-list", "address=news@demo.test&who-may-post=moderators&join=closed&archive=off&language=de", 200, "Deutsch"),
     ("add-list-members", "address=news@demo.test&members=ann@demo.test,nonsense", 200, "Not addresses: nonsense."),
     ("add-list-members", "address=news@demo.test&members=\"Doe, Jo\" <jo@far.example>", 200, "Doe, Jo"),
     ("remove-list-member", "address=news@demo.test&member=ann@demo.test", 200, "Removed: 1 member."),
