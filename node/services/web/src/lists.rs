@@ -33,6 +33,7 @@ mod visit;
 use std::sync::Arc;
 
 use axum::extract::DefaultBodyLimit;
+use axum::middleware::from_fn;
 use axum::routing::{get, post};
 use axum::{Extension, Router};
 
@@ -80,5 +81,6 @@ pub(super) fn routes<S>(context: Arc<WebContext>, branding: Arc<Branding>) -> Ro
         .merge(downloads)
         .merge(for_owners)
         .merge(old_urls::routes())
+        .layer(from_fn(failure::in_account_language))
         .with_state(ListsState::new(context, branding))
 }

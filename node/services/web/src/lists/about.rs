@@ -12,33 +12,40 @@ use super::form::Fields;
 use super::frame::Frame;
 use super::text::{self, Passage};
 use super::visit::Visit;
+use crate::translation::{Text, Translator};
 
 type Outcome = std::result::Result<Notice, Notice>;
 
 #[derive(Template)]
 #[template(path = "lists/about.html")]
 struct Page<'a> {
+    t: Translator,
     frame: &'a Frame,
     description: &'a str,
     passages: Vec<Passage>,
-    posting: &'static str,
-    archive: &'static str,
+    posting_id: &'static str,
+    archive_id: &'static str,
     /// `None` if only owners add members.
-    joining: Option<&'static str>,
+    joining_id: Option<&'static str>,
     posting_url: String,
     owners_address: String,
     owners_url: String,
-    /// `daily` or `weekly`.
-    digest: Option<&'a str>,
+    /// `None` if the list has no digests.
+    digest: Option<DigestLabels>,
     memberships: Vec<Membership>,
     address: String,
     name: &'a str,
     wants_digest: bool,
 }
 
+struct DigestLabels {
+    button_id: &'static str,
+    box_id: &'static str,
+}
+
 struct Membership {
     address: String,
-    state: &'static str,
+    state: Text,
     is_active: bool,
     is_digest: bool,
     is_from_team: bool,
@@ -64,7 +71,7 @@ pub(super) async fn submit(mut visit: Visit, request: Request) -> Result {
 
 async fn join(visit: &Visit, fields: &Fields) -> Outcome {
     let Ok(TypedAddress { mailbox, address, .. }) = TypedAddress::parse(fields.get("address")) else {
-        return Err(Notice::refused("Type a mail address, such as ann@example.org."));
+        return Err(Notice::refused(Text::new("lists-type-an-address")));
     };
     visit.state.charge_mail_form(&visit.visitor)?;
     let request = JoinRequest {
@@ -72,18 +79,17 @@ async fn join(visit: &Visit, fields: &Fields) -> Outcome {
         mailbox,
         name: text::clean(fields.get("name")),
         is_digest: fields.has("digest") && visit.list.settings.digest() != DigestInterval::Off,
+        page_language: Some(visit.language),
     };
     Ok(join_notice(visit.list.join(&request).await?))
 }
 
 pub(super) fn join_notice(outcome: JoinOutcome) -> Notice {
     match outcome {
-        JoinOutcome::Joined => Notice::done("You are a member now."),
-        JoinOutcome::ConfirmationSent => {
-            Notice::done("Look into your mail. To join, open the link that we have sent you.")
-        }
-        JoinOutcome::AwaitsApproval => Notice::done("A moderator will decide on your request. You will get a mail."),
-        JoinOutcome::Refused => Notice::refused("This address cannot join the list. Ask its owners."),
+        JoinOutcome::Joined => Notice::done(Text::new("lists-joined")),
+        JoinOutcome::ConfirmationSent => Notice::done(Text::new("lists-confirmation-sent")),
+        JoinOutcome::AwaitsApproval => Notice::done(Text::new("lists-awaits-approval")),
+        JoinOutcome::Refused => Notice::refused(Text::new("lists-cannot-join")),
     }
 }
 
@@ -92,7 +98,7 @@ async fn change(visit: &Visit, fields: &Fields) -> Outcome {
     let memberships = Box::pin(visit.list.memberships(&visit.identity.person)).await?;
     let is_own = |address: &Address| memberships.iter().any(|member| member.address == *address);
     let Some(address) = address.filter(is_own) else {
-        return Err(Notice::new(StatusCode::FORBIDDEN, "Sign in with this address first."));
+        return Err(Notice::new(StatusCode::FORBIDDEN, Text::new("lists-sign-in-first")));
     };
     let change: fn(&mut Member) = match fields.get("action") {
         "pause" => |member| member.set_paused(true),
@@ -101,15 +107,14 @@ async fn change(visit: &Visit, fields: &Fields) -> Outcome {
         "single" => |member| member.is_digest = false,
         "leave" => {
             Box::pin(visit.list.remove_members(&[address])).await?;
-            return Ok(Notice::done("You get no more mail from this list."));
+            return Ok(Notice::done(Text::new("lists-left")));
         }
-        _ => return Err(Notice::refused("This form cannot be read.")),
+        _ => return Err(Notice::unreadable_form()),
     };
     let member = Box::pin(visit.list.change_member(&address, change)).await?;
-    Ok(Notice::done(format!(
-        "Saved: {address} {}",
-        Membership::new(&member).state
-    )))
+    Ok(Notice::done(
+        Text::new("lists-membership-saved").nested("state", state_of(&member)),
+    ))
 }
 
 async fn page(visit: &Visit, notice: Option<Notice>, typed: &Fields) -> Result {
@@ -122,34 +127,46 @@ async fn page(visit: &Visit, notice: Option<Notice>, typed: &Fields) -> Result {
         .addresses
         .first()
         .filter(|_| memberships.is_empty());
-    let frame = visit.frame(&list.address().to_string()).in_tab("").with(notice);
+    let frame = visit
+        .frame_with_title(list.address().to_string())
+        .in_tab("")
+        .with(notice);
     Ok(frame.respond(&Page {
+        t: frame.t,
         frame: &frame,
         description: settings.get("description"),
         passages: text::passages(&text::clean(settings.get("info"))),
-        posting: match settings.who_may_post() {
-            WhoMayPost::Anyone => "Anybody may write to",
-            WhoMayPost::Members => "Members may write to",
-            WhoMayPost::Moderators => "This list is for announcements. Only its moderators write to",
+        posting_id: match settings.who_may_post() {
+            WhoMayPost::Anyone => "lists-posting-anyone",
+            WhoMayPost::Members => "lists-posting-members",
+            WhoMayPost::Moderators => "lists-posting-moderators",
         },
-        archive: match settings.archive() {
-            ArchiveAccess::Public => "Anybody may read the posts.",
-            ArchiveAccess::Members => "Members may read the posts.",
-            ArchiveAccess::Owners => "Only owners and moderators may read old posts.",
-            ArchiveAccess::Off => "New posts are not kept.",
+        archive_id: match settings.archive() {
+            ArchiveAccess::Public => "lists-reading-public",
+            ArchiveAccess::Members => "lists-reading-members",
+            ArchiveAccess::Owners => "lists-reading-owners",
+            ArchiveAccess::Off => "lists-reading-off",
         },
-        joining: match settings.join() {
-            JoinPolicy::Open => {
-                Some("Unless you are signed in with this address, you get a mail with a link to confirm it.")
-            }
-            JoinPolicy::Confirm => Some("You get a mail with a link to confirm your address."),
-            JoinPolicy::Approve => Some("Once you have confirmed your address, a moderator decides on your request."),
+        joining_id: match settings.join() {
+            JoinPolicy::Open => Some("lists-joining-open"),
+            JoinPolicy::Confirm => Some("lists-joining-confirm"),
+            JoinPolicy::Approve => Some("lists-joining-approve"),
             JoinPolicy::Closed => None,
         },
         posting_url: list.links.mailto(ListRole::Post, None),
         owners_url: list.links.mailto(ListRole::Owner, None),
         owners_address: list.links.address(ListRole::Owner, None).to_string(),
-        digest: (settings.digest() != DigestInterval::Off).then_some(settings.get("digest")),
+        digest: match settings.digest() {
+            DigestInterval::Off => None,
+            DigestInterval::Daily => Some(DigestLabels {
+                button_id: "lists-get-daily-digest",
+                box_id: "lists-send-daily-digest",
+            }),
+            DigestInterval::Weekly => Some(DigestLabels {
+                button_id: "lists-get-weekly-digest",
+                box_id: "lists-send-weekly-digest",
+            }),
+        },
         memberships,
         address: typed
             .find("address")
@@ -161,16 +178,21 @@ async fn page(visit: &Visit, notice: Option<Notice>, typed: &Fields) -> Result {
     }))
 }
 
+fn state_of(member: &Member) -> Text {
+    let id = match member.state {
+        MemberState::Active if member.is_digest => "lists-state-digest",
+        MemberState::Active => "lists-state-active",
+        MemberState::Paused => "lists-state-paused",
+        MemberState::Disabled => "lists-state-disabled",
+    };
+    Text::new(id).with("address", member.address.quoted())
+}
+
 impl Membership {
     fn new(member: &Member) -> Self {
         Self {
             address: member.address.quoted(),
-            state: match member.state {
-                MemberState::Active if member.is_digest => "gets digests.",
-                MemberState::Active => "gets each post.",
-                MemberState::Paused => "is paused, and gets no posts.",
-                MemberState::Disabled => "gets no posts, because mail to it has bounced.",
-            },
+            state: state_of(member).then(member.is_from_team.then(|| Text::new("lists-state-from-team"))),
             is_active: member.state == MemberState::Active,
             is_digest: member.is_digest,
             is_from_team: member.is_from_team,

@@ -1,16 +1,20 @@
 //! The overviews of an archive: its latest threads with its months, and the posts of one month.
 
 use askama::Template;
+use localization::Language;
+use mailing_list::archive::first_day;
 
 use super::failure::Result;
 use super::frame::Frame;
 use super::posts::{self, PostRow};
 use super::visit::Visit;
 use crate::limits::LIST_ROWS_PER_PAGE;
+use crate::translation::Translator;
 
 #[derive(Template)]
 #[template(path = "lists/archive.html")]
 struct LatestPage<'a> {
+    t: Translator,
     frame: &'a Frame,
     threads: Vec<ThreadRow>,
     /// The last thread of this page, if more follow.
@@ -32,13 +36,14 @@ struct Year {
 
 struct Month {
     id: String,
-    name: &'static str,
+    name: String,
     posts: u64,
 }
 
 #[derive(Template)]
 #[template(path = "lists/month.html")]
 struct MonthPage<'a> {
+    t: Translator,
     frame: &'a Frame,
     month: &'a str,
     rows: Vec<PostRow>,
@@ -67,27 +72,33 @@ pub(super) async fn latest(visit: Visit) -> Result {
         first: PostRow::new(&visit, &summary.first),
         last: PostRow::new(&visit, &summary.last),
     });
-    let frame = visit.frame("Archive").in_tab("/archive");
+    let frame = visit.frame("lists-archive").in_tab("/archive");
     Ok(frame.respond(&LatestPage {
+        t: frame.t,
         frame: &frame,
         threads: threads.collect(),
         after: summaries
             .last()
             .filter(|_| has_more)
             .map(|summary| summary.thread.id.clone()),
-        years: years(&months),
+        years: years(&months, visit.language),
     }))
 }
 
-fn years(months: &[(String, u64)]) -> Vec<Year> {
+/// The year of a month such as `2026-03`.
+fn year_of(month: &str) -> &str {
+    month.split('-').next().unwrap_or_default()
+}
+
+fn years(months: &[(String, u64)], language: Language) -> Vec<Year> {
     let month = |(id, count): &(String, u64)| Month {
         id: id.clone(),
-        name: posts::year_and_name(id).1,
+        name: first_day(id).map_or_else(|| id.clone(), |day| language.month_name(day)),
         posts: *count,
     };
-    let runs = months.chunk_by(|one, other| posts::year_and_name(&one.0).0 == posts::year_and_name(&other.0).0);
+    let runs = months.chunk_by(|one, other| year_of(&one.0) == year_of(&other.0));
     runs.map(|run| Year {
-        number: posts::year_and_name(&run[0].0).0.to_owned(),
+        number: year_of(&run[0].0).to_owned(),
         months: run.iter().rev().map(month).collect(),
     })
     .collect()
@@ -100,9 +111,10 @@ pub(super) async fn month(visit: Visit) -> Result {
     let mut found = Box::pin(list.latest_posts(Some(&month), previous.as_ref(), LIST_ROWS_PER_PAGE + 1)).await?;
     let has_more = found.len() > LIST_ROWS_PER_PAGE;
     found.truncate(LIST_ROWS_PER_PAGE);
-    let (year, name) = posts::year_and_name(&month);
-    let frame = visit.frame(&format!("{name} {year}")).in_tab("/archive");
+    let title = first_day(&month).map_or_else(|| month.clone(), |day| visit.language.month(day));
+    let frame = visit.frame_with_title(title).in_tab("/archive");
     Ok(frame.respond(&MonthPage {
+        t: frame.t,
         frame: &frame,
         month: &month,
         rows: found.iter().map(|post| PostRow::new(&visit, post)).collect(),

@@ -16,11 +16,11 @@ pub(super) async fn download(visit: Visit) -> Result {
     visit.require_archive()?;
     let (list, post) = (&visit.list, [posts::requested(&visit).await?]);
     let details = Box::pin(list.post_messages(&post)).await?.pop();
-    let details = details.ok_or_else(|| Failure::not_found("post"))?;
+    let details = details.ok_or_else(|| Failure::not_found("lists-no-such-post"))?;
     let structure = Box::pin(structure_of(&list.account, &details)).await?;
     let index = visit.param("part").parse::<usize>().ok();
     let index = index.filter(|index| Layout::of(&structure).files.contains(index));
-    let index = index.ok_or_else(|| Failure::not_found("attachment"))?;
+    let index = index.ok_or_else(|| Failure::not_found("lists-no-such-attachment"))?;
     let mime = &structure.parts[index].mime;
     let subtype = String::from_utf8_lossy(&mime.subtype).to_ascii_lowercase();
     let has_addresses = ["pkcs7", "pgp", "vcard", "directory", "calendar", "rfc822", "mbox"]

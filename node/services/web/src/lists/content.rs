@@ -1,6 +1,5 @@
 //! Finds the text and the attachments of a message. Of HTML it takes only the readable text.
 
-use inspect::amounts;
 use mail_message::{BodyText, MimeFields, Part, PartKind, Structure, StructureRow, param_value};
 use mailstore::query::Details;
 use mailstore::{Account, StoreError};
@@ -69,7 +68,7 @@ impl Content {
         let attachment = |part: usize| Attachment {
             part,
             name: file_name(visit, &structure.parts[part].mime),
-            size: amounts::bytes(decoded_size(&structure.parts[part])),
+            size: visit.language.size(decoded_size(&structure.parts[part])),
         };
         Ok(Self {
             text: visit.show(text[..text.floor_char_boundary(bytes_max)].trim_end()),
@@ -168,8 +167,8 @@ pub(super) fn file_name(visit: &Visit, mime: &MimeFields) -> String {
         .unwrap_or_default()
         .trim_matches(['.', ' ']);
     match name {
-        "" if mime.media_type.eq_ignore_ascii_case(b"message") => "message.eml".to_owned(),
-        "" => "attachment".to_owned(),
+        "" if mime.media_type.eq_ignore_ascii_case(b"message") => visit.language.text("lists-unnamed-message") + ".eml",
+        "" => visit.language.text("lists-unnamed-attachment"),
         // The end has the extension.
         _ => name
             .chars()

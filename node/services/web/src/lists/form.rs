@@ -5,6 +5,7 @@ use axum::extract::{FromRequest, Query, Request};
 use axum::http::Uri;
 
 use super::failure::{Notice, Result};
+use crate::translation::Text;
 
 #[derive(Default)]
 pub(super) struct Fields(Vec<(String, String)>);
@@ -13,7 +14,7 @@ impl Fields {
     pub(super) async fn of_body(request: Request) -> Result<Self> {
         match Form::<Vec<(String, String)>>::from_request(request, &()).await {
             Ok(Form(fields)) => Ok(Self(fields)),
-            Err(error) => Err(Notice::new(error.status(), "This form is too large, or cannot be read.").into()),
+            Err(error) => Err(Notice::new(error.status(), Text::new("lists-form-too-large")).into()),
         }
     }
 

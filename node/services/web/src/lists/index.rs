@@ -9,12 +9,16 @@ use list_server::Role;
 use super::failure::Result;
 use super::state::ListsState;
 use crate::branding::Branding;
+use crate::language::Picker;
+use crate::translation::Translator;
 use crate::visitor::Visitor;
 use crate::{RouteKind, render};
 
 #[derive(Template)]
 #[template(path = "lists/index.html")]
 struct Page<'a> {
+    t: Translator,
+    picker: Picker,
     branding: &'a Branding,
     /// `None` for a visitor with an account's session.
     sign_in_url: Option<String>,
@@ -27,7 +31,8 @@ struct Row {
     address: String,
     path: String,
     description: String,
-    role: &'static str,
+    /// `None` for a stranger.
+    role_id: Option<&'static str>,
     has_archive: bool,
 }
 
@@ -36,7 +41,10 @@ pub(super) async fn show(State(state): State<ListsState>, visitor: Visitor) -> R
     if let (Some(limits), Some(account)) = (&visitor.limits, identity.person.account) {
         limits.admit(account, RouteKind::Page)?;
     }
+    let language = identity.language(&visitor);
     let mut page = Page {
+        t: Translator::new(language),
+        picker: identity.picker(language, "/lists"),
         branding: &state.branding,
         sign_in_url: identity
             .person
@@ -59,11 +67,11 @@ pub(super) async fn show(State(state): State<ListsState>, visitor: Visitor) -> R
             address,
             path: list.links.path(""),
             description: list.settings.get("description").to_owned(),
-            role: match role {
-                Role::Stranger => "",
-                Role::Member => "member",
-                Role::Moderator => "moderator",
-                Role::Owner => "owner",
+            role_id: match role {
+                Role::Stranger => None,
+                Role::Member => Some("lists-role-member"),
+                Role::Moderator => Some("lists-role-moderator"),
+                Role::Owner => Some("lists-role-owner"),
             },
             has_archive: list.may_read_archive(role),
         };

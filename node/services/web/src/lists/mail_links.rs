@@ -10,13 +10,15 @@ use super::failure::{Notice, Result};
 use super::frame::Frame;
 use super::state::{Identity, ListsState};
 use super::visit::Visit;
+use crate::ErrorPage;
+use crate::translation::Text;
+use crate::visitor::Visitor;
 
-const JOIN_TITLE: &str = "Join the list";
-const LEAVE_TITLE: &str = "Leave the list";
+const JOIN_TITLE: &str = "lists-join-title";
+const LEAVE_TITLE: &str = "lists-leave-title";
 
 fn expired() -> Notice {
-    let text = "This link has been used, or has expired. If you are not a member yet, ask to join again.";
-    Notice::new(StatusCode::NOT_FOUND, text)
+    Notice::new(StatusCode::NOT_FOUND, Text::new("lists-confirmation-expired"))
 }
 
 pub(super) async fn ask_to_join(visit: Visit) -> Result {
@@ -24,15 +26,17 @@ pub(super) async fn ask_to_join(visit: Visit) -> Result {
     let frame = visit.frame(JOIN_TITLE);
     Ok(match pending {
         Some(member) => frame.ask(
-            &format!("Do you want to join {} as {}?", frame.list, member.address),
-            "Join",
+            Text::new("lists-join-question")
+                .with("list", &frame.list)
+                .with("address", &member.address),
+            "lists-join",
         ),
         None => frame.tell(expired()),
     })
 }
 
 pub(super) async fn join(visit: Visit) -> Result {
-    let notice = match Box::pin(visit.list.confirm(visit.param("token"))).await {
+    let notice = match Box::pin(visit.list.confirm(visit.param("token"), visit.language)).await {
         Ok(outcome) => join_notice(outcome),
         Err(ListError::NotFound(_)) => expired(),
         Err(error) => error.into(),
@@ -45,10 +49,12 @@ pub(super) async fn ask_to_leave(visit: Visit) -> Result {
     let frame = visit.frame(LEAVE_TITLE);
     Ok(match leaver {
         Some(member) => frame.ask(
-            &format!("Stop all mail from {} to {}?", frame.list, member.address),
-            "Unsubscribe",
+            Text::new("lists-leave-question")
+                .with("list", &frame.list)
+                .with("address", &member.address),
+            "lists-unsubscribe",
         ),
-        None => frame.tell(Notice::done("You have left this list already.")),
+        None => frame.tell(Notice::done(Text::new("lists-left-already"))),
     })
 }
 
@@ -56,20 +62,26 @@ pub(super) async fn ask_to_leave(visit: Visit) -> Result {
 pub(super) async fn leave(
     State(state): State<ListsState>,
     Path((address, token)): Path<(String, String)>,
+    visitor: std::result::Result<Visitor, ErrorPage>,
     body: Bytes,
 ) -> Result {
     let list = state.find(&address).await?;
     let notice = match is_one_click(&body) {
         true => {
             Box::pin(list.unsubscribe(&token)).await?;
-            Notice::done("You get no more mail from this list.")
+            Notice::done(Text::new("lists-left"))
         }
         false => Notice::new(
             StatusCode::BAD_REQUEST,
-            "This request lacks List-Unsubscribe=One-Click.",
+            Text::new("lists-not-one-click").with("field", "List-Unsubscribe=One-Click"),
         ),
     };
-    Ok(Frame::new(&state, &list, &Identity::default(), Role::Stranger, LEAVE_TITLE).tell(notice))
+    let language = match visitor {
+        Ok(visitor) => state.identify(&visitor).await.unwrap_or_default().language(&visitor),
+        Err(_) => state.context.delivery.languages.site,
+    };
+    let stranger = (&Identity::default(), Role::Stranger);
+    Ok(Frame::new(&state, &list, stranger, language, language.text(LEAVE_TITLE)).tell(notice))
 }
 
 /// Both encodings of a form have the name and the value as they are.

@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::extract::Request;
-use inspect::amounts;
-use list_server::{Decision, HeldPost, ListError, Role};
+use list_server::{Decision, HeldPost, ListError, Missing, Role};
+use localization::Language;
 use mail_model::Address;
 
 use super::content::Content;
@@ -13,12 +13,14 @@ use super::frame::Frame;
 use super::visit::Visit;
 use crate::Time;
 use crate::limits::{LIST_POST_BYTES_MAX, LIST_POSTS_PER_PAGE, LIST_ROWS_PER_PAGE, LIST_WHOLE_POST_BYTES_MAX};
+use crate::translation::{Text, Translator};
 
 type Outcome = std::result::Result<Notice, Notice>;
 
 #[derive(Template)]
 #[template(path = "lists/moderate.html")]
 struct Page<'a> {
+    t: Translator,
     frame: &'a Frame,
     held: Vec<HeldRow>,
     held_count: usize,
@@ -64,13 +66,13 @@ pub(super) async fn submit(visit: Visit, request: Request) -> Result {
 }
 
 async fn decide_posts(visit: &Visit, fields: &Fields) -> Outcome {
-    let (decision, label) = match fields.get("decision") {
-        "approve" => (Decision::Approve, "Approved"),
-        "approve-author" => (Decision::ApproveAuthor, "Approved, with the author's later posts"),
-        "reject" => (Decision::Reject(fields.get("reason").to_owned()), "Rejected"),
-        "discard" => (Decision::Discard, "Discarded"),
-        "ban" => (Decision::Ban, "Discarded, and the author banned"),
-        _ => return Err(Notice::refused("This form cannot be read.")),
+    let (decision, done_id) = match fields.get("decision") {
+        "approve" => (Decision::Approve, "lists-approved"),
+        "approve-author" => (Decision::ApproveAuthor, "lists-approved-author"),
+        "reject" => (Decision::Reject(fields.get("reason").to_owned()), "lists-rejected"),
+        "discard" => (Decision::Discard, "lists-discarded"),
+        "ban" => (Decision::Ban, "lists-banned"),
+        _ => return Err(Notice::unreadable_form()),
     };
     let (numbers, held) = (fields.all("post"), Box::pin(visit.list.held()).await?);
     let mut tally = Tally::default();
@@ -78,11 +80,11 @@ async fn decide_posts(visit: &Visit, fields: &Fields) -> Outcome {
         let post = held.iter().find(|post| number.parse::<u32>() == Ok(post.number.get()));
         let outcome = match post {
             Some(post) => Box::pin(visit.list.moderate(post, &decision)).await,
-            None => Err(ListError::NotFound("held post")),
+            None => Err(ListError::NotFound(Missing::HeldPost)),
         };
         tally.count(outcome);
     }
-    Ok(tally.conclude(visit, label))
+    Ok(tally.conclude(visit, done_id))
 }
 
 async fn decide_requests(visit: &Visit, fields: &Fields, is_approved: bool) -> Outcome {
@@ -92,7 +94,14 @@ async fn decide_requests(visit: &Visit, fields: &Fields, is_approved: bool) -> O
         let outcome = Box::pin(visit.list.decide_request(address, is_approved)).await;
         tally.count(outcome);
     }
-    Ok(tally.conclude(visit, if is_approved { "Admitted" } else { "Declined" }))
+    Ok(tally.conclude(
+        visit,
+        if is_approved {
+            "lists-admitted"
+        } else {
+            "lists-declined"
+        },
+    ))
 }
 
 /// The outcomes of several decisions. One that fails does not stop the others.
@@ -112,18 +121,18 @@ impl Tally {
         }
     }
 
-    fn conclude(self, visit: &Visit, label: &str) -> Notice {
-        let mut text = format!("{label}: {}.", self.done);
+    /// `done_id` names the text that counts the decisions.
+    fn conclude(self, visit: &Visit, done_id: &'static str) -> Notice {
+        let done = Text::new(done_id).count("count", self.done);
         if self.done > 0 {
-            visit.log(&text);
+            visit.log(&done.plain(Language::English));
         }
-        if self.gone > 0 {
-            text = format!("{text} Decided before: {}.", self.gone);
-        }
+        let gone = (self.gone > 0).then(|| Text::new("lists-decided-before").count("count", self.gone));
+        let notice = Notice::done(done.then(gone));
         match self.failure {
-            Some(failure) => Notice::new(failure.status, format!("{text}\n{}", failure.text)),
-            None if self.done + self.gone == 0 => Notice::refused("Check at least one box first."),
-            None => Notice::done(text),
+            Some(failure) => notice.followed_by(failure),
+            None if self.done + self.gone == 0 => Notice::refused(Text::new("lists-check-a-box")),
+            None => notice,
         }
     }
 }
@@ -131,17 +140,21 @@ impl Tally {
 async fn held_row(visit: &Visit, post: &HeldPost, bytes_max: usize) -> Result<HeldRow> {
     let details = Box::pin(visit.list.held_message(post)).await?;
     let content = Content::read(visit, details.as_ref(), bytes_max).await?;
+    let reason = post
+        .cause
+        .as_ref()
+        .map_or_else(|| post.reason.clone(), |cause| cause.text(visit.language));
     Ok(HeldRow {
         number: post.number.get(),
         subject: visit.subject(&post.subject),
-        author: post
-            .author
-            .as_ref()
-            .map_or_else(|| "no valid address".to_owned(), |author| visit.show(&author.quoted())),
+        author: post.author.as_ref().map_or_else(
+            || visit.language.text("lists-no-valid-address"),
+            |author| visit.show(&author.quoted()),
+        ),
         is_proven: post.is_proven,
         is_for_owners: post.is_for_owners,
-        reason: visit.show(&post.reason),
-        size: amounts::bytes(post.bytes),
+        reason: visit.show(&reason),
+        size: visit.language.size(post.bytes),
         time: visit.time(post.held_ms),
         content,
     })
@@ -170,8 +183,9 @@ async fn page(visit: &Visit, notice: Option<Notice>) -> Result {
         name: visit.show(member.name()),
         time: visit.time(member.joined_ms),
     });
-    let frame = visit.frame("Moderation").in_tab("/moderate").with(notice);
+    let frame = visit.frame("lists-moderation").in_tab("/moderate").with(notice);
     Ok(frame.respond(&Page {
+        t: frame.t,
         frame: &frame,
         after: held.last().filter(|_| waiting.len() > held.len()).map(|row| row.number),
         held,

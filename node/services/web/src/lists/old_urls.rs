@@ -12,10 +12,26 @@ use list_server::{List, OldUrl, Role};
 use mailing_list::path_segment;
 
 use super::failure::{Failure, Result};
-use super::posts::{MONTH_NAMES, parse_id};
+use super::posts::parse_id;
 use super::state::ListsState;
 use super::visit::Visit;
 use crate::visitor::Visitor;
+
+/// Pipermail has them in its URLs, whatever the language of a list.
+const MONTH_NAMES: [&str; 12] = [
+    "January",
+    "February",
+    "March",
+    "April",
+    "May",
+    "June",
+    "July",
+    "August",
+    "September",
+    "October",
+    "November",
+    "December",
+];
 
 pub(super) fn routes() -> Router<ListsState> {
     let mut routes = Router::<ListsState>::new().route("/lists/{list}/old/{*rest}", get(private_post));
@@ -76,7 +92,7 @@ async fn redirect(State(state): State<ListsState>, visitor: Visitor, uri: Uri, P
         ["mailman" | "postorius" | "hyperkitty" | "archives" | "lists"]
         | ["mailman", "listinfo" | "admin"]
         | ["postorius", "lists"] => return Ok(all_lists().await),
-        _ => return Err(Failure::not_found("page")),
+        _ => return Err(Failure::not_found("common-error-not-found")),
     };
     Ok(moved(find_by_name(&state, &visitor, name).await?.links.path(&page)))
 }
@@ -100,7 +116,7 @@ async fn find_by_name(state: &ListsState, visitor: &Visitor, name: &str) -> Resu
         .filter(|list| host.ends_with(&format!(".{}", list.domain())));
     let address = match (at_host.max_by_key(|list| list.domain().as_str().len()), &lists[..]) {
         (Some(address), _) | (None, [address]) => address.to_string(),
-        (None, []) => return Err(Failure::not_found("mailing list")),
+        (None, []) => return Err(Failure::not_found("lists-no-such-list")),
         (None, _) => return Err(Failure::new(Redirect::to("/lists"))),
     };
     state.find(&address).await
@@ -131,7 +147,7 @@ async fn pipermail(list: &List, segments: &[&str]) -> Result {
             return Ok(moved(list.links.path(&format!("/post/{}", path_segment(&id)))));
         }
     }
-    Err(Failure::not_found("post"))
+    Err(Failure::not_found("lists-no-such-post"))
 }
 
 /// The page for a monthly volume, such as `2026-March` or `2026-March.txt.gz`.

@@ -9,21 +9,6 @@ use super::failure::{Failure, Result};
 use super::visit::Visit;
 use crate::Time;
 
-pub(super) const MONTH_NAMES: [&str; 12] = [
-    "January",
-    "February",
-    "March",
-    "April",
-    "May",
-    "June",
-    "July",
-    "August",
-    "September",
-    "October",
-    "November",
-    "December",
-];
-
 pub(super) struct PostRow {
     pub(super) id: String,
     pub(super) subject: String,
@@ -44,7 +29,7 @@ impl PostRow {
             .map(|address| visit.show(&address));
         let author = match has_name {
             true => visit.show(&post.author_name),
-            false => address.take().unwrap_or_else(|| "Somebody".to_owned()),
+            false => address.take().unwrap_or_else(|| visit.language.text("lists-somebody")),
         };
         Self {
             id: post.id.clone(),
@@ -73,7 +58,7 @@ pub(super) async fn find(list: &List, id: &str) -> Result<Option<Post>> {
 pub(super) async fn requested(visit: &Visit) -> Result<Post> {
     find(&visit.list, visit.param("id"))
         .await?
-        .ok_or_else(|| Failure::not_found("post"))
+        .ok_or_else(|| Failure::not_found("lists-no-such-post"))
 }
 
 /// The month that the path names, as in `2026-03`.
@@ -81,17 +66,7 @@ pub(super) fn requested_month(visit: &Visit) -> Result<String> {
     let range = month_range(visit.param("month"));
     range
         .map(|(start, _)| month_of(start))
-        .ok_or_else(|| Failure::not_found("month"))
-}
-
-/// The year and the name of a month such as `2026-03`.
-pub(super) fn year_and_name(month: &str) -> (&str, &'static str) {
-    let (year, number) = month.split_once('-').unwrap_or_default();
-    let name = number
-        .parse::<usize>()
-        .ok()
-        .and_then(|number| MONTH_NAMES.get(number.checked_sub(1)?));
-    (year, name.copied().unwrap_or_default())
+        .ok_or_else(|| Failure::not_found("lists-no-such-month"))
 }
 
 /// The content of each post, in order.

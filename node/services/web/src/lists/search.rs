@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 
 use askama::Template;
+use axum::http::StatusCode;
 use list_server::ListError;
 use mail_message::{SearchScope, find_folded, fold_ignoring_accents};
 use mail_model::Uid;
@@ -21,10 +22,12 @@ use super::visit::Visit;
 use crate::limits::{
     LIST_POST_BYTES_MAX, LIST_SEARCH_BYTES_MAX, LIST_SEARCH_RESULTS_MAX, LIST_SEARCH_TIMEOUT, LIST_SEARCH_WORDS_MAX,
 };
+use crate::translation::{Text, Translator};
 
 #[derive(Template)]
 #[template(path = "lists/search.html")]
 struct Page<'a> {
+    t: Translator,
     frame: &'a Frame,
     query: &'a str,
     has_searched: bool,
@@ -41,18 +44,16 @@ pub(super) async fn show(visit: Visit) -> Result {
         match timeout(LIST_SEARCH_TIMEOUT, Box::pin(search(&visit, &words))).await {
             Ok(outcome) => found = outcome?,
             Err(_) => {
-                let text = "The search has taken too long. Try again in a minute, or with rarer words.";
-                notice = Some(Notice {
-                    text: text.to_owned(),
-                    ..Notice::busy()
-                });
+                let text = Text::new("lists-search-timeout");
+                notice = Some(Notice::new(StatusCode::SERVICE_UNAVAILABLE, text));
             }
         }
     }
     found.sort_by_key(|post: &Post| Reverse(post.time_s));
     let has_searched = notice.is_none() && !words.is_empty();
-    let frame = visit.frame("Search").in_tab("/archive").with(notice);
+    let frame = visit.frame("lists-search-title").in_tab("/archive").with(notice);
     Ok(frame.respond(&Page {
+        t: frame.t,
         frame: &frame,
         query: &query,
         has_searched,
@@ -76,12 +77,12 @@ fn words_of(query: &str) -> Vec<String> {
 
 fn refusal(visit: &Visit, query: &str, words: &[String]) -> Option<Notice> {
     if query.len() > LIST_SEARCH_BYTES_MAX || words.len() > LIST_SEARCH_WORDS_MAX {
-        return Some(Notice::refused(format!(
-            "This search is too long. Use up to {LIST_SEARCH_WORDS_MAX} words."
-        )));
+        return Some(Notice::refused(
+            Text::new("lists-search-too-long").count("count", LIST_SEARCH_WORDS_MAX),
+        ));
     }
     (!visit.sees_addresses() && query.contains(['@', '＠']))
-        .then(|| Notice::refused("Sign in to search for addresses."))
+        .then(|| Notice::refused(Text::new("lists-search-needs-sign-in")))
 }
 
 fn filter_of(words: &[String]) -> Filter {

@@ -9,12 +9,14 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use cluster_directory::Read;
 use list_server::{ListError, Role};
+use localization::Language;
 use mailing_list::{SETTINGS, Setting, SettingKind};
 
 use super::failure::{Notice, Result, setting_title};
 use super::form::Fields;
 use super::frame::Frame;
 use super::visit::Visit;
+use crate::translation::{Text, Translator};
 
 /// It would give an owner the addresses of any team.
 const ADMINISTRATORS_KEY: &str = "team";
@@ -22,6 +24,7 @@ const ADMINISTRATORS_KEY: &str = "team";
 #[derive(Template)]
 #[template(path = "lists/settings.html")]
 struct Page<'a> {
+    t: Translator,
     frame: &'a Frame,
     rows: Vec<Row<'a>>,
     asks_to_step_down: bool,
@@ -38,6 +41,7 @@ struct Row<'a> {
 
 struct Choice {
     word: &'static str,
+    label: String,
     is_chosen: bool,
 }
 
@@ -59,10 +63,10 @@ pub(super) async fn submit(mut visit: Visit, request: Request) -> Result {
     visit.log(&format!("settings: {keys}"));
     visit.role = Box::pin(visit.list.role_of(&visit.identity.person)).await?;
     Ok(match visit.role {
-        Role::Owner => page(&visit, Some(Notice::done("The settings are saved.")), &[]),
+        Role::Owner => page(&visit, Some(Notice::done(Text::new("lists-settings-saved"))), &[]),
         _ => visit
-            .frame("Settings")
-            .tell(Notice::done("The settings are saved. You are no longer an owner.")),
+            .frame("lists-settings")
+            .tell(Notice::done(Text::new("lists-settings-saved-no-owner"))),
     })
 }
 
@@ -92,20 +96,17 @@ async fn check(visit: &Visit, fields: &Fields, changes: &[(String, String)]) -> 
         if key == ADMINISTRATORS_KEY {
             return Err(Notice::new(
                 StatusCode::FORBIDDEN,
-                "Only an administrator can set the team.",
+                Text::new("lists-settings-team-is-fixed"),
             ));
         }
         if shown_fingerprint(visit, fields, key) != fingerprint(settings.get(key)) {
-            let text = format!(
-                "Nothing was saved: somebody else has changed \"{}\" meanwhile. Save again to replace their value.",
-                setting_title(key)
-            );
+            let text = Text::new("lists-settings-conflict").with("setting", setting_title(key, visit.language));
             return Err(Notice::new(StatusCode::CONFLICT, text));
         }
         settings.set(key, value).map_err(ListError::from)?;
     }
     if settings.owners().is_empty() {
-        return Err(Notice::refused("Nothing was saved: a list needs an owner."));
+        return Err(Notice::refused(Text::new("lists-settings-need-owner")));
     }
     let (person, mut stays_owner) = (&visit.identity.person, false);
     for owner in settings.owners() {
@@ -121,9 +122,51 @@ async fn check(visit: &Visit, fields: &Fields, changes: &[(String, String)]) -> 
     }
     match stays_owner || fields.has("steps-down") {
         true => Ok(()),
-        false => Err(Notice::refused(
-            "Nothing was saved: you would no longer be an owner. If you want that, check the box above the button.",
-        )),
+        false => Err(Notice::refused(Text::new("lists-settings-would-step-down"))),
+    }
+}
+
+/// The values that a setting offers, each with its label.
+fn choices_of(setting: &Setting, language: Language) -> Vec<(&'static str, String)> {
+    match setting.kind {
+        SettingKind::Choice(words) => {
+            let labelled = words.iter().map(|&word| (word, language.text(choice_id(word))));
+            labelled.collect()
+        }
+        SettingKind::Language => {
+            let mut choices = vec![("", language.text("lists-choice-site-language"))];
+            choices.extend(Language::ALL.map(|choice| (choice.tag(), choice.native_name().to_owned())));
+            choices
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The id of the label of a value; the value itself if it has none.
+fn choice_id(word: &str) -> &str {
+    match word {
+        "yes" => "lists-choice-yes",
+        "no" => "lists-choice-no",
+        "public" => "lists-choice-public",
+        "members" => "lists-choice-members",
+        "owners" => "lists-choice-owners",
+        "off" => "lists-choice-off",
+        "open" => "lists-choice-open",
+        "confirm" => "lists-choice-confirm",
+        "approve" => "lists-choice-approve",
+        "closed" => "lists-choice-closed",
+        "anyone" => "lists-choice-anyone",
+        "moderators" => "lists-choice-moderators",
+        "hold" => "lists-choice-hold",
+        "reject" => "lists-choice-reject",
+        "discard" => "lists-choice-discard",
+        "accept" => "lists-choice-accept",
+        "needed" => "lists-choice-needed",
+        "unaligned" => "lists-choice-unaligned",
+        "always" => "lists-choice-always",
+        "daily" => "lists-choice-daily",
+        "weekly" => "lists-choice-weekly",
+        other => other,
     }
 }
 
@@ -134,18 +177,15 @@ fn page(visit: &Visit, notice: Option<Notice>, typed: &[(String, String)]) -> Re
         let (stored, is_fixed) = (visit.list.settings.get(setting.key), setting.key == ADMINISTRATORS_KEY);
         let change = typed.iter().find(|(key, _)| key == setting.key && !is_fixed);
         let value = change.map_or(stored, |(_, value)| value.as_str());
-        let words: &[&'static str] = match setting.kind {
-            SettingKind::Choice(words) => words,
-            _ => &[],
-        };
         rows.push(Row {
             setting,
             value,
             fingerprint: fingerprint(stored),
-            choices: words
-                .iter()
-                .map(|&word| Choice {
+            choices: choices_of(setting, visit.language)
+                .into_iter()
+                .map(|(word, label)| Choice {
                     word,
+                    label,
                     is_chosen: word == value,
                 })
                 .collect(),
@@ -156,10 +196,29 @@ fn page(visit: &Visit, notice: Option<Notice>, typed: &[(String, String)]) -> Re
             is_fixed,
         });
     }
-    let frame = visit.frame("Settings").in_tab("/settings").with(notice);
+    let frame = visit.frame("lists-settings").in_tab("/settings").with(notice);
     frame.respond(&Page {
+        t: frame.t,
         frame: &frame,
         rows,
         asks_to_step_down: typed.iter().any(|(key, _)| key == "owners"),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_choice_has_a_label_which_in_english_is_its_value() {
+        for setting in SETTINGS {
+            let SettingKind::Choice(words) = setting.kind else {
+                continue;
+            };
+            for &word in words {
+                assert_ne!(choice_id(word), word);
+                assert_eq!(Language::English.text(choice_id(word)), word);
+            }
+        }
+    }
 }

@@ -13,10 +13,14 @@ use super::failure::{Failure, Notice, Result};
 use super::state::cookie_name;
 use super::visit::Visit;
 use crate::cookie::Cookie;
+use crate::translation::Text;
 
 fn page(visit: &Visit, notice: Option<Notice>) -> Response {
     let account_url = visit.identity.sign_in_url(&visit.list.links.path(""));
-    visit.frame("Sign in").with(notice).offer_sign_in(&account_url)
+    visit
+        .frame("lists-sign-in-title")
+        .with(notice)
+        .offer_sign_in(&account_url)
 }
 
 pub(super) async fn show(visit: Visit) -> Response {
@@ -26,31 +30,27 @@ pub(super) async fn show(visit: Visit) -> Response {
 pub(super) async fn send_link(visit: Visit, request: Request) -> Result {
     let fields = visit.form(Role::Stranger, request).await?;
     let Ok(TypedAddress { address, .. }) = TypedAddress::parse(fields.get("address")) else {
-        return Ok(page(
-            &visit,
-            Some(Notice::refused("Type a mail address, such as ann@example.org.")),
-        ));
+        return Ok(page(&visit, Some(Notice::refused(Text::new("lists-type-an-address")))));
     };
     if let Err(notice) = visit.state.charge_mail_form(&visit.visitor) {
         return Ok(page(&visit, Some(notice)));
     }
-    Box::pin(visit.list.send_sign_in_link(&address)).await?;
-    let text = "If this address belongs to a member, a moderator or an owner of the list, a mail is on its way to it.";
-    Ok(visit.frame("Look into your mail").tell(Notice::done(text)))
+    Box::pin(visit.list.send_sign_in_link(&address, visit.language)).await?;
+    let text = Text::new("lists-link-sent");
+    Ok(visit.frame("lists-link-sent-title").tell(Notice::done(text)))
 }
 
 /// The address and the cookie of the link, or the page that refuses it.
 async fn read_link(visit: &Visit) -> Result<(Address, String)> {
     let Some((address, cookie)) = visit.list.redeem_sign_in_link(visit.param("pass")) else {
-        let text = "This link has expired, or is incomplete. Ask for a new one.";
+        let text = Text::new("lists-link-expired");
         return Err(Failure::new(page(
             visit,
             Some(Notice::new(StatusCode::NOT_FOUND, text)),
         )));
     };
     if !Box::pin(visit.list.accepts_link(&address, visit.identity.person.account)).await? {
-        let text =
-            "Mail to this address reaches an account here. Sign in with that account, and then open the link again.";
+        let text = Text::new("lists-link-needs-account");
         return Err(Failure::new(page(
             visit,
             Some(Notice::new(StatusCode::FORBIDDEN, text)),
@@ -61,9 +61,8 @@ async fn read_link(visit: &Visit) -> Result<(Address, String)> {
 
 pub(super) async fn ask(visit: Visit) -> Result {
     let (address, _) = read_link(&visit).await?;
-    Ok(visit
-        .frame("Sign in")
-        .ask(&format!("Sign in to this list as {address}?"), "Sign in"))
+    let question = Text::new("lists-sign-in-question").with("address", address);
+    Ok(visit.frame("lists-sign-in-title").ask(question, "lists-sign-in"))
 }
 
 pub(super) async fn redeem(visit: Visit) -> Result {

@@ -6,6 +6,7 @@ use accounts::web_sessions::{Duty, WebSessions};
 use axum::http::StatusCode;
 use cluster_directory::Read;
 use list_server::{List, Principal};
+use localization::Language;
 use mail_model::{Address, Secret};
 use mailing_list::MemberKey;
 use net::budget::{Client, RateLimiter};
@@ -17,7 +18,9 @@ use super::form::query_value;
 use crate::WebContext;
 use crate::branding::Branding;
 use crate::cookie::{Cookie, SESSION_COOKIE};
+use crate::language::{self, Picker};
 use crate::limits::{LIST_MAIL_FORM_BURST_MAX, LIST_MAIL_FORM_REFILL_PERIOD, LIST_SEARCH_CONCURRENCY};
+use crate::translation::Text;
 use crate::visitor::Visitor;
 
 #[derive(Clone)]
@@ -37,6 +40,8 @@ pub(super) struct Identity {
     pub(super) person: Principal,
     pub(super) form_token: Option<String>,
     pub(super) has_list_cookie: bool,
+    /// The language that the visitor's account has chosen.
+    pub(super) chosen_language: Option<Language>,
     /// Whether a session awaits its code or has an open duty. It proves nothing.
     is_unfinished: bool,
 }
@@ -58,6 +63,19 @@ impl Identity {
             self.has_list_cookie = true;
         }
         Ok(self)
+    }
+
+    /// The language of the visitor's pages.
+    pub(super) fn language(&self, visitor: &Visitor) -> Language {
+        self.chosen_language.unwrap_or(visitor.language)
+    }
+
+    /// The picker of a page in `language`, which leads back to the path `back`.
+    pub(super) fn picker(&self, language: Language, back: &str) -> Picker {
+        match self.form_token.clone().filter(|_| self.person.account.is_some()) {
+            Some(token) => Picker::for_session(language, token).returning_to(back),
+            None => Picker::for_visitor(language, back),
+        }
     }
 
     /// Where the visitor signs in with an account, to come back to the path `next`.
@@ -91,9 +109,9 @@ impl ListsState {
     }
 
     pub(super) async fn find(&self, address: &str) -> Result<List> {
-        let address = Address::new(address).map_err(|_| Failure::not_found("mailing list"))?;
+        let address = Address::new(address).map_err(|_| Failure::not_found("lists-no-such-list"))?;
         let list = Box::pin(self.context.lists.find(&address, Read::Local)).await?;
-        list.ok_or_else(|| Failure::not_found("mailing list"))
+        list.ok_or_else(|| Failure::not_found("lists-no-such-list"))
     }
 
     /// What the session of an account proves.
@@ -113,9 +131,11 @@ impl ListsState {
                 ..Identity::default()
             });
         }
+        let mail = self.context.store.account(user.account, account.group);
         Ok(Identity {
             person: Principal::of_account(&self.context.directory, user.account, &account).await?,
             form_token: Some(session.form_token()),
+            chosen_language: Box::pin(language::chosen_by(&mail)).await,
             ..Identity::default()
         })
     }
@@ -125,7 +145,7 @@ impl ListsState {
         let client = Client::from_address(visitor.client, &self.context.settings.trusted_from);
         let mut limiter = lock(&self.mail_forms);
         if !limiter.wait_time(client).is_zero() {
-            let text = "Your network has asked for too many mails. Try again in a few minutes.";
+            let text = Text::new("lists-too-many-mails");
             return Err(Notice::new(StatusCode::TOO_MANY_REQUESTS, text));
         }
         limiter.charge(client, 1);

@@ -1,13 +1,16 @@
 //! Tests of the pages of mailing lists against an in-memory node.
 
 mod changing;
+mod languages;
 mod reading;
+mod templates;
 
 use axum::body::{Body, to_bytes};
 use axum::http::{HeaderMap, Request};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use list_server::{List, OldUrl};
+use localization::Language;
 use mail_model::{Address, FlagSet, InternalDate, Mailbox, MailboxName};
 use mailing_list::Member;
 use mailing_list::archive::post_id;
@@ -27,7 +30,7 @@ const POST: &str = "From: \"ann@far.example\" <ann@far.example>\r\nSubject: <i>P
 
 /// A list with one post of March 2026. `user1` is its owner, and `user2` its moderator.
 struct Site {
-    _node: TestNode,
+    node: TestNode,
     routes: Router,
     list: List,
     id: String,
@@ -110,8 +113,8 @@ async fn site(archive: &str) -> Site {
     let branding = Branding::load(&site, &context.settings.host);
     let account = crate::account::routes(context.clone(), branding.clone(), false).of_site;
     Site {
-        _node: node,
-        routes: routes::<()>(context, branding).merge(account),
+        node,
+        routes: crate::language::apply_to(routes::<()>(context, branding).merge(account), Language::English),
         list,
         id,
     }

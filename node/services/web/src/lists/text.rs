@@ -26,15 +26,14 @@ pub(super) fn clean(text: &str) -> String {
     text.chars().filter(is_kept).collect()
 }
 
-/// Replaces each word that looks like an address, also in a URL.
-pub(super) fn hide_addresses(text: &str) -> String {
+/// Replaces each word that looks like an address, also in a URL, with `placeholder` in brackets.
+pub(super) fn hide_addresses(text: &str, placeholder: &str) -> String {
     let is_in_word = |letter: char| letter.is_alphanumeric() || "@＠.%+-_'!#$*~".contains(letter);
     let mut shown = String::with_capacity(text.len());
     for piece in text.split_inclusive(|letter: char| !is_in_word(letter)) {
         let word = piece.trim_end_matches(|letter: char| !letter.is_alphanumeric());
         if is_address(word) {
-            shown.push_str("[address hidden]");
-            shown.push_str(&piece[word.len()..]);
+            shown.extend(["[", placeholder, "]", &piece[word.len()..]]);
         } else {
             shown.push_str(piece);
         }
@@ -112,7 +111,7 @@ mod tests {
             ("https://a.org/?u=ann%40a.org&x", "https://a.org/?u=[address hidden]&x"),
             ("@ann: 3 @ 5, @@ -1 +1 @@", "@ann: 3 @ 5, @@ -1 +1 @@"),
         ] {
-            assert_eq!(hide_addresses(text), shown);
+            assert_eq!(hide_addresses(text, "address hidden"), shown);
         }
     }
 

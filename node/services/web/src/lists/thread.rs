@@ -12,10 +12,12 @@ use super::frame::Frame;
 use super::posts::{self, PostRow};
 use super::visit::Visit;
 use crate::limits::{LIST_POST_BYTES_MAX, LIST_POSTS_PER_PAGE, LIST_WHOLE_POST_BYTES_MAX};
+use crate::translation::{Text, Translator};
 
 #[derive(Template)]
 #[template(path = "lists/thread.html")]
 struct Page<'a> {
+    t: Translator,
     frame: &'a Frame,
     thread: &'a str,
     articles: Vec<Article>,
@@ -51,7 +53,7 @@ struct Parent {
 
 pub(super) async fn show(visit: Visit) -> Result {
     visit.require_archive()?;
-    let thread = posts::parse_id(visit.param("id")).ok_or_else(|| Failure::not_found("thread"))?;
+    let thread = posts::parse_id(visit.param("id")).ok_or_else(|| Failure::not_found("lists-no-such-thread"))?;
     let from = posts::find(&visit.list, visit.query.get("from"))
         .await?
         .filter(|post| post.thread == thread);
@@ -89,7 +91,9 @@ pub(super) async fn whole_post(visit: Visit) -> Result {
 }
 
 async fn page(visit: &Visit, shown: &[Post], view: View) -> Result {
-    let first = shown.first().ok_or_else(|| Failure::not_found("thread"))?;
+    let first = shown
+        .first()
+        .ok_or_else(|| Failure::not_found("lists-no-such-thread"))?;
     let parent_ids = Vec::from_iter(shown.iter().filter_map(|post| post.parent.clone()));
     let parents = Box::pin(visit.list.posts(&parent_ids)).await?;
     let bytes_max = if view.is_single_post {
@@ -114,8 +118,9 @@ async fn page(visit: &Visit, shown: &[Post], view: View) -> Result {
             .map(link_to),
         content,
     });
-    let frame = visit.frame(&visit.subject(&first.subject)).in_tab("/archive");
+    let frame = visit.frame_with_title(visit.subject(&first.subject)).in_tab("/archive");
     Ok(frame.respond(&Page {
+        t: frame.t,
         frame: &frame,
         thread: &first.thread,
         articles: articles.collect(),
@@ -130,14 +135,14 @@ pub(super) async fn ask_to_remove(visit: Visit) -> Result {
     let PostRow {
         subject, author, time, ..
     } = PostRow::new(&visit, &post);
-    let question = format!(
-        "Remove “{subject}” by {author}, of {}, from the archive? Members keep their copies, and replies may quote it.",
-        time.minute
-    );
+    let question = Text::new("lists-remove-question")
+        .with("subject", subject)
+        .with("author", author)
+        .with("time", time.minute);
     Ok(visit
-        .frame("Remove a post")
+        .frame("lists-remove-title")
         .in_tab("/archive")
-        .ask(&question, "Remove the post"))
+        .ask(question, "lists-remove-post"))
 }
 
 pub(super) async fn remove(visit: Visit, request: Request) -> Result {
@@ -146,7 +151,7 @@ pub(super) async fn remove(visit: Visit, request: Request) -> Result {
     Box::pin(visit.list.remove_post(&post.id)).await?;
     visit.log(&format!("post {} removed", post.id));
     Ok(visit
-        .frame("Remove a post")
+        .frame("lists-remove-title")
         .in_tab("/archive")
-        .tell(Notice::done("The post is removed.")))
+        .tell(Notice::done(Text::new("lists-post-removed"))))
 }

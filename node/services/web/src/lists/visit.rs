@@ -6,12 +6,14 @@ use axum::extract::{FromRequestParts, Path, Request};
 use axum::http::StatusCode;
 use axum::http::request::Parts;
 use list_server::{List, Role};
+use localization::Language;
 
-use super::failure::{Failure, Notice, Result};
+use super::failure::{AccountLanguage, Failure, Notice, Result};
 use super::form::Fields;
 use super::frame::Frame;
 use super::state::{Identity, ListsState};
 use super::text;
+use crate::translation::Text;
 use crate::visitor::Visitor;
 use crate::{RouteKind, Time};
 
@@ -21,6 +23,7 @@ pub(super) struct Visit {
     pub(super) list: List,
     pub(super) identity: Identity,
     pub(super) role: Role,
+    pub(super) language: Language,
     pub(super) query: Fields,
     params: HashMap<String, String>,
     path_and_query: String,
@@ -32,9 +35,13 @@ impl FromRequestParts<ListsState> for Visit {
     async fn from_request_parts(parts: &mut Parts, state: &ListsState) -> Result<Self> {
         let visitor = Visitor::from_request_parts(parts, state).await.map_err(Failure::new)?;
         let params = Path::<HashMap<String, String>>::from_request_parts(parts, state).await;
-        let Path(params) = params.map_err(|_| Failure::not_found("page"))?;
+        let Path(params) = params.map_err(|_| Failure::not_found("common-error-not-found"))?;
+        let identity = state.identify(&visitor).await?;
+        if let (Some(noted), Some(language)) = (parts.extensions.get::<AccountLanguage>(), identity.chosen_language) {
+            noted.0.get_or_init(|| language);
+        }
         let list = state.find(params.get("list").map_or("", String::as_str)).await?;
-        let identity = state.identify(&visitor).await?.at(&list, &visitor).await?;
+        let identity = identity.at(&list, &visitor).await?;
         let role = Box::pin(list.role_of(&identity.person)).await?;
         let kind = parts.extensions.get::<RouteKind>().copied().unwrap_or(RouteKind::Page);
         // A member from elsewhere has no account, and gets the time for a download from that of the list.
@@ -48,6 +55,7 @@ impl FromRequestParts<ListsState> for Visit {
         }
         Ok(Self {
             state: state.clone(),
+            language: identity.language(&visitor),
             visitor,
             list,
             identity,
@@ -65,16 +73,28 @@ impl Visit {
         self.params.get(name).map_or("", String::as_str)
     }
 
-    pub(super) fn frame(&self, title: &str) -> Frame {
-        Frame::new(&self.state, &self.list, &self.identity, self.role, title)
+    /// The frame of a page whose title is the text `title_id`.
+    pub(super) fn frame(&self, title_id: &str) -> Frame {
+        self.frame_with_title(self.language.text(title_id))
+    }
+
+    pub(super) fn frame_with_title(&self, title: String) -> Frame {
+        Frame::new(
+            &self.state,
+            &self.list,
+            (&self.identity, self.role),
+            self.language,
+            title,
+        )
+        .at(&self.path_and_query)
     }
 
     pub(super) fn require(&self, role: Role) -> Result<()> {
         match role {
             _ if self.role >= role => Ok(()),
-            Role::Owner => Err(self.deny("This page is for the owners of the list.")),
-            Role::Moderator => Err(self.deny("This page is for the moderators of the list.")),
-            Role::Member | Role::Stranger => Err(self.deny("This page is for the members of the list.")),
+            Role::Owner => Err(self.deny("lists-for-owners")),
+            Role::Moderator => Err(self.deny("lists-for-moderators")),
+            Role::Member | Role::Stranger => Err(self.deny("lists-for-members")),
         }
     }
 
@@ -84,8 +104,8 @@ impl Visit {
             self.list.may_read_archive(Role::Member),
         ) {
             (true, _) => Ok(()),
-            (false, true) => Err(self.deny("This archive is for the members of the list.")),
-            (false, false) => Err(self.deny("This archive is for the owners and moderators of the list.")),
+            (false, true) => Err(self.deny("lists-archive-for-members")),
+            (false, false) => Err(self.deny("lists-archive-for-moderators")),
         }
     }
 
@@ -93,17 +113,14 @@ impl Visit {
     pub(super) fn require_addresses(&self) -> Result<()> {
         match self.sees_addresses() {
             true => Ok(()),
-            false => {
-                Err(self
-                    .deny("This file has mail addresses in it. It is for members, and people with an account here."))
-            }
+            false => Err(self.deny("lists-file-has-addresses")),
         }
     }
 
-    fn deny(&self, reason: &str) -> Failure {
+    fn deny(&self, reason_id: &'static str) -> Failure {
         let frame = self
-            .frame("Sign in")
-            .with(Some(Notice::new(StatusCode::FORBIDDEN, reason)));
+            .frame("lists-sign-in-title")
+            .with(Some(Notice::new(StatusCode::FORBIDDEN, Text::new(reason_id))));
         Failure::new(frame.offer_sign_in(&self.identity.sign_in_url(&self.path_and_query)))
     }
 
@@ -115,9 +132,10 @@ impl Visit {
         let sent = blake3::hash(fields.get("token").as_bytes());
         match &self.identity.form_token {
             Some(token) if blake3::hash(token.as_bytes()) != sent => {
-                let text = "This form is out of date, and has changed nothing. Open its page again.";
+                let text = Text::new("lists-form-outdated");
                 Err(Failure::new(
-                    self.frame("Try again").tell(Notice::new(StatusCode::FORBIDDEN, text)),
+                    self.frame("lists-try-again")
+                        .tell(Notice::new(StatusCode::FORBIDDEN, text)),
                 ))
             }
             _ => Ok(fields),
@@ -134,21 +152,21 @@ impl Visit {
         let cleaned = text::clean(written);
         match self.sees_addresses() {
             true => cleaned,
-            false => text::hide_addresses(&cleaned),
+            false => text::hide_addresses(&cleaned, &self.language.text("lists-address-hidden")),
         }
     }
 
     pub(super) fn subject(&self, written: &str) -> String {
         let subject = self.show(written);
         if subject.trim().is_empty() {
-            "(no subject)".to_owned()
+            self.language.text("lists-no-subject")
         } else {
             subject
         }
     }
 
     pub(super) fn time(&self, time_ms: u64) -> Time {
-        Time::new(&self.state.context.zone, time_ms)
+        Time::local(&self.state.context.zone, time_ms, self.language)
     }
 
     /// Logs what an owner or a moderator has done.
