@@ -133,6 +133,9 @@ pub const ENTRIES_PER_ACCOUNT: usize = 10_000;
 /// Total bytes of the names and values of an account's metadata entries. They do not count against the quota.
 pub const METADATA_BYTES_MAX: u64 = 8 << 20;
 
+/// Bytes of the name of a preference. Its value is that of a metadata entry.
+pub const PREFERENCE_NAME_BYTES_MAX: usize = 64;
+
 /// Keywords of one mailbox (DESIGN M7).
 pub const KEYWORDS_PER_MAILBOX: usize = 1_000;
 
@@ -427,6 +430,8 @@ pub const BLOB_BYTES_PER_ACCOUNT: u64 = 1 << 30;
 pub const IDENTITIES_PER_ACCOUNT: usize = 100;
 /// The settings of one identity, with its signatures.
 pub const IDENTITY_BYTES_MAX: usize = 128 << 10;
+/// The settings of one identity from level 26 on. A signature can embed a picture of 200 kB.
+pub const LARGE_IDENTITY_BYTES_MAX: usize = 300 << 10;
 /// Submissions that an account has scheduled or recently sent.
 pub const SUBMISSIONS_PER_ACCOUNT: u32 = 5_000;
 /// The size of the messages that an account has scheduled.
@@ -437,6 +442,11 @@ pub const SUBMISSION_LEASE_MS: u64 = 20_000;
 pub const SUBMISSION_TTL_MS: u64 = 3 * 24 * HOUR_MS;
 /// An equal submission within this time is a retry of the first, and sends nothing.
 pub const SUBMISSION_RETRY_WINDOW_MS: u64 = HOUR_MS;
+
+/// Snoozed messages of an account. The entry that deletes their mailbox wakes them all.
+pub const SNOOZED_PER_ACCOUNT: u32 = 10_000;
+/// The delay before a snoozed message that could not wake is tried again.
+pub const SNOOZE_RETRY_MS: u64 = 24 * HOUR_MS;
 
 /// Address books of an account.
 pub const BOOKS_PER_ACCOUNT: usize = 100;
@@ -515,8 +525,12 @@ const _: () = assert!(4 * CARDS_PER_ACCOUNT as usize <= 256 * DELETED_ENTRIES_PE
 const _: () = assert!(CARD_BYTES_PER_ACCOUNT + CARDS_PER_ACCOUNT * CHARGED_BYTES_MIN <= DELETED_CARD_BYTES_PER_ACCOUNT);
 const _: () = assert!(CARDS_PER_ACCOUNT <= CONTACT_LOG_ENTRIES);
 const _: () = assert!(MESSAGE_BYTES_MAX <= BLOB_BYTES_PER_ACCOUNT && MESSAGE_BYTES_MAX <= SUBMISSION_HELD_BYTES_MAX);
+const _: () = assert!(LARGE_IDENTITY_BYTES_MAX + 1_024 <= APPEND_BYTES_MAX);
 const _: () = assert!(SCANNING_OPERATION_WEIGHT <= MAILBOXES_PER_EMAIL);
 const _: () = assert!(MAILBOXES_PER_EMAIL <= OPERATIONS_PER_COMMAND && MESSAGES_PER_COMMAND < COPIES_READ_PER_COMMAND);
+const _: () = assert!(SNOOZED_PER_ACCOUNT as usize <= MESSAGES_PER_COPY);
+// One query lists all snoozed messages.
+const _: () = assert!(SNOOZED_PER_ACCOUNT as usize * 80 <= DETAILS_BYTES);
 // A MOVE has two entries for each message.
 const _: () = assert!(2 * MESSAGES_PER_COPY as u64 <= CHANGE_LOG_ENTRIES);
 const _: () = assert!(2 * MAILDROP_RENEW_INTERVAL.as_millis() < MAILDROP_LEASE_MS as u128);
@@ -604,7 +618,7 @@ mail_model::limits_table!("mailstore":
     MAILDROP_RENEW_INTERVAL as "MAILDROP_RENEW", SWEEP_INTERVAL as "SWEEP_EVERY", SWEEPS_PER_YIELD as "SWEEPS_PER_TURN",
     FINDINGS_MAX, CHECK_BATCH_ROWS as "CHECKED_ROWS", ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX,
     UNDELETE_QUOTA_FACTOR as "DELETED_QUOTA_TIMES", DELETED_BYTES_WITHOUT_QUOTA, DELETIONS_PER_PAGE,
-    DELETED_DRAFT_BYTES_MAX,
+    DELETED_DRAFT_BYTES_MAX, PREFERENCE_NAME_BYTES_MAX, LARGE_IDENTITY_BYTES_MAX,
     COPY_SCAN_PASSES_MAX as "COPIES_LOOKS_MAX", RESTORE_STEP_BYTES, RESTORE_READ_BYTES, RESTORED_PERCENT_MAX,
     RESTORE_ATTEMPTS_MAX as "RESTORE_TRIES", RESTORE_RETRY_DELAY as "RESTORE_PAUSE", RESTORED_ROW_BYTES,
     ENQUEUE_GROUPS_MAX as "SOURCES_TRIED", LIST_CHUNK_MESSAGES, LIST_KEYWORD_LOOKBACK as "LIST_KEYWORDS_COMPARED",
@@ -630,7 +644,7 @@ mail_model::limits_table!("mailstore":
     CHANGE_LOG_ENTRIES, LOGGED_MAILBOX_MESSAGES_MAX, OPERATIONS_PER_COMMAND, MAILBOXES_PER_EMAIL, BLOB_TTL_MS,
     BLOBS_PER_ACCOUNT, BLOB_BYTES_PER_ACCOUNT, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, SUBMISSIONS_PER_ACCOUNT,
     SUBMISSION_HELD_BYTES_MAX, SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS, SUBMISSION_RETRY_WINDOW_MS,
-    SCANNING_OPERATION_WEIGHT, COPIES_READ_PER_COMMAND,
+    SCANNING_OPERATION_WEIGHT, COPIES_READ_PER_COMMAND, SNOOZED_PER_ACCOUNT, SNOOZE_RETRY_MS,
     BOOKS_PER_ACCOUNT, CARDS_PER_ACCOUNT, CARD_BYTES_PER_ACCOUNT, DELETED_CARD_BYTES_PER_ACCOUNT, CONTACT_NAME_BYTES_MAX,
     BOOK_DESCRIPTION_BYTES_MAX, CARD_UID_BYTES_MAX, CARD_ORIGINS_BYTES_MAX, CONTACT_LOG_ENTRIES, CARD_UPDATE_WEIGHT,
     CARDS_PER_QUERY, BOOK_PROPERTIES_BYTES_MAX, DELETED_ENTRIES_PER_ROW, DELETED_BOOK_BYTES_PER_COMMAND,

@@ -204,7 +204,7 @@ impl Identity {
         let value = is_kept.then(|| self.settings.to_value());
         if value
             .as_ref()
-            .is_some_and(|value| value.0.len() > mailstore::limits::IDENTITY_BYTES_MAX)
+            .is_some_and(|value| value.0.len() > mailstore::limits::LARGE_IDENTITY_BYTES_MAX)
         {
             return Err(set_error(Rejection::Limit(mailstore::LimitKind::Size)).into());
         }

@@ -3,16 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
-use mail_model::{AccountId, EntryName, Level, MailboxName, SpecialUse};
+use mail_model::{AccountId, EntryName, Level, MailboxName, ModSeq, SpecialUse};
 use minicbor::{Decode, Encode};
 
 use super::special_use::{OtherUses, assign_uses};
 use crate::command::GroupCommand;
+use crate::id::derive_id;
 use crate::key;
 use crate::record::EntryValue;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer};
-use crate::state::{AccountTxn, TOP, find, metadata_row};
+use crate::state::{AccountTxn, TOP, entries, find, metadata_row};
 
 /// Sets or removes metadata entries atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -29,13 +30,19 @@ pub struct SetMetadata {
     /// All special uses that the mailbox is to have, if they change (RFC 6154, section 4).
     #[n(3)]
     pub uses: Option<BTreeSet<SpecialUse>>,
+    /// From level 26 on: the version that the entries of the mailbox must have, or nothing changes.
+    #[n(4)]
+    pub expected_version: Option<[u8; 16]>,
 }
 
 impl GroupCommand for SetMetadata {
     type Reply = ();
 
     fn level(&self) -> Level {
-        Level::METADATA
+        match self.expected_version {
+            Some(_) => Self::CONDITION_LEVEL,
+            None => Level::METADATA,
+        }
     }
 
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
@@ -45,6 +52,12 @@ impl GroupCommand for SetMetadata {
             Some(name) => find(account.buffer, self.account, name)?,
             None => TOP,
         };
+        if let Some(expected) = self.expected_version {
+            let found = entries(account.buffer, self.account, Some(mailbox))?;
+            if Self::version_of(found.iter().map(|(_, name, row)| (name, row.modseq))) != expected {
+                return Err(Rejection::StateMismatch.into());
+            }
+        }
         for (name, value) in &self.entries {
             account.set_entry(mailbox, name, value.as_ref())?;
         }
@@ -63,6 +76,18 @@ impl GroupCommand for SetMetadata {
 }
 
 impl SetMetadata {
+    /// The first level that accepts `expected_version`.
+    pub(crate) const CONDITION_LEVEL: Level = Level(26);
+
+    /// The version of all entries of one mailbox, which are given in ascending order.
+    pub(crate) fn version_of<'a>(all: impl Iterator<Item = (&'a EntryName, ModSeq)>) -> [u8; 16] {
+        let mut bytes = Vec::new();
+        for (name, modseq) in all {
+            bytes.extend(derive_id(&[name.as_str().as_bytes(), &modseq.0.to_be_bytes()[..]]));
+        }
+        derive_id(&[&bytes[..]])
+    }
+
     /// Validates names and sizes, because decoding does not validate them.
     fn check(&self) -> Result<(), Rejection> {
         let is_valid_entry = |(name, value): (&EntryName, &Option<EntryValue>)| {

@@ -38,6 +38,7 @@ impl Account {
             mailbox,
             entries,
             uses,
+            expected_version: None,
         };
         self.run(command, None).await
     }

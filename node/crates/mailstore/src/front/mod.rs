@@ -55,6 +55,7 @@ mod scripts;
 mod sending;
 mod share_notifications;
 mod shared_list;
+mod snoozes;
 mod special_names;
 mod submissions;
 mod sweeper;
@@ -97,7 +98,7 @@ pub use message_list::{MessageList, ViewEntry};
 pub use objects::Condition;
 pub use outbound::{OutboundFeed, OutboundQueue};
 pub use outgoing::{GeneratedOutgoing, Outgoing};
-pub use preferences::AccountLanguages;
+pub use preferences::{AccountLanguages, Preferences, is_preference_name};
 pub use push::PushFeed;
 pub use queued::{BatchError, GeneratedMessage, GeneratedRecipient, GroupQueue, QueueBatch, QueuedDelivery};
 pub use restore::{

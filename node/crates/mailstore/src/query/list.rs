@@ -125,19 +125,28 @@ impl MailboxList {
     /// well-known name for it.
     #[must_use]
     pub fn is_regarded_as(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
-        let is_at_or_above = |other: &&MailboxInfo| {
-            let rest = mailbox.name.strip_prefix(&other.name);
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR))
-        };
-        self.mailboxes.iter().filter(is_at_or_above).any(|other| {
-            let in_inbox = other
-                .name
-                .strip_prefix("INBOX")
-                .and_then(|rest| rest.strip_prefix(SEPARATOR));
-            use_of(in_inbox.unwrap_or(&other.name)) == Some(special)
-                || self.uses_of(other).any(|other_use| other_use == special)
-        })
+        let mut all = self.mailboxes.iter();
+        all.any(|other| is_at_or_below(mailbox, other) && self.has_use_or_its_name(other, special))
     }
+
+    /// All mailboxes that [`Self::is_regarded_as`] is true for.
+    #[must_use]
+    pub fn all_regarded_as(&self, special: SpecialUse) -> Vec<&MailboxInfo> {
+        let all = self.mailboxes.iter();
+        let tops = Vec::from_iter(all.clone().filter(|info| self.has_use_or_its_name(info, special)));
+        all.filter(|info| tops.iter().any(|top| is_at_or_below(info, top)))
+            .collect()
+    }
+
+    fn has_use_or_its_name(&self, info: &MailboxInfo, special: SpecialUse) -> bool {
+        let in_inbox = (info.name.strip_prefix("INBOX")).and_then(|rest| rest.strip_prefix(SEPARATOR));
+        use_of(in_inbox.unwrap_or(&info.name)) == Some(special) || self.uses_of(info).any(|other| other == special)
+    }
+}
+
+fn is_at_or_below(mailbox: &MailboxInfo, top: &MailboxInfo) -> bool {
+    let rest = mailbox.name.strip_prefix(&top.name);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR))
 }
 
 /// The sort key of a name.

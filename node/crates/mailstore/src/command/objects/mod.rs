@@ -8,6 +8,7 @@
 mod email;
 mod mailbox;
 mod permissions;
+mod snooze;
 mod submission;
 
 use mail_model::{AccountId, EmailId, Level, MailboxId, SubmissionId, ThreadId, Uid, UploadedBlobId};
@@ -15,11 +16,12 @@ use minicbor::{Decode, Encode};
 
 pub use self::email::{EmailUpdate, NewEmail};
 pub use self::mailbox::MailboxSettings;
+pub use self::snooze::SnoozeChange;
 pub use self::submission::{NewSubmission, SubmissionStep};
 use crate::command::GroupCommand;
 use crate::limits::{
-    COPIES_READ_PER_COMMAND, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, MAILBOXES_PER_EMAIL, OPERATIONS_PER_COMMAND,
-    SCANNING_OPERATION_WEIGHT,
+    COPIES_READ_PER_COMMAND, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, LARGE_IDENTITY_BYTES_MAX, MAILBOXES_PER_EMAIL,
+    OPERATIONS_PER_COMMAND, SCANNING_OPERATION_WEIGHT,
 };
 use crate::record::{DataKind, LogHead, LogState, ObjectKind, ObjectValue, SubmissionRow};
 use crate::rejection::{LimitKind, Rejection};
@@ -28,6 +30,8 @@ use crate::state::{
     AccountTxn, BodySource, DeletedMailFate, Visitor, adopt_body, complete_log, logged_step, object_value, objects,
     store_blob,
 };
+
+const LARGE_IDENTITY_LEVEL: Level = Level(26);
 
 /// Runs operations in order. The account needs a complete change log.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -146,6 +150,8 @@ impl GroupCommand for ChangeObjects {
 
     fn level(&self) -> Level {
         let levels = self.operations.iter().map(|operation| match operation {
+            Operation::UpdateEmail(update) if update.snooze.is_some() => Level::SNOOZE,
+            Operation::CreateMailbox(settings) | Operation::UpdateMailbox(_, settings) => settings.level(),
             Operation::Submit(new) => new.level(),
             Operation::AdvanceSubmission(_, step) => step.level(),
             _ => Level::JMAP,
@@ -240,7 +246,12 @@ fn set_identity(
     if old.as_ref().map(ObjectValue::fingerprint) != expected {
         return Err(Rejection::StateMismatch.into());
     }
-    if value.is_some_and(|value| id.len() + value.0.len() > IDENTITY_BYTES_MAX) {
+    let bytes_max = if buffer.level() >= LARGE_IDENTITY_LEVEL {
+        LARGE_IDENTITY_BYTES_MAX
+    } else {
+        IDENTITY_BYTES_MAX
+    };
+    if value.is_some_and(|value| id.len() + value.0.len() > bytes_max) {
         return Err(Rejection::Limit(LimitKind::Size).into());
     }
     let is_new = old.is_none() && value.is_some();

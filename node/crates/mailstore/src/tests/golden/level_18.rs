@@ -13,7 +13,9 @@ use crate::command::{
     RestoreMailbox, RestoredFolderOptions, ResumeAfterRecovery, Retaining, SetQuota, StartChangeLog, StoreMode,
     SubmissionStep, Sweep,
 };
-use crate::limits::{BLOB_TTL_MS, IDENTITY_BYTES_MAX, MESSAGES_PER_COMMAND, SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS};
+use crate::limits::{
+    BLOB_TTL_MS, LARGE_IDENTITY_BYTES_MAX, MESSAGES_PER_COMMAND, SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS,
+};
 use crate::record::{DataKind, SubmissionResult};
 use crate::state::{INBOX, TOP};
 use crate::testing::{ANN, ARCHIVE, BOB, DRAFTS, SENT, TRASH, flags, name, uids};
@@ -146,7 +148,7 @@ fn indexing(log: &mut Recorder) {
     log.expect_ok(Sweep);
 }
 
-fn objects(log: &mut Recorder) {
+pub(super) fn objects(log: &mut Recorder) {
     let email = log.start_with_email(&[INBOX, DRAFTS]);
     let state = log.expect_ok(change([])).after.state(DataKind::Email);
     let added_flags = flags(SystemFlags::SEEN, &["red"]);
@@ -194,7 +196,7 @@ fn objects(log: &mut Recorder) {
     log.describe("identities");
     log.operate(set_identity("J1", None, Some("a")));
     log.expect_rejected_operation(Rejection::StateMismatch, set_identity("J1", None, Some("b")));
-    let large = "x".repeat(IDENTITY_BYTES_MAX);
+    let large = "x".repeat(LARGE_IDENTITY_BYTES_MAX);
     log.expect_rejected_operation(
         Rejection::Limit(LimitKind::Size),
         set_identity("J2", None, Some(&large)),

@@ -25,6 +25,7 @@ fn set(mailbox: &str, numbers: std::ops::Range<usize>, bytes: Option<usize>) -> 
         mailbox: (!mailbox.is_empty()).then(|| name(mailbox)),
         entries: numbers.map(entry).collect(),
         uses: None,
+        expected_version: None,
     }
 }
 

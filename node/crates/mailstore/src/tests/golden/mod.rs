@@ -57,7 +57,9 @@ mod level_25_recovery;
 mod level_25_rights;
 mod level_25_roles;
 mod level_25_shares;
+mod level_26_preferences;
 mod level_26_shares;
+mod level_26_snooze;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -270,6 +272,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-4/directory-seats", Level(20)),
     ("level-18/mail-submissions", Level(23)),
     ("level-18/mail-scripts", Level(23)),
+    ("level-18/mail-objects", Level(25)),
     ("every-level/directory-levels", Level(24)),
     ("level-0/directory-replicas", Level(24)),
     ("level-16/directory-random", Level(24)),
@@ -468,12 +471,14 @@ fn every_script_has_its_log() {
         .chain(level_0::AT_LEVEL_16)
         .chain(level_0::AT_LEVEL_25)
         .chain(level_20_moves::SCRIPTS)
+        .chain(level_26_snooze::SCRIPTS)
         .chain(level_23_rename::SCRIPTS)
         .chain(level_21::SCRIPTS)
         .chain(level_22_drafts::SCRIPTS)
         .chain(level_23_scheduled_mail::SCRIPTS)
         .chain(level_25_jmap::SCRIPTS)
         .chain(level_24_push::SCRIPTS)
+        .chain(level_26_preferences::SCRIPTS)
         .chain(level_25_import::SCRIPTS)
         .chain(level_22_old_server::SCRIPTS)
     {

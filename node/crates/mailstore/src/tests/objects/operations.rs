@@ -8,7 +8,7 @@ use crate::command::{
     ChangeObjects, ChangeScripts, EmailUpdate, MailboxSettings, Operation, Outcome, ScriptChange, SetQuota, StoreMode,
 };
 use crate::limits::{
-    COPIES_READ_PER_COMMAND, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, OPERATIONS_PER_COMMAND,
+    COPIES_READ_PER_COMMAND, IDENTITIES_PER_ACCOUNT, LARGE_IDENTITY_BYTES_MAX, OPERATIONS_PER_COMMAND,
     SCANNING_OPERATION_WEIGHT,
 };
 use crate::query::ListScripts;
@@ -20,7 +20,7 @@ use crate::tests::golden::builders::{copy, create, store};
 
 impl Group {
     /// The mailbox and flags of each visible copy.
-    fn copies_of(&self, email: EmailId) -> Vec<(MailboxId, FlagSet)> {
+    pub(super) fn copies_of(&self, email: EmailId) -> Vec<(MailboxId, FlagSet)> {
         let view = self.replica.view();
         let copies = visible_copies(&view, ANN, email, &mut 100).unwrap().into_iter();
         let keywords = |mailbox| keywords_row(&view, ANN, mailbox).unwrap().keywords;
@@ -163,7 +163,7 @@ fn an_identity_changes_only_from_the_expected_value_and_within_the_limits() {
     group.assert_rejected(Rejection::TooManyObjects, set_identity("new", None, Some("a")));
     group.assert_rejected(Rejection::StateMismatch, set_identity("0", None, Some("b")));
     group.assert_rejected(Rejection::StateMismatch, set_identity("0", Some("b"), None));
-    let large = "x".repeat(IDENTITY_BYTES_MAX);
+    let large = "x".repeat(LARGE_IDENTITY_BYTES_MAX);
     group.assert_rejected(
         Rejection::Limit(LimitKind::Size),
         set_identity("0", Some("a"), Some(&large)),

@@ -55,6 +55,7 @@ fn comment(text: &str) -> SetMetadata {
         )]
         .into(),
         uses: None,
+        expected_version: None,
     }
 }
 

@@ -94,3 +94,32 @@ async fn s6_2_new_address_of_the_account_changes_the_state() {
         "ann@demo.test"
     );
 }
+
+#[tokio::test]
+async fn s6_a_signature_can_embed_a_picture_of_200_kb_from_level_26_on() {
+    let signature = |bytes: usize| {
+        format!(
+            "<img src=\"data:image/png;base64,{}\">",
+            "A".repeat(bytes.div_ceil(3) * 4)
+        )
+    };
+    let (with_logo, too_large) = (signature(200_000), signature(300_000));
+    let (_node, client) = start().await;
+    let id = client.own_identity().await;
+    let error = client
+        .update_error("Identity", &id, json!({"htmlSignature": with_logo}))
+        .await;
+    assert_eq!(error["type"], "tooLarge");
+
+    let node = node_testing::node_at_latest_level(1).await;
+    let client = Client::new(&node.services, 1).await;
+    let id = client.own_identity().await;
+    client
+        .update("Identity", &id, json!({"htmlSignature": with_logo}))
+        .await;
+    let error = client
+        .update_error("Identity", &id, json!({"htmlSignature": too_large}))
+        .await;
+    assert_eq!(error["type"], "tooLarge");
+    assert_eq!(client.get("Identity", &id).await["htmlSignature"], with_logo);
+}
