@@ -72,6 +72,8 @@ pub const RECENT_EVENTS_MAX: u32 = 15;
 pub const PLANNED_RESTART_DURATION_MAX: Duration = Duration::from_secs(120);
 /// Timeout for reading the usage and forwarding of an account. The account page leaves out what it cannot read.
 pub const ACCOUNT_OVERVIEW_TIMEOUT: Duration = Duration::from_secs(2);
+/// For how long a browser keeps the language that was picked on a page.
+pub const LANGUAGE_COOKIE_TTL: Duration = Duration::from_secs(365 * 86_400);
 /// Timeout for reading the language that an account has chosen. After it a page is in the language of the browser.
 pub const PAGE_LANGUAGE_TIMEOUT: Duration = Duration::from_millis(500);
 /// Number of recent events from which the service page builds its history.
@@ -88,10 +90,11 @@ pub const ACCOUNT_CHANGE_TIMEOUT: Duration = Duration::from_secs(8);
 pub const APP_PASSWORD_LIST_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a browser has for its sign-in at the OpenID provider.
 pub const OPENID_FLOW_TTL: Duration = Duration::from_secs(900);
+// These two are listed here too, because the names of limits are a stable interface.
 /// Changes of personal rules that an owner may make in a row at one node.
-pub const RULE_CHANGE_BURST_MAX: u64 = 100;
+pub const RULE_CHANGE_BURST_MAX: u64 = screening::lists::limits::OWNER_CHANGE_BURST_MAX;
 /// The time in which that burst is refilled.
-pub const RULE_CHANGE_REFILL_PERIOD: Duration = Duration::from_secs(3_600);
+pub const RULE_CHANGE_REFILL_PERIOD: Duration = screening::lists::limits::OWNER_CHANGE_REFILL_PERIOD;
 /// Links to reset a password that one host may request at once. A whole campus may be behind it.
 pub const RESET_REQUEST_BURST_MAX: u64 = 60;
 /// The time in which that allowance refills.
@@ -209,7 +212,7 @@ mail_model::limits_table!("node: web":
     QUEUE_DOMAINS_SHOWN_MAX, RECENT_EVENTS_MAX, PLANNED_RESTART_DURATION_MAX, ACCOUNT_OVERVIEW_TIMEOUT,
     WEB_TRANSFER_TIMEOUT, WEB_UPLOAD_BYTES_MAX, WEB_PUSH_TTL, OPENID_FLOW_TTL, DELETED_SHOWN_MAX,
     DELETED_TEXT_CHARS_SHOWN_MAX, UNDELETE_CONCURRENCY, UNDELETE_TIMEOUT, RULE_CHANGE_BURST_MAX, RULE_CHANGE_REFILL_PERIOD,
-    RESET_REQUEST_BURST_MAX, RESET_REQUEST_REFILL_PERIOD, PAGE_LANGUAGE_TIMEOUT,
+    RESET_REQUEST_BURST_MAX, RESET_REQUEST_REFILL_PERIOD, PAGE_LANGUAGE_TIMEOUT, LANGUAGE_COOKIE_TTL,
     SIGN_IN_RETURN_TTL, LIST_ROWS_PER_PAGE, LIST_POSTS_PER_PAGE, LIST_POST_BYTES_MAX, LIST_WHOLE_POST_BYTES_MAX,
     LIST_SOURCE_BYTES_PER_TEXT_BYTE, LIST_POST_PARTS_MAX, LIST_QUOTE_LINES_MAX, LIST_RECORDS_PER_READ,
     LIST_SEARCH_CONCURRENCY, LIST_SEARCH_TIMEOUT, LIST_SEARCH_WORDS_MAX, LIST_SEARCH_BYTES_MAX, LIST_SEARCH_RESULTS_MAX,

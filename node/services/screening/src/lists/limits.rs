@@ -28,6 +28,12 @@ pub const LIST_IPV6_SITES_MAX: u64 = 1 << 34;
 /// Maximum attempts to set a rule while the lists are being changed concurrently.
 pub const RULE_ATTEMPTS_MAX: usize = 8;
 
+/// Changes of personal rules that an owner may make in a row at one node, on the account page and by JMAP together.
+pub const OWNER_CHANGE_BURST_MAX: u64 = 100;
+
+/// The time in which that burst is refilled.
+pub const OWNER_CHANGE_REFILL_PERIOD: Duration = Duration::from_hours(1);
+
 /// Interval at which a node reports its collected hits, if there are any.
 pub const HITS_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
@@ -58,4 +64,5 @@ mail_model::limits_table!("node: lists":
     HITS_REPORT_INTERVAL as "HITS_EVERY", LIST_FILE_POLL_INTERVAL as "LIST_FILE_EVERY",
     LIST_DOWNLOAD_INTERVAL as "LIST_DOWNLOAD_EVERY", LIST_DOWNLOAD_RETRY_DELAY as "LIST_DOWNLOAD_RETRY",
     LIST_DOWNLOAD_TIMEOUT as "LIST_DOWNLOAD_WITHIN", LIST_QUOTE_CHARS_MAX as "LIST_QUOTED_MAX", RULES_SHOWN_MAX,
+    OWNER_CHANGE_BURST_MAX, OWNER_CHANGE_REFILL_PERIOD,
 );

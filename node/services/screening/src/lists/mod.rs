@@ -9,6 +9,7 @@ mod breadth;
 mod editing;
 pub mod limits;
 mod pattern;
+mod personal;
 mod reading;
 mod rules;
 mod site;
@@ -33,7 +34,9 @@ use node_base::clock::now_ms;
 use node_base::worker::Worker;
 
 pub use self::editing::{SetRuleError, set_rule};
-pub use self::pattern::Pattern;
+pub use self::pattern::{InvalidPattern, Pattern};
+use self::personal::OwnerChanges;
+pub use self::personal::PersonalList;
 pub use self::rules::RuleFollower;
 use self::rules::{Rules, Tables};
 pub use self::site::SiteRules;
@@ -50,6 +53,7 @@ pub struct Lists {
     pub rules: Rules,
     /// The subscribed lists, in the order of the cluster file.
     subscribed: Vec<Arc<SubscribedList>>,
+    owner_changes: OwnerChanges,
 }
 
 /// Which list a rule is in.
@@ -68,6 +72,7 @@ impl Lists {
         Self {
             rules: Rules::default(),
             subscribed: subscriptions.map(open).collect(),
+            owner_changes: OwnerChanges::default(),
         }
     }
 

@@ -1,102 +1,120 @@
 //! The owner's personal allow and deny rules.
 
-use std::sync::PoisonError;
-
 use axum::http::StatusCode;
+use cluster_config::InvalidNetwork;
 use cluster_config::text::trimmed;
-use cluster_directory::{ListSelector, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms};
+use cluster_directory::{Read, RuleEffect};
 use mail_model::Level;
-use net::budget::Client;
-use node_base::clock::now_ms;
-use screening::lists::{Pattern, SetRuleError, set_rule};
+use screening::lists::{InvalidPattern, Pattern, PersonalList, SetRuleError};
 use tokio::time::timeout;
 
 use super::form::{Effect, Fields};
 use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use crate::limits::ACCOUNT_CHANGE_TIMEOUT;
+use crate::translation::Text;
 
 /// One rule on the page.
 pub(super) struct RuleRow {
     pub(super) pattern: String,
+    /// The id of its text.
     pub(super) effect: &'static str,
 }
 
 fn describe(effect: RuleEffect) -> &'static str {
     match effect {
-        RuleEffect::Allow => "is not treated as spam",
-        RuleEffect::Junk => "goes to Junk",
-        RuleEffect::Deny => "is refused",
+        RuleEffect::Allow => "account-rules-allow",
+        RuleEffect::Junk => "account-rules-junk",
+        RuleEffect::Deny => "account-rules-deny",
     }
 }
 
+fn refuse_pattern(typed: &str, error: &InvalidPattern) -> Notice {
+    let text = match error {
+        InvalidPattern::Everybody(_) | InvalidPattern::Network(InvalidNetwork::MatchesAll) => {
+            Text::new("account-rules-everybody")
+        }
+        InvalidPattern::Lookalike(..) => Text::new("account-rules-lookalike"),
+        InvalidPattern::Network(InvalidNetwork::HostBits(_, network)) => {
+            Text::new("account-rules-host-bits").with("network", network)
+        }
+        InvalidPattern::Network(InvalidNetwork::Syntax(_)) | InvalidPattern::Other(_) => {
+            Text::new("account-rules-invalid")
+        }
+    };
+    Notice::refused(text.with("pattern", typed))
+}
+
 impl Owner {
+    fn rule_list(&self) -> PersonalList<'_> {
+        let context = &self.state.context;
+        context
+            .screening
+            .lists()
+            .personal(&context.directory, self.user.account)
+    }
+
     /// Returns `None` if the directory does not answer, or has no rules yet.
     pub(super) async fn rule_rows(&self) -> Option<Vec<RuleRow>> {
         self.require_level(Level::SCREENING).ok()?;
-        let selector = ListSelector::Owner(Some(self.user.account));
-        let list = self.state.context.directory.list_rules(selector, Read::Local).await;
-        let rules = list.ok()?.rules.into_iter();
-        let rules = rules.filter(|(_, rule)| rule.terms.expires_ms.is_none_or(|end_ms| end_ms > now_ms()));
-        Some(Vec::from_iter(rules.map(|(name, rule)| RuleRow {
-            pattern: name.pattern,
-            effect: describe(rule.terms.effect),
+        let rules = self.rule_list().rules(Read::Local).await.ok()?;
+        Some(Vec::from_iter(rules.into_iter().map(|(pattern, effect)| RuleRow {
+            pattern,
+            effect: describe(effect),
         })))
     }
 
-    /// Each change makes every node read all rules again, so an account gets few.
     fn admit_rule_change(&self) -> Result<(), Notice> {
         self.require_level(Level::SCREENING)?;
-        let mut limiter = self.state.rule_changes.lock().unwrap_or_else(PoisonError::into_inner);
-        let account = Client::Account(self.user.account);
-        if !limiter.wait_time(account).is_zero() {
-            let text = "You have changed many rules. Nothing was changed now. Try again in a minute.";
-            return Err(Notice::new(StatusCode::TOO_MANY_REQUESTS, text));
+        if !self.rule_list().admit_change() {
+            return Err(Notice::new(StatusCode::TOO_MANY_REQUESTS, "account-rules-too-fast"));
         }
-        limiter.charge(account, 1);
         Ok(())
     }
 
     pub(super) async fn set_rule(&self, fields: &Fields) -> Outcome {
         self.admit_rule_change()?;
-        let refused = |error: &dyn std::fmt::Display| Notice::refused(&format!("This rule cannot be saved: {error}."));
-        let pattern = trimmed(&fields.pattern)
+        let typed = trimmed(&fields.pattern);
+        let pattern = typed
             .parse::<Pattern>()
-            .map_err(|error| refused(&error))?;
+            .map_err(|error| refuse_pattern(typed, &error))?;
         let effect = match fields.effect {
             Effect::Allow => RuleEffect::Allow,
             Effect::Junk => RuleEffect::Junk,
             Effect::Deny => RuleEffect::Deny,
         };
-        let terms = RuleTerms {
-            effect,
-            comment: String::new(),
-            author: self.user.address.to_string(),
-            expires_ms: None,
-        };
-        let setting = set_rule(&self.state.context.directory, Some(self.user.account), &pattern, terms);
-        let outcome = match timeout(ACCOUNT_CHANGE_TIMEOUT, Box::pin(setting)).await {
+        let list = self.rule_list();
+        let setting = list.set(&pattern, effect, &self.user.address);
+        let outcome = match timeout(ACCOUNT_CHANGE_TIMEOUT, setting).await {
             Ok(Ok(())) => Some(Ok(())),
             Ok(Err(SetRuleError::Change(error))) => Some(Err(error)),
             Ok(Err(SetRuleError::Unavailable(_))) => return Err(Notice::busy()),
-            Ok(Err(error @ (SetRuleError::TooBroad(_) | SetRuleError::Full(..)))) => return Err(refused(&error)),
+            Ok(Err(SetRuleError::TooBroad(_))) => {
+                return Err(Notice::refused(
+                    Text::new("account-rules-too-broad").with("pattern", &pattern),
+                ));
+            }
+            Ok(Err(SetRuleError::Full(limit, _))) => {
+                return Err(Notice::refused(Text::new("account-rules-full").count("limit", limit)));
+            }
             Err(_) => None,
         };
         self.conclude(outcome, "rule set by its owner", Some(&pattern.to_string()))?;
-        Ok(Notice::done(format!(
-            "New mail that matches {pattern} {}.",
-            describe(effect)
-        )))
+        let id = match effect {
+            RuleEffect::Allow => "account-rules-saved-allow",
+            RuleEffect::Junk => "account-rules-saved-junk",
+            RuleEffect::Deny => "account-rules-saved-deny",
+        };
+        Ok(Notice::done(Text::new(id).with("pattern", pattern)))
     }
 
     pub(super) async fn remove_rule(&self, pattern: &str) -> Outcome {
         self.admit_rule_change()?;
-        let name = RuleName {
-            owner: Some(self.user.account),
-            pattern: pattern.to_owned(),
-        };
-        self.commit(RemoveListRule { name }, "rule removed by its owner", Some(pattern))
-            .await?;
-        Ok(Notice::done(format!("The rule for {pattern} is removed.")))
+        let list = self.rule_list();
+        let outcome = timeout(ACCOUNT_CHANGE_TIMEOUT, list.remove(pattern)).await.ok();
+        self.conclude(outcome, "rule removed by its owner", Some(pattern))?;
+        Ok(Notice::done(
+            Text::new("account-rules-removed").with("pattern", pattern),
+        ))
     }
 }

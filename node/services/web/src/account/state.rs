@@ -1,15 +1,19 @@
 //! What the handlers of the account page share, and how they learn who is asking.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 
 use accounts::web_sessions::{Session, WebSessions};
 use admin::Dispatcher;
 use askama::Template;
 use auth::{LoggedIn, LoginError, Purpose, report_denial};
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
 use axum::http::{HeaderName, StatusCode};
 use axum::response::{ErrorResponse, Html, IntoResponse, Response, Result};
 use cluster_directory::{Account, Read};
+use localization::Language;
 use mail_model::{AccountId, SASL_TEXT_BYTES_MAX, Secret};
 use net::budget::RateLimiter;
 use tokio::sync::Semaphore;
@@ -19,22 +23,25 @@ use super::notice::Notice;
 use super::tab::Tab;
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
-use crate::limits::{
-    RESET_REQUEST_BURST_MAX, RESET_REQUEST_REFILL_PERIOD, RULE_CHANGE_BURST_MAX, RULE_CHANGE_REFILL_PERIOD,
-    UNDELETE_CONCURRENCY,
-};
+use crate::language::{self, Picker};
+use crate::limits::{RESET_REQUEST_BURST_MAX, RESET_REQUEST_REFILL_PERIOD, UNDELETE_CONCURRENCY};
+use crate::translation::Translator;
 use crate::visitor::Visitor;
 use crate::{RouteKind, WebContext, render};
 
 /// The protocol's name in the log.
 pub(super) const PROTOCOL: &str = "https";
 
+/// A handler extracts its own copy, which has the language of its request.
 #[derive(Clone)]
 pub(super) struct AccountPageState {
     pub(super) context: Arc<WebContext>,
     pub(super) sessions: WebSessions,
     pub(super) branding: Arc<Branding>,
     pub(super) refuses_weak_passwords: bool,
+    pub(super) language: Language,
+    /// Under the names of the site: where webmail is, if it is on.
+    pub(super) webmail_url: Option<String>,
     /// Whether the request is for one of webmail's names.
     pub(super) is_webmail: bool,
     /// Whether it is for one of the console's names.
@@ -44,10 +51,20 @@ pub(super) struct AccountPageState {
     /// The part that a frame of webmail asks for.
     pub(super) tab: Option<Tab>,
     pub(super) undelete_permits: Arc<Semaphore>,
-    pub(super) rule_changes: Arc<Mutex<RateLimiter>>,
     pub(super) reset_requests: Arc<Mutex<RateLimiter>>,
     /// The accounts for which this node is making and queueing a link to reset the password.
     pub(super) pending_resets: Arc<Mutex<BTreeSet<AccountId>>>,
+}
+
+impl FromRequestParts<Self> for AccountPageState {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, state: &Self) -> Result<Self, Infallible> {
+        Ok(Self {
+            language: language::of_request(&parts.headers, &parts.extensions),
+            ..state.clone()
+        })
+    }
 }
 
 /// A valid session, which may still await its code.
@@ -61,6 +78,8 @@ pub(super) struct Identity {
 #[derive(Template)]
 #[template(path = "account/sign_in.html")]
 pub(super) struct SignInPage {
+    t: Translator,
+    picker: Picker,
     branding: Arc<Branding>,
     is_webmail: bool,
     is_console: bool,
@@ -98,6 +117,8 @@ impl AccountPageState {
             sessions,
             branding,
             refuses_weak_passwords,
+            language: Language::default(),
+            webmail_url: None,
             is_webmail: false,
             is_console: false,
             dispatcher: None,
@@ -108,16 +129,14 @@ impl AccountPageState {
                 RESET_REQUEST_REFILL_PERIOD,
             ))),
             pending_resets: Arc::default(),
-            rule_changes: Arc::new(Mutex::new(RateLimiter::new(
-                RULE_CHANGE_BURST_MAX,
-                RULE_CHANGE_REFILL_PERIOD,
-            ))),
         }
     }
 
     pub(super) fn sign_in_page(&self, address: &str, notice: Option<Notice>) -> SignInPage {
         let issuer = self.context.auth.issuer();
         SignInPage {
+            t: Translator::new(self.language),
+            picker: Picker::for_visitor(self.language, "/account/sign-in"),
             branding: self.branding.clone(),
             is_webmail: self.is_webmail,
             is_console: self.is_console,
@@ -138,6 +157,7 @@ impl AccountPageState {
         notice: Option<Notice>,
     ) -> SignInPage {
         SignInPage {
+            picker: Picker::for_visitor(self.language, "/account"),
             code_token: Some(session.form_token()),
             stays_signed_in,
             ..self.sign_in_page(&user.address.to_string(), notice)
@@ -218,16 +238,21 @@ impl AccountPageState {
 
     /// Formats a day in the cluster's time zone.
     pub(super) fn day(&self, time_ms: u64) -> String {
-        self.context
-            .zone
-            .zoned_datetime(time_ms)
-            .strftime("%-d %b %Y")
-            .to_string()
+        self.language
+            .short_date(self.context.zone.zoned_datetime(time_ms).date())
+    }
+
+    /// Formats a day that is written as in `2027-03-31`.
+    pub(super) fn written_day(&self, day: &str) -> String {
+        match day.parse() {
+            Ok(date) => self.language.short_date(date),
+            Err(_) => day.to_owned(),
+        }
     }
 
     /// Formats a day and a time in the cluster's time zone.
     pub(super) fn minute(&self, time_ms: u64) -> String {
-        let time = self.context.zone.zoned_datetime(time_ms);
-        time.strftime("%-d %b %Y, %H:%M").to_string()
+        self.language
+            .short_date_time(&self.context.zone.zoned_datetime(time_ms))
     }
 }

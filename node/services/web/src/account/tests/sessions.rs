@@ -6,7 +6,6 @@ use mail_model::{AccountId, FlagSet, InternalDate, MailboxName};
 use mailstore::command::WebSessionChange;
 use mailstore::front::{Freshness, NewMessage};
 use mailstore::record::WebSession;
-use net::budget::Client;
 use node_base::clock::now_ms;
 use node_testing::node_at_sign_in_level;
 
@@ -436,12 +435,9 @@ async fn changes_of_personal_rules_are_rate_limited_for_each_account() {
         .with_state(state.clone());
     let browser = Browser::signed_in(services).await;
     // Leave two changes of the burst.
-    let account = Client::Account(mail_account(services).await.id());
-    state
-        .rule_changes
-        .lock()
-        .unwrap()
-        .charge(account, RULE_CHANGE_BURST_MAX - 2);
+    let account = mail_account(services).await.id();
+    let list = services.screening.lists().personal(&services.directory, account);
+    assert!((2..RULE_CHANGE_BURST_MAX).all(|_| list.admit_change()));
     for (fields, status, text) in [
         ("set-rule&pattern=a.example.org", 200, "New mail that matches"),
         ("set-rule&pattern=b.example.org", 200, "New mail that matches"),
