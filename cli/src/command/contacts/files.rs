@@ -18,9 +18,9 @@ pub(super) fn write_vcards<'c>(
     mut output: impl Write,
     cards: impl IntoIterator<Item = &'c StoredCard>,
 ) -> io::Result<()> {
-    for StoredCard { vcard, .. } in cards {
-        let line_end = if vcard.ends_with('\n') { "" } else { "\r\n" };
-        write!(output, "{}{line_end}", vcard.trim_start_matches('\u{feff}'))?;
+    for card in cards {
+        let [text, line_end] = vcard::file_parts(&card.vcard);
+        write!(output, "{text}{line_end}")?;
     }
     output.flush()
 }

@@ -10,7 +10,7 @@ use crate::{date, scalar};
 /// A part of a card that has texts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Field {
-    /// All the others, and titles, units, keywords, links and personal information.
+    /// All the others, and titles, units, links and personal information.
     Any,
     /// The full name, even a derived one, and all components.
     Name,
@@ -34,6 +34,8 @@ pub enum Field {
     Address,
     /// The notes.
     Note,
+    /// The keywords, which other programs call categories or labels.
+    Keyword,
 }
 
 /// The texts of a field. Those of a name's components are in their order.
@@ -75,7 +77,7 @@ fn values_of(line: &Property, field: Field) -> Option<Vec<String>> {
         }
         ("ORG", Field::Organization) => vec![component(0)],
         ("N", Field::Name) | ("ADR", Field::Address) | ("ADR" | "N" | "ORG", Field::Any) => line.split(';'),
-        ("NICKNAME", Field::Nickname) | ("CATEGORIES" | "NICKNAME", Field::Any) => list_values(line),
+        ("NICKNAME", Field::Nickname | Field::Any) | ("CATEGORIES", Field::Keyword | Field::Any) => list_values(line),
         ("FN", Field::Name | Field::Any)
         | ("EMAIL", Field::Email | Field::Any)
         | ("TEL", Field::Phone | Field::Any)

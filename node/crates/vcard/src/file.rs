@@ -1,4 +1,4 @@
-//! Reads a file of many cards.
+//! Reads and writes a file of many cards.
 //!
 //! Invariants
 //! - A card in version 3.0 or 4.0 and in UTF-8 keeps its bytes. Any other one is converted.
@@ -18,6 +18,13 @@ pub enum UnreadableCard {
     /// These bytes are not UTF-8, and neither the card nor the caller names a charset in which they are text.
     #[error("its charset is unknown")]
     UnknownCharset(Vec<u8>),
+}
+
+/// What a file of many cards has for a stored card: its text without a byte-order mark, and a line end if it lacks one.
+#[must_use]
+pub fn file_parts(card: &str) -> [&str; 2] {
+    let line_end = if card.ends_with('\n') { "" } else { "\r\n" };
+    [card.trim_start_matches('\u{feff}'), line_end]
 }
 
 fn is_line(line: &[u8], text: &str) -> bool {

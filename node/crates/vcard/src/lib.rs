@@ -26,7 +26,7 @@ mod undo;
 mod values;
 
 pub use self::card::{InvalidCard, Line, VCard, Version, uuid_text};
-pub use self::file::{UnreadableCard, first_card_line, read_cards};
+pub use self::file::{UnreadableCard, file_parts, first_card_line, read_cards};
 pub use self::import::{EntryOutcome, Import, PlannedCard, derived_uid};
 pub use self::property::Property;
 pub use self::repair::{CardFault, without_controls};

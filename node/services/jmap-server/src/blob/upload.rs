@@ -59,6 +59,11 @@ impl Jmap {
 }
 
 impl Upload {
+    /// Replaces `maxSizeUpload`, for a file that the server writes.
+    pub(crate) fn set_bytes_max(&mut self, bytes_max: u64) {
+        self.bytes_max = bytes_max;
+    }
+
     /// When the upload times out, unless more bytes arrive.
     #[must_use]
     pub fn deadline(&self) -> Instant {

@@ -5,15 +5,20 @@ use std::collections::BTreeMap;
 use jmap_wire::{Arguments, FilterTree, MethodError, Operator, UtcDate};
 use jscontact::search::{self, Field, Time};
 use mail_message::limits::SEARCH_KEY_BYTES_MAX;
-use mail_message::{find_folded, fold_ignoring_accents};
+use mail_message::{find_folded, fold, fold_ignoring_accents};
 use mail_model::BookId;
 use mailstore::record::CardRow;
 use vcard::VCard;
 
 use crate::call::Call;
+use crate::capability::EXTENSIONS;
 use crate::limits::JMAP_CARD_TERMS_MAX;
 
-const TEXT_CONDITIONS: [(&str, Field); 12] = [
+/// The conditions on keywords are an extension, since RFC 9610 has none.
+const KEYWORD: &str = "holdfast.invalid:keyword";
+const HAS_KEYWORD: &str = "holdfast.invalid:hasKeyword";
+
+const TEXT_CONDITIONS: [(&str, Field); 13] = [
     ("text", Field::Any),
     ("name", Field::Name),
     ("name/given", Field::Given),
@@ -26,6 +31,7 @@ const TEXT_CONDITIONS: [(&str, Field); 12] = [
     ("onlineService", Field::OnlineService),
     ("address", Field::Address),
     ("note", Field::Note),
+    (KEYWORD, Field::Keyword),
 ];
 
 pub(super) enum Filter {
@@ -34,6 +40,8 @@ pub(super) enum Filter {
     InBook(Option<BookId>),
     Uid(String),
     HasMember(String),
+    /// This folded text is a whole keyword.
+    HasKeyword(String),
     Kind(String),
     Before(Time, UtcDate),
     NotBefore(Time, UtcDate),
@@ -53,6 +61,8 @@ impl Filter {
                 "inAddressBook" => Self::InBook(BookId::parse(&call.resolve(value.required(name)?))),
                 "uid" => Self::Uid(value.required(name)?),
                 "hasMember" => Self::HasMember(value.required(name)?),
+                KEYWORD | HAS_KEYWORD if !call.using.contains(EXTENSIONS) => return Ok(None),
+                HAS_KEYWORD => Self::HasKeyword(fold(value.required::<String>(name)?.trim())),
                 "kind" => Self::Kind(value.required(name)?),
                 "createdBefore" => Self::Before(Time::Created, value.required(name)?),
                 "createdAfter" => Self::NotBefore(Time::Created, value.required(name)?),
@@ -95,6 +105,10 @@ impl Filter {
             Self::InBook(book) => *book == Some(row.place.book),
             Self::Uid(uid) => *uid == row.uid,
             Self::HasMember(uid) => search::has_member(card, uid),
+            Self::HasKeyword(keyword) => {
+                let keywords = search::texts(card, Field::Keyword);
+                keywords.iter().any(|other| fold(other.trim()) == *keyword)
+            }
             Self::Kind(kind) => search::has_kind(card, kind),
             Self::Before(time, limit) => search::seconds(card, *time).is_some_and(|seconds| seconds < limit.0),
             Self::NotBefore(time, limit) => search::seconds(card, *time).is_some_and(|seconds| seconds >= limit.0),

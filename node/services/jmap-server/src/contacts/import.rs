@@ -98,7 +98,7 @@ fn take_options(arguments: &mut Arguments) -> Result<ReadOptions> {
     })
 }
 
-fn no_such_book() -> Failure {
+pub(crate) fn no_such_book() -> Failure {
     MethodError::invalid("addressBookId names no address book").into()
 }
 

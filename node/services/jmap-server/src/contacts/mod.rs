@@ -26,7 +26,7 @@ pub(crate) use self::book::{get as get_books, set as set_books};
 pub(crate) use self::card::get as get_cards;
 pub(crate) use self::changes::{of_books as book_changes, of_cards as card_changes};
 pub(crate) use self::copy::copy;
-pub(crate) use self::import::import;
+pub(crate) use self::import::{import, no_such_book};
 pub(crate) use self::media::read_blob;
 pub(crate) use self::query::{query, query_changes};
 pub(crate) use self::set::{set as set_cards, set_with as set_cards_with};

@@ -7,7 +7,7 @@ use mailstore::command::{CardCondition, ContactOperation, PutCard};
 use mailstore::limits::CARD_UID_BYTES_MAX;
 use mailstore::query::Card;
 use mailstore::record::CardPlace;
-use serde_json::Value;
+use serde_json::{Value, json};
 use uuid::Uuid;
 use vcard::VCard;
 
@@ -187,11 +187,13 @@ async fn convert(
         media::embed_blobs(call, id, expected.get("media").unwrap_or(&Value::Null), media).await?;
     }
     defaults.retain(|(name, _)| properties.get(*name).is_none_or(Value::is_null));
+    let old_name = expected.get("name").cloned().unwrap_or_default();
     expected.extend(properties);
     expected.retain(|_, value| !value.is_null());
     let converted = in_background(move || {
         let mut wanted = expected.clone();
         wanted.extend(defaults.into_iter().map(|(name, value)| (name.to_owned(), value)));
+        repeat_group_name(&mut wanted, &old_name["full"]);
         let patched = match vcard {
             Some(vcard) => jscontact::patch(&vcard, &wanted).map(|patched| repaired(patched, &vcard)),
             None => jscontact::create(&wanted),
@@ -199,6 +201,25 @@ async fn convert(
         patched.map(|patched| (patched.vcard, report(expected, patched.view, sent_media)))
     });
     Ok(converted.await?.map_err(refused)?)
+}
+
+/// Apple's programs write the name of a group into both `FN` and `N`. So a new full name also becomes the surname, unless the name
+/// has other components than the old full name.
+fn repeat_group_name(card: &mut Object, old_full: &Value) {
+    let is_group = card.get("kind").is_some_and(|kind| kind == "group");
+    let Some(name) = card.get_mut("name").filter(|_| is_group) else {
+        return;
+    };
+    let full = name["full"].clone();
+    let is_new = full != *old_full && full.as_str().is_some_and(|text| !text.trim().is_empty());
+    let has_own_components = match name["components"].as_array().map(Vec::as_slice) {
+        None => !name["components"].is_null(),
+        Some([only]) => only["value"] != *old_full,
+        Some(components) => !components.is_empty(),
+    };
+    if is_new && !has_own_components {
+        name["components"] = json!([{"kind": "surname", "value": full}]);
+    }
 }
 
 /// An edit repairs the faults that an earlier release has stored, unless the card would become too large or lose its UID.

@@ -3,6 +3,8 @@
 
 mod books;
 mod cards;
+mod export;
+mod groups;
 mod import;
 mod media;
 mod people;
