@@ -141,8 +141,8 @@ pub use passwords::{
 };
 pub use patterns::{MatchAccounts, MatchRow, matches_pattern};
 pub use personal_data::{
-    DeletedCardRecord, DeletedMailChunk, DeletedMailPage, DeletedMailPosition, PersonalData, ReadDeletedCards,
-    ReadDeletedMail, ReadPersonalData, SubmissionRecord,
+    DeletedCardRecord, DeletedMailChunk, DeletedMailPage, DeletedMailPosition, PersonalData, PreferenceRecord,
+    ReadDeletedCards, ReadDeletedMail, ReadPersonalData, SnoozeRecord, SubmissionRecord,
 };
 pub use persons::{
     AccountDetails, AccountSettings, ChangeAccount, CheckImport, Forwarding, ImportAccounts, ImportPlan, ImportRow,

@@ -19,6 +19,34 @@ pub struct PersonalData {
     pub identities: Vec<IdentityRow>,
     /// The records of messages that were sent or scheduled by JMAP.
     pub submissions: Vec<SubmissionRecord>,
+    /// The preferences of webmail and the account page.
+    #[serde(default)]
+    pub preferences: Vec<PreferenceRecord>,
+    /// The snoozed messages that have not returned yet.
+    #[serde(default)]
+    pub snoozed: Vec<SnoozeRecord>,
+}
+
+/// A snoozed message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SnoozeRecord {
+    /// The folder in which it waits.
+    pub folder: String,
+    /// Its UID there.
+    pub uid: u32,
+    /// When it returns, in milliseconds since 1970.
+    pub until_ms: u64,
+    /// The folder that it returns to.
+    pub target_folder: String,
+}
+
+/// A preference of a person, such as the language or the names of labels.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PreferenceRecord {
+    /// Its name.
+    pub name: String,
+    /// Its value, as the text of JSON. An IMAP client may have stored any other text.
+    pub value: String,
 }
 
 /// The envelope of a message that was sent or scheduled by JMAP.

@@ -34,6 +34,12 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<(Value, usize), Problem> {
         })
 }
 
+/// Reads stored JSON by the rules for a request. `None` if it breaks one of them.
+#[must_use]
+pub fn parse_value(bytes: &[u8]) -> Option<Value> {
+    parse(bytes).ok().map(|(value, _)| value)
+}
+
 #[derive(Clone, Copy)]
 struct Counted<'a>(&'a Cell<usize>);
 

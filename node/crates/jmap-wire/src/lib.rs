@@ -25,7 +25,7 @@ pub use budget::{JsonBudget, Meter};
 pub use date::UtcDate;
 pub use error::{MethodError, Problem, SetError};
 pub use get::{GetArguments, GetResponse};
-pub use json::{into_object, without_noncharacters};
+pub use json::{into_object, parse_value, without_noncharacters};
 pub use patch::{changed_properties, patch_paths};
 pub use query::{COLLATION, Comparator, FilterTree, Operator};
 pub use reference::resolve_references;

@@ -2,13 +2,15 @@
 //!
 //! Invariant: the journal records the access before anything is read.
 
+use std::collections::BTreeMap;
+
 use admin_api::{
-    DeletedCardRecord, DeletedMailChunk, DeletedMailPage, DeletedMailPosition, PersonalData, ReadDeletedCards,
-    ReadDeletedMail, ReadPersonalData, SubmissionRecord,
+    DeletedCardRecord, DeletedMailChunk, DeletedMailPage, DeletedMailPosition, PersonalData, PreferenceRecord,
+    ReadDeletedCards, ReadDeletedMail, ReadPersonalData, SnoozeRecord, SubmissionRecord,
 };
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use mail_model::{LogIndex, ModSeq};
+use mail_model::{LogIndex, MailboxId, ModSeq};
 use mailstore::front::Freshness;
 use mailstore::{Account, StoreError};
 
@@ -23,6 +25,8 @@ pub(super) async fn read(node: CallContext, call: ReadPersonalData) -> Result<Pe
     record_access(&node, id, "account report", &call.address);
     let account = node.store.account(id, record.group);
     let stored = identities::read(&account).await?;
+    let preferences = account.preferences(Freshness::Latest).await?.values;
+    let snoozed = Box::pin(snooze_records(&account)).await?;
     let submissions = account.submissions().await?.into_iter();
     let submissions = submissions.map(|(_, row)| SubmissionRecord {
         created_ms: row.created_ms,
@@ -31,13 +35,34 @@ pub(super) async fn read(node: CallContext, call: ReadPersonalData) -> Result<Pe
         recipients: row.request.recipients,
         client: row.request.client,
     });
+    let preferences = preferences.into_iter().map(|(name, value)| PreferenceRecord {
+        name,
+        value: String::from_utf8_lossy(&value).into_owned(),
+    });
     Ok(PersonalData {
         identities: stored
             .iter()
             .map(|identity| identities::row(&identity.settings))
             .collect(),
         submissions: submissions.collect(),
+        preferences: preferences.collect(),
+        snoozed,
     })
+}
+
+async fn snooze_records(account: &Account) -> Result<Vec<SnoozeRecord>, StoreError> {
+    let messages = account.snoozed().await?;
+    let folders = account.list(Freshness::Seen).await?.mailboxes;
+    let names = BTreeMap::from_iter(folders.into_iter().map(|info| (info.id, info.name)));
+    // Mail whose folder is deleted goes to INBOX.
+    let name = |id: MailboxId| names.get(&id).map_or("INBOX", String::as_str).to_owned();
+    let records = messages.into_iter().map(|(mailbox, uid, snooze)| SnoozeRecord {
+        folder: name(mailbox),
+        uid: uid.get(),
+        until_ms: snooze.until_ms(),
+        target_folder: name(snooze.target),
+    });
+    Ok(records.collect())
 }
 
 pub(super) async fn read_deleted_cards(
@@ -133,8 +158,6 @@ async fn read_range(
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use cluster_directory::Read;
     use mail_model::{Address, SystemFlags};
     use mailstore::DeliveryKey;
@@ -144,6 +167,7 @@ mod tests {
     use node_testing::{TestNode, node_at_latest_level};
 
     use super::*;
+    use crate::testing::AdminNode;
 
     /// Returns the account of the first user, who has deleted these messages.
     async fn account_with_deleted(node: &TestNode, messages: &[&str]) -> Account {
@@ -172,6 +196,25 @@ mod tests {
         account.store_flags(inbox, &all, StoreMode::Add, &flags).await.unwrap();
         account.expunge(inbox, &all).await.unwrap();
         account
+    }
+
+    #[tokio::test]
+    async fn the_data_of_a_person_has_their_preferences() {
+        let (admin, address) = (AdminNode::new().await, "ann@demo.test");
+        let (services, id) = (&admin.node.services, admin.account(address).await);
+        let record = services.directory.account(id, Read::Fresh).await.unwrap().unwrap();
+        services
+            .store
+            .account(id, record.group)
+            .set_language(Some("de"))
+            .await
+            .unwrap();
+        let address = address.to_owned();
+        let expected = PreferenceRecord {
+            name: "language".to_owned(),
+            value: "\"de\"".to_owned(),
+        };
+        assert_eq!(admin.call(ReadPersonalData { address }).await.preferences, [expected]);
     }
 
     #[tokio::test]

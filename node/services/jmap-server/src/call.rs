@@ -143,6 +143,15 @@ impl<'a> Call<'a> {
         (self.account, self.people) = (self.own.clone(), None);
     }
 
+    /// Refuses a method that is about the user in a shared account, whatever their rights on it.
+    pub(crate) fn require_own_account(&self) -> Result<()> {
+        if self.account.is_shared() {
+            let description = "only the user's own account has this method";
+            return Err(Failure::new("accountNotSupportedByMethod", description));
+        }
+        Ok(())
+    }
+
     /// The `accountId` of the current method.
     pub(crate) fn account_id(&self) -> String {
         match self.people {

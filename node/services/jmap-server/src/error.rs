@@ -117,6 +117,7 @@ pub(crate) fn set_error(rejection: Rejection) -> SetError {
         Rejection::NoSuchObject | Rejection::NoSuchScript => return SetError::not_found(),
         Rejection::Limit(LimitKind::Size) | Rejection::ScriptTooLarge => "tooLarge",
         Rejection::Limit(LimitKind::Unswept) => "rateLimit",
+        Rejection::TooManyEntries | Rejection::MetadataFull => "overQuota",
         Rejection::OverQuota | Rejection::TooManyObjects | Rejection::TooManyScripts | Rejection::Limit(_) => {
             "overQuota"
         }

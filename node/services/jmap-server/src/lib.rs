@@ -13,6 +13,7 @@
 mod blob;
 mod call;
 mod capability;
+mod card_export;
 mod changes;
 mod concurrency;
 mod contacts;
@@ -24,11 +25,15 @@ pub mod limits;
 mod list_query;
 mod listed_accounts;
 mod mailbox;
+mod mdn;
 mod methods;
+mod preference;
 mod principal;
 mod push;
 mod push_subscription;
 mod quota;
+mod recipient;
+mod sender_rule;
 mod session;
 mod set_call;
 mod share_notification;
@@ -46,6 +51,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use ::mailbox::emails::Catalogs;
+use ::mailbox::recipients::Recipients;
 use ::mailbox::{Access, MailLayer};
 use delivery::DeliveryContext;
 pub use jmap_wire::{Problem, Request};
@@ -70,6 +76,7 @@ pub struct Jmap {
     mail: MailLayer,
     access: Access,
     catalogs: Catalogs,
+    recipients: Recipients,
     read_only: listed_accounts::ReadOnlyCache,
     activities: concurrency::Activities,
     people: Option<PeopleBook>,
@@ -77,6 +84,7 @@ pub struct Jmap {
     push: Option<Arc<PushService>>,
     sanitizer: email::Sanitizer,
     contact_imports: Arc<Semaphore>,
+    script_tests: Arc<Semaphore>,
 }
 
 /// Somebody who has logged in.
@@ -130,6 +138,7 @@ impl Jmap {
             delivery,
             mail,
             catalogs: Catalogs::new(None),
+            recipients: Recipients::default(),
             read_only: listed_accounts::ReadOnlyCache::default(),
             activities: concurrency::Activities::default(),
             people: None,
@@ -137,6 +146,7 @@ impl Jmap {
             push: None,
             sanitizer: email::Sanitizer::default(),
             contact_imports: Arc::new(Semaphore::new(limits::JMAP_CONTACT_IMPORT_CONCURRENCY)),
+            script_tests: Arc::new(Semaphore::new(limits::JMAP_SCRIPT_TEST_THREADS)),
         }
     }
 

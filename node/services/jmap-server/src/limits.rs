@@ -17,7 +17,7 @@ pub const JMAP_CONCURRENT_DOWNLOADS_MAX: usize = 64;
 pub const JMAP_CONCURRENT_PUSHES_MAX: usize = 64;
 /// The unit in which a request and its responses count against the account's share of the node's memory for messages. Less is free.
 pub const JMAP_MEMORY_UNIT_BYTES: usize = 1 << 20;
-/// Attempts to read a message that another client moves, or to change scripts or a card that another client changes.
+/// Attempts to read a message that another client moves, or to change scripts, preferences or a card that another client changes.
 pub const JMAP_ATTEMPTS_MAX: usize = 8;
 /// Timeout of an upload.
 pub const JMAP_UPLOAD_TIMEOUT: Duration = Duration::from_mins(15);
@@ -39,6 +39,10 @@ pub const JMAP_SNIPPET_SOURCE_BYTES_MAX: u64 = 1 << 20;
 pub const JMAP_SNIPPET_BYTES_MAX: usize = 255;
 /// HTML bodies that a node sanitises concurrently. Further ones wait.
 pub const JMAP_SANITIZER_THREADS: usize = 4;
+/// Emails on which a node tests scripts concurrently. Further ones wait.
+pub const JMAP_SCRIPT_TEST_THREADS: usize = 4;
+/// Steps of the script and bytes of mail after which a `SieveScript/test` returns its remaining emails untested.
+pub const JMAP_SCRIPT_TEST_STEPS_MAX: u64 = 200_000_000;
 /// Words and phrases in the filter of a query for cards.
 pub const JMAP_CARD_TERMS_MAX: usize = 64;
 /// Bytes at the start of a name by which cards are sorted.
@@ -53,10 +57,16 @@ pub const JMAP_CONTACT_IMPORT_CONCURRENCY: usize = 1;
 pub const JMAP_CONTACT_FILE_BYTES_MAX: u64 = 64 << 20;
 /// The estimated memory of that file once it is parsed. The cards that the account already has may take as much again.
 pub const JMAP_CONTACT_IMPORT_MEMORY_BYTES_MAX: usize = 320 << 20;
+/// Bytes of a file of contacts that a user exports.
+pub const JMAP_CONTACT_EXPORT_BYTES_MAX: u64 = 256 << 20;
 /// Problems that the response to an import of contacts lists.
 pub const JMAP_CONTACT_PROBLEMS_MAX: usize = 100;
 /// Characters of the description of such a problem, and of the name of the file. The rest is cut off.
 pub const JMAP_CONTACT_TEXT_CHARS_MAX: usize = 255;
+/// Recipients in one response to `Recipient/suggest`.
+pub const JMAP_SUGGESTIONS_MAX: usize = 50;
+/// Bytes of the text that they complete.
+pub const JMAP_SUGGESTION_TEXT_BYTES_MAX: usize = 512;
 /// Bytes of a text in the filter of a query for principals.
 pub const JMAP_PRINCIPAL_TEXT_BYTES_MAX: usize = 512;
 /// Principals that a query tests before its task yields.
@@ -93,6 +103,10 @@ pub const JMAP_PASSWORD_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 pub const JMAP_HOLD_NOTICE_MESSAGES_MAX: usize = 100;
 /// Recipients that it names for each message.
 pub const JMAP_HOLD_NOTICE_RECIPIENTS_MAX: usize = 3;
+/// Addresses to which one read receipt is sent. The sender of a message chooses them, and nearly always names one.
+pub const JMAP_MDN_RECIPIENTS_MAX: usize = 8;
+/// Blobs in one `MDN/parse`. Each takes a search for its original.
+pub const JMAP_MDN_PARSE_BLOBS_MAX: usize = 100;
 /// How far ahead a push subscription can expire. Clients extend it while they are in use.
 pub const JMAP_SUBSCRIPTION_TTL: Duration = Duration::from_hours(14 * 24);
 /// How long a client has to verify a push subscription.
@@ -115,6 +129,8 @@ pub const JMAP_PUSH_BURST_MAX: u64 = 12;
 pub const JMAP_ACCOUNT_PUSH_BURST_MAX: u64 = 60;
 /// The period of those two rates.
 pub const JMAP_PUSH_RATE_PERIOD: Duration = Duration::from_mins(1);
+/// The latest messages of an inbox among which a push subscription looks for new unread mail.
+pub const JMAP_PUSH_INBOX_MESSAGES_MAX: u64 = 256;
 /// The delay between a change and its push message, so that a series of changes needs only one.
 pub const JMAP_PUSH_DELAY: Duration = Duration::from_millis(100);
 /// How often a node checks which groups' push messages it sends, and retries when a group does not answer.
@@ -124,7 +140,9 @@ pub const JMAP_PUSH_READ_CONCURRENCY: usize = 8;
 
 const _: () =
     assert!(MAILBOXES_MAX <= JMAP_GET_OBJECTS_MAX && SUBMISSIONS_PER_ACCOUNT as usize <= JMAP_GET_OBJECTS_MAX);
+const _: () = assert!(JMAP_CONTACT_EXPORT_BYTES_MAX <= mail_model::limits::MESSAGE_BYTES_MAX);
 const _: () = assert!(JMAP_SET_OBJECTS_MAX <= OPERATIONS_PER_COMMAND);
+const _: () = assert!(JMAP_PUSH_INBOX_MESSAGES_MAX <= mailstore::limits::PAGE_ROWS as u64);
 // 4 KiB remain for the states and the small fields.
 const _: () = assert!(
     net::limits::PUBLIC_URL_BYTES_MAX + JMAP_SUBSCRIPTION_TYPES_MAX * JMAP_TYPE_NAME_BYTES_MAX + (4 << 10)
@@ -135,6 +153,8 @@ const _: () = assert!(JMAP_SUBMISSION_POLL_INTERVAL.as_millis() < SUBMISSION_LEA
 
 mail_model::limits_table!("node: jmap":
     JMAP_LOADED_BYTES_MAX, JMAP_SANITIZER_THREADS,
+    JMAP_SCRIPT_TEST_THREADS, JMAP_SCRIPT_TEST_STEPS_MAX, JMAP_PUSH_INBOX_MESSAGES_MAX,
+    JMAP_MDN_RECIPIENTS_MAX, JMAP_MDN_PARSE_BLOBS_MAX,
     JMAP_MEMORY_UNIT_BYTES, JMAP_ATTEMPTS_MAX,
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX,
     JMAP_UPLOAD_TIMEOUT, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_MAILBOX_ROUNDS_MAX, JMAP_BLOB_DEPTH_MAX, JMAP_IMPORT_HEADER_BYTES,
@@ -143,7 +163,8 @@ mail_model::limits_table!("node: jmap":
     JMAP_PASSWORD_CHECK_INTERVAL, JMAP_HOLD_NOTICE_MESSAGES_MAX, JMAP_HOLD_NOTICE_RECIPIENTS_MAX,
     JMAP_PARAMETER_BYTES_MAX, JMAP_CARD_TERMS_MAX, JMAP_CARD_SORT_KEY_BYTES, JMAP_CARD_BLOBS_MAX, JMAP_CARD_BATCH_BYTES,
     JMAP_CONTACT_IMPORT_CONCURRENCY, JMAP_CONTACT_FILE_BYTES_MAX, JMAP_CONTACT_IMPORT_MEMORY_BYTES_MAX,
-    JMAP_CONTACT_PROBLEMS_MAX, JMAP_CONTACT_TEXT_CHARS_MAX,
+    JMAP_CONTACT_PROBLEMS_MAX, JMAP_CONTACT_TEXT_CHARS_MAX, JMAP_CONTACT_EXPORT_BYTES_MAX, JMAP_SUGGESTIONS_MAX,
+    JMAP_SUGGESTION_TEXT_BYTES_MAX,
     JMAP_SUBSCRIPTION_TTL, JMAP_VERIFICATION_TTL, JMAP_VERIFICATION_BURST_MAX, JMAP_DEVICE_ID_BYTES_MAX,
     JMAP_SUBSCRIPTION_TYPES_MAX, JMAP_TYPE_NAME_BYTES_MAX, JMAP_PUSH_MESSAGE_TTL, JMAP_PUSH_BURST_MAX,
     JMAP_ACCOUNT_PUSH_BURST_MAX, JMAP_PUSH_RATE_PERIOD, JMAP_PUSH_DELAY, JMAP_PUSH_CHECK_INTERVAL, JMAP_PUSH_READ_CONCURRENCY,

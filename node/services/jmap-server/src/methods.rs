@@ -7,13 +7,13 @@ use jmap_wire::{
 use serde_json::{Value, json};
 
 use crate::call::{Call, ImplicitSet, PEOPLE_ACCOUNT, SetKind};
-use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, PRINCIPALS, QUOTA, SIEVE, SUBMISSION, VACATION};
+use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, MDN, PRINCIPALS, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::concurrency::RequestMemory;
 use crate::error::{Failure, Result};
 use crate::listed_accounts::Refresh;
 use crate::{
-    Jmap, User, blob, changes, contacts, email, identity, mailbox, principal, push_subscription, quota,
-    share_notification, sieve_script, submission, thread, vacation,
+    Jmap, User, blob, card_export, changes, contacts, email, identity, mailbox, mdn, preference, principal,
+    push_subscription, quota, recipient, sender_rule, share_notification, sieve_script, submission, thread, vacation,
 };
 
 type Handler = for<'c, 'a> fn(&'c mut Call<'a>, Arguments) -> BoxFuture<'c, Result>;
@@ -54,6 +54,8 @@ methods! {
     SUBMISSION "EmailSubmission/query" submission::query;
     SUBMISSION "EmailSubmission/queryChanges" submission::query_changes;
     SUBMISSION "EmailSubmission/set" submission::set;
+    MDN "MDN/send" mdn::send;
+    MDN "MDN/parse" mdn::parse;
     VACATION "VacationResponse/get" vacation::get;
     VACATION "VacationResponse/set" vacation::set;
     QUOTA "Quota/get" quota::get;
@@ -70,10 +72,18 @@ methods! {
     CONTACTS "ContactCard/set" contacts::set_cards;
     CONTACTS "ContactCard/copy" contacts::copy;
     EXTENSIONS "ContactCard/import" contacts::import;
+    EXTENSIONS "ContactCard/export" card_export::export;
+    EXTENSIONS "Keyword/list" email::list_keywords;
+    EXTENSIONS "Preference/get" preference::get;
+    EXTENSIONS "Preference/set" preference::set;
+    EXTENSIONS "Recipient/suggest" recipient::suggest;
+    EXTENSIONS "SenderRule/get" sender_rule::get;
+    EXTENSIONS "SenderRule/set" sender_rule::set;
     SIEVE "SieveScript/get" sieve_script::get;
     SIEVE "SieveScript/query" sieve_script::query;
     SIEVE "SieveScript/set" sieve_script::set;
     SIEVE "SieveScript/validate" sieve_script::validate;
+    EXTENSIONS "SieveScript/test" sieve_script::test;
     PRINCIPALS "Principal/get" principal::get;
     PRINCIPALS "Principal/changes" principal::changes;
     PRINCIPALS "Principal/query" principal::query;

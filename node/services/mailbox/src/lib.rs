@@ -21,6 +21,7 @@ mod keys;
 mod layer;
 pub mod limits;
 mod operation;
+pub mod recipients;
 pub mod rows;
 mod search;
 mod sort;

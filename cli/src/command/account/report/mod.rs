@@ -33,7 +33,7 @@ const NOT_INCLUDED: [&str; 11] = [
     "passwords, the key of a second factor, and the secrets of sessions",
     "the content of mail that waits in a queue; items.json names such mail",
     "messages in other people's mailboxes, and the text of posts in the archives of mailing lists",
-    "hidden folders that a restore or a merge has left, IMAP metadata, and files that were uploaded within the last day",
+    "hidden folders that a restore or a merge has left, IMAP metadata other than preferences, and the last day's uploads",
     "subscriptions to other people's folders and address books, and the notifications that those were shared",
     "what the person has done as an administrator, which holdfast audit --actor lists",
     "derived data: the search index, hashes of earlier recipients, and what a spam filter has learned",

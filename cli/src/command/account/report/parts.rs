@@ -36,7 +36,7 @@ pub(super) const PARTS: [(Part, &str, &str); 12] = [
     (
         Part::ClientData,
         "identities-and-submissions.json",
-        "sender identities with their signatures, and the envelopes of mail sent by webmail or JMAP",
+        "sender identities with their signatures, preferences, snooze times, and the envelopes of mail sent by webmail or JMAP",
     ),
     (
         Part::Account,

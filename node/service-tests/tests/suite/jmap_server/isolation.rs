@@ -55,6 +55,10 @@ async fn no_method_upload_or_download_takes_the_account_id_of_another_user() {
         ("VacationResponse", "get set"),
         ("Quota", "get changes query queryChanges"),
         ("SieveScript", "get query set validate"),
+        ("Keyword", "list"),
+        ("Preference", "get set"),
+        ("Recipient", "suggest"),
+        ("SenderRule", "get set"),
     ] {
         for method in methods.split(' ') {
             assert_eq!(

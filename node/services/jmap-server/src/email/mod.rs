@@ -5,6 +5,7 @@ mod create;
 mod filter;
 mod get;
 mod import;
+mod keyword_list;
 mod keywords;
 mod parse;
 mod query;
@@ -12,6 +13,7 @@ mod sanitize;
 mod selection;
 mod set;
 mod snippet;
+mod snooze;
 mod update;
 
 use jmap_wire::SetError;
@@ -21,6 +23,8 @@ use serde_json::Value;
 pub(crate) use self::copy::copy;
 pub(crate) use self::get::{get, read_email};
 pub(crate) use self::import::{has_utf8_header, import};
+pub(crate) use self::keyword_list::list_keywords;
+pub(crate) use self::keywords::to_json as keywords_to_json;
 pub(crate) use self::parse::parse;
 pub(crate) use self::query::{SORT_OPTIONS, query, query_changes};
 pub(crate) use self::sanitize::Sanitizer;
@@ -51,6 +55,9 @@ fn rejected(rejection: Rejection) -> SetError {
     let description = rejection.to_string();
     match rejection {
         Rejection::NoSuchMailbox | Rejection::NoMailboxLeft => SetError::invalid(["mailboxIds"], description),
+        Rejection::NotInSnoozed => SetError::invalid([snooze::SNOOZED, "mailboxIds"], description),
+        Rejection::BadSnoozeTarget => SetError::invalid([snooze::SNOOZED], description),
+        Rejection::TooManySnoozed => SetError::new("overQuota", description),
         Rejection::Limit(LimitKind::Mailboxes) => SetError::new("tooManyMailboxes", description),
         Rejection::Limit(LimitKind::KeywordsOfMessage | LimitKind::KeywordsOfMailbox) => {
             SetError::new("tooManyKeywords", description)

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::HashMap;
 use mail_model::{EmailId, FlagSet, Keyword, MailboxId, SpecialUse, SystemFlags, ThreadId, Uid};
 use mailstore::query::MailboxProperties;
-use mailstore::record::{CopyId, CopyRow, LogHead};
+use mailstore::record::{CopyId, CopyRow, LogHead, Snooze};
 
 use super::counts::{Counts, thread_counts};
 
@@ -43,7 +43,10 @@ pub struct Email {
 }
 
 /// Orders emails by the time of their arrival. From level 22 on, the ids of one second ascend in that order.
-type DateKey = (i64, EmailId);
+pub(super) type DateKey = (i64, EmailId);
+
+/// Orders emails by some time, and then by their arrival.
+pub(super) type TimeKey = (i64, DateKey);
 
 impl Email {
     /// `email` with one copy set or removed; `None` if no copy is left.
@@ -85,7 +88,7 @@ impl Email {
     }
 
     /// The copies that decide its flags and keywords. A restored copy has those of the past, so it counts only without another.
-    fn current_copies(&self) -> impl Iterator<Item = &EmailCopy> + Clone {
+    pub(super) fn current_copies(&self) -> impl Iterator<Item = &EmailCopy> + Clone {
         let is_restored = self.copies.iter().all(|copy| copy.is_restored);
         self.copies.iter().filter(move |copy| copy.is_restored == is_restored)
     }
@@ -99,6 +102,32 @@ impl Email {
             true => union,
             false => union.without(SystemFlags::SEEN),
         }
+    }
+
+    /// The snooze of a copy that is waiting, or else of the one that has woken last.
+    #[must_use]
+    pub fn snooze(&self) -> Option<Snooze> {
+        self.snoozed_copy().map(|(_, snooze)| snooze)
+    }
+
+    fn snoozed_copy(&self) -> Option<(MailboxId, Snooze)> {
+        let snoozes = (self.current_copies()).filter_map(|copy| Some((copy.mailbox, copy.row.snooze()?)));
+        snoozes.max_by_key(|(_, snooze)| (snooze.is_pending(), snooze.until))
+    }
+
+    /// When it wakes or has woken. With a mailbox, only if it waits there, or has returned there.
+    pub(super) fn snoozed_until(&self, mailbox: Option<MailboxId>) -> Option<i64> {
+        let (current, snooze) = self.snoozed_copy()?;
+        let counts_in = if snooze.has_woken { snooze.target } else { current };
+        mailbox
+            .is_none_or(|mailbox| mailbox == counts_in)
+            .then_some(snooze.until)
+    }
+
+    /// Its place in the order by [`Self::snoozed_until`], which is by its arrival if it has no such time.
+    pub(super) fn snooze_key(&self, mailbox: Option<MailboxId>) -> TimeKey {
+        let date_key = self.date_key();
+        (self.snoozed_until(mailbox).unwrap_or(date_key.0), date_key)
     }
 
     pub(super) fn has_same_places(&self, other: &Self) -> bool {
@@ -122,7 +151,9 @@ pub struct Catalog {
     pub mailboxes: BTreeMap<MailboxId, MailboxProperties>,
     /// The keywords of each mailbox by their numbers, as far as the emails use them.
     pub(super) keywords: HashMap<MailboxId, Vec<Keyword>>,
-    by_date: BTreeMap<DateKey, Email>,
+    pub(super) by_date: BTreeMap<DateKey, Email>,
+    /// The emails that are snoozed or have been, by the time of that.
+    pub(super) snoozed: BTreeSet<TimeKey>,
     dates: HashMap<EmailId, i64>,
     /// The members of each thread, ascending.
     threads: HashMap<ThreadId, Vec<DateKey>>,
@@ -231,6 +262,9 @@ impl Catalog {
         let key = (self.dates.remove(&id)?, id);
         let email = self.by_date.remove(&key)?;
         self.copies -= email.copies.len();
+        if let Some(snooze) = email.snooze() {
+            self.snoozed.remove(&(snooze.until, key));
+        }
         let members = self.threads.get_mut(&email.thread())?;
         members.remove(members.binary_search(&key).ok()?);
         if members.is_empty() {
@@ -248,6 +282,7 @@ impl Catalog {
         members.insert(members.partition_point(|member| *member < key), key);
         self.dates.insert(email.id, key.0);
         self.copies += email.copies.len();
+        self.snoozed.extend(email.snooze().map(|snooze| (snooze.until, key)));
         self.by_date.insert(key, email);
     }
 

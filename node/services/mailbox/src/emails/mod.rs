@@ -11,13 +11,16 @@ mod counts;
 mod filter;
 mod header_threads;
 mod history;
+mod keywords;
 mod query;
 mod query_changes;
+mod snooze_order;
 
 pub use self::cache::Catalogs;
 pub use self::catalog::{Catalog, Email, EmailCopy, Label};
 pub use self::counts::Counts;
 pub use self::filter::EmailFilter;
 pub use self::history::{Changes, History};
+pub use self::keywords::KeywordCounts;
 pub use self::query::{EmailOrder, EmailQuery, QueryResults};
 pub use self::query_changes::QueryChanges;

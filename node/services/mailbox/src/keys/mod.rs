@@ -153,7 +153,7 @@ async fn complete_from_rows(
     Ok(())
 }
 
-async fn structure_of(account: &Account, summary: &Summary) -> Result<Option<Structure>, StoreError> {
+pub(crate) async fn structure_of(account: &Account, summary: &Summary) -> Result<Option<Structure>, StoreError> {
     match account.structure(summary).await {
         Ok(row) => Ok(Some(StructureRow::decode(&row)?.structure)),
         // The message still appears in the response. Fetching it reports the problem.

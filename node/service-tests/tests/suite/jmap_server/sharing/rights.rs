@@ -116,6 +116,8 @@ impl Objects {
         for id in &mut it.emails {
             *id = post_to(owner, &it.folders[0], &secret).await;
         }
+        let label = json!({format!("keywords/{secret}"): true});
+        owner.update("Email", &it.emails[2], label).await;
         for id in &mut it.cards {
             *id = add_card(owner, &it.books[0], &secret).await;
         }
@@ -227,6 +229,7 @@ impl Objects {
                 json!({"ids": [email], "fetchAllBodyValues": true}),
                 secret,
             ),
+            row("Keyword/list", read, json!({}), secret),
             row("Email/changes", read, self.since("Email"), email),
             row("Email/query", read, json!({"filter": {"text": secret}}), email),
             row("Email/queryChanges", read, self.since_query("Email"), email),
@@ -302,6 +305,13 @@ impl Objects {
                 card,
             ),
             row("ContactCard/queryChanges", read, self.since_query("ContactCard"), card),
+            row("ContactCard/export", read, json!({"ids": [card]}), ""),
+            row(
+                "ContactCard/export",
+                read,
+                json!({"addressBookId": book}),
+                "\"count\":2",
+            ),
             row("ContactCard/copy", read, into_own, ""),
             row("ContactCard/copy", Need::Collection("lri"), from_own, ""),
             row(
@@ -365,6 +375,8 @@ impl Objects {
             (manage, "VacationResponse/get SieveScript/get SieveScript/query"),
             (read, "Quota/get Quota/query"),
             (Need::Nothing, "Core/echo PushSubscription/get PushSubscription/set"),
+            (Need::Owner, "Preference/get Preference/set Recipient/suggest"),
+            (Need::Owner, "SenderRule/get SenderRule/set"),
             (Need::Owner, "Principal/get Principal/query Principal/set"),
             (
                 Need::Owner,
