@@ -1,5 +1,6 @@
 // Maps the URL to what is shown. The node serves the page under each of these paths.
 import { signal } from '@preact/signals';
+import { PageHistory, type Move } from './history';
 import type { Id } from './jmap/types';
 
 export type Route =
@@ -61,14 +62,23 @@ export function pathOf(target: Route): string {
   }
 }
 
+export const pageHistory = new PageHistory(globalThis, (path) => (route.value = parsePath(path)));
+
 export function navigate(target: Route, { replace = false } = {}): void {
-  const path = pathOf(target);
-  if (path !== location.pathname) history[replace ? 'replaceState' : 'pushState'](null, '', path);
+  show(target, replace ? 'replace' : 'push');
+}
+
+/** Goes from a detail to its list. Back does not return to the detail, which may be gone. */
+export function navigateUp(target: Route): void {
+  show(target, 'up');
+}
+
+function show(target: Route, move: Move): void {
   route.value = target;
+  pageHistory.go(pathOf(target), move);
 }
 
 export function followHistory(): void {
-  const update = () => (route.value = parsePath(location.pathname));
-  addEventListener('popstate', update);
-  update();
+  addEventListener('popstate', () => pageHistory.onArrival());
+  pageHistory.onArrival();
 }

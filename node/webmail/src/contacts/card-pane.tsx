@@ -3,7 +3,7 @@ import { ArrowLeft, Pencil, SquarePen, Trash2, UserPlus, UserX } from 'lucide-pr
 import { compose } from '../compose';
 import { accountId } from '../jmap/session';
 import type { Address, Id } from '../jmap/types';
-import { navigate, route } from '../router';
+import { navigateUp, route } from '../router';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { confirm } from '../ui/dialog';
@@ -27,7 +27,7 @@ export function CardPane({ reference }: { reference: string }) {
     return { card, mayWrite, members: card ? await loadMembers(account, card) : [] };
   };
   const { value, error, reload } = useLoad(load, reference, ['ContactCard', 'AddressBook'], account);
-  const close = () => navigate({ view: 'contacts' });
+  const close = () => navigateUp({ view: 'contacts' });
   useShortcuts({ u: close, Escape: close });
   return (
     <>
@@ -98,6 +98,6 @@ async function remove(account: Id, card: Card): Promise<void> {
   if (!(await confirm(messages.delete, question(titleOf(card) || messages.unnamed)))) return;
   await destroyCard(account, card.id);
   if (route.value.view === 'contacts' && route.value.cardId === referenceTo(account, card.id))
-    navigate({ view: 'contacts' }, { replace: true });
+    navigateUp({ view: 'contacts' });
   showToast(messages.deleted);
 }

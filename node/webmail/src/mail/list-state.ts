@@ -3,7 +3,7 @@ import { signal } from '@preact/signals';
 import { openDraft } from '../compose';
 import type { Id } from '../jmap/types';
 import { prefetchConversation } from '../message';
-import { navigate, route } from '../router';
+import { navigate, navigateUp, route } from '../router';
 import { mailAccount, type MailAccount } from '../store/accounts';
 import { readResults, type Row } from '../store/email-reads';
 import type { CachedEmail } from '../store/emails';
@@ -85,9 +85,10 @@ export class ListState {
 
   showThread(threadId: Id | undefined): void {
     const current = route.value;
+    if (current.view !== 'mail' && current.view !== 'search') return;
     // Going from one conversation to the next must not bury the list in the history.
-    if (current.view === 'mail' || current.view === 'search')
-      navigate({ ...current, threadId }, { replace: Boolean(current.threadId) });
+    if (threadId) navigate({ ...current, threadId }, { replace: Boolean(current.threadId) });
+    else navigateUp({ ...current, threadId });
   }
 
   /** Goes up or down by one row, and opens it if a conversation is open. */

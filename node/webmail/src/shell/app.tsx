@@ -19,6 +19,7 @@ import { isDrawerOpen } from '../ui/drawer';
 import { useShortcuts } from '../ui/shortcuts';
 import { EmptyState } from '../ui/states';
 import { run, Toasts, undoLatest } from '../ui/toast';
+import { useBackToClose } from '../ui/use-back';
 import { showShortcuts } from './shortcut-help';
 import { Sidebar } from './sidebar';
 import { site } from './site';
@@ -99,6 +100,7 @@ function Title() {
 function Scrim() {
   const close = () => (isDrawerOpen.value = false);
   useShortcuts({ Escape: close });
+  useBackToClose(close);
   useEffect(() => document.querySelector<HTMLElement>('.sidebar [aria-current]')?.focus(), []);
   return <div class="scrim" onClick={close} />;
 }

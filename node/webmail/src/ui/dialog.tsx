@@ -5,6 +5,7 @@ import { Fragment, type ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 import { text } from '../text';
 import { Button, IconButton } from './button';
+import { useBackToClose } from './use-back';
 
 const dialogs = signal<{ key: number; content: ComponentChildren }[]>([]);
 let nextKey = 0;
@@ -60,6 +61,7 @@ export function Dialog(props: { title: string; isWide?: boolean; onClose: () => 
     }
     props.onClose();
   };
+  useBackToClose(() => void dismiss());
   // The `cancel` event would not do: a page cannot prevent it twice in a row.
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== 'Escape' || event.isComposing) return;

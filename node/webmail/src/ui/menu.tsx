@@ -2,6 +2,9 @@
 import { Check, type LucideIcon } from 'lucide-preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { IconButton } from './button';
+import { inlineSign } from './direction';
+import { screen } from './screen';
+import { useBackToClose } from './use-back';
 
 export interface MenuItem {
   label: string;
@@ -52,6 +55,7 @@ function Popup({
   close: () => void;
 }) {
   const ref = useRef<HTMLDivElement>(null);
+  useBackToClose(close, screen.isPhone.value);
   useLayoutEffect(() => {
     const menu = ref.current;
     if (!menu) return;
@@ -106,7 +110,9 @@ function Item({ item, close }: { item: MenuItem; close: () => void }) {
 /** Below the button if there is room, and always within the window. */
 function place(menu: HTMLElement, button: DOMRect): void {
   const { offsetWidth: width, offsetHeight: height } = menu;
-  const left = button.left + width + MARGIN_PX <= innerWidth ? button.left : button.right - width;
+  const fitsRight = button.left + width + MARGIN_PX <= innerWidth;
+  const prefersLeft = inlineSign() < 0 && button.right - width >= MARGIN_PX;
+  const left = fitsRight && !prefersLeft ? button.left : button.right - width;
   const top = button.bottom + height + MARGIN_PX <= innerHeight ? button.bottom : button.top - height;
   menu.style.left = `${Math.max(left, MARGIN_PX)}px`;
   menu.style.top = `${Math.max(top, MARGIN_PX)}px`;

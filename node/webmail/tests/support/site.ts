@@ -14,7 +14,7 @@ import { chromium, type Browser, type BrowserContextOptions, type LaunchOptions,
 import { Balancer } from './balancer';
 import { Cluster, PASSWORD, type ClusterOptions } from './cluster';
 import { Account } from './mail';
-import { TIMEOUT_MS } from './wait';
+import { TIMEOUT_MS, waitUntil } from './wait';
 
 export const HOST = 'webmail.localhost';
 export const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 800 }, isMobile: true, hasTouch: true };
@@ -133,6 +133,11 @@ export async function axeFindings(page: Page): Promise<string[]> {
     'axe.run({ iframes: false, resultTypes: ["violations"] })',
   );
   return violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary ?? ''}`));
+}
+
+/** Waits until the entries of closed overlays have left the history. A reload before that would be cancelled. */
+export async function historySettled(page: Page): Promise<void> {
+  await waitUntil('the history has no overlay', () => page.evaluate<boolean>('!history.state?.overlays'));
 }
 
 /** The row of the list that has this text. */
