@@ -1,12 +1,14 @@
 // Builds webmail into the directory that the first argument names: index.html, and assets with a hash in their names.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
-/** The first load, with gzip. What is imported on demand does not count. */
-const COMPRESSED_BYTES_MAX = 150_000;
+/** The first load, with gzip: the page, the styles, the code that shows the inbox, and the largest catalogue. */
+const COMPRESSED_BYTES_MAX = 160_000;
+
+const [MAIN, START, CATALOGUE] = ['src/main.ts', 'src/start.tsx', /^src\/text\/\w+\/index\.ts$/];
 
 if (!process.argv[2]) {
   console.error('usage: npm run build -- DIRECTORY');
@@ -16,8 +18,30 @@ const directory = resolve(process.argv[2]);
 const assets = join(directory, 'assets');
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
+/**
+ * Makes each module that is loaded on demand import all of the first load. esbuild puts files that have the same importers into
+ * one chunk, so the first load would otherwise be dozens of small ones. Such a module needs named exports.
+ */
+const wholeFirstLoad = {
+  name: 'whole-first-load',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\./ }, ({ kind, path, importer, resolveDir }) => {
+      const from = relative('.', importer);
+      if (kind !== 'dynamic-import' || !from.startsWith('src/') || [MAIN, 'src/text/catalogues.ts'].includes(from))
+        return;
+      const target = resolve(resolveDir, path);
+      return { namespace: 'lazy', path: relative('src', target).replace(/\W/g, '-'), pluginData: target };
+    });
+    bundler.onLoad({ namespace: 'lazy', filter: /./ }, ({ pluginData }) => ({
+      contents: `import './${START}'; export * from ${JSON.stringify(pluginData)};`,
+      resolveDir: process.cwd(),
+    }));
+  },
+};
+
 const { outputFiles, metafile } = await build({
-  entryPoints: ['src/main.tsx', 'src/icon.svg'],
+  entryPoints: [MAIN, 'src/icon.svg'],
+  plugins: [wholeFirstLoad],
   absWorkingDir: process.cwd(),
   outdir: assets,
   entryNames: '[name]-[hash]',
@@ -45,28 +69,46 @@ function licences() {
   });
 }
 
+const outputs = new Map(Object.entries(metafile.outputs).map(([path, output]) => [basename(path), output]));
+const entries = (test) => [...outputs.keys()].filter((name) => test(outputs.get(name).entryPoint ?? ''));
+
+/** These files, and all that they import statically. */
+function withImports(files) {
+  const all = new Set(files);
+  for (const name of all) {
+    for (const { kind, path } of outputs.get(name).imports) if (kind === 'import-statement') all.add(basename(path));
+  }
+  return [...all];
+}
+
+// The style sheet of the main entry has those of all others in it.
+const files = outputFiles.filter(({ path }) => !path.endsWith('.css') || basename(path).startsWith('main-'));
+const names = files.map((file) => basename(file.path));
+const sizes = new Map();
 mkdirSync(assets, { recursive: true });
-const names = outputFiles.map((file) => basename(file.path));
-const imports = Object.values(metafile.outputs).flatMap((output) => output.imports);
-const onDemand = imports.filter(({ kind }) => kind === 'dynamic-import').map(({ path }) => basename(path));
-let compressedBytes = 0;
-for (const { path, contents } of outputFiles) {
+for (const { path, contents } of files) {
   const gzipped = gzipSync(contents, { level: 9 });
   writeFileSync(path, contents);
   writeFileSync(`${path}.gz`, gzipped);
   writeFileSync(`${path}.br`, brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }));
-  if (!onDemand.includes(basename(path))) compressedBytes += gzipped.length;
+  sizes.set(basename(path), gzipped.length);
 }
-const urlOf = (_, extension) =>
-  `/assets/${names.find((name) => /^(main|icon)-/.test(name) && name.endsWith(`.${extension}`))}`;
-// Without a preload, the browser would learn of the code that main shares with such a module a round trip later.
-const preloads = names
-  .filter((name) => name.startsWith('chunk-'))
+const bytesOf = (some) => some.reduce((sum, name) => sum + sizes.get(name), 0);
+
+const named = names.filter((name) => /^(main|icon)-/.test(name));
+const code = withImports(entries((entry) => entry === MAIN || entry === START));
+const urlOf = (_, extension) => `/assets/${named.find((name) => name.endsWith(`.${extension}`))}`;
+// Without a preload, the browser would learn of each import a round trip later.
+const preloads = code
+  .filter((name) => !named.includes(name))
   .map((name) => `<link rel="modulepreload" href="/assets/${name}" />`);
 const index = readFileSync('src/index.html', 'utf8')
   .replace(/\/assets\/\*\.(\w+)/g, urlOf)
   .replace('<!--preloads-->', preloads.join(''));
-compressedBytes += index.length;
+const [firstLoad] = entries((entry) => CATALOGUE.test(entry))
+  .map((catalogue) => [...new Set([...named, ...code, ...withImports([catalogue])])])
+  .sort((a, b) => bytesOf(b) - bytesOf(a));
+const compressedBytes = index.length + bytesOf(firstLoad);
 writeFileSync(join(directory, 'licences.txt'), licences().join('\n'));
 // A running node reads these files, so the page is replaced in one step, before the old assets go.
 writeFileSync(join(directory, 'index.html.new'), index);
@@ -75,7 +117,13 @@ for (const name of readdirSync(assets)) {
   if (!names.includes(name.replace(/\.(gz|br)$/, ''))) rmSync(join(assets, name));
 }
 
-console.log(`built webmail: ${Math.round(compressedBytes / 1000)} kB compressed, in ${directory}`);
+if (process.env.WEBMAIL_SIZES) {
+  for (const [name, bytes] of sizes) console.log(`${bytes}\t${name}${firstLoad.includes(name) ? '' : ' (on demand)'}`);
+  console.log('The first load, before compression:');
+  const inputs = firstLoad.flatMap((name) => Object.entries(outputs.get(name).inputs));
+  for (const [path, { bytesInOutput }] of inputs) if (bytesInOutput >= 500) console.log(`${bytesInOutput}\t${path}`);
+}
+console.log(`built webmail: the first load is ${Math.round(compressedBytes / 1000)} kB compressed, in ${directory}`);
 if (compressedBytes > COMPRESSED_BYTES_MAX) {
   console.error(`That is more than ${COMPRESSED_BYTES_MAX / 1000} kB.`);
   process.exit(1);

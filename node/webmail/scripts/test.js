@@ -18,7 +18,8 @@ try {
   for (const file of files) {
     const outfile = join(directory, 'test.mjs');
     const options = { bundle: true, packages: 'external', platform: 'node', format: 'esm', sourcemap: 'inline' };
-    await build({ ...options, entryPoints: [file], outfile, loader: { '.css': 'empty' } });
+    const inject = ['tests/support/english.ts'];
+    await build({ ...options, entryPoints: [file], inject, outfile, loader: { '.css': 'empty' } });
     const { status } = spawnSync(process.execPath, ['--enable-source-maps', '--test-reporter=spec', ...only, outfile], {
       stdio: 'inherit',
     });

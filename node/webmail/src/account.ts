@@ -1,41 +1,44 @@
-// What the account page does for webmail, because JMAP has no method for it.
-import { fetchText, withRetries } from './jmap/connection';
-import { JmapError } from './jmap/errors';
+// What webmail does with the account itself: blocking a sender, and signing in and out.
+import { fetchText } from './jmap/connection';
+import { checked, JmapError } from './jmap/errors';
+import { call } from './jmap/request';
 import { accountKey, forgetSession } from './jmap/session';
+import type { GetResponse, Id, SetResponse } from './jmap/types';
 import { removeStored, storedKeys } from './storage';
+import { text } from './text';
+import { UserError } from './text/error';
 
-function submit(fields: Record<string, string>): Promise<string> {
-  return fetchText('/account/action', new URLSearchParams(fields));
+type Effect = 'allow' | 'junk' | 'deny';
+
+/** From now on, mail from this address goes to Junk. `undo` restores the former rule. */
+export async function blockSender(address: string): Promise<'alreadyBlocked' | { undo: () => Promise<unknown> }> {
+  const { list } = await call<GetResponse<{ id: Id; effect: Effect }>>('SenderRule/get', { ids: null });
+  // The server normalises the pattern, so only it can tell which rule is for this address.
+  const create = { rule: { pattern: address, kind: 'address', effect: 'junk' } };
+  const response = await call<SetResponse>('SenderRule/set', { create });
+  const refusal = response.notCreated?.rule;
+  if (refusal?.type === 'overQuota') throw new UserError(text.common.errors.tooManyEntries);
+  const id = refusal?.existingId ?? checked(response).created?.rule?.id ?? '';
+  // A rule that exists and was not listed is that of an attempt whose response was lost.
+  const former = list.find((rule) => rule.id === id)?.effect;
+  if (!former) return { undo: () => removeRule(id) };
+  if (former !== 'allow') return 'alreadyBlocked';
+  await setEffect(id, 'junk');
+  return { undo: () => setEffect(id, former) };
 }
 
-/** The effects of the user's rules by their patterns, or `undefined` if the account page cannot list them now. */
-async function readRules(): Promise<Map<string, string | undefined> | undefined> {
-  const html = await withRetries(() => fetchText('/account/frame/senders'));
-  const page = new DOMParser().parseFromString(html, 'text/html');
-  // A row describes its effect in the words of the form's option.
-  const options = [...page.querySelectorAll<HTMLOptionElement>('select[name=effect] option')];
-  if (options.length === 0) return undefined;
-  const rules = [...page.querySelectorAll('tbody tr')].map(({ children: [pattern, effect] }) => {
-    return [pattern?.textContent ?? '', options.find(({ text }) => text === effect?.textContent)?.value] as const;
-  });
-  return new Map(rules);
+async function setEffect(id: Id, effect: Effect): Promise<void> {
+  checked(await call<SetResponse>('SenderRule/set', { update: { [id]: { effect } } }));
 }
 
-/** From now on, mail from this address goes to Junk. `undo` restores the former rule, and is absent if that is unknown. */
-export async function blockSender(address: string): Promise<'alreadyBlocked' | { undo?: () => Promise<unknown> }> {
-  const pattern = address.toLowerCase();
-  const setRule = (effect: string) => withRetries(() => submit({ action: 'set-rule', pattern, effect }));
-  const rules = await readRules();
-  const former = rules?.get(pattern);
-  if (former === 'junk' || former === 'deny') return 'alreadyBlocked';
-  await setRule('junk');
-  if (former) return { undo: () => setRule(former) };
-  return rules?.has(pattern) === false ? { undo: () => submit({ action: 'remove-rule', item: pattern }) } : {};
+async function removeRule(id: Id): Promise<void> {
+  const response = await call<SetResponse>('SenderRule/set', { destroy: [id] });
+  if (response.notDestroyed?.[id]?.type !== 'notFound') checked(response);
 }
 
 /** Ends the session, and removes all that the browser keeps of the account. */
 export async function signOut(): Promise<void> {
-  await submit({ action: 'sign-out' }).catch((error: unknown) => {
+  await fetchText('/account/action', new URLSearchParams({ action: 'sign-out' })).catch((error: unknown) => {
     if (!(error instanceof JmapError && error.type === 'signedOut')) throw error;
   });
   storedKeys(accountKey('')).forEach(removeStored);

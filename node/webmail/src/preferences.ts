@@ -1,4 +1,4 @@
-// The settings that belong to this browser.
+// The settings that belong to this browser. Those that follow the person are in `store/account-preferences.ts`.
 import { storedSignal } from './storage';
 
 export const preferences = {

@@ -4,6 +4,7 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { connection } from '../jmap/connection';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
+import { keyName } from '../ui/shortcuts';
 import { run } from '../ui/toast';
 import { AttachmentList } from './attachment-list';
 import { attach, close, discard, keepFocus, send, switchFormat } from './commands';
@@ -68,7 +69,7 @@ export function Composer({ draft, isShown }: { draft: Draft; isShown: boolean })
           aria-pressed={isLarge}
           onClick={() => setIsLarge(!isLarge)}
         />
-        <IconButton icon={X} label={messages.close} shortcut="Esc" onClick={() => close(draft)} />
+        <IconButton icon={X} label={messages.close} shortcut="Escape" onClick={() => close(draft)} />
       </div>
       <Notices draft={draft} />
       <HeaderFields draft={draft} />
@@ -140,7 +141,7 @@ function Actions({ draft }: { draft: Draft }) {
   };
   return (
     <div class="composer-actions">
-      <Button kind="primary" icon={Send} title={messages.sending.shortcut} onClick={() => run(send(draft))}>
+      <Button kind="primary" icon={Send} title={keyName('Ctrl+Enter')} onClick={() => run(send(draft))}>
         {messages.sending.send}
       </Button>
       <SendLater onChoose={(time) => send(draft, time)} />

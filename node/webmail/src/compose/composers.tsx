@@ -8,21 +8,23 @@ import { accountId } from '../jmap/session';
 import { mailAccount } from '../store/accounts';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
-import { LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { close } from './commands';
 import { Composer, titleOf } from './composer';
 import { drafts, expanded, isUnfinished, opening } from './dock';
 import type { Draft } from './draft';
 import { loadIdentities } from './identities';
+import { LoadingComposer } from './loading-composer';
 import { readRecord } from './local-drafts';
 import { restoreDrafts } from './open';
 import { countScheduled } from './scheduled';
 
 const messages = text.compose;
 
-/** For the lifetime of the page. Push announces all types when it connects, which starts the first loads. */
+/** For the lifetime of the page. */
 function watchPage(): void {
+  run(loadIdentities());
+  run(countScheduled());
   onChange(['Identity'], () => run(loadIdentities()));
   onChange(['EmailSubmission'], () => run(countScheduled()), accountId());
   effect(() => {
@@ -88,27 +90,6 @@ function useFocusReturn(isExpanded: boolean): void {
     }
     before.current = null;
   }, [isExpanded]);
-}
-
-function LoadingComposer() {
-  const panel = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => panel.current?.focus(), []);
-  return (
-    <div
-      ref={panel}
-      class="composer composer-loading"
-      role="dialog"
-      aria-label={text.common.loading}
-      tabIndex={-1}
-      data-no-shortcuts
-    >
-      <div class="composer-title">
-        <span class="spacer" />
-        <IconButton icon={X} label={text.common.cancel} onClick={() => (opening.value = undefined)} />
-      </div>
-      <LoadingState />
-    </div>
-  );
 }
 
 function MinimisedBar({ draft }: { draft: Draft }) {

@@ -15,6 +15,7 @@ import type Squire from 'squire-rte';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
 import { prompt } from '../ui/dialog';
+import { arrowStep } from '../ui/direction';
 import { run } from '../ui/toast';
 import { isValidEmail } from './addresses';
 
@@ -48,7 +49,7 @@ export function FormatBar({ editor }: { editor: Squire }) {
   }, [editor]);
 
   const moveFocus = (event: KeyboardEvent) => {
-    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    const step = arrowStep(event.key);
     const buttons = [...(event.currentTarget as Element).querySelectorAll('button')];
     if (step) buttons.at((buttons.indexOf(event.target as HTMLButtonElement) + step) % buttons.length)?.focus();
   };

@@ -1,12 +1,70 @@
 // What the rest of webmail uses of writing. The states of a draft, and their invariants, are in `draft.ts`.
+import { useEffect } from 'preact/hooks';
+import { lazyModule } from '../lazy-module';
+import { mailAccount } from '../store/accounts';
+import { text } from '../text';
+import { lazyComponent } from '../ui/lazy';
+import { run } from '../ui/toast';
+import { opening } from './dock';
+import { LoadingComposer } from './loading-composer';
+import { recordKeys } from './local-drafts';
+import type * as OnDemand from './on-demand';
 import './compose.css';
 
-export { Composers } from './composers';
 export { saveDrafts } from './dock';
-export { IdentitySettings } from './identity-settings';
 export { removeExpiredRecords } from './local-drafts';
 export { parseMailto } from './mailto';
-export { compose, composeMailto, openDraft, reply, takeDraft } from './open';
 export type { Original } from './original';
-export { scheduledCount, ScheduledView } from './scheduled';
-export { sendMailto } from './send-mailto';
+export { scheduledCount } from './scheduled-count';
+
+/** A list starts the prefetch as soon as it is shown. This is for the other views. */
+const PREFETCH_DELAY_MS = 1_000;
+
+const writing = lazyModule(() => import('./on-demand'));
+
+/** So that writing works at once, and in an outage. */
+export const prefetchComposer = writing.prefetch;
+
+/** Wraps a function that opens a composer. Until the code is there, an empty one is shown. */
+function opener<Values extends unknown[]>(pick: (module: typeof OnDemand) => (...values: Values) => void) {
+  const openWhenLoaded = async (values: Values) => {
+    const request = (opening.value = {});
+    try {
+      const module = await writing.load();
+      if (opening.value === request) pick(module)(...values);
+    } finally {
+      if (opening.value === request) opening.value = undefined;
+    }
+  };
+  return (...values: Values): void => {
+    const module = writing.loaded.peek();
+    if (module) pick(module)(...values);
+    else run(openWhenLoaded(values));
+  };
+}
+
+export const compose = opener((module) => module.compose);
+export const composeMailto = opener((module) => module.composeMailto);
+export const openDraft = opener((module) => module.openDraft);
+export const reply = opener((module) => module.reply);
+export const sendMailto: typeof OnDemand.sendMailto = async (...values) => (await writing.load()).sendMailto(...values);
+export const takeDraft: typeof OnDemand.takeDraft = async (...values) => (await writing.load()).takeDraft(...values);
+
+export const IdentitySettings = lazyComponent(writing, (module) => module.IdentitySettings, { isView: true });
+export const ScheduledView = lazyComponent(writing, (module) => module.ScheduledView, { isView: true });
+
+export function Composers() {
+  const hasFolders = mailAccount().mailboxes.byId.value !== undefined;
+  useEffect(() => {
+    // The loaded dock restores the drafts that the browser has kept.
+    if (hasFolders) setTimeout(prefetchComposer, recordKeys().length > 0 ? 0 : PREFETCH_DELAY_MS);
+  }, [hasFolders]);
+  const module = writing.loaded.value;
+  if (module) return <module.Composers />;
+  if (!opening.value) return null;
+  return (
+    <section class="composer-dock" aria-label={text.compose.openDrafts}>
+      <LoadingComposer />
+    </section>
+  );
+}

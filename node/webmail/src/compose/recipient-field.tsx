@@ -2,10 +2,11 @@
 import { CircleAlert, X } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
-import { suggestAddresses } from '../contacts';
+import { suggestAddresses } from '../contacts/suggest';
 import type { Address } from '../jmap/types';
 import { text } from '../text';
 import { displayName, withoutBidiControls } from '../text/format';
+import { arrowStep } from '../ui/direction';
 import { distinct, formatAddress, isValidEmail, parseAddresses } from './addresses';
 import { addressesIn, type Field } from './content';
 import type { Draft } from './draft';
@@ -145,7 +146,7 @@ export function RecipientField({
 
 function moveBetweenChips(event: KeyboardEvent): void {
   const target = event.target as HTMLElement;
-  const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+  const step = arrowStep(event.key);
   if (!step || (target instanceof HTMLInputElement && target.selectionEnd !== 0)) return;
   const stops = [...(event.currentTarget as Element).querySelectorAll<HTMLElement>('.recipient-name, input')];
   stops[stops.indexOf(target) + step]?.focus();

@@ -1,11 +1,11 @@
 // The messages that wait on the server for their time.
-import { signal } from '@preact/signals';
 import { Clock } from 'lucide-preact';
 import { Batch, getAll } from '../jmap/request';
 import type { Address, GetResponse, Id, QueryResponse } from '../jmap/types';
 import { coalesced } from '../store/coalesced';
 import { text } from '../text';
 import { displayName, fullDate } from '../text/format';
+import { formatList } from '../text/locale';
 import { Button } from '../ui/button';
 import { confirm } from '../ui/dialog';
 import { DrawerButton } from '../ui/drawer';
@@ -13,6 +13,7 @@ import { EmptyState, ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { useLoad } from '../ui/use-load';
 import { reopenSubmitted } from './open';
+import { scheduledCount } from './scheduled-count';
 import { cancel, isHeld, type Submission } from './submission';
 
 /** A shorter delay is there for undoing. */
@@ -24,8 +25,6 @@ interface Entry {
   submission: Submission;
   email?: { id: Id; subject: string | null; preview: string; to: Address[] | null };
 }
-
-export const scheduledCount = signal(0);
 
 export const countScheduled = coalesced(async () => {
   scheduledCount.value = (await readScheduled()).length;
@@ -102,7 +101,7 @@ function ScheduledRow({ entry }: { entry: Entry }) {
         <p class="truncate scheduled-subject" id={`scheduled-${submission.id}`}>
           <bdi>{email ? email.subject || text.mail.list.noSubject : messages.copyDeleted}</bdi>
         </p>
-        <p class="truncate">{text.mail.list.to(names.join(', '))}</p>
+        <p class="truncate">{text.mail.list.to(formatList(names, 'plain'))}</p>
         <p class="truncate faint">
           <bdi>{email?.preview}</bdi>
         </p>

@@ -3,7 +3,7 @@ import { CalendarClock, Clock } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { accountId, session, SUBMISSION } from '../jmap/session';
 import { text } from '../text';
-import { fullDate } from '../text/format';
+import { fullDate, timeOfDay } from '../text/format';
 import { Button } from '../ui/button';
 import { openDialog } from '../ui/dialog';
 import { Menu } from '../ui/menu';
@@ -23,7 +23,7 @@ export function SendLater({ onChoose }: { onChoose: (time: Date) => Promise<void
     if (time) await onChoose(time);
   };
   const items = presets.map(([name, time]) => ({
-    label: messages.preset(messages.presets[name], time.toLocaleTimeString(undefined, { timeStyle: 'short' })),
+    label: messages.preset(messages.presets[name], timeOfDay(time)),
     onSelect: () => run(onChoose(time)),
   }));
   return (

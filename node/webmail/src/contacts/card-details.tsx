@@ -8,6 +8,7 @@ import type { Id } from '../jmap/types';
 import { navigate } from '../router';
 import { text } from '../text';
 import { fullDate, withoutBidiControls } from '../text/format';
+import { formatList } from '../text/locale';
 import { IconButton, Link } from '../ui/button';
 import {
   addressesOf,
@@ -54,7 +55,10 @@ export function CardDetails({ account, card, members }: { account: Id; card: Car
         <Field name={fields.birthday} values={birthdays.map(({ date }) => dateText(date))} />
         <Field name={fields.links} values={valuesOf(card.links).map(({ uri }) => linkValue(uri))} />
         <Field name={fields.note} values={valuesOf(card.notes).map(({ note }) => written(note))} />
-        <Field name={fields.keywords} values={[card.keywords && written(Object.keys(card.keywords).join(', '))]} />
+        <Field
+          name={fields.keywords}
+          values={[card.keywords && written(formatList(Object.keys(card.keywords), 'plain'))]}
+        />
         <Field
           name={messages.members}
           values={members.map((member) => (

@@ -1,6 +1,7 @@
 // The parts of a JSContact Card (RFC 9553) that webmail knows, and how they read as text. No I/O.
 import type { Address, Id, IdSet } from '../jmap/types';
 import { withoutBidiControls } from '../text/format';
+import { locale as pageLocale } from '../text/locale';
 
 export interface Component {
   kind: string;
@@ -130,7 +131,7 @@ export function partsOf(date: CardDate): CardDate {
 }
 
 /** With as many parts as the date has. */
-export function dateText(date: CardDate, locale?: string): string {
+export function dateText(date: CardDate, locale = pageLocale): string {
   const { year, month, day } = partsOf(date);
   // Without a year, 29 February has to exist.
   const time = new Date(Date.UTC(year ?? 2000, (month ?? 1) - 1, day ?? 1));

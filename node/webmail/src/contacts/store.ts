@@ -4,6 +4,7 @@ import { announce } from '../jmap/push';
 import { askEach, Batch, call, chunks, type Call, type SendOptions } from '../jmap/request';
 import { accountId, CONTACTS, MAIL, session, sharedAccountIds } from '../jmap/session';
 import type { GetResponse, Id, Patch, QueryResponse, SetResponse } from '../jmap/types';
+import { compareText } from '../text/locale';
 import { SUMMARY, titleOf, type Card } from './card';
 import type { Draft } from './draft';
 import { patchOf } from './patch';
@@ -56,7 +57,7 @@ export function parseReference(reference: string): { account: Id; id: Id } {
 
 /** The default book first. */
 function sortedBooks(books: Book[]): Book[] {
-  return books.sort((a, b) => Number(b.isDefault) - Number(a.isDefault) || a.name.localeCompare(b.name));
+  return books.sort((a, b) => Number(b.isDefault) - Number(a.isDefault) || compareText(a.name, b.name));
 }
 
 export async function loadBooks(account = accountId()): Promise<Book[]> {
@@ -118,10 +119,9 @@ export async function loadPage({ account, bookId }: Place, search: string, posit
 
 /** The server sorts by the parts of a name, which not every card has. */
 function sortedByTitle(cards: Card[]): Card[] {
-  const collator = new Intl.Collator(undefined, { numeric: true });
   return cards
     .map((card) => ({ card, title: titleOf(card) }))
-    .sort((a, b) => collator.compare(a.title, b.title))
+    .sort((a, b) => compareText(a.title, b.title))
     .map(({ card }) => card);
 }
 

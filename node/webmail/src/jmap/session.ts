@@ -1,6 +1,7 @@
 // The JMAP session (RFC 8620 2). The browser keeps the last one, which saves a round trip at the next start.
 import { signal } from '@preact/signals';
 import { readStored, removeStored, writeStored } from '../storage';
+import { compareText } from '../text/locale';
 import { connection, fetchText, withRetries } from './connection';
 import { JmapError } from './errors';
 import type { Id, Session } from './types';
@@ -23,6 +24,10 @@ export function session(): Session {
   return current.value;
 }
 
+export function hasSession(): boolean {
+  return current.value !== undefined;
+}
+
 export function accountId(): Id {
   return session().primaryAccounts[MAIL] ?? '';
 }
@@ -32,7 +37,7 @@ export function sharedAccountIds(capability: string): Id[] {
   // The account with the site's people is not personal either, but has no mail.
   return Object.entries(session().accounts)
     .filter(([, { isPersonal, accountCapabilities: all }]) => !isPersonal && MAIL in all && capability in all)
-    .sort(([, a], [, b]) => a.name.localeCompare(b.name))
+    .sort(([, a], [, b]) => compareText(a.name, b.name))
     .map(([id]) => id);
 }
 

@@ -44,6 +44,8 @@ export interface SetError {
   type: string;
   description?: string;
   properties?: string[];
+  /** With `alreadyExists`. */
+  existingId?: Id;
 }
 
 export interface SetResponse<T = { id: Id }> {

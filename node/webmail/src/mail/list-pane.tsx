@@ -1,6 +1,7 @@
 // The pane with the list: its heading or the bar of the selection, and the rows or what stands in for them.
 import { Inbox, ListFilter, SearchX, Users, X } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
+import { prefetchComposer } from '../compose';
 import { navigate } from '../router';
 import { fullName, mailAccount } from '../store/accounts';
 import { forgetLabel, labelName } from '../store/labels';
@@ -35,6 +36,9 @@ export function listTitle(route: ListRoute, name = fullName): string {
 
 export function ListPane({ state, route }: { state: ListState; route: ListRoute }) {
   const [total, error, unreadable] = [state.list.total.value, state.list.error.value, state.list.unreadable.value];
+  useEffect(() => {
+    if (total !== undefined) prefetchComposer();
+  }, [total]);
   return (
     <>
       <Heading state={state} route={route} />

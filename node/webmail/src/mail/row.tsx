@@ -8,6 +8,7 @@ import { labelsOf } from '../store/labels';
 import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { displayName, fullDate, shortDate, withoutBidiControls } from '../text/format';
+import { formatList, formatNumber } from '../text/locale';
 import { run } from '../ui/toast';
 import { move, setFlagged } from './actions';
 import { endDrag, startDrag } from './drag';
@@ -93,7 +94,7 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
         {emails.some(({ keywords }) => keywords.$draft) && <span class="row-draft">{messages.draft}</span>}
         {emails.length > 1 && (
           <span class="row-count" role="img" aria-label={messages.messages(emails.length)}>
-            {emails.length}
+            {formatNumber(emails.length)}
           </span>
         )}
         <span class="spacer" />
@@ -148,5 +149,7 @@ function joinNames(addresses: Address[]): string {
   const all = [...new Map(addresses.map((address) => [address.email.toLowerCase(), displayName(address)])).values()];
   if (all.length < 2) return all.join('');
   const short = all.map((name) => /^(?:[^,]+, +)?(?:\p{L}+\. +)*([^\s@]+)/u.exec(name)?.[1] ?? name);
-  return short.length > NAMES_MAX ? `${short[0] ?? ''} … ${short.slice(1 - NAMES_MAX).join(', ')}` : short.join(', ');
+  return short.length > NAMES_MAX
+    ? `${short[0] ?? ''} … ${formatList(short.slice(1 - NAMES_MAX), 'plain')}`
+    : formatList(short, 'plain');
 }

@@ -62,7 +62,7 @@ async function block(address: string, onJunk?: () => Promise<void>): Promise<voi
   }
   const { undo } = outcome;
   const confirmUndo = () => showToast(messages.unblocked(shown), { channel });
-  showToast(messages.blocked(shown), { undo: undo && (() => undo().then(confirmUndo)), channel });
+  showToast(messages.blocked(shown), { undo: () => undo().then(confirmUndo), channel });
 }
 
 function download({ accountId, blobId, subject }: Message): void {

@@ -7,6 +7,7 @@ import { session } from '../jmap/session';
 import type { Address } from '../jmap/types';
 import { text } from '../text';
 import { displayName, fullDate, shortDate, withoutBidiControls } from '../text/format';
+import { isolate } from '../text/locale';
 import { Avatar } from '../ui/avatar';
 import { ADDRESS_FIELDS, SENDER_CHECK, type Message } from './message';
 
@@ -74,9 +75,8 @@ export function MessageHeader(props: {
 
 function recipientsOf({ to, cc, bcc }: Message): string {
   const all = [to, cc, bcc].flatMap((addresses) => addresses ?? []);
-  // Each name is isolated, as in a `<bdi>`.
   const nameOf = (address: Address) =>
-    address.email.toLowerCase() === session().username ? text.mail.list.me : `\u2068${displayName(address)}\u2069`;
+    address.email.toLowerCase() === session().username ? text.mail.list.me : isolate(displayName(address));
   return messages.header.recipients(all.slice(0, SUMMARY_NAMES_MAX).map(nameOf), all.length - SUMMARY_NAMES_MAX);
 }
 

@@ -1,8 +1,10 @@
 // Shows the event of a calendar file. The file itself stays among the attachments.
 import { CalendarDays, CalendarX } from 'lucide-preact';
 import { downloadText } from '../jmap/blobs';
+import { lazyModule } from '../lazy-module';
 import { text } from '../text';
 import { withoutBidiControls } from '../text/format';
+import { locale } from '../text/locale';
 import { useLoad } from '../ui/use-load';
 import { Field, Person } from './header';
 import type { Attendee, Invitation } from './invitation';
@@ -14,13 +16,17 @@ const messages = text.message.invitation;
 const CALENDAR_BYTES_MAX = 500_000;
 const ATTENDEES_MAX = 20;
 
+/** Its library is large, and most days bring no invitation. */
+const reader = lazyModule(() => import('./invitation'));
+
 async function load(part: Part): Promise<Invitation | undefined> {
   const { charset, size } = part;
   if (size > CALENDAR_BYTES_MAX) return undefined;
-  // The library is a seventh of all code, and most days bring no invitation.
-  const { readInvitation } = await import('./invitation');
+  const { readInvitation } = await reader.load();
   // MIME's default is ASCII, but that of iCalendar is UTF-8.
-  return readInvitation(await downloadText(part, !charset || /^us-ascii$/i.test(charset) ? 'utf-8' : charset));
+  return readInvitation(await downloadText(part, !charset || /^us-ascii$/i.test(charset) ? 'utf-8' : charset), {
+    locale,
+  });
 }
 
 export function InvitationCard({ part }: { part: Part }) {

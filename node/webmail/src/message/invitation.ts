@@ -24,14 +24,14 @@ export interface Invitation {
   otherEvents: number;
 }
 
-/** The browser's own, unless they are given. */
+/** The time zone is the browser's own, unless it is given. */
 export interface Viewer {
-  locale?: string;
+  locale: string;
   timeZone?: string;
 }
 
 /** `undefined` if the file has no event. Throws if it is damaged. */
-export function readInvitation(source: string, viewer: Viewer = {}): Invitation | undefined {
+export function readInvitation(source: string, viewer: Viewer): Invitation | undefined {
   const parsed = ICAL.parse(source.trim()) as unknown[];
   const calendar = new ICAL.Component(Array.isArray(parsed[0]) ? parsed[0] : parsed);
   const events = calendar.getAllSubcomponents('vevent');
@@ -66,10 +66,11 @@ function parameterOf(property: ICAL.Property | null, name: string): string | und
 
 function personOf(property: ICAL.Property): Attendee {
   const value = property.getFirstValue();
+  const answers: Partial<Record<string, string>> = messages.answers;
   return {
     name: parameterOf(property, 'cn') ?? null,
     email: typeof value === 'string' && /^mailto:/i.test(value) ? value.slice('mailto:'.length) : '',
-    answer: messages.answers[parameterOf(property, 'partstat')?.toUpperCase() ?? ''],
+    answer: answers[parameterOf(property, 'partstat')?.toUpperCase() ?? ''],
   };
 }
 
@@ -119,22 +120,26 @@ function describeRecurrence(event: ICAL.Component, hasChanges: boolean, { locale
     // 1 January 2023 was a Sunday.
     const name = format(Date.UTC(2023, 0, 1 + WEEKDAYS.indexOf(day.slice(-2))), { weekday: 'long' });
     const nth = Number(day.slice(0, -2)) || position;
-    return nth ? messages.nth(nth, name) : name;
+    return nth ? nthWeekday(nth, name) : name;
   });
   const days = [...weekdays, ...BYMONTHDAY.map(messages.monthDay)];
   const months = BYMONTH.map((month) => format(Date.UTC(2023, month - 1), { month: 'long' }));
   const { count, until } = rule;
   const untilZone = until?.zone === ICAL.Timezone.utcTimezone ? timeZone : 'UTC';
-  return [
-    messages.every(rule.freq as Parameters<typeof messages.every>[0], rule.interval),
-    days.length > 0 && messages.on(days),
-    months.length > 0 && messages.in(months),
-    count && messages.times(count),
-    until && messages.until(format(wallClock(until), { dateStyle: 'medium', timeZone: untilZone })),
-    (hasChanges || event.hasProperty('exdate') || event.hasProperty('rdate')) && messages.withExceptions,
-  ]
-    .filter(Boolean)
-    .join('');
+  let words = messages.every[rule.freq as keyof typeof messages.every](rule.interval);
+  if (days.length > 0) words = messages.on(words, days);
+  if (months.length > 0) words = messages.in(words, months);
+  if (count) words = messages.times(words, count);
+  if (until) words = messages.until(words, format(wallClock(until), { dateStyle: 'medium', timeZone: untilZone }));
+  const hasExceptions = hasChanges || event.hasProperty('exdate') || event.hasProperty('rdate');
+  return hasExceptions ? messages.withExceptions(words) : words;
+}
+
+/** A negative position counts from the end. */
+function nthWeekday(position: number, day: string): string {
+  const { first, second, third, fourth, last, fromStart, fromEnd } = messages.nth;
+  if (position < 0) return position === -1 ? last(day) : fromEnd(-position, day);
+  return [first, second, third, fourth][position - 1]?.(day) ?? fromStart(position, day);
 }
 
 interface RuleParts {

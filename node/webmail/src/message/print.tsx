@@ -5,6 +5,7 @@ import { ConnectionError } from '../jmap/errors';
 import type { Address } from '../jmap/types';
 import { text } from '../text';
 import { byteSize, displayName, fullDate, withoutBidiControls } from '../text/format';
+import { formatList, isolate } from '../text/locale';
 import { frameSource, openFrame, SANDBOX, showsRemoteImages } from './frame';
 import { Field } from './header';
 import { CONTENT_CSS, prepareHtml, type HtmlOptions } from './html-content';
@@ -47,6 +48,7 @@ export async function printMessages(truncated: Message[]): Promise<void> {
   const inner = openFrame(frame, PRINT_CSS);
   if (!inner) throw new ConnectionError();
 
+  Object.assign(inner.documentElement, { lang: document.documentElement.lang, dir: document.dir });
   inner.title = withoutBidiControls(messages[0]?.subject ?? '') || text.mail.list.noSubject;
   render(
     <>
@@ -76,7 +78,10 @@ function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boo
         ))}
         <Field name={header.date}>{fullDate(message.sentAt ?? message.receivedAt ?? '')}</Field>
         <Field name={header.attachments}>
-          {files.map((part) => `${fileName(part)} (${byteSize(part.size)})`).join(', ')}
+          {formatList(
+            files.map((part) => `${fileName(part)} (${byteSize(part.size)})`),
+            'plain',
+          )}
         </Field>
       </dl>
       {message[SENDER_CHECK] === 'failed' && <h2>{text.message.sender.failed}</h2>}
@@ -96,7 +101,7 @@ function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boo
 
 function addressLine(address: Address): string {
   const [name, email] = [displayName(address), withoutBidiControls(address.email)];
-  return name === email ? email : `\u2068${name}\u2069 <${email}>`;
+  return name === email ? email : `${isolate(name)} <${email}>`;
 }
 
 /** A frame would be cut at the end of a page. A shadow root is not, and it also keeps the message's styles to itself. */
@@ -107,7 +112,7 @@ function PrintedHtml({ html, options }: { html: string; options: HtmlOptions }) 
     host.attachShadow({ mode: 'open' }).append(style, host.ownerDocument.importNode(prepareHtml(html, options), true));
   };
   return (
-    <div class="html">
+    <div class="html" dir="ltr">
       <div ref={fill} />
     </div>
   );

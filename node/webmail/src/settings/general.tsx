@@ -1,52 +1,82 @@
-// The tab with the settings of this browser.
-import type { Signal } from '@preact/signals';
-import { useId } from 'preact/hooks';
+// The tab with the general settings. Each area has a section of its own.
+import type { ComponentType } from 'preact';
 import { preferences } from '../preferences';
+import { arePreferencesOnServer } from '../store/account-preferences';
+import { chooseLanguage, chosenLanguage } from '../store/language';
 import { text } from '../text';
+import { CATALOGUES } from '../text/catalogues';
+import { LANGUAGE_NAMES, type Language } from '../text/locale';
+import { run } from '../ui/toast';
+import { CheckOption, Section, SelectOption } from './options';
 
 const messages = text.settings.general;
 const UNDO_SECONDS = [0, 5, 10, 20, 30];
 
+const SECTIONS: ComponentType[] = [
+  // In the order in which they are shown.
+  LanguageOption,
+  WritingSection,
+  KeyboardSection,
+];
+
 export function GeneralSettings() {
-  const { undoSendSeconds } = preferences;
   return (
     <>
-      <p>{messages.scope}</p>
-      <Option value={preferences.writesRichText} label={messages.richText} hint={messages.richTextHint} />
-      <Option value={preferences.hasShortcuts} label={messages.shortcuts} hint={messages.shortcutsHint} />
-      <label class="field settings-option">
-        {messages.undo}
-        <select
-          value={undoSendSeconds.value}
-          onChange={(event) => (undoSendSeconds.value = Number(event.currentTarget.value))}
-        >
-          {UNDO_SECONDS.map((seconds) => (
-            <option key={seconds} value={seconds}>
-              {messages.seconds(seconds)}
-            </option>
-          ))}
-        </select>
-      </label>
+      <p>{arePreferencesOnServer.value ? messages.scope : messages.scopeIsLocal}</p>
+      {SECTIONS.map((Content, index) => (
+        <Content key={index} />
+      ))}
     </>
   );
 }
 
-function Option({ value, label, hint }: { value: Signal<boolean>; label: string; hint: string }) {
-  const hintId = useId();
+function LanguageOption() {
+  const chosen = chosenLanguage();
+  const languages = (Object.keys(LANGUAGE_NAMES) as Language[]).filter((one) => one in CATALOGUES || one === chosen);
   return (
-    <div class="settings-option">
-      <label class="check">
-        <input
-          type="checkbox"
-          checked={value.value}
-          aria-describedby={hintId}
-          onChange={(event) => (value.value = event.currentTarget.checked)}
-        />
-        {label}
-      </label>
-      <p id={hintId} class="faint">
-        {hint}
-      </p>
-    </div>
+    <SelectOption<Language | ''>
+      label={messages.language}
+      hint={messages.languageHint}
+      options={[['', messages.automatic], ...languages.map((one) => [one, LANGUAGE_NAMES[one]] as const)]}
+      value={chosen ?? ''}
+      onChange={(value) => run(chooseLanguage(value || undefined))}
+    />
+  );
+}
+
+function WritingSection() {
+  const { writesRichText, undoSendSeconds } = preferences;
+  return (
+    <Section title={messages.writing}>
+      <CheckOption
+        label={messages.richText}
+        hint={messages.richTextHint}
+        value={writesRichText.value}
+        onChange={(value) => (writesRichText.value = value)}
+        isLocal
+      />
+      <SelectOption
+        label={messages.undo}
+        options={UNDO_SECONDS.map((seconds) => [seconds, messages.seconds(seconds)] as const)}
+        value={undoSendSeconds.value}
+        onChange={(value) => (undoSendSeconds.value = value)}
+        isLocal
+      />
+    </Section>
+  );
+}
+
+function KeyboardSection() {
+  const { hasShortcuts } = preferences;
+  return (
+    <Section title={messages.keyboard}>
+      <CheckOption
+        label={messages.shortcuts}
+        hint={messages.shortcutsHint}
+        value={hasShortcuts.value}
+        onChange={(value) => (hasShortcuts.value = value)}
+        isLocal
+      />
+    </Section>
   );
 }

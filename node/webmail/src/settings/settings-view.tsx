@@ -17,7 +17,7 @@ import {
 import type { ComponentChildren } from 'preact';
 import { IdentitySettings } from '../compose';
 import { navigate } from '../router';
-import { AccessOverview, hasSharing } from '../sharing';
+import { AccessOverview, hasSharing } from '../sharing/on-demand';
 import { text } from '../text';
 import { IconButton, Link } from '../ui/button';
 import { DrawerButton } from '../ui/drawer';

@@ -5,6 +5,7 @@ import { mailboxName } from '../store/mailboxes';
 import { useQuota } from '../store/quota';
 import { text } from '../text';
 import { byteSize } from '../text/format';
+import { formatNumber } from '../text/locale';
 import { Link } from '../ui/button';
 import { ErrorState, LoadingState } from '../ui/states';
 
@@ -49,8 +50,8 @@ export function StorageSettings() {
                   <bdi class="truncate">{mailboxName(mailbox)}</bdi>
                 </Link>
               </th>
-              <td>{mailbox.totalEmails.toLocaleString()}</td>
-              <td class="faint">{mailbox.unreadEmails.toLocaleString()}</td>
+              <td>{formatNumber(mailbox.totalEmails)}</td>
+              <td class="faint">{formatNumber(mailbox.unreadEmails)}</td>
             </tr>
           ))}
         </tbody>

@@ -3,6 +3,7 @@ import { BookUser, Folder } from 'lucide-preact';
 import { accountId, CONTACTS, session } from '../jmap/session';
 import { mailAccount } from '../store/accounts';
 import { text } from '../text';
+import { compareText } from '../text/locale';
 import { Button, Link } from '../ui/button';
 import { ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
@@ -36,7 +37,7 @@ async function loadEntries(): Promise<Entry[]> {
         return { collection, grants: grantsOf(type, shared, principals) };
       })
       .filter(({ grants }) => grants.length > 0)
-      .sort((a, b) => a.collection.name.localeCompare(b.collection.name)),
+      .sort((a, b) => compareText(a.collection.name, b.collection.name)),
   );
 }
 

@@ -3,6 +3,7 @@ import { checked, JmapError } from '../jmap/errors';
 import { announce } from '../jmap/push';
 import { call } from '../jmap/request';
 import type { GetResponse, Id, SetResponse } from '../jmap/types';
+import { compareText } from '../text/locale';
 import { presetOf, rightsOf, type CollectionType, type Preset, type Rights } from './presets';
 import { loadPrincipals, nameOf, type Principal } from './principals';
 
@@ -38,7 +39,7 @@ export function principalIdsOf(all: Shared[]): Id[] {
 export function grantsOf(type: CollectionType, { shareWith }: Shared, principals: Map<Id, Principal>): Grant[] {
   return Object.entries(shareWith ?? {})
     .map(([id, rights]) => ({ principalId: id, principal: principals.get(id), preset: presetOf(type, rights) }))
-    .sort((a, b) => nameOf(a.principal).localeCompare(nameOf(b.principal)));
+    .sort((a, b) => compareText(nameOf(a.principal), nameOf(b.principal)));
 }
 
 export async function loadGrants({ type, accountId, id }: Collection): Promise<Grant[]> {

@@ -1,6 +1,10 @@
 // What the rest of webmail uses of sharing folders and address books.
+import { lazyModule } from '../lazy-module';
+import type { Collection } from './grants';
 import './sharing.css';
 
-export { AccessOverview } from './access-overview';
-export { hasSharing } from './principals';
-export { share } from './share-dialog';
+const sharing = lazyModule(() => import('./on-demand'));
+
+export async function share(collection: Collection): Promise<unknown> {
+  return (await sharing.load()).share(collection);
+}

@@ -8,6 +8,7 @@ import { route } from '../router';
 import { mailAccount } from '../store/accounts';
 import { mailboxName, roleOf, type Folder } from '../store/mailboxes';
 import { text } from '../text';
+import { formatNumber } from '../text/locale';
 import { IconButton, Link } from '../ui/button';
 import { Menu } from '../ui/menu';
 import { folderMenu } from './folder-menu';
@@ -64,7 +65,7 @@ export function FolderItem({
         )}
         {count > 0 && (
           <span class={role === 'drafts' || role === 'junk' ? 'count' : 'count unread'}>
-            {count.toLocaleString()}
+            {formatNumber(count)}
             {role !== 'drafts' && <span class="visually-hidden"> {text.mail.unread}</span>}
           </span>
         )}

@@ -4,7 +4,7 @@ import type { Id, Mailbox } from '../jmap/types';
 import { changeWithProgress, offerUndo } from '../mail/actions';
 import { pickFolder } from '../mail/folder-picker';
 import { navigate, route } from '../router';
-import { followRenamedFolders } from '../settings';
+import { withRulesFollowing } from '../settings';
 import { share } from '../sharing';
 import { fullName, mailAccount, type MailAccount } from '../store/accounts';
 import { readResults } from '../store/email-reads';
@@ -70,8 +70,8 @@ async function changePath(
   patch: { name: string } | { parentId: Id | null },
 ): Promise<void> {
   const account = mailAccount(accountId);
-  await account.mailboxes.update(id, patch);
-  if (account.isOwn) await followRenamedFolders();
+  const change = () => account.mailboxes.update(id, patch);
+  await (account.isOwn ? withRulesFollowing(change) : change());
 }
 
 async function rename(mailbox: Mailbox): Promise<void> {

@@ -10,6 +10,7 @@ import { storedSignal } from '../storage';
 import { mailAccount, openAccounts, sharedAccounts, type MailAccount } from '../store/accounts';
 import { roleOf, type Folder } from '../store/mailboxes';
 import { text } from '../text';
+import { formatNumber } from '../text/locale';
 import { Button, IconButton } from '../ui/button';
 import { run } from '../ui/toast';
 import { FolderItem } from './folder-item';
@@ -126,7 +127,7 @@ function SharedAccount(props: { account: MailAccount; isOpen: boolean; onToggle:
           </bdi>
           {unread > 0 && (
             <span class="count unread">
-              {unread.toLocaleString()}
+              {formatNumber(unread)}
               <span class="visually-hidden"> {text.mail.unread}</span>
             </span>
           )}

@@ -1,12 +1,13 @@
 // The dialog that lists the keyboard shortcuts.
 import { text } from '../text';
 import { openDialog } from '../ui/dialog';
+import { keyName } from '../ui/shortcuts';
+import { SHORTCUT_GROUPS } from './shortcut-list';
 
 export function showShortcuts(): Promise<unknown> {
-  const { title, groups } = text.common.shortcuts;
   const content = (
     <div class="shortcuts">
-      {groups.map((group) => (
+      {SHORTCUT_GROUPS.map((group) => (
         <div key={group.title}>
           <h3>{group.title}</h3>
           <dl>
@@ -14,7 +15,7 @@ export function showShortcuts(): Promise<unknown> {
               <div key={key}>
                 <dt>{meaning}</dt>
                 <dd>
-                  <kbd>{key}</kbd>
+                  <kbd dir="ltr">{keyName(key)}</kbd>
                 </dd>
               </div>
             ))}
@@ -23,5 +24,5 @@ export function showShortcuts(): Promise<unknown> {
       ))}
     </div>
   );
-  return openDialog(title, () => content, { isWide: true });
+  return openDialog(text.common.shortcuts.title, () => content, { isWide: true });
 }

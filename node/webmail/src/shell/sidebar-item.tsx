@@ -1,6 +1,7 @@
 // A link in the sidebar that is no folder.
 import type { ComponentChildren } from 'preact';
 import { route, type Route } from '../router';
+import { formatNumber } from '../text/locale';
 import { Link } from '../ui/button';
 
 export function SidebarItem(props: { to: Route; icon: ComponentChildren; name: string; count?: number }) {
@@ -14,7 +15,7 @@ export function SidebarItem(props: { to: Route; icon: ComponentChildren; name: s
       <Link to={to} isCurrent={isCurrent}>
         {icon}
         <span class="truncate">{name}</span>
-        {count !== undefined && <span class="count">{count}</span>}
+        {count !== undefined && <span class="count">{formatNumber(count)}</span>}
       </Link>
     </li>
   );

@@ -1,11 +1,12 @@
 // The folders of one account.
 import { computed, signal } from '@preact/signals';
 import { checked } from '../jmap/errors';
-import { call } from '../jmap/request';
+import { Batch, call } from '../jmap/request';
 import { accountId, accountKey } from '../jmap/session';
 import type { GetResponse, Id, Mailbox, Patch, Role, SetResponse } from '../jmap/types';
 import { readStored, writeStored } from '../storage';
 import { text } from '../text';
+import { compareText } from '../text/locale';
 import { coalesced } from './coalesced';
 
 export interface Folder {
@@ -38,18 +39,24 @@ export class Mailboxes {
     return [...(this.byId.value?.values() ?? [])];
   }
 
-  readonly load = coalesced(async () => {
-    // A shared account that is down must not look like the loss of the connection.
-    const args = { accountId: this.account, ids: null };
-    const { list } = await call<GetResponse<Mailbox>>('Mailbox/get', args, { retry: this.isOwn }).catch(
-      (error: unknown) => {
-        throw (this.error.value = error);
-      },
-    );
+  readonly load = coalesced(() => this.loadWith(new Batch()));
+
+  /** Loads them in one request with the calls of `batch`. `onAnswer` runs before the folders are shown. */
+  async loadWith(batch: Batch, onAnswer?: () => void): Promise<void> {
+    const request = batch.add<GetResponse<Mailbox>>('Mailbox/get', { accountId: this.account, ids: null });
+    let list;
+    try {
+      // A shared account that is down must not look like the loss of the connection.
+      await batch.send({ retry: this.isOwn });
+      list = request.result().list;
+    } catch (error) {
+      throw (this.error.value = error);
+    }
+    onAnswer?.();
     this.error.value = undefined;
     this.byId.value = new Map(list.map((mailbox) => [mailbox.id, { ...mailbox, accountId: this.account }]));
     if (this.isOwn) writeStored(accountKey('inbox'), this.byRole('inbox')?.id);
-  });
+  }
 
   get(id: Id | null | undefined): Mailbox | undefined {
     return this.byId.value?.get(id ?? '');
@@ -74,8 +81,9 @@ export class Mailboxes {
   async require(role: Role): Promise<Mailbox> {
     if (!this.byRole(role)) await this.load();
     if (!this.byRole(role)) {
-      const name = text.mail.roles[role];
-      const namesake = this.folders.value.find(({ path }) => path === name)?.mailbox;
+      // The server and other mail clients know the English names.
+      const name = role.charAt(0).toUpperCase() + role.slice(1);
+      const namesake = this.all.find((mailbox) => mailbox.parentId === null && mailbox.name === name);
       await (namesake ? this.update(namesake.id, { role }) : this.create({ name, role }));
     }
     const mailbox = this.byRole(role);
@@ -108,15 +116,16 @@ export function roleOf(mailbox: Mailbox | undefined): Role | undefined {
   return ROLES.find((known) => known === mailbox?.role);
 }
 
+/** A folder with a role has the name of that in the user's language. */
 export function mailboxName(mailbox: Mailbox): string {
-  return mailbox.role === 'inbox' ? text.mail.roles.inbox : mailbox.name;
+  const role = roleOf(mailbox);
+  return role ? text.mail.roles[role] : mailbox.name;
 }
 
 function treeOf(mailboxes: Mailbox[]): Folder[] {
   const children = new Map<Id | null, Mailbox[]>();
-  const collator = new Intl.Collator(undefined, { numeric: true });
   const rank = ({ role }: Mailbox) => (ROLES.includes(role as Role) ? ROLES.indexOf(role as Role) : ROLES.length);
-  mailboxes.sort((a, b) => rank(a) - rank(b) || a.sortOrder - b.sortOrder || collator.compare(a.name, b.name));
+  mailboxes.sort((a, b) => rank(a) - rank(b) || a.sortOrder - b.sortOrder || compareText(a.name, b.name));
   for (const mailbox of mailboxes) {
     const siblings = children.get(mailbox.parentId) ?? [];
     children.set(mailbox.parentId, siblings);

@@ -1,15 +1,17 @@
-// Formats dates, sizes and addresses, in the browser's locale and time zone.
+// Formats dates, sizes and addresses, in the language in use and the browser's time zone.
 import type { Address } from '../jmap/types';
+import { locale } from './locale';
 
-const formatter = (options: Intl.DateTimeFormatOptions) => {
+export function dateFormatter(options: Intl.DateTimeFormatOptions): (date: Date) => string {
   // Creating one takes milliseconds, which the first screen should not wait for.
   let format: Intl.DateTimeFormat | undefined;
-  return (date: Date) => (format ??= new Intl.DateTimeFormat(undefined, options)).format(date);
-};
-const time = formatter({ timeStyle: 'short' });
-const day = formatter({ day: 'numeric', month: 'short' });
-const dayWithYear = formatter({ dateStyle: 'medium' });
-const full = formatter({
+  return (date) => (format ??= new Intl.DateTimeFormat(locale, options)).format(date);
+}
+
+export const timeOfDay = dateFormatter({ timeStyle: 'short' });
+const day = dateFormatter({ day: 'numeric', month: 'short' });
+const dayWithYear = dateFormatter({ dateStyle: 'medium' });
+const full = dateFormatter({
   weekday: 'short',
   day: 'numeric',
   month: 'short',
@@ -22,7 +24,7 @@ const full = formatter({
 export function shortDate(value: string | Date): string {
   const [date, now] = [new Date(value), new Date()];
   if (Number.isNaN(date.getTime())) return '';
-  if (date.toDateString() === now.toDateString()) return time(date);
+  if (date.toDateString() === now.toDateString()) return timeOfDay(date);
   return date.getFullYear() === now.getFullYear() ? day(date) : dayWithYear(date);
 }
 
@@ -32,10 +34,13 @@ export function fullDate(value: string | Date): string {
 }
 
 export function byteSize(bytes: number): string {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  const units = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'];
   const power = Math.min(Math.floor(Math.log10(Math.max(bytes, 1)) / 3), units.length - 1);
   const amount = bytes / 1000 ** power;
-  return `${amount.toLocaleString(undefined, { maximumFractionDigits: amount < 10 ? 1 : 0 })}\u00a0${units[power] ?? ''}`;
+  const unit = { style: 'unit', unit: units[power], unitDisplay: power === 0 ? 'long' : 'short' } as const;
+  return amount
+    .toLocaleString(locale, { ...unit, maximumFractionDigits: amount < 10 ? 1 : 0 })
+    .replaceAll(' ', '\u00a0');
 }
 
 /** Removes the characters that make text read in another order, such as `fdp.exe` as `exe.pdf`. */

@@ -2,6 +2,7 @@
 import type { LucideIcon } from 'lucide-preact';
 import type { ComponentChildren, ComponentProps } from 'preact';
 import { navigate, pathOf, type Route } from '../router';
+import { keyName } from './shortcuts';
 
 type ButtonProps = Omit<ComponentProps<'button'>, 'icon' | 'class'> & { class?: string };
 
@@ -28,7 +29,7 @@ export function IconButton({
   class: extra = '',
   ...rest
 }: ButtonProps & { icon: LucideIcon; label: string; shortcut?: string }) {
-  const title = shortcut ? `${label} (${shortcut})` : label;
+  const title = shortcut ? `${label} (${keyName(shortcut)})` : label;
   return (
     <button type="button" class={`icon-button ${extra}`} aria-label={label} title={title} {...rest}>
       <Icon aria-hidden />

@@ -1,6 +1,7 @@
 // Keyboard shortcuts. They rest while the user types, and while a dialog is open.
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { preferences } from '../preferences';
+import { text } from '../text';
 
 /** By `KeyboardEvent.key`, with the prefix `Ctrl+` for Control or Command. */
 export type Shortcuts = Record<string, (() => void) | undefined>;
@@ -17,6 +18,14 @@ export function useShortcuts(shortcuts: Shortcuts): void {
       active.splice(active.indexOf(latest), 1);
     };
   }, []);
+}
+
+/** How the user's language writes a key such as `Ctrl+Enter`. */
+export function keyName(key: string): string {
+  const names: Partial<Record<string, string>> = text.common.keys;
+  return key.replace(/\w{2,}|(?<=\+)[a-z]$/g, (part) =>
+    part.length === 1 ? part.toUpperCase() : (names[part] ?? part),
+  );
 }
 
 /** The listener for `keydown`, in the page and in the frames of messages. */

@@ -2,7 +2,7 @@
 import { CircleAlert, type LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { text } from '../text';
-import { describeError } from '../text/error';
+import { describeError, ReloadNeeded } from '../text/error';
 import { Button } from './button';
 
 export function EmptyState({
@@ -39,7 +39,11 @@ export function ErrorState({ error, onRetry }: { error: unknown; onRetry?: () =>
       <p class="user-text" role="alert">
         {describeError(error)}
       </p>
-      {onRetry && <Button onClick={onRetry}>{text.common.retry}</Button>}
+      {error instanceof ReloadNeeded ? (
+        <Button onClick={() => location.reload()}>{text.common.reload}</Button>
+      ) : (
+        onRetry && <Button onClick={onRetry}>{text.common.retry}</Button>
+      )}
     </EmptyState>
   );
 }

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import { X } from 'lucide-preact';
 import { text } from '../text';
-import { describeError } from '../text/error';
+import { describeError, ReloadNeeded } from '../text/error';
 import { Button, IconButton } from './button';
 import { SignInLink } from './sign-in-link';
 
@@ -63,6 +63,11 @@ export function Toasts() {
         <div key={toast.channel ?? ''} class={toast.channel === ERROR_CHANNEL ? 'toast error' : 'toast'}>
           <span class="user-text">{toast.message}</span>
           <SignInLink error={toast.error} />
+          {toast.error instanceof ReloadNeeded && (
+            <Button kind="quiet" onClick={() => location.reload()}>
+              {text.common.reload}
+            </Button>
+          )}
           {toast.undo && (
             <Button kind="quiet" onClick={() => undo(toast)}>
               {text.common.undo}

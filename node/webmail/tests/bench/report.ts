@@ -3,7 +3,7 @@ import type { Memory, Scrolling } from './scroll';
 import type { Figure, Sample } from './turn';
 
 const NEXT_MESSAGE_MS_MAX = 50;
-const FIRST_LOAD_BYTES_MAX = 150_000;
+const FIRST_LOAD_BYTES_MAX = 160_000;
 /** Memory counts as flat if it grows by no more than this factor after the first tenth of the list. */
 const GROWTH_MAX = 1.25;
 

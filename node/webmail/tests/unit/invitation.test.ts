@@ -70,6 +70,6 @@ test('people, answers and cancellations are read', () => {
 });
 
 test('a file without an event has no invitation, and a damaged one is an error', () => {
-  assert.equal(readInvitation('BEGIN:VCALENDAR\r\nEND:VCALENDAR'), undefined);
-  assert.throws(() => readInvitation('BEGIN:VCALENDAR\r\nnonsense'));
+  assert.equal(readInvitation('BEGIN:VCALENDAR\r\nEND:VCALENDAR', { locale: 'en' }), undefined);
+  assert.throws(() => readInvitation('BEGIN:VCALENDAR\r\nnonsense', { locale: 'en' }));
 });

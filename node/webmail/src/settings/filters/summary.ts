@@ -2,6 +2,7 @@
 import { labelName } from '../../store/labels';
 import { text } from '../../text';
 import { byteSize, withoutBidiControls } from '../../text/format';
+import { formatList } from '../../text/locale';
 import type { Condition, Rule } from './rule';
 
 const { summary, fields, operators, everyMessage } = text.settings.filters;
@@ -21,6 +22,6 @@ export function summaryOf(rule: Rule): string {
     rule.forwardTo && summary.forward(rule.forwardTo),
     rule.stops && !moveTo && summary.stop,
   ].flatMap((action) => action || []);
-  const conditions = rule.conditions.map(conditionText).join(summary.joints[rule.match]);
+  const conditions = formatList(rule.conditions.map(conditionText), rule.match === 'all' ? 'and' : 'or');
   return withoutBidiControls(summary.whole(conditions || everyMessage, actions));
 }

@@ -70,7 +70,6 @@ export const compose = {
   },
   sending: {
     send: 'Send',
-    shortcut: 'Ctrl+Enter',
     sending: 'Sending…',
     waitsForUploads: 'Waiting for the attachments…',
     waitsForServer: 'Waiting for the server…',

@@ -1,5 +1,6 @@
 // Texts of the contacts.
-import { count } from './plural';
+import { formatNumber } from '../locale';
+import { plural } from './plural';
 
 export const contacts = {
   search: 'Search contacts',
@@ -10,9 +11,9 @@ export const contacts = {
   detail: 'Contact',
   unnamed: '(no name)',
   group: 'Group',
-  total: (number: number) => count(number, 'contact'),
+  total: (count: number) => plural(count, (n) => ({ one: `${n} contact`, other: `${n} contacts` })),
   range: (first: number, last: number, all: number) =>
-    `${first.toLocaleString('en')}–${last.toLocaleString('en')} of ${all.toLocaleString('en')}`,
+    `${formatNumber(first)}–${formatNumber(last)} of ${formatNumber(all)}`,
   previousPage: 'Previous page',
   nextPage: 'Next page',
   empty: 'No contacts yet',
@@ -65,7 +66,7 @@ export const contacts = {
   },
   kinds: { '': 'Other', work: 'Work', private: 'Home', mobile: 'Mobile' },
   add: { emails: 'Add an email address', phones: 'Add a phone number', addresses: 'Add a postal address' },
-  numbered: (field: string, number: number) => `${field} ${number}`,
+  numbered: (field: string, number: number) => `${field} ${formatNumber(number)}`,
   kindOf: (entry: string) => `Kind of ${entry}`,
   remove: (entry: string) => `Remove ${entry}`,
   isEmpty: 'Enter a name, an email address or a phone number.',
@@ -83,14 +84,25 @@ export const contacts = {
     chooseCharset: 'The file does not name its character set. Which of these reads correctly?',
     start: 'Import',
     running: 'Importing…',
-    created: (number: number) => `${count(number, 'contact')} added`,
-    merged: (number: number) => `${count(number, 'entry', 'entries')} merged into existing contacts`,
-    skipped: (number: number) => `${count(number, 'entry', 'entries')} skipped, with nothing new`,
-    deleted: (number: number) =>
-      `${count(number, 'entry', 'entries')} left out, which you had deleted. To undo that, import the file again with “Bring back deleted contacts”.`,
-    problems: (number: number) => count(number, 'problem'),
-    line: (number: number) => `Line ${number}: `,
-    moreProblems: (number: number) => `and ${number.toLocaleString('en')} more`,
+    created: (count: number) => plural(count, (n) => ({ one: `${n} contact added`, other: `${n} contacts added` })),
+    merged: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entry merged into existing contacts`,
+        other: `${n} entries merged into existing contacts`,
+      })),
+    skipped: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entry skipped, with nothing new`,
+        other: `${n} entries skipped, with nothing new`,
+      })),
+    deleted: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entry left out, which you had deleted. To undo that, import the file again with “Bring back deleted contacts”.`,
+        other: `${n} entries left out, which you had deleted. To undo that, import the file again with “Bring back deleted contacts”.`,
+      })),
+    problems: (count: number) => plural(count, (n) => ({ one: `${n} problem`, other: `${n} problems` })),
+    line: (number: number) => `Line ${formatNumber(number)}: `,
+    moreProblems: (count: number) => `and ${formatNumber(count)} more`,
     done: 'Done',
   },
 };

@@ -1,7 +1,6 @@
 // Texts of the folders, the list of conversations and its actions.
-import { count } from './plural';
-
-const conversations = (number: number) => (number === 1 ? 'Conversation' : count(number, 'conversation'));
+import { formatList, formatNumber } from '../locale';
+import { plural } from './plural';
 
 export const mail = {
   write: 'Write',
@@ -23,14 +22,22 @@ export const mail = {
     move: 'Move folder',
     moveToTop: 'Move to the top level',
     markRead: 'Mark all as read',
-    markedRead: (messages: number) => `${count(messages, 'message')} marked as read`,
+    markedRead: (count: number) =>
+      plural(count, (n) => ({ one: `${n} message marked as read`, other: `${n} messages marked as read` })),
     empty: 'Empty folder',
-    emptyQuestion: (name: string, messages: number) => `Delete ${count(messages, 'message')} in ${name} permanently?`,
+    emptyQuestion: (name: string, count: number) =>
+      plural(count, (n) => ({
+        one: `Delete ${n} message in ${name} permanently?`,
+        other: `Delete ${n} messages in ${name} permanently?`,
+      })),
     delete: 'Delete folder',
-    deleteQuestion: (name: string, messages: number) =>
-      messages === 0
+    deleteQuestion: (name: string, count: number) =>
+      count === 0
         ? `Delete the folder ${name}?`
-        : `Delete the folder ${name} and its ${count(messages, 'message')}?`,
+        : plural(count, (n) => ({
+            one: `Delete the folder ${name} and its ${n} message?`,
+            other: `Delete the folder ${name} and its ${n} messages?`,
+          })),
     hasChildren: 'Move or delete its subfolders first.',
     goTo: 'Go to a folder',
     filter: 'Type to find a folder',
@@ -44,17 +51,18 @@ export const mail = {
     title: 'Search results',
     hint: 'Try from:, to:, subject:, in:, label:, has:attachment, is:unread, is:flagged, before: or after:.',
     nothing: 'Nothing found',
-    unreadable: (count: number) => `Damaged messages that could not be searched: ${count}. Tell your administrator.`,
+    unreadable: (count: number) =>
+      `Damaged messages that could not be searched: ${formatNumber(count)}. Tell your administrator.`,
     includeAll: 'Also search Junk and Trash',
     unknownFolder: (name: string) => `There is no folder “${name}”.`,
-    unknownValue: (operator: string, values: string[]) => `After ${operator}: write ${values.join(' or ')}.`,
+    unknownValue: (operator: string, values: string[]) => `After ${operator}: write ${formatList(values, 'or')}.`,
     badDate: (value: string) => `“${value}” is not a date. Write it as in 2026-03-31.`,
     badSize: (value: string) => `“${value}” is not a size. Write it as in 500k or 5M.`,
   },
   list: {
     label: 'Conversations',
-    total: (number: number) => count(number, 'conversation'),
-    selected: (number: number) => `${number.toLocaleString('en')} selected`,
+    total: (count: number) => plural(count, (n) => ({ one: `${n} conversation`, other: `${n} conversations` })),
+    selected: (count: number) => `${formatNumber(count)} selected`,
     selecting: 'Selecting…',
     selectAll: 'Select all',
     clearSelection: 'Clear the selection',
@@ -77,7 +85,7 @@ export const mail = {
     to: (names: string) => `To: ${names}`,
     draft: 'Draft',
     unread: 'Unread',
-    messages: (number: number) => count(number, 'message'),
+    messages: (count: number) => plural(count, (n) => ({ one: `${n} message`, other: `${n} messages` })),
     hasAttachment: 'With attachment',
     answered: 'Answered',
     openThread: 'Open conversation',
@@ -90,8 +98,11 @@ export const mail = {
     archive: 'Archive',
     delete: 'Delete',
     destroy: 'Delete permanently',
-    destroyQuestion: (number: number) =>
-      `Delete ${number === 1 ? 'this conversation' : count(number, 'conversation')} permanently?`,
+    destroyQuestion: (count: number) =>
+      plural(count, (n) => ({
+        one: 'Delete this conversation permanently?',
+        other: `Delete ${n} conversations permanently?`,
+      })),
     junk: 'Report as Junk',
     notJunk: 'Not Junk',
     move: 'Move to a folder',
@@ -106,13 +117,27 @@ export const mail = {
     badLabel: 'A label can have the letters a to z, digits, spaces and hyphens.',
     next: 'Next conversation',
     previous: 'Previous conversation',
-    moved: (number: number, folder: string) => `${conversations(number)} moved to ${folder}`,
-    copied: (number: number, folder: string) => `${conversations(number)} copied to ${folder}`,
+    moved: (count: number, folder: string) =>
+      plural(count, (n) => ({
+        one: `Conversation moved to ${folder}`,
+        other: `${n} conversations moved to ${folder}`,
+      })),
+    copied: (count: number, folder: string) =>
+      plural(count, (n) => ({
+        one: `Conversation copied to ${folder}`,
+        other: `${n} conversations copied to ${folder}`,
+      })),
     copying: 'Copying…',
     full: (account: string) => `${account} is full.`,
     alreadyThere: (folder: string) => `Already in ${folder}`,
-    changed: (number: number) => `${conversations(number)} changed`,
-    destroyed: (messages: number) => `${count(messages, 'message')} deleted`,
-    progress: (done: number, all: number) => `Working… ${done.toLocaleString('en')} of ${count(all, 'message')}`,
+    changed: (count: number) =>
+      plural(count, (n) => ({ one: 'Conversation changed', other: `${n} conversations changed` })),
+    destroyed: (count: number) =>
+      plural(count, (n) => ({ one: `${n} message deleted`, other: `${n} messages deleted` })),
+    progress: (done: number, all: number) =>
+      plural(all, (n) => ({
+        one: `Working… ${formatNumber(done)} of ${n} message`,
+        other: `Working… ${formatNumber(done)} of ${n} messages`,
+      })),
   },
 };

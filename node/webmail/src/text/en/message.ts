@@ -1,19 +1,9 @@
 // Texts of an open conversation.
-import { count } from './plural';
-
-const UNITS = {
-  SECONDLY: 'second',
-  MINUTELY: 'minute',
-  HOURLY: 'hour',
-  DAILY: 'day',
-  WEEKLY: 'week',
-  MONTHLY: 'month',
-  YEARLY: 'year',
-};
-const ORDINALS = ['first', 'second', 'third', 'fourth', 'fifth'];
+import { formatList, formatNumber } from '../locale';
+import { plural } from './plural';
 
 export const message = {
-  moreMessages: (number: number) => count(number, 'more message'),
+  moreMessages: (count: number) => plural(count, (n) => ({ one: `${n} more message`, other: `${n} more messages` })),
   expandAll: 'Expand all',
   printAll: 'Print the conversation',
   collapse: (date: string) => `${date}: collapse this message`,
@@ -36,7 +26,11 @@ export const message = {
   unblocked: (address: string) => `${address} is no longer blocked`,
   header: {
     recipients: (names: string[], others: number) =>
-      names.length === 0 ? 'no recipient' : `to ${names.join(', ')}${others > 0 ? ` and ${others} more` : ''}`,
+      names.length === 0
+        ? 'no recipient'
+        : others > 0
+          ? `to ${formatList(names, 'plain')} and ${formatNumber(others)} more`
+          : `to ${formatList(names, 'plain')}`,
     writeTo: (address: string) => `Write to ${address}`,
     fields: { from: 'From', sender: 'Sent by', replyTo: 'Reply to', to: 'To', cc: 'Cc', bcc: 'Bcc' },
     noAddress: '(no address)',
@@ -94,23 +88,40 @@ export const message = {
     organizer: 'Organiser',
     attendees: 'Attendees',
     description: 'Description',
-    others: (number: number) => `and ${number.toLocaleString('en')} more`,
-    otherEvents: (number: number) => `The file has ${count(number, 'more event')}.`,
+    others: (count: number) => `and ${formatNumber(count)} more`,
+    otherEvents: (count: number) =>
+      plural(count, (n) => ({ one: `The file has ${n} more event.`, other: `The file has ${n} more events.` })),
     unreadable: 'This invitation could not be read. You can still download it.',
-    answers: { ACCEPTED: 'accepted', DECLINED: 'declined', TENTATIVE: 'maybe' } as Partial<Record<string, string>>,
-    every: (frequency: keyof typeof UNITS, interval: number) =>
-      `Every ${interval === 1 ? UNITS[frequency] : count(interval, UNITS[frequency])}`,
-    /** A negative position counts from the end. */
-    nth: (position: number, day: string) =>
-      position === -1
-        ? `the last ${day}`
-        : `the ${ORDINALS[Math.abs(position) - 1] ?? `${Math.abs(position)}.`}${position < 0 ? ' last' : ''} ${day}`,
-    monthDay: (day: number) => (day === -1 ? 'the last day' : day < 0 ? `day ${-day} from the end` : `day ${day}`),
-    on: (days: string[]) => ` on ${days.join(', ')}`,
-    in: (months: string[]) => ` in ${months.join(', ')}`,
-    times: (number: number) => `, ${count(number, 'time')}`,
-    until: (date: string) => `, until ${date}`,
+    answers: { ACCEPTED: 'accepted', DECLINED: 'declined', TENTATIVE: 'maybe' },
+    every: {
+      SECONDLY: (count: number) => plural(count, (n) => ({ one: 'Every second', other: `Every ${n} seconds` })),
+      MINUTELY: (count: number) => plural(count, (n) => ({ one: 'Every minute', other: `Every ${n} minutes` })),
+      HOURLY: (count: number) => plural(count, (n) => ({ one: 'Every hour', other: `Every ${n} hours` })),
+      DAILY: (count: number) => plural(count, (n) => ({ one: 'Every day', other: `Every ${n} days` })),
+      WEEKLY: (count: number) => plural(count, (n) => ({ one: 'Every week', other: `Every ${n} weeks` })),
+      MONTHLY: (count: number) => plural(count, (n) => ({ one: 'Every month', other: `Every ${n} months` })),
+      YEARLY: (count: number) => plural(count, (n) => ({ one: 'Every year', other: `Every ${n} years` })),
+    },
+    /** A day of the week within a month or a year. */
+    nth: {
+      first: (day: string) => `the first ${day}`,
+      second: (day: string) => `the second ${day}`,
+      third: (day: string) => `the third ${day}`,
+      fourth: (day: string) => `the fourth ${day}`,
+      last: (day: string) => `the last ${day}`,
+      fromStart: (position: number, day: string) => `${day} number ${formatNumber(position)}`,
+      fromEnd: (position: number, day: string) => `${day} number ${formatNumber(position)} from the end`,
+    },
+    /** A negative day counts from the end of the month. */
+    monthDay: (day: number) =>
+      day === -1 ? 'the last day' : day < 0 ? `day ${formatNumber(-day)} from the end` : `day ${formatNumber(day)}`,
+    /** Each of the next five adds to a rule such as "Every week", in this order. */
+    on: (rule: string, days: string[]) => `${rule} on ${formatList(days, 'plain')}`,
+    in: (rule: string, months: string[]) => `${rule} in ${formatList(months, 'plain')}`,
+    times: (rule: string, count: number) =>
+      plural(count, (n) => ({ one: `${rule}, ${n} time`, other: `${rule}, ${n} times` })),
+    until: (rule: string, date: string) => `${rule}, until ${date}`,
+    withExceptions: (rule: string) => `${rule}, with exceptions`,
     irregular: 'On several dates',
-    withExceptions: ', with exceptions',
   },
 };

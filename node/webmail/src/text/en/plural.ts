@@ -1,6 +1,4 @@
 // Counts in English.
+import { pluralFor } from '../locale';
 
-/** `count(1200, 'message')` is "1,200 messages". */
-export function count(number: number, singular: string, plural = `${singular}s`): string {
-  return `${number.toLocaleString('en')} ${number === 1 ? singular : plural}`;
-}
+export const plural = pluralFor<'one'>('en');

@@ -1,5 +1,6 @@
 // Texts of the settings.
-import { count } from './plural';
+import { formatList, formatNumber } from '../locale';
+import { plural } from './plural';
 
 export const settings = {
   sections: 'Sections of the settings',
@@ -18,13 +19,21 @@ export const settings = {
   },
 
   general: {
-    scope: 'These settings belong to this browser. They take effect at once.',
+    scope: 'Changes take effect at once, and on all your devices unless it says otherwise.',
+    scopeIsLocal: 'Changes take effect at once. Until the server is upgraded, they apply only to this browser.',
+    isLocal: 'This browser only',
+    language: 'Language',
+    languageHint: 'Also for your account page, and for the mail that the server writes to you.',
+    automatic: 'Same as the browser',
+    writing: 'Writing',
+    keyboard: 'Keyboard',
     richText: 'Write new messages as rich text',
     richTextHint: 'With bold type, lists, links and images. You can switch in each message.',
     shortcuts: 'Use single keys as shortcuts',
     shortcutsHint: 'Press ? for a list. Switch them off if you use speech input.',
     undo: 'Time to undo sending',
-    seconds: (number: number) => (number === 0 ? 'None: send at once' : count(number, 'second')),
+    seconds: (count: number) =>
+      count === 0 ? 'None: send at once' : plural(count, (n) => ({ one: `${n} second`, other: `${n} seconds` })),
   },
 
   storage: {
@@ -54,9 +63,9 @@ export const settings = {
     matches: { all: 'all of these hold', any: 'any of these holds' },
     everyMessage: 'Every message',
     addCondition: 'Add a condition',
-    part: (part: string, number: number) => `${part} of condition ${number}`,
+    part: (part: string, number: number) => `${part} of condition ${formatNumber(number)}`,
     parts: { field: 'Field', header: 'Header name', operator: 'Comparison', value: 'Value' },
-    removeCondition: (number: number) => `Remove condition ${number}`,
+    removeCondition: (number: number) => `Remove condition ${formatNumber(number)}`,
     fields: {
       from: 'From',
       to: 'To or Cc',
@@ -91,7 +100,6 @@ export const settings = {
     summary: {
       condition: (field: string, operator: string, value: string) => `${field} ${operator} “${value}”`,
       size: (operator: string, size: string) => `Size ${operator} ${size}`,
-      joints: { all: ' and ', any: ' or ' },
       moveTo: (path: string) => `move to ${path}`,
       trash: 'delete',
       markRead: 'mark as read',
@@ -99,7 +107,7 @@ export const settings = {
       label: (label: string) => `label ${label}`,
       forward: (address: string) => `forward to ${address}`,
       stop: 'skip the rules below',
-      whole: (conditions: string, actions: string[]) => `${conditions}: ${actions.join(', ')}`,
+      whole: (conditions: string, actions: string[]) => `${conditions}: ${formatList(actions, 'plain')}`,
     },
 
     folderIsGone: (path: string) => `The folder “${path}” no longer exists, so this mail is not moved.`,
@@ -119,7 +127,8 @@ export const settings = {
       `The rules will run as they were before the edit. The edited text is kept as the script “${copy}”, which does not run.`,
     isForeign: (name: string) => `The rule editor needs the name “${name}”, but you have a script of that name.`,
     rename: 'Rename the script',
-    copyName: (name: string, number: number) => `${name} (edited${number > 1 ? ` ${number}` : ''})`,
+    copyName: (name: string, number: number) =>
+      number > 1 ? `${name} (edited ${formatNumber(number)})` : `${name} (edited)`,
   },
 
   scripts: {

@@ -1,5 +1,5 @@
 // Texts of shared mailboxes, of the dialog that shares a folder or an address book, and of the overview.
-import { count } from './plural';
+import { plural } from './plural';
 
 export const sharing = {
   sharedWithMe: 'Shared with me',
@@ -23,10 +23,10 @@ export const sharing = {
   title: (name: string) => `Share ${name}`,
   find: 'Name, address or team',
   matches: 'Matches',
-  found: (number: number) =>
-    number === 0
+  found: (count: number) =>
+    count === 0
       ? 'Nobody else matches. Check the spelling, or type the whole address.'
-      : count(number, 'match', 'matches'),
+      : plural(count, (n) => ({ one: `${n} match`, other: `${n} matches` })),
   shareWith: 'Share with ',
   newAccess: 'Access to give',
   whoHasAccess: 'Who has access',

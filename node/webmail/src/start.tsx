@@ -1,6 +1,7 @@
-// Starts webmail.
+// Shows webmail, once `main.ts` has loaded its texts.
 import './ui/base.css';
 import './ui/controls.css';
+import './ui/direction.css';
 import './ui/layout.css';
 import { computed, effect } from '@preact/signals';
 import { render } from 'preact';
@@ -8,12 +9,15 @@ import { signInUrl } from './account';
 import { removeExpiredRecords } from './compose';
 import { connection } from './jmap/connection';
 import { announce, listenForChanges, onChange } from './jmap/push';
-import { accountId, forgetSession, openSession, session } from './jmap/session';
+import { Batch } from './jmap/request';
+import { accountId, forgetSession, session } from './jmap/session';
 import { preloadList } from './mail/mail-view';
 import { followHistory, route } from './router';
 import { App } from './shell/app';
+import { followPreferences, requestPreferences } from './store/account-preferences';
 import { mailAccount } from './store/accounts';
 import { pendingWrites } from './store/email-writes';
+import { followLanguage } from './store/language';
 import { text } from './text';
 import { handleShortcut } from './ui/shortcuts';
 import { ErrorState, LoadingState } from './ui/states';
@@ -43,16 +47,17 @@ function Starting() {
   return connection.value === 'offline' ? <p class="state">{text.common.offline}</p> : <LoadingState />;
 }
 
-async function start(root: Element): Promise<void> {
+async function show(root: Element, opening: Promise<void>): Promise<void> {
   followHistory();
   await removeExpiredRecords();
   effect(leaveIfRefused);
-  const opening = openSession();
   render(<Starting />, root);
   await opening;
   preloadList(route.value);
   const { mailboxes } = mailAccount();
-  const firstFolders = mailboxes.load();
+  const firstBatch = new Batch();
+  const firstFolders = mailboxes.loadWith(firstBatch, requestPreferences(firstBatch));
+  run(followLanguage());
   render(<App />, root);
   addEventListener('keydown', handleShortcut);
   addEventListener('beforeunload', (event) => {
@@ -62,11 +67,15 @@ async function start(root: Element): Promise<void> {
   hasAnswered = true;
   onChange(['Mailbox'], () => run(mailboxes.load()), accountId());
   followShares();
+  followPreferences();
   await listenForChanges();
 }
 
-const root = document.getElementById('app') ?? document.body;
-start(root).catch((error: unknown) => {
-  if (connection.value !== 'online') return;
-  render(<ErrorState error={error} onRetry={() => location.reload()} />, root);
-});
+/** `opening` resolves when the session is known. */
+export function start(opening: Promise<void>): void {
+  const root = document.getElementById('app') ?? document.body;
+  show(root, opening).catch((error: unknown) => {
+    if (connection.value !== 'online') return;
+    render(<ErrorState error={error} onRetry={() => location.reload()} />, root);
+  });
+}

@@ -1,0 +1,19 @@
+// Requests the session and the catalogue at the same time, and then starts webmail. The page has preloaded the rest.
+//
+// Invariant: nothing that this file imports reads `text`.
+import { openSession } from './jmap/session';
+import { reloadOnce } from './reload';
+import { loadPageLanguage } from './text/page-language';
+
+const opening = openSession();
+// `start` reports the failure.
+opening.catch(() => undefined);
+
+loadPageLanguage()
+  .then(() => import('./start'))
+  .then(({ start }) => start(opening))
+  .catch((error: unknown) => {
+    console.error(error);
+    // A node has died or was upgraded while the page was loading.
+    if (!reloadOnce()) document.getElementById('failed')?.removeAttribute('hidden');
+  });

@@ -1,0 +1,3 @@
+// The part of the settings that is not in the first load. `index.tsx` loads it.
+export { followRenamedFolders } from './filters/store';
+export { SettingsView } from './settings-view';

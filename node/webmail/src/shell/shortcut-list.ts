@@ -1,0 +1,47 @@
+// The keyboard shortcuts that the help lists. The views bind them.
+import { text } from '../text';
+
+const { shortcuts } = text.common;
+const { actions } = text.mail;
+
+/** Keys are written as for `useShortcuts`. */
+export const SHORTCUT_GROUPS: { title: string; keys: [key: string, meaning: string][] }[] = [
+  {
+    title: shortcuts.groups.move,
+    keys: [
+      ['j', actions.next],
+      ['k', actions.previous],
+      ['Enter', shortcuts.open],
+      ['u', shortcuts.backToList],
+      ['g', text.mail.folder.goTo],
+      ['/', shortcuts.search],
+      ['x', shortcuts.select],
+      ['Ctrl+a', text.mail.list.selectAll],
+    ],
+  },
+  {
+    title: shortcuts.groups.organize,
+    keys: [
+      ['e', actions.archive],
+      ['#', actions.delete],
+      ['!', actions.junk],
+      ['m', actions.move],
+      ['y', shortcuts.copy],
+      ['l', shortcuts.label],
+      ['s', actions.flag],
+      ['.', shortcuts.toggleRead],
+      ['z', text.common.undo],
+    ],
+  },
+  {
+    title: shortcuts.groups.write,
+    keys: [
+      ['c', text.compose.newMessage],
+      ['r', text.message.reply],
+      ['a', shortcuts.replyAll],
+      ['f', text.message.forward],
+      ['Ctrl+Enter', text.compose.sending.send],
+      ['?', shortcuts.help],
+    ],
+  },
+];

@@ -1,0 +1,16 @@
+// The languages that webmail has a catalogue for. Each is one chunk, and only the one in use is loaded.
+import type { Catalogue, Exact } from '.';
+import type { Language } from './locale';
+
+type Loader = () => Promise<{ catalogue: Catalogue }>;
+
+/** Makes the type check fail for a catalogue that differs from the English one in its keys or parameters. */
+function checked<Texts extends Catalogue>(
+  load: () => Promise<{ catalogue: Texts }> & Promise<{ catalogue: NoInfer<Exact<Texts>> }>,
+): Loader {
+  return load;
+}
+
+export const CATALOGUES: Partial<Record<Language, Loader>> & { en: Loader } = {
+  en: checked(() => import('./en')),
+};

@@ -1,0 +1,3 @@
+// Texts of the editor and its tools.
+
+export const editor = {};

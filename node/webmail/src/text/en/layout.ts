@@ -1,0 +1,3 @@
+// Texts of the choices of layout, and of gestures.
+
+export const layout = {};

@@ -1,0 +1,3 @@
+// Texts of notifications, installation and reading offline.
+
+export const offline = {};

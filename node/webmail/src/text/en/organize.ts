@@ -1,0 +1,3 @@
+// Texts of keeping order: snoozing, muting and labels.
+
+export const organize = {};

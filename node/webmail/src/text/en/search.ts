@@ -1,0 +1,3 @@
+// Texts of searching and of saved searches.
+
+export const search = {};
