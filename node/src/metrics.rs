@@ -413,6 +413,10 @@ fn describe_jmap() {
         "holdfast_jmap_sanitized_html_total",
         "sanitised HTML bodies, by result: ok; or refused (too complex) or failed (a bug), both shown as plain text"
     );
+    describe_counter!(
+        "holdfast_snoozed_messages_woken_total",
+        "snoozed messages that have returned at their time, in the groups that this node leads"
+    );
     describe_gauge!("holdfast_jmap_event_sources", "open JMAP event sources");
     describe_gauge!(
         "holdfast_jmap_push_subscriptions",

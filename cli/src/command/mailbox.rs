@@ -37,7 +37,7 @@ pub(super) enum Mailbox {
         /// An address of the account
         address: String,
         /// What the mailbox is for
-        #[arg(value_name = "USE", ignore_case = true, value_parser = SpecialUse::ALL.map(SpecialUse::mailbox))]
+        #[arg(value_name = "USE", ignore_case = true, value_parser = SpecialUse::DEFAULTS.map(SpecialUse::mailbox))]
         special: String,
         /// The name of the mailbox, as `mailbox list` shows it
         #[arg(required_unless_present = "by_name")]

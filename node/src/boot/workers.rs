@@ -328,6 +328,8 @@ impl Worker for SweepWorker {
     const NAME: &'static str = "sweeper";
 
     async fn work(&self) {
-        self.0.run().await;
+        let count_woken =
+            |messages: u32| metrics::counter!("holdfast_snoozed_messages_woken_total").increment(messages.into());
+        self.0.run(count_woken).await;
     }
 }

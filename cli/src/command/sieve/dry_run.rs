@@ -172,7 +172,7 @@ impl Test {
         let own = Address::new(&recipient).with_context(|| format!("{recipient:?} is not an address"))?;
         let sender = (!sender.is_empty())
             .then(|| Mailbox::parse(&sender).with_context(|| format!("{sender:?} is not an address")));
-        let usual = SpecialUse::ALL.map(|special| (special.mailbox(), vec![special]));
+        let usual = SpecialUse::DEFAULTS.map(|special| (special.mailbox(), vec![special]));
         let known = |(name, uses): (&str, _)| KnownMailbox {
             name: name.to_owned(),
             uses,

@@ -164,11 +164,24 @@ pub enum SpecialUse {
     /// `\Archive`
     #[n(4)]
     Archive,
+    /// `\Snoozed` (RFC 9979). From level 26 on.
+    #[n(700)]
+    Snoozed,
 }
 
 impl SpecialUse {
     /// Every use that is stored.
-    pub const ALL: [Self; 5] = [Self::Drafts, Self::Sent, Self::Junk, Self::Trash, Self::Archive];
+    pub const ALL: [Self; 6] = [
+        Self::Drafts,
+        Self::Sent,
+        Self::Junk,
+        Self::Trash,
+        Self::Archive,
+        Self::Snoozed,
+    ];
+
+    /// The uses that a new account has mailboxes for. Only JMAP can assign another one.
+    pub const DEFAULTS: [Self; 5] = [Self::Drafts, Self::Sent, Self::Junk, Self::Trash, Self::Archive];
 
     /// The name on the wire.
     #[must_use]
@@ -179,6 +192,7 @@ impl SpecialUse {
             Self::Junk => "\\Junk",
             Self::Trash => "\\Trash",
             Self::Archive => "\\Archive",
+            Self::Snoozed => "\\Snoozed",
         }
     }
 
@@ -188,10 +202,10 @@ impl SpecialUse {
         self.attribute().trim_start_matches('\\')
     }
 
-    /// Looks up a use by an attribute such as `\Sent`, ignoring case.
+    /// Looks up one of [`Self::DEFAULTS`] by an attribute such as `\Sent`, ignoring case.
     #[must_use]
     pub fn by_attribute(name: &str) -> Option<Self> {
-        Self::ALL
+        Self::DEFAULTS
             .into_iter()
             .find(|special| special.attribute().eq_ignore_ascii_case(name))
     }

@@ -7,6 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{AccountId, Grantee, Rights, SendRight};
 use minicbor::{Decode, Encode};
 
+use crate::record::SNOOZE_RIGHTS;
+
 /// The rights on one mailbox or address book, by grantee. No value is empty.
 pub type Grants = BTreeMap<Grantee, Rights>;
 
@@ -54,6 +56,11 @@ impl Actor {
     /// Whether the person may see and make the account's submissions. They name emails of any mailbox, and their recipients.
     pub(crate) fn may_submit(&self) -> bool {
         self.reads_all() && self.send != SendRight::None
+    }
+
+    /// Whether the person may snooze the account's mail, and create the mailbox for that.
+    pub(crate) fn may_snooze(&self) -> bool {
+        self.rights.contains(SNOOZE_RIGHTS)
     }
 
     /// The person's rights on a collection that has `grants`.

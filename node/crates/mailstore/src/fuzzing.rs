@@ -18,7 +18,9 @@ use crate::record::{
     ReplyRow, RetainedMessage, RetainedRow, StoredSenderRow, StructureRow, SubmissionRow, TombstoneRow, Undeliverable,
     UnsweptRow, UploadPieceRow, UploadRow,
 };
-use crate::record::{BookRow, CardData, CardRow, ContactChange, DeletedCardRow, ReaderSettings, SendingActivity};
+use crate::record::{
+    BookRow, CardData, CardRow, ContactChange, DeletedCardRow, ReaderSettings, SendingActivity, SnoozeRow,
+};
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
 
@@ -35,7 +37,7 @@ kinds! {
     OutboundMessage, OutboundRow, OutboundSummary, OutboundDedupRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
     DeletionRow, DeletedTotal, Undeliverable, StoredSenderRow, ObjectRow, CopyRow, LogEntry, BlobRow, SubmissionRow,
     ObjectsChanged, BookRow, CardRow, CardData, DeletedCardRow, ContactChange, ContactsChanged, SendingActivity,
-    ReaderSettings,
+    ReaderSettings, SnoozeRow,
 }
 
 /// Decodes `bytes` as the record type that `kind` selects, modulo the number of types.

@@ -10,6 +10,7 @@ pub(crate) mod moves;
 pub(crate) mod push;
 pub(crate) mod sending;
 pub(crate) mod sharing;
+pub(crate) mod threads;
 
 use crate::tables::{self, AccountTable};
 use std::ops::Range;
@@ -672,6 +673,11 @@ pub(crate) fn email_copy(account: AccountId, id: CopyId) -> Vec<u8> {
 
 pub(crate) fn email_copies(account: AccountId, email: EmailId) -> KeyRange {
     Key::account(AccountTable::EmailCopy, account).bytes(&email.0).range()
+}
+
+pub(crate) fn email_copies_in(account: AccountId, email: EmailId, mailbox: MailboxId) -> KeyRange {
+    let email = Key::account(AccountTable::EmailCopy, account).bytes(&email.0);
+    email.number(mailbox.0).range()
 }
 
 pub(crate) fn email_copy_of(key: &[u8]) -> Option<CopyId> {

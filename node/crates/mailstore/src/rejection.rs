@@ -216,6 +216,18 @@ pub enum Rejection {
     #[n(501)]
     #[error("this is shared with too many people: share it with a team instead")]
     TooManyGrants,
+    /// The email is not in the mailbox for snoozed mail. From level 26 on, like the following.
+    #[n(700)]
+    #[error("a snoozed email has to be in the mailbox with the role snoozed")]
+    NotInSnoozed,
+    /// The mailbox that a snoozed email is to return to is missing, cannot take it, is Trash, or is the one in which it waits.
+    #[n(701)]
+    #[error("a snoozed email cannot return to this mailbox")]
+    BadSnoozeTarget,
+    /// [`crate::limits::SNOOZED_PER_ACCOUNT`]
+    #[n(702)]
+    #[error("the account has too many snoozed emails")]
+    TooManySnoozed,
     /// The account is live in another group, or about to be. From level 20 on, like the following.
     #[n(130)]
     #[error("the account has moved to group {0}")]

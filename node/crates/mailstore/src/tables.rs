@@ -174,6 +174,15 @@ account_tables! {
     /// What the account's owner has chosen for the mailboxes and books of others. From level 25 on.
     /// Key: account, the other account. Value: `sharing.rs`.
     ReaderSettings = 0xC0,
+    /// Snoozed messages that are waiting, by thread. From level 26 on.
+    /// Key: account, THREADID (16 bytes), mailbox, UID. Value: `snooze.rs`.
+    Snoozed = 0xE0,
+    /// The messages that mute their thread, by thread. From level 26 on.
+    /// Key: account, THREADID (16 bytes), mailbox, UID. Value: none.
+    MutedThread = 0xE1,
+    /// The same messages by mailbox. From level 26 on.
+    /// Key: account, mailbox, UID. Value: the THREADID.
+    MutedMessage = 0xE2,
     /// In the source of a move: the keys that have changed since it began, by log index. A copy reads them after all
     /// other tables, so they have the highest prefix. From level 20 on.
     /// Key: account, log index, the changed key. Value: none.

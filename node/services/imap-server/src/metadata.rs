@@ -164,7 +164,7 @@ fn read_uses(value: &[u8]) -> Result<BTreeSet<SpecialUse>, Failure> {
     let text = String::from_utf8_lossy(value);
     let uses: Option<_> = text.split_ascii_whitespace().map(SpecialUse::by_attribute).collect();
     uses.ok_or_else(|| {
-        let supported = SpecialUse::ALL.map(SpecialUse::attribute).join(" ");
+        let supported = SpecialUse::DEFAULTS.map(SpecialUse::attribute).join(" ");
         Failure::no(Code::UseAttr, format!("the special uses here are {supported}"))
     })
 }

@@ -24,7 +24,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<(GivenName, BTreeSet<Specia
             cursor.expect(b'\\')?;
             let special_use = SpecialUse::by_attribute(&format!("\\{}", cursor.atom("a special use")?));
             uses.insert(special_use.ok_or_else(|| {
-                let supported_uses = SpecialUse::ALL.map(SpecialUse::attribute).join(" ");
+                let supported_uses = SpecialUse::DEFAULTS.map(SpecialUse::attribute).join(" ");
                 Refusal::no(Code::UseAttr, format!("the special uses here are {supported_uses}"))
             })?);
             has_more = cursor.has_more();

@@ -200,7 +200,7 @@ impl Entry {
         };
         let folder = RemoteFolder {
             name: namespaces.levels(name, separator),
-            special_use: SpecialUse::ALL
+            special_use: SpecialUse::DEFAULTS
                 .into_iter()
                 .find(|special| has_any(&[special.attribute()])),
             is_virtual: has_any(&["\\All", "\\Flagged", "\\Important"]),

@@ -91,7 +91,9 @@ pub(super) fn folders(
         });
         let levels = name.split('/').map(str::to_owned).collect();
         let mut folder = Folder::new(tree, source.path.to_path_buf(), levels, layout, label.bytes);
-        folder.special_use = SpecialUse::ALL.into_iter().find(|special| special.mailbox() == name);
+        folder.special_use = SpecialUse::DEFAULTS
+            .into_iter()
+            .find(|special| special.mailbox() == name);
         folder
     });
     Ok(folders.collect())

@@ -22,6 +22,7 @@ fn usual_names(special: SpecialUse) -> &'static str {
              lixo eletrônico|posta indesiderata|ongewenste e-mail"
         }
         SpecialUse::Archive => "archive|archives|archiv",
+        SpecialUse::Snoozed => "snoozed",
     }
 }
 
@@ -37,7 +38,7 @@ fn top_name(folder: &SourceFolder) -> Option<String> {
 /// Gives each use that no folder has to the folder with its most usual name. Returns a note for each.
 pub(super) fn infer(folders: &mut [SourceFolder]) -> Vec<Problem> {
     let mut notes = Vec::new();
-    for special in SpecialUse::ALL {
+    for special in SpecialUse::DEFAULTS {
         // In a new account, the folder with the default name has the use already.
         let has_use = |folder: &SourceFolder| folder.special_use == Some(special) || folder.name == [special.mailbox()];
         if folders.iter().any(has_use) {

@@ -8,7 +8,7 @@ use crate::id::{IdSeed, ThreadKey};
 use crate::record::Pop3Identity;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, WriteBuffer};
-use crate::state::{AccountTxn, BodySource, NewMailboxMessage, adopt_body, keyword_bits, thread_of};
+use crate::state::{AccountTxn, BodySource, NewMailboxMessage, adopt_body, thread_of};
 use crate::uid_set::UidRange;
 
 /// Appends messages to a mailbox atomically.
@@ -87,7 +87,7 @@ impl GroupCommand for AppendMessages {
         for ((message_index, item), (body, thread)) in (0..).zip(&self.messages).zip(prepared) {
             let email = self.seed.email(&account, message_index);
             account.charge_append(self.mailbox, body.facts.size)?;
-            let keywords = keyword_bits(account.buffer, self.account, self.mailbox, &item.flags.keywords)?;
+            let keywords = account.keyword_bits(self.mailbox, &item.flags.keywords)?;
             let new_message = NewMailboxMessage {
                 flags: item.flags.system,
                 keywords,

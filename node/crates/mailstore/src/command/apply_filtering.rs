@@ -115,21 +115,30 @@ impl FilteredDelivery<'_, '_, '_, '_> {
             }
         }
         if let Some((flags, edited)) = fallback {
-            let mailbox = self.account.default_mailbox(self.recipient.is_junk)?;
+            let mailbox = self.default_mailbox(edited)?;
             self.store(mailbox, &flags, edited)?;
         }
         self.remember_and_reply(actions)?;
+        let mailboxes = Vec::from_iter(self.copies.iter().map(|(mailbox, ..)| *mailbox));
+        let (thread, time) = (self.message.thread, self.command.date.utc_seconds);
+        self.account.wake_thread(thread, &mailboxes, time)?;
         if self.copies.is_empty() {
             self.store_as_deleted(actions.retains_deleted)?;
         }
         Ok((self.copies[0], self.report))
     }
 
+    /// Where a version of the message would go without scripts. [`Self::store`] rejects a version that does not exist.
+    fn default_mailbox(&mut self, edited: Option<u8>) -> Result<MailboxId, Failure> {
+        let thread = self.version(edited).unwrap_or(&self.message).thread;
+        self.account.default_mailbox(self.recipient.is_junk, thread)
+    }
+
     fn mailbox_for(&mut self, filing: &Filing) -> Result<MailboxId, Failure> {
-        let account = &mut *self.account;
         let Some(first_name) = filing.names.first() else {
-            return account.default_mailbox(self.recipient.is_junk);
+            return self.default_mailbox(filing.edited);
         };
+        let account = &mut *self.account;
         let mut found = match filing.special_use {
             Some(special) => special_use_holders(&all_mailboxes(account.buffer, account.account)?).remove(&special),
             None => None,

@@ -1,5 +1,5 @@
 //! DeleteMailbox: DELETE (RFC 3501, section 6.3.4). If the mailbox has children, its name remains as `\Noselect`. The messages
-//! disappear at once; their rows are removed in batches, by this command and by later sweeps.
+//! disappear at once; their rows are removed in batches, by this command and by later sweeps. Snoozed messages wake instead.
 
 use mail_model::{AccountId, Level, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
@@ -51,6 +51,7 @@ pub(super) fn delete_mailbox(
 ) -> Result<(), Failure> {
     let children = buffer.rows(&key::children(owner, id), MAILBOXES_MAX)?;
     let mut account = AccountTxn::begin(buffer, owner)?;
+    account.wake_before_deletion(id)?;
     let row = account.mailbox(id)?.clone();
     if row.no_select && !children.is_empty() {
         return Err(Rejection::HasChildren.into());

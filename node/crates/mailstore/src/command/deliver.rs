@@ -1,5 +1,5 @@
-//! Deliver: stores one message for one or more accounts of the group, in INBOX or Junk, or as their scripts say. The recipients
-//! share the body. Each has its own prefix and its own outcome.
+//! Deliver: stores one message for one or more accounts of the group, in its default mailbox or as their scripts say. The
+//! recipients share the body. Each has its own prefix and its own outcome.
 //!
 //! A delivery may push a recipient over quota by this one message (DESIGN M13). The detail of `user+detail` is part of the
 //! envelope only: it
@@ -390,8 +390,11 @@ impl Deliver {
             };
             delivery.run(actions).map(|(first, report)| (first, Some(report)))?
         } else {
-            let (mailbox, email) = (account.default_mailbox(recipient.is_junk)?, message.email);
-            ((mailbox, account.add(mailbox, message)?, email), None)
+            let (email, thread) = (message.email, message.thread);
+            let mailbox = account.default_mailbox(recipient.is_junk, thread)?;
+            let uid = account.add(mailbox, message)?;
+            account.wake_thread(thread, &[mailbox], self.date.utc_seconds)?;
+            ((mailbox, uid, email), None)
         };
         let uid_validity = account.mailbox(mailbox)?.uid_validity;
         if account.row.list.is_some() && !report.is_some_and(|report| report.is_removed) {

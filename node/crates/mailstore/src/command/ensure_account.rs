@@ -44,7 +44,7 @@ impl GroupCommand for EnsureAccount {
         assert_eq!(inbox, INBOX, "the first id of an account");
         // Some mail clients show only subscribed mailboxes.
         account.subscribe(MailboxName::inbox().as_str());
-        for special_use in SpecialUse::ALL {
+        for special_use in SpecialUse::DEFAULTS {
             let name = special_use.mailbox();
             account.create(TOP, name, Some(special_use))?;
             account.subscribe(name);

@@ -106,7 +106,7 @@ pub use maildrop_lock::{LockMaildrop, UnlockMaildrop};
 pub use move_messages::MoveMessages;
 pub use objects::{
     ChangeObjects, EmailUpdate, MailboxSettings, NewEmail, NewSubmission, ObjectsChanged, Operation, Outcome,
-    SubmissionStep,
+    SnoozeChange, SubmissionStep,
 };
 pub use pop3_quit::Pop3Quit;
 pub use prepare_import::{ImportTarget, PrepareImport, SourceNumbers};

@@ -16,6 +16,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{
     AccountTxn, INBOX, all_mailboxes, check_special_name, child, find, full_names, hot_rows, recount_restored,
+    wake_in_trash,
 };
 use crate::uid_set::UidSet;
 
@@ -71,9 +72,13 @@ impl GroupCommand for RenameMailbox {
         if account.row.import_steps.is_some() {
             unshare_uid_validities(&mut account, id)?;
         }
+        let has_snoozed = account.row.snoozed.is_some();
         account.finish();
         if was_restored {
             recount_restored(buffer, self.account)?;
+        }
+        if has_snoozed {
+            wake_in_trash(buffer, self.account)?;
         }
         Ok(())
     }

@@ -13,7 +13,7 @@ use crate::command::delete_mailbox::delete_mailbox;
 use crate::id::{RestoreStep, Snapshot};
 use crate::key;
 use crate::limits::{MESSAGES_PER_APPEND, SUBSCRIPTIONS_MAX};
-use crate::record::{Amount, Due, Restored};
+use crate::record::{Amount, Due, Restored, Snooze};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{
@@ -97,6 +97,9 @@ pub struct RestoredItem {
     /// As in [`crate::command::DeliverTo`].
     #[n(6)]
     pub downgraded_size: Option<u32>,
+    /// From level 26 on: set if it is to wake. Beyond the account's limit it stays where it is.
+    #[n(7)]
+    pub snooze: Option<Snooze>,
 }
 
 impl GroupCommand for RestoreMailbox {
@@ -172,7 +175,11 @@ impl GroupCommand for RestoreMessages {
     type Reply = ();
 
     fn level(&self) -> Level {
-        Level::BACKUP
+        if self.messages.iter().any(|item| item.snooze.is_some()) {
+            Level::SNOOZE
+        } else {
+            Level::BACKUP
+        }
     }
 
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
@@ -202,7 +209,10 @@ impl GroupCommand for RestoreMessages {
                 downgraded_size: item.downgraded_size,
                 body: adopt_body(account.buffer, &item.source)?,
             };
-            account.add(self.mailbox, new_message)?;
+            let uid = account.add(self.mailbox, new_message)?;
+            if item.snooze.is_some() && account.can_snooze_more() && !account.is_restored(self.mailbox)? {
+                account.set_snooze((self.mailbox, uid), item.snooze)?;
+            }
         }
         let added = account.row.usage().minus(usage_before);
         account.update_restored_total(self.mailbox, |sum: Amount| sum.plus(added))?;

@@ -8,7 +8,7 @@ use crate::limits::{KEYWORDS_PER_MESSAGE, MESSAGES_PER_COMMAND};
 use crate::record::{HotRow, KeywordBits};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer};
-use crate::state::{AccountTxn, hot_rows, keyword_bits, registered_bits};
+use crate::state::{AccountTxn, hot_rows, registered_bits};
 use crate::uid_set::UidSet;
 
 /// What to do with the flags named.
@@ -83,7 +83,7 @@ impl StoreFlags {
         let requested_keywords = match self.mode {
             StoreMode::Remove => registered_bits(account.buffer, self.account, self.mailbox, keywords)?,
             _ if messages.is_empty() => KeywordBits::default(),
-            _ => keyword_bits(account.buffer, self.account, self.mailbox, keywords)?,
+            _ => account.keyword_bits(self.mailbox, keywords)?,
         };
         let mut changed = Vec::new();
         for (uid, hot) in messages {

@@ -1,6 +1,6 @@
 //! Sweep: cleans up what is due by log time: idle uploads, retained bodies, tombstones, open deliveries, rate limit counters,
-//! stored senders, blobs, submissions, rows of deleted mailboxes, deleted mail over its limit, and restored mailboxes. The group's
-//! leader proposes it. Each entry handles a bounded number of rows.
+//! stored senders, blobs, submissions, rows of deleted mailboxes, deleted mail over its limit, and restored mailboxes. It also
+//! wakes snoozed mail. The group's leader proposes it. Each entry handles a bounded number of rows.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
     AccountTxn, credit_retention, discard_upload, drop_tombstone, due_row, expire_submission, forget, live_rows,
-    release_retained_body, remove_blob, reset_allowance, sweep_mailbox, trim_deleted,
+    release_retained_body, remove_blob, reset_allowance, sweep_mailbox, trim_deleted, wake_due,
 };
 
 /// Runs one batch of cleanup.
@@ -33,6 +33,9 @@ pub struct Swept {
     /// Whether more items may be due by now.
     #[n(1)]
     pub has_more: bool,
+    /// The number of snoozed messages that have woken, if any. From level 26 on.
+    #[n(2)]
+    pub woken: Option<u32>,
 }
 
 impl GroupCommand for Sweep {
@@ -44,6 +47,7 @@ impl GroupCommand for Sweep {
         let mut more = due.len() == SWEEP_ROWS;
         let is_bounded = buffer.level() >= Level::BOUNDED_DELETION_RECORDS;
         let mut bodies_released = BTreeMap::new();
+        let mut snoozed = BTreeMap::<AccountId, Vec<_>>::new();
         for (key, value) in due {
             let item: Due = codec::decode("due row", key::due_of(&key))?;
             done += 1;
@@ -71,6 +75,7 @@ impl GroupCommand for Sweep {
                 Due::Remembered(account, id) => forget(buffer, account, id)?,
                 Due::Blob(account, blob) => remove_blob(buffer, account, blob)?,
                 Due::Submission(account, id) => expire_submission(buffer, account, id)?,
+                Due::Snoozed(account, mailbox, uid) => snoozed.entry(account).or_default().push((mailbox, uid)),
                 Due::DeletedMailbox(..) => {}
                 Due::Restored(account, top) => {
                     expire(buffer, account, top)?;
@@ -90,9 +95,14 @@ impl GroupCommand for Sweep {
         if is_bounded {
             trim_tombstones(buffer, bodies_released)?;
         }
+        let mut woken = 0;
+        for (account, places) in snoozed {
+            woken += wake_due(buffer, account, &places)?;
+        }
         Ok(Swept {
             items_handled: done,
             has_more: more,
+            woken: (woken > 0).then_some(woken),
         })
     }
 }

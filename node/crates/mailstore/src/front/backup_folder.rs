@@ -80,5 +80,6 @@ fn copy_of(details: &Details, view: &MailboxView) -> RestoredItem {
         email: cold.email,
         thread: cold.thread,
         downgraded_size: hot.has_downgrade.then_some(hot.pop3_size),
+        snooze: None,
     }
 }

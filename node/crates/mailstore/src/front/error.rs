@@ -96,6 +96,9 @@ impl StoreError {
                 | Rejection::TooManyObjects
                 | Rejection::Forbidden
                 | Rejection::TooManyGrants
+                | Rejection::NotInSnoozed
+                | Rejection::BadSnoozeTarget
+                | Rejection::TooManySnoozed
                 | Rejection::BadUidl => ErrorClass::User,
             },
             Self::Expunged | Self::WildcardsNotEnabled => ErrorClass::User,

@@ -20,39 +20,44 @@ impl Sweeper {
         Self { store }
     }
 
-    /// Runs forever. Cancel safe: a sweep that was already proposed may or may not take effect.
-    pub async fn run(&self) {
+    /// Runs forever, and reports to `count_woken` how many snoozed messages have woken. Cancel safe: a sweep that was already
+    /// proposed may or may not take effect.
+    pub async fn run(&self, count_woken: fn(u32)) {
         let mut ticker = tokio::time::interval(SWEEP_INTERVAL);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticker.tick().await;
-            self.run_once(now_ms()).await;
+            self.run_once(now_ms(), count_woken).await;
         }
     }
 
     /// Runs one round over all groups that this node leads.
-    async fn run_once(&self, now_ms: u64) {
+    async fn run_once(&self, now_ms: u64, count_woken: fn(u32)) {
         for group in self.store.led_groups() {
-            if let Err(error) = self.sweep(group, now_ms).await {
-                tracing::debug!(%group, %error, "sweep failed, will retry");
+            match self.sweep(group, now_ms).await {
+                Ok(woken) => count_woken(woken),
+                Err(error) => tracing::debug!(%group, %error, "sweep failed, will retry"),
             }
         }
     }
 
-    pub(crate) async fn sweep(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
+    /// Returns how many snoozed messages have woken.
+    pub(crate) async fn sweep(&self, group: GroupId, now_ms: u64) -> Result<u32, StoreError> {
         let (is_due, _) = self
             .store
             .query(group, Token::default(), GetDue { due_by_ms: now_ms })
             .await?;
         if !is_due {
-            return Ok(());
+            return Ok(0);
         }
+        let mut woken = 0;
         for _ in 0..SWEEPS_PER_YIELD {
             let (swept, _) = self.store.run(group, Sweep, None, COMMAND_TIMEOUT).await?;
+            woken += swept.woken.unwrap_or(0);
             if !swept.has_more {
                 break;
             }
         }
-        Ok(())
+        Ok(woken)
     }
 }

@@ -1,6 +1,6 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
-//! tombstones, retained bodies, deleted mail, names, metadata, objects, cards. Reads all its rows in one view; for operators and
-//! tests, not for sessions.
+//! tombstones, retained bodies, deleted mail, names, metadata, objects, cards, snoozed and muted mail. Reads all its rows in one
+//! view; for operators and tests, not for sessions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,6 +12,7 @@ use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
 use crate::query::check_contacts::check_contacts;
 use crate::query::check_log::{blob_bodies, check_log, check_submissions};
+use crate::query::check_threads::{check_mutes, check_snoozes};
 use crate::record::{
     AccountRow, Amount, BareTombstoneRow, BodyRow, ColdRow, HotRow, MEMBER_RECORDS, MailboxRow, MetadataRow,
     ObjectKind, RetainedRow, TombstoneRow,
@@ -80,6 +81,7 @@ impl GroupQuery for CheckAccount {
             account: self.account,
             report: CheckReport::default(),
             references: BTreeMap::new(),
+            snoozed: 0,
         };
         for table in AccountTable::ALL {
             check.table(*table, &account, &mailboxes)?;
@@ -95,6 +97,8 @@ struct Check<'r, R> {
     account: AccountId,
     report: CheckReport,
     references: BTreeMap<LogIndex, u32>,
+    /// The snoozed messages that are waiting, in the mailboxes checked so far.
+    snoozed: usize,
 }
 
 impl<R: Rows> Check<'_, R> {
@@ -129,6 +133,8 @@ impl<R: Rows> Check<'_, R> {
                         .expect_valid_grants(book.grants.as_ref(), (self.account, account));
                 }
             }
+            T::Snoozed => check_snoozes(self.rows, (self.account, account), self.snoozed, &mut self.report)?,
+            T::MutedThread => check_mutes(self.rows, (self.account, account), mailboxes, &mut self.report)?,
             // Left by a move. `CheckBodies` counts their references.
             T::MovedBody | T::ChangedKey => {}
             // Checked together with one of the tables above.
@@ -140,6 +146,7 @@ impl<R: Rows> Check<'_, R> {
             | T::DeletedCard
             | T::CardData
             | T::EmailCopy
+            | T::MutedMessage
             | T::SubmissionDue
             | T::Hot
             | T::Cold
@@ -361,6 +368,8 @@ impl<R: Rows> Check<'_, R> {
             .as_ref()
             .and_then(|cold| cold.pop3.as_ref())
             .map(|pop3| pop3.uidl.clone());
+        let snooze = cold.as_ref().and_then(|cold| cold.snooze);
+        self.snoozed += usize::from(snooze.is_some_and(|snooze| snooze.is_pending()));
         let is_uidl_indexed = match &uidl {
             Some(uidl) => self.rows.row("uidl row", &key::uidl(self.account, mailbox, uidl))? == Some(uid),
             None => !hot.has_pop3_identity,

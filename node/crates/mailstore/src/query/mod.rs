@@ -9,6 +9,7 @@ mod check;
 mod check_bodies;
 mod check_contacts;
 mod check_log;
+mod check_threads;
 mod contacts;
 mod deleted;
 mod details;
@@ -34,6 +35,7 @@ mod sent_allowance;
 mod share_notifications;
 mod sharing;
 mod sizes;
+mod snoozes;
 mod superseded;
 mod undeliverable;
 mod web_sessions;
@@ -78,6 +80,7 @@ pub use sent_allowance::FitsSentAllowance;
 pub use share_notifications::ListShareNotifications;
 pub use sharing::{AccountRights, FindMailbox, GetGrants, GetReaderSettings, GetRights, ListGrants};
 pub use sizes::ListAccountSizes;
+pub use snoozes::ListSnoozed;
 pub(crate) use superseded::ReadSuperseded;
 pub use undeliverable::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
 pub use web_sessions::{GetWebSession, ListWebSessions};
@@ -189,6 +192,7 @@ queries! {
     460 GetPushSubscriptions
     461 ListPushIds
     546 ListShareNotifications
+    700 ListSnoozed
     110 GetContacts
     111 ListCards
     112 GetCards

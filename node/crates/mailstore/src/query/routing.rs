@@ -50,6 +50,7 @@ impl AnyQuery {
             Self::ListSubmissions(query) => query.account,
             Self::GetPushSubscriptions(query) => query.account,
             Self::ListShareNotifications(query) => query.account,
+            Self::ListSnoozed(query) => query.account,
             Self::GetContacts(query) => query.account,
             Self::ListCards(query) => query.account,
             Self::GetCards(query) => query.account,

@@ -87,6 +87,12 @@ pub struct AccountRow {
     /// Set by its first share notification. From level 25 on.
     #[n(22)]
     pub share_notifications: Option<ShareNotificationIds>,
+    /// The number of its snoozed messages that are waiting, unless it has none. From level 26 on.
+    #[n(23)]
+    pub snoozed: Option<u32>,
+    /// Set when it first mutes a thread. From level 26 on.
+    #[cbor(n(24), skip_if = "std::ops::Not::not")]
+    pub has_muted: bool,
 }
 
 impl AccountRow {

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use mail_model::{EmailId, MailboxId, SpecialUse, SystemFlags, ThreadId, Uid};
 use minicbor::{Decode, Encode};
 
-use crate::record::{HotRow, KeywordBits};
+use crate::record::{HotRow, KeywordBits, Snooze};
 
 /// One of the messages that share an EMAILID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
@@ -44,17 +44,27 @@ pub struct CopyRow {
     /// Keywords by their numbers in the copy's mailbox.
     #[n(4)]
     pub keywords: KeywordBits,
+    /// That of its cold row. It is boxed because nodes keep these rows in memory, and few have one. From level 26 on.
+    #[n(5)]
+    snooze: Option<Box<Snooze>>,
 }
 
 impl CopyRow {
-    pub(crate) fn new(hot: &HotRow, thread: ThreadId) -> Self {
+    pub(crate) fn new(hot: &HotRow, thread: ThreadId, snooze: Option<Snooze>) -> Self {
         Self {
             thread,
             received: hot.date.utc_seconds,
             size: hot.size,
             flags: hot.flags,
             keywords: hot.keywords.clone(),
+            snooze: snooze.map(Box::new),
         }
+    }
+
+    /// Set if the copy is snoozed, or has been.
+    #[must_use]
+    pub fn snooze(&self) -> Option<Snooze> {
+        self.snooze.as_deref().copied()
     }
 
     /// Whether both have the same of the flags that decide whether an email counts as unread.

@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 use super::Originator;
 use crate::id::{DeliveryKey, RememberedId, SenderToken, UploadId};
 
-/// A scheduled cleanup task.
+/// A scheduled task.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Due {
     /// The retention of an expunged message's body ends.
@@ -50,6 +50,9 @@ pub enum Due {
     /// From level 18: this finished submission expires.
     #[n(12)]
     Submission(#[n(0)] AccountId, #[n(1)] SubmissionId),
+    /// From level 26: this snoozed message wakes.
+    #[n(700)]
+    Snoozed(#[n(0)] AccountId, #[n(1)] MailboxId, #[n(2)] Uid),
 }
 
 impl Due {
@@ -64,6 +67,7 @@ impl Due {
             | Self::Restored(account, _)
             | Self::Remembered(account, _)
             | Self::Blob(account, _)
+            | Self::Snoozed(account, ..)
             | Self::Submission(account, _) => Some(*account),
             Self::Upload(_) | Self::OutboundDedup(_) | Self::Allowance(_) | Self::StoredSender(_) => None,
         }

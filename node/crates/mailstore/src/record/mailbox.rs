@@ -85,6 +85,9 @@ pub struct MailboxRow {
     /// The rights of others on it. Not empty. From level 25 on.
     #[n(21)]
     pub grants: Option<Grants>,
+    /// The number of the keyword `$muted`, once a command has used that here. From level 26 on.
+    #[n(22)]
+    pub muted_keyword: Option<u16>,
 }
 
 impl MailboxRow {

@@ -24,6 +24,7 @@ use minicbor::{Decode, Encode};
 
 use crate::codec::CodecError;
 use crate::limits::KEYWORDS_PER_MAILBOX;
+use crate::record::Snooze;
 
 const VERSION: u8 = 1;
 /// The same layout, for a message with a downgraded form. A version number marks this because no bit of the flags byte is free:
@@ -227,6 +228,9 @@ pub struct ColdRow {
     /// Set only by an import.
     #[n(4)]
     pub pop3: Option<Pop3Identity>,
+    /// Set if the message is snoozed, or has been. From level 26 on.
+    #[n(5)]
+    pub snooze: Option<Snooze>,
 }
 
 #[cfg(test)]

@@ -35,6 +35,7 @@ mod retained;
 mod sending;
 mod share_notification;
 mod sharing;
+mod snooze;
 mod stored_sender;
 mod submission;
 mod tombstone;
@@ -86,6 +87,7 @@ pub(crate) use sending::push_bounded;
 pub use sending::{RecipientHash, SendingActivity, SendingReset, SuspicionReason};
 pub use share_notification::{ShareNotification, ShareNotificationIds};
 pub use sharing::{Collection, ReaderChoices, ReaderSettings};
+pub use snooze::{SNOOZE_RIGHTS, Snooze, SnoozeRow};
 pub use stored_sender::{StoredSender, StoredSenderRow};
 pub use submission::{
     SubmissionDelegate, SubmissionHold, SubmissionHoldReason, SubmissionProgress, SubmissionRequest, SubmissionResult,

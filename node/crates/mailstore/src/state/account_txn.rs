@@ -140,6 +140,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
             imported: None,
             sort_order: None,
             grants: self.inherited_grants(parent)?,
+            muted_keyword: None,
         };
         self.buffer.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);
@@ -205,7 +206,9 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
 
     /// The special use for a mailbox created under this name. A user may recreate one of a new account's special-use mailboxes.
     pub(crate) fn special_use_for_name(&self, parent: MailboxId, leaf: &str) -> Result<Option<SpecialUse>, Failure> {
-        let default_use = SpecialUse::ALL.into_iter().find(|special| special.mailbox() == leaf);
+        let default_use = SpecialUse::DEFAULTS
+            .into_iter()
+            .find(|special| special.mailbox() == leaf);
         let Some(special) = default_use.filter(|_| parent == TOP) else {
             return Ok(None);
         };

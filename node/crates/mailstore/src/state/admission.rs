@@ -11,7 +11,7 @@
 use mail_model::{Level, MailboxId};
 
 use crate::limits::{MESSAGES_PER_ACCOUNT, MESSAGES_PER_MAILBOX, OVERDRAFT_FACTOR};
-use crate::record::Amount;
+use crate::record::{Amount, MailboxRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::Failure;
 use crate::state::{AccountTxn, all_mailboxes, is_in_trash};
@@ -27,6 +27,11 @@ pub(crate) fn check_counts(level: Level, in_account: u64, in_mailbox: u64) -> Re
     } else {
         Ok(())
     }
+}
+
+/// Whether a mailbox is below its limit of messages, and has a UID left.
+pub(crate) fn has_room(level: Level, mailbox: &MailboxRow) -> bool {
+    check_counts(level, 0, u64::from(mailbox.messages) + 1).is_ok() && mailbox.next_uid() <= u64::from(u32::MAX)
 }
 
 impl AccountTxn<'_, '_, '_> {

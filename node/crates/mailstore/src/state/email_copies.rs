@@ -55,7 +55,7 @@ pub(crate) fn copy_row_of(
 ) -> Result<(CopyId, CopyRow), Failure> {
     let cold = cold_row(rows, account, mailbox, uid)?;
     let email = cold.email;
-    let row = CopyRow::new(&HotRow::from_bytes(hot)?, cold.thread);
+    let row = CopyRow::new(&HotRow::from_bytes(hot)?, cold.thread, cold.snooze);
     Ok((CopyId { email, mailbox, uid }, row))
 }
 

@@ -7,7 +7,8 @@ use crate::key;
 use crate::limits::{KEYWORDS_PER_MAILBOX, KEYWORDS_PER_MESSAGE};
 use crate::record::{KeywordBits, KeywordsRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::rows::{Failure, Rows};
+use crate::state::AccountTxn;
 
 /// Reads the keyword registry of a mailbox.
 pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<KeywordsRow, Failure> {
@@ -15,39 +16,37 @@ pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: Mailbo
     Ok(row.unwrap_or_default())
 }
 
-/// Returns the numbers of the `wanted` keywords, and registers those that are new.
-pub(crate) fn keyword_bits(
-    buffer: &mut WriteBuffer<'_, '_>,
-    account: AccountId,
-    mailbox: MailboxId,
-    wanted: &[Keyword],
-) -> Result<KeywordBits, Failure> {
-    if wanted.len() > KEYWORDS_PER_MESSAGE {
-        return Err(Rejection::Limit(LimitKind::KeywordsOfMessage).into());
-    }
-    let mut bits = KeywordBits::default();
-    if wanted.is_empty() {
-        return Ok(bits);
-    }
-    let mut row = keywords_row(buffer, account, mailbox)?;
-    let previous_count = row.keywords.len();
-    for keyword in wanted {
-        // Decoding does not validate a keyword, and one that is not an atom must not reach a client.
-        Keyword::at_level(keyword.as_str(), buffer.level()).map_err(|_| Rejection::Malformed)?;
-        let number = row.keywords.iter().position(|registered| registered == keyword);
-        let number = number.unwrap_or(row.keywords.len());
-        if number >= KEYWORDS_PER_MAILBOX {
-            return Err(Rejection::Limit(LimitKind::KeywordsOfMailbox).into());
+impl AccountTxn<'_, '_, '_> {
+    /// Returns the numbers of the `wanted` keywords, and registers those that are new.
+    pub(crate) fn keyword_bits(&mut self, mailbox: MailboxId, wanted: &[Keyword]) -> Result<KeywordBits, Failure> {
+        if wanted.len() > KEYWORDS_PER_MESSAGE {
+            return Err(Rejection::Limit(LimitKind::KeywordsOfMessage).into());
         }
-        if number == row.keywords.len() {
-            row.keywords.push(keyword.clone());
+        let mut bits = KeywordBits::default();
+        if wanted.is_empty() {
+            return Ok(bits);
         }
-        bits.insert(number);
+        let mut row = keywords_row(self.buffer, self.account, mailbox)?;
+        let previous_count = row.keywords.len();
+        for keyword in wanted {
+            // Decoding does not validate a keyword, and one that is not an atom must not reach a client.
+            Keyword::at_level(keyword.as_str(), self.buffer.level()).map_err(|_| Rejection::Malformed)?;
+            let number = row.keywords.iter().position(|registered| registered == keyword);
+            let number = number.unwrap_or(row.keywords.len());
+            if number >= KEYWORDS_PER_MAILBOX {
+                return Err(Rejection::Limit(LimitKind::KeywordsOfMailbox).into());
+            }
+            if number == row.keywords.len() {
+                row.keywords.push(keyword.clone());
+            }
+            bits.insert(number);
+        }
+        self.note_muted_keyword(mailbox, &row.keywords, &bits)?;
+        if row.keywords.len() > previous_count {
+            self.buffer.put(key::keywords(self.account, mailbox), &row);
+        }
+        Ok(bits)
     }
-    if row.keywords.len() > previous_count {
-        buffer.put(key::keywords(account, mailbox), &row);
-    }
-    Ok(bits)
 }
 
 /// Returns the numbers of the `wanted` keywords that are already registered in the mailbox.

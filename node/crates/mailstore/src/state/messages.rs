@@ -18,8 +18,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::tombstones::tombstone_due_key;
 use crate::state::{
-    AccountTxn, DeletedMailFate, StoredBody, add_body_reference, check_imported_uidl, keyword_bits, keywords_row,
-    registered_bits,
+    AccountTxn, DeletedMailFate, StoredBody, add_body_reference, check_imported_uidl, keywords_row, registered_bits,
 };
 use crate::uid_set::UidSet;
 
@@ -80,6 +79,7 @@ impl AccountTxn<'_, '_, '_> {
             prefix: message.prefix,
             saved_ms: self.buffer.now_ms(),
             pop3: message.pop3,
+            snooze: None,
         };
         self.insert(mailbox, source_uid, &hot, &cold)
     }
@@ -94,6 +94,8 @@ impl AccountTxn<'_, '_, '_> {
         cold.saved_ms = self.buffer.now_ms();
         // A UIDL is unique in its maildrop and identifies the original message, so the copy does not inherit it.
         cold.pop3 = None;
+        // Only the original wakes, so a move ends the snooze.
+        cold.snooze = cold.snooze.filter(|snooze| snooze.has_woken);
         let (flags, keywords) = self.permitted_flags(to, None, (hot.flags, hot.keywords.clone()))?;
         copied.flags = flags;
         copied.keywords = self.translate_keywords(from, to, &keywords)?;
@@ -122,6 +124,7 @@ impl AccountTxn<'_, '_, '_> {
             true => self.buffer.now_ms(),
             false => cold.saved_ms,
         };
+        let snooze = cold.snooze.filter(|snooze| snooze.has_woken || self.can_snooze_more());
         self.insert(
             to,
             None,
@@ -129,6 +132,7 @@ impl AccountTxn<'_, '_, '_> {
             &ColdRow {
                 pop3: None,
                 saved_ms,
+                snooze,
                 ..cold
             },
         )
@@ -156,7 +160,7 @@ impl AccountTxn<'_, '_, '_> {
     /// Returns the numbers of keywords in a mailbox. If new keywords would exceed its limit, returns only those already
     /// registered.
     pub(crate) fn keyword_bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
-        match keyword_bits(self.buffer, self.account, to, keywords) {
+        match self.keyword_bits(to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
                 registered_bits(self.buffer, self.account, to, keywords)
             }
@@ -164,7 +168,8 @@ impl AccountTxn<'_, '_, '_> {
         }
     }
 
-    fn insert(
+    /// Writes the rows of a new message.
+    pub(super) fn insert(
         &mut self,
         mailbox: MailboxId,
         source_uid: Option<Uid>,
@@ -195,6 +200,8 @@ impl AccountTxn<'_, '_, '_> {
             self.buffer.put(key::uidl(account, mailbox, &pop3.uidl), &uid);
         }
         add_body_reference(self.buffer, hot.body)?;
+        self.begin_waiting((mailbox, uid), cold, 0);
+        self.update_mute((mailbox, uid), None, Some(hot))?;
         Ok(uid)
     }
 
@@ -220,6 +227,7 @@ impl AccountTxn<'_, '_, '_> {
         self.buffer
             .put_bytes(key::change(account, mailbox, changed.modseq, uid), CHANGED);
         self.buffer.put_bytes(key::hot(account, mailbox, uid), &changed);
+        self.update_mute((mailbox, uid), Some(hot), Some(&changed))?;
         Ok(true)
     }
 
@@ -269,6 +277,8 @@ impl AccountTxn<'_, '_, '_> {
         if let Some(pop3) = &cold.pop3 {
             self.buffer.delete(key::uidl(account, mailbox, &pop3.uidl));
         }
+        self.end_waiting((mailbox, uid), &cold)?;
+        self.update_mute((mailbox, uid), Some(hot), None)?;
         self.buffer.delete(key::hot(account, mailbox, uid));
         self.buffer.delete(key::cold(account, mailbox, uid));
         self.buffer.delete(key::change(account, mailbox, hot.modseq, uid));
@@ -277,7 +287,8 @@ impl AccountTxn<'_, '_, '_> {
         Ok(cold)
     }
 
-    fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
+    /// The caller has to pass the message to [`Self::retain_bodies`].
+    pub(super) fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
         let cold = self.remove_message(mailbox, uid, hot)?;
         let (account, modseq, now) = (self.account, self.modseq, self.buffer.now_ms());
         let tombstone = TombstoneRow {

@@ -6,6 +6,7 @@ use crate::codec;
 use crate::key;
 use crate::record::{CardRow, DeletedCardRow, DeletionRow, Due};
 use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::snoozes::WaitingMessage;
 use crate::state::{body_of, release};
 use crate::tables::AccountTable;
 
@@ -41,6 +42,10 @@ pub(crate) fn erase_batch(
                 if deletion.has_drafts() {
                     buffer.delete(key::deleted_draft_age(deletion.deleted_ms, account, modseq));
                 }
+            }
+            // Its due row could be years ahead.
+            if key::is_in(AccountTable::Snoozed, &key) {
+                buffer.delete(WaitingMessage::from_row(&key, &row)?.due_key(account));
             }
             erase_rows_of_card(buffer, account, &key, &row)?;
             buffer.delete(key.clone());

@@ -5,7 +5,7 @@
 //! - A use has at most one mailbox. A mailbox may have several uses.
 //! - No mailbox below Trash has a use. Its assigned uses apply again when it is moved back.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{AccountId, DEPTH_MAX, MailboxId, SpecialUse};
 
@@ -65,6 +65,13 @@ pub(crate) fn uses_of(rows: &impl Rows, account: AccountId, row: &MailboxRow) ->
 pub(crate) fn is_in_trash(mailboxes: &Mailboxes, id: MailboxId) -> bool {
     let trash = special_use_holders(mailboxes).get(&SpecialUse::Trash).copied();
     self_and_ancestors(mailboxes, id).any(|row| is_trash(row, trash))
+}
+
+/// All mailboxes for which [`is_in_trash`] holds.
+pub(super) fn mailboxes_in_trash(mailboxes: &Mailboxes) -> BTreeSet<MailboxId> {
+    let trash = special_use_holders(mailboxes).get(&SpecialUse::Trash).copied();
+    let is_deleted = |id: &MailboxId| self_and_ancestors(mailboxes, *id).any(|row| is_trash(row, trash));
+    mailboxes.keys().copied().filter(is_deleted).collect()
 }
 
 /// Whether a mailbox has a use, or a well-known name for that use. A client that ignores `\Sent` saves into a mailbox such as

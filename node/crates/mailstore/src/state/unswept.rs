@@ -17,9 +17,11 @@ use crate::limits::{CHARGED_BYTES_MIN, SWEEP_ROWS};
 use crate::record::{Amount, DeletionCountersRow, Due, HotRow, TombstoneRow, UnsweptRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::mutes::remove_mute;
 use crate::state::retention::remove_retained_row;
 use crate::state::tombstones::remove_index_rows;
 use crate::state::{DeletedMailFate, account_row, credit_retention, deletion_counters_row, due_row, release};
+use crate::tables::AccountTable;
 
 /// Removes the first batch of rows of a mailbox that this command has deleted, and leaves the remaining rows to sweeps.
 pub(crate) fn begin_mailbox_cleanup(
@@ -125,6 +127,7 @@ fn delete_batch(
         cold_range.clone(),
         key::changes(account, mailbox, ModSeq(0), 0),
         key::uidls(account, mailbox),
+        key::threads::muted_messages(account, mailbox),
     ];
     tables.retain(|range| !is_retained || range.from != hot_range.from && range.from != cold_range.from);
     let current_table = tables.iter().position(|range| range.from.first() == cursor.first());
@@ -145,6 +148,9 @@ fn delete_batch(
                     let bytes = remove_retained_row(buffer, key::retained(account, row.modseq, mailbox, uid))?;
                     credit_retention(buffer, account, bytes)?;
                 }
+            } else if key::is_in(AccountTable::MutedMessage, &key) {
+                let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a muted message"))?;
+                remove_mute(buffer, account, (mailbox, uid))?;
             }
             buffer.delete(key.clone());
             row_budget -= 1;

@@ -7,6 +7,7 @@ use mail_model::{FlagSet, GroupId, Rights, SystemFlags};
 use replication::PIECE_BYTES;
 
 use super::deliveries::{bytes_of, recipient_in_group, retryable_delivery};
+use super::objects::builders::{SNOOZED, create_snoozed, snooze};
 use super::sharing::{bob_with, grant_to_bob};
 use crate::command::{ListMessage, ListStep, MoveStep, StoreMode};
 use crate::front::{
@@ -301,6 +302,25 @@ async fn sweeps_change_only_the_live_copy() {
     assert_eq!(open_deliveries(TWO).await, 1);
     switch(&cluster, copy).await;
     assert_eq!((open_deliveries(ONE).await, open_deliveries(TWO).await), (1, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn snoozed_mail_wakes_once_in_the_group_that_has_the_account() {
+    let (cluster, ann) = two_accounts(&message(1)).await;
+    ann.states(Freshness::Latest).await.unwrap();
+    let email = ann.details(INBOX, &[uid(1)], false).await.unwrap().0[0].cold.email;
+    let operations = vec![create_snoozed(), snooze(email, SNOOZED, 0, None)];
+    ann.change_objects(None, operations).await.unwrap();
+    let copy = copied(&cluster).await;
+    cluster.sweep(TWO).await;
+    switch(&cluster, copy).await;
+    assert_eq!(ann.snoozed().await.unwrap().len(), 1);
+    for group in [ONE, TWO, TWO] {
+        cluster.sweep(group).await;
+    }
+    let inbox = ann.mailbox(INBOX, Freshness::Latest).await.unwrap().info;
+    assert_eq!((inbox.messages, inbox.uid_next), (1, 3));
+    clear_source(&cluster).await;
 }
 
 #[tokio::test(start_paused = true)]

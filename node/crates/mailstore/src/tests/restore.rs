@@ -9,8 +9,8 @@ use replication::PIECE_BYTES;
 
 use super::contacts::builders as cards;
 use super::full_accounts::expunge;
-use super::objects::builders::set_identity;
-use crate::command::ScriptChange;
+use super::objects::builders::{create_snoozed, set_identity, update};
+use crate::command::{EmailUpdate, Operation, Outcome, ScriptChange, SnoozeChange};
 use crate::front::{
     Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreSelection,
     RestoreSpace, StoreError,
@@ -121,6 +121,26 @@ impl Fixture {
         let id = folder.map(|folder| list.by_name(folder).unwrap().id);
         let value = self.ann.entry_values(id, &[entry(key)]).await.unwrap().remove(0);
         value.map(|value| String::from_utf8(value.0).unwrap())
+    }
+
+    /// Mutes the first message of Work, and snoozes a copy of it until now. Returns the mailbox of that copy.
+    async fn snooze_first(&self, target: Option<MailboxId>) -> MailboxId {
+        let ann = &self.ann;
+        ann.states(Freshness::Latest).await.unwrap();
+        let created = ann.change_objects(None, vec![create_snoozed()]).await.unwrap();
+        let Ok(Outcome::Mailbox(snoozed)) = created.into_outcome() else {
+            panic!("no mailbox")
+        };
+        let email = ann.details(self.work, &[uid(1)], false).await.unwrap().0[0].cold.email;
+        let operation = Operation::UpdateEmail(EmailUpdate {
+            added_flags: flags(SystemFlags::NONE, &["$muted"]),
+            added_mailboxes: [snoozed].into(),
+            snooze: Some(SnoozeChange::Set { until: 0, target }),
+            ..update(email)
+        });
+        let changed = ann.change_objects(None, vec![operation]).await.unwrap();
+        changed.into_outcome().unwrap();
+        snoozed
     }
 
     /// Lists the folders and their message counts, as in `A:2 A/B:0`. Omits empty default folders.
@@ -574,6 +594,23 @@ async fn a_script_keeps_its_language_until_it_is_saved_again() {
     assert_eq!(levels().await, Some(vec![new, old, old]));
 }
 
+#[tokio::test]
+async fn snoozed_mail_wakes_after_a_restore_in_place_and_not_in_a_restored_folder() {
+    let mut scene = Fixture::new().await;
+    let old = scene.ann.mailbox(name("Work/Old"), Freshness::Latest).await.unwrap();
+    let snoozed = scene.snooze_first(Some(old.info.id)).await;
+    scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
+    expunge(&scene.ann, snoozed, &[uid(1)]).await;
+    scene.ann.delete(name("Work/Old")).await.unwrap();
+    scene.ann.create(name("Work/Old")).await.unwrap();
+    for mode in [separate_folder_mode("R"), IN_PLACE] {
+        scene.restore_entries(&folder_filter("Snoozed"), &mode).await;
+    }
+    scene.cluster.sweep(ONE).await;
+    assert_eq!(scene.folders().await, "R:0 R/Snoozed:1 Snoozed:0 Work:3 Work/Old:1");
+    scene.cluster.check(ONE, &[ANN]);
+}
+
 /// Whether a restore of one account restores the rows of this table.
 fn is_restored(table: AccountTable) -> bool {
     use AccountTable as T;
@@ -581,6 +618,7 @@ fn is_restored(table: AccountTable) -> bool {
         T::Account | T::Mailbox | T::Name | T::Subscription | T::Hot | T::Cold | T::Change | T::Keywords => true,
         T::Entry | T::EntryValue | T::Metadata => true,
         T::Object | T::ObjectValue => true,
+        T::Snoozed | T::MutedThread | T::MutedMessage => true,
         T::Book | T::Card | T::CardPlace | T::CardUid | T::CardData | T::ContactLog => true,
         // For POP3 and for threading, a restored message counts as a new message.
         T::Uidl | T::Thread | T::Reply => false,
@@ -605,6 +643,7 @@ fn is_restored(table: AccountTable) -> bool {
 async fn a_restore_into_an_empty_account_fills_every_restored_table() {
     let mut scene = Fixture::new().await;
     scene.set(Some("Work"), "comment", Some("text")).await;
+    scene.snooze_first(None).await;
     let name = mail_model::ScriptName::new("rules").unwrap();
     let put = ScriptChange::Put(name, crate::record::ObjectValue(b"keep;".to_vec()));
     scene.ann.change_scripts(put, None).await.unwrap();

@@ -9,6 +9,7 @@ mod forwarding;
 mod languages;
 mod lists;
 mod lmtp;
+mod muted_threads;
 mod notifications;
 mod other_sites;
 mod recipients;

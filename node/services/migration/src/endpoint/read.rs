@@ -2,7 +2,7 @@
 //!
 //! Invariant: each page reflects everything that was acknowledged before, because consecutive requests may reach different nodes.
 
-use mail_model::{MailboxId, MailboxName, ModSeq, Uid};
+use mail_model::{MailboxId, MailboxName, ModSeq, SpecialUse, Uid};
 use mail_transfer::StoredDigest;
 use mail_transfer::limits::BATCH_BYTES;
 use mail_transfer::protocol::{DeletedPage, Description, Entry, Folder, Message, Page};
@@ -32,7 +32,10 @@ impl LocalEndpoint {
                 uid_next: info.uid_next,
                 messages: info.messages,
                 bytes: info.bytes,
-                special_use: list.uses_of(info).next(),
+                // A copy has no snoozed mail, and older tools know no other use.
+                special_use: list
+                    .uses_of(info)
+                    .find(|special| SpecialUse::DEFAULTS.contains(special)),
                 is_imported: imported.is_some(),
                 has_only_source_uids: imported.is_some_and(|imported| imported.has_only_source_uids),
                 is_unfinished: imports.unfinished.contains(&info.id),

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use mail_model::{AccountId, EmailId, FlagSet, MailboxId, Rights, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
-use super::Outcome;
 use super::permissions::{require_in_each, rights_to_change};
+use super::{Outcome, SnoozeChange};
 use crate::command::{AppendItem, AppendMessages, GroupCommand};
 use crate::id::IdSeed;
 use crate::limits::MAILBOXES_PER_EMAIL;
@@ -15,8 +15,8 @@ use crate::record::{Amount, CopyId, ExpungeReason, HotRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer, missing};
 use crate::state::{
-    AccountTxn, DeletedMailFate, Visibility, account_row, cold_row, hot_row, is_visible_mailbox, keyword_bits,
-    keywords_row, mailbox_row, readable_copies, visibility,
+    AccountTxn, DeletedMailFate, Visibility, account_row, cold_row, hot_row, is_visible_mailbox, keywords_row,
+    mailbox_row, readable_copies, visibility,
 };
 
 /// A message for one or more mailboxes.
@@ -57,6 +57,9 @@ pub struct EmailUpdate {
     /// Whether it leaves all that are not added.
     #[n(6)]
     pub replaces_mailboxes: bool,
+    /// From level 26 on: a change of its snooze, which follows the others.
+    #[n(7)]
+    pub snooze: Option<SnoozeChange>,
 }
 
 impl NewEmail {
@@ -125,6 +128,7 @@ impl EmailUpdate {
         let remaining = (staying.iter().map(|(id, _)| id.mailbox)).chain(targets.iter().copied());
         require_in_each(txn.buffer, account, remaining, rights_to_change(&old_flags, &merged))?;
         let mut is_changed = !leaving.is_empty() || !targets.is_empty();
+        let mut places = Vec::from_iter(staying.iter().map(|(id, _)| (id.mailbox, id.uid)));
         for (id, hot) in staying {
             // The email must not lose a keyword together with the only copy that has it.
             let flags = match leaving.is_empty() {
@@ -142,6 +146,7 @@ impl EmailUpdate {
                 None => admit_copy(&mut txn, to)?,
             }
             source = add_copy(&mut txn, source, to, &merged)?;
+            places.push(source);
             if let Some((id, hot)) = moved {
                 txn.expunge(id.mailbox, &[(id.uid, hot.clone())], ExpungeReason::Moved)?;
                 outcome = Outcome::Moved((id.mailbox, id.uid), source);
@@ -149,6 +154,9 @@ impl EmailUpdate {
         }
         for (id, hot) in leaving {
             txn.expunge(id.mailbox, &[(id.uid, hot.clone())], ExpungeReason::Deleted)?;
+        }
+        if let Some(change) = self.snooze {
+            is_changed |= change.apply(&mut txn, &places)?;
         }
         if is_changed {
             txn.finish();
@@ -269,7 +277,7 @@ fn set_flags(
     hot: &HotRow,
     flags: &FlagSet,
 ) -> Result<bool, Failure> {
-    let keywords = keyword_bits(txn.buffer, txn.account, mailbox, &flags.keywords)?;
+    let keywords = txn.keyword_bits(mailbox, &flags.keywords)?;
     // Decoding does not validate the bits.
     txn.set_flags(mailbox, uid, hot, SystemFlags::from_bits(flags.system.bits()), keywords)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{AccountId, MailboxId, MailboxName, SEPARATOR, SpecialUse};
+use mail_model::{AccountId, Level, MailboxId, MailboxName, SEPARATOR, SpecialUse};
 use minicbor::{Decode, Encode};
 
 use super::Outcome;
@@ -41,6 +41,20 @@ pub struct MailboxSettings {
 }
 
 impl MailboxSettings {
+    /// The first level that can apply them.
+    pub(super) fn level(&self) -> Level {
+        if self
+            .uses
+            .iter()
+            .flatten()
+            .any(|special| *special == SpecialUse::Snoozed)
+        {
+            Level::SNOOZE
+        } else {
+            Level::JMAP
+        }
+    }
+
     pub(super) fn create(&self, buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<Outcome, Failure> {
         let (parent, leaf) = (self.parent.unwrap_or(TOP), self.leaf.as_deref().unwrap_or_default());
         let name = full_name(buffer, account, parent, leaf)?;

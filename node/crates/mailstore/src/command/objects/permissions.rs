@@ -2,7 +2,7 @@
 //!
 //! For such a person an email consists of its copies in readable mailboxes, so other copies never change.
 
-use mail_model::{AccountId, FlagSet, MailboxId, Rights, SubmissionId};
+use mail_model::{AccountId, FlagSet, MailboxId, Rights, SpecialUse, SubmissionId};
 
 use super::{MailboxSettings, Operation, SubmissionStep};
 use crate::record::SubmissionRequest;
@@ -22,6 +22,7 @@ impl Operation {
                 new.item.pop3 = None;
             }
             Self::UpdateEmail(update) => {
+                allow_if(update.snooze.is_none() || visitor.actor.may_snooze())?;
                 for mailbox in &update.added_mailboxes {
                     if !visitor.rights(*mailbox)?.intersects(REVEALING_RIGHTS | Rights::INSERT) {
                         return Err(Rejection::NoSuchMailbox.into());
@@ -116,7 +117,12 @@ fn permit_creation(visitor: &Visitor<'_, impl Rows>, settings: &mut MailboxSetti
     require_parent(visitor, parent)?;
     visitor.require_no_hidden_child(parent, settings.leaf.as_deref().unwrap_or_default())?;
     settings.uses.take_if(|uses| uses.is_empty());
-    Ok(permit_settings(visitor, settings)?)
+    // Whoever may snooze needs that mailbox, and no mail gets there by itself.
+    let may_add_snoozed = visitor.actor.may_snooze() && !settings.takes_uses;
+    let only_snoozed = (settings.uses).take_if(|uses| may_add_snoozed && uses.iter().eq(&[SpecialUse::Snoozed]));
+    permit_settings(visitor, settings)?;
+    settings.uses = settings.uses.take().or(only_snoozed);
+    Ok(())
 }
 
 fn permit_update(

@@ -15,6 +15,8 @@ mod select;
 mod size;
 mod unreadable;
 
+use std::collections::BTreeMap;
+
 use mail_model::{FlagSet, GroupId, Keyword, Level, MailboxId, SystemFlags, Uid};
 
 pub use self::metadata::RestoredEntries;
@@ -30,8 +32,8 @@ use crate::limits::{
     RESTORE_STEP_BYTES,
 };
 use crate::query::Details;
-use crate::record::Amount;
-use crate::state::BodySource;
+use crate::record::{Amount, Snooze};
+use crate::state::{BodySource, INBOX};
 
 /// What one entry of a restore has done.
 #[derive(Debug, Default)]
@@ -52,6 +54,8 @@ struct FolderRestore<'r> {
     keywords: Vec<Keyword>,
     /// Flags to clear. In a live mailbox, the next EXPUNGE would remove a message with `\Deleted` again.
     cleared_flags: SystemFlags,
+    /// That of the selection.
+    snooze_targets: Option<&'r BTreeMap<MailboxId, MailboxId>>,
 }
 
 impl Mailstore {
@@ -100,6 +104,7 @@ impl Account {
                 target_mailbox: with_retries(|| self.run(create_command.clone(), None)).await?,
                 keywords: backup.mailbox(folder.id, Freshness::Seen).await?.keywords,
                 cleared_flags: restored_folder.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
+                snooze_targets: selection.snooze_targets.as_ref(),
             };
             progress(RestoreProgress {
                 folder: folder_index,
@@ -155,6 +160,12 @@ impl FolderRestore<'_> {
             system: hot.flags.without(self.cleared_flags),
             keywords: keywords.cloned().collect(),
         }
+    }
+
+    fn snooze(&self, message: &Details) -> Option<Snooze> {
+        let snooze = message.cold.snooze.filter(Snooze::is_pending)?;
+        let target = self.snooze_targets?.get(&snooze.target).copied().unwrap_or(INBOX);
+        Some(Snooze { target, ..snooze })
     }
 
     /// How many of these messages go into the next entry: one at least.
@@ -213,6 +224,7 @@ impl FolderRestore<'_> {
             email: cold.email,
             thread: cold.thread,
             downgraded_size: hot.has_downgrade.then_some(hot.pop3_size),
+            snooze: self.snooze(message),
         }
     }
 }

@@ -91,6 +91,8 @@ pub struct RestoreSelection {
     pub(super) targets: Targets,
     pub(super) restored_folder: Option<RestoredFolderOptions>,
     pub(super) previous_step: Option<RestoreStep>,
+    /// The live mailbox for each one in the backup that still exists. `None` if restored mail is not to wake.
+    pub(super) snooze_targets: Option<BTreeMap<MailboxId, MailboxId>>,
 }
 
 /// One folder in the backup.
@@ -190,6 +192,15 @@ impl Account {
             None => info.name.clone(),
         };
         let targets = filter.metadata_targets(&ordinary_mailboxes, restored_folder.is_none(), target_name);
+        let restores_snoozes = restored_folder.is_none() && !filter.is_for_other_account && self.supports_snooze();
+        let snooze_targets = restores_snoozes.then(|| {
+            let live_id = |info: &MailboxInfo| live_list.by_name(&target_name(info)).map(|live| live.id);
+            BTreeMap::from_iter(
+                ordinary_mailboxes
+                    .iter()
+                    .filter_map(|info| Some((info.id, live_id(info)?))),
+            )
+        });
         let mut unmatched_folders = Vec::new();
         for info in ordinary_mailboxes.into_iter().filter(|info| !info.no_select) {
             let is_selected = filter.matches_folder(&info.name);
@@ -252,6 +263,7 @@ impl Account {
             targets,
             restored_folder,
             previous_step,
+            snooze_targets,
         };
         restored_folder.map_or(Ok(()), |_| selection.check_capacity(&live_list))?;
         Ok(selection)

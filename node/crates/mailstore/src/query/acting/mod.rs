@@ -120,6 +120,7 @@ impl ActingQuery {
             | AnyQuery::CountBacklog(_)
             | AnyQuery::GetBlob(_)
             | AnyQuery::ListShareNotifications(_)
+            | AnyQuery::ListSnoozed(_)
             | AnyQuery::GetDueSubmissions(_)
             | AnyQuery::ListUnfinishedSubmissions(_)
             | AnyQuery::GetPushSubscriptions(_)

@@ -21,6 +21,20 @@ struct ChangedCopy {
     has_new_body: bool,
 }
 
+impl ChangedCopy {
+    /// Whether the step has removed a snoozed message that was waiting.
+    fn has_stopped_waiting(&self) -> bool {
+        let snooze = self.before.as_ref().and_then(CopyRow::snooze);
+        self.after.is_none() && snooze.is_some_and(|snooze| snooze.is_pending())
+    }
+
+    /// Whether the step has added a message that has woken, now or earlier.
+    fn is_added_as_woken(&self) -> bool {
+        let snooze = self.after.as_ref().and_then(CopyRow::snooze);
+        self.before.is_none() && snooze.is_some_and(|snooze| snooze.has_woken)
+    }
+}
+
 impl StepLog<'_, '_, '_> {
     fn changed_copies(&self) -> Result<Vec<ChangedCopy>, Failure> {
         let (buffer, account, mut copies) = (&*self.buffer, self.account, Vec::new());
@@ -41,7 +55,8 @@ impl StepLog<'_, '_, '_> {
                 (old_hot, Some(hot)) => {
                     let (id, after) = copy_row_of(buffer, account, (mailbox, uid), hot)?;
                     let old_hot = old_hot.map(|bytes| HotRow::from_bytes(&bytes)).transpose()?;
-                    (id, old_hot.map(|hot| CopyRow::new(&hot, after.thread)), Some(after))
+                    let before = old_hot.map(|hot| CopyRow::new(&hot, after.thread, after.snooze()));
+                    (id, before, Some(after))
                 }
             };
             let hot = hot.as_ref().map(|bytes| HotRow::from_bytes(bytes)).transpose()?;
@@ -60,9 +75,13 @@ impl StepLog<'_, '_, '_> {
         let (account, copies) = (self.account, self.changed_copies()?);
         let old_copies = copies.iter().filter(|copy| copy.before.is_some());
         let old_emails = BTreeSet::from_iter(old_copies.map(|copy| copy.id.email));
+        let stopped_waiting = copies.iter().filter(|copy| copy.has_stopped_waiting());
+        let stopped_waiting = BTreeSet::from_iter(stopped_waiting.map(|copy| copy.id.email));
         let (mut visibilities, mut removals) = (BTreeMap::new(), Vec::new());
         for copy in copies {
             let id = copy.id;
+            // Clients announce it like new mail.
+            let has_woken = copy.is_added_as_woken() && stopped_waiting.contains(&id.email);
             match &copy.after {
                 Some(row) => self.buffer.put(key::email_copy(account, id), row),
                 None => self.buffer.delete(key::email_copy(account, id)),
@@ -80,7 +99,7 @@ impl StepLog<'_, '_, '_> {
                 Some(_) => {
                     self.append(&LogEntry::Copy(id, before, after));
                     let may_be_new = shown == Visibility::Ordinary && !old_emails.contains(&id.email);
-                    if may_be_new && (copy.has_new_body || self.had_no_copy(id.email)?) {
+                    if has_woken || (may_be_new && (copy.has_new_body || self.had_no_copy(id.email)?)) {
                         self.head.positions.insert(DataKind::Delivery, self.head.last.position);
                     }
                 }

@@ -40,6 +40,7 @@ fn messages(mailbox: MailboxId, step: u8, body: u64, count: usize) -> RestoreMes
         email: EmailId([step; 16]),
         thread: ThreadId([7; 16]),
         downgraded_size: None,
+        snooze: None,
     };
     RestoreMessages {
         account: ANN,

@@ -41,6 +41,7 @@ fn message(mailbox: MailboxId, email: EmailId, number: u8) -> RestoreMessages {
         email,
         thread: ThreadId::default(),
         downgraded_size: None,
+        snooze: None,
     };
     RestoreMessages {
         account: ANN,

@@ -2,13 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{EmailId, MailboxId, SubmissionId};
+use mail_model::{EmailId, MailboxId, SpecialUse, SubmissionId, SystemFlags};
 
-use crate::IdSeed;
-use crate::command::{ChangeObjects, EmailUpdate, MailboxSettings, NewEmail, NewSubmission, Operation};
+use crate::command::{
+    ChangeObjects, Deliver, EmailUpdate, Filing, FilterActions, Filtering, MailboxSettings, NewEmail, NewSubmission,
+    Operation, SnoozeChange,
+};
 use crate::record::{ObjectValue, SubmissionRequest};
-use crate::testing::ANN;
-use crate::tests::golden::builders::{inline, item};
+use crate::state::TOP;
+use crate::testing::{ANN, flags, name};
+use crate::tests::golden::builders::{deliver, inline, item, to};
+use crate::{IdSeed, ThreadKey};
+
+/// The mailbox that [`create_snoozed`] gives to a new account.
+pub(crate) const SNOOZED: MailboxId = MailboxId(7);
 
 pub(crate) fn change(operations: impl IntoIterator<Item = Operation>) -> ChangeObjects {
     ChangeObjects {
@@ -51,6 +58,63 @@ pub(crate) fn named(parent: MailboxId, leaf: &str) -> MailboxSettings {
         leaf: Some(leaf.to_owned()),
         ..MailboxSettings::default()
     }
+}
+
+pub(crate) fn create_snoozed() -> Operation {
+    Operation::CreateMailbox(MailboxSettings {
+        uses: Some([SpecialUse::Snoozed].into()),
+        ..named(TOP, "Snoozed")
+    })
+}
+
+/// Moves an email to `mailbox`, and snoozes it.
+pub(crate) fn snooze(email: EmailId, mailbox: MailboxId, until_ms: u64, target: Option<MailboxId>) -> Operation {
+    let until = (until_ms / 1_000).cast_signed();
+    Operation::UpdateEmail(EmailUpdate {
+        added_mailboxes: [mailbox].into(),
+        replaces_mailboxes: true,
+        snooze: Some(SnoozeChange::Set { until, target }),
+        ..update(email)
+    })
+}
+
+pub(crate) fn clear_snooze(email: EmailId) -> Operation {
+    Operation::UpdateEmail(EmailUpdate {
+        snooze: Some(SnoozeChange::Clear),
+        ..update(email)
+    })
+}
+
+pub(crate) fn mute(email: EmailId) -> Operation {
+    Operation::UpdateEmail(EmailUpdate {
+        added_flags: flags(SystemFlags::NONE, &["$Muted"]),
+        ..update(email)
+    })
+}
+
+/// A delivery to Ann of a message of the thread `topic`.
+pub(crate) fn reply(number: u64, topic: &str) -> Deliver {
+    let ids = [number.to_string(), topic.to_owned()];
+    Deliver {
+        thread_keys: Vec::from_iter(ids.map(|id| ThreadKey::of_message_id(id.as_bytes()))),
+        ..deliver(number, inline("text"), vec![to(ANN, None)])
+    }
+}
+
+/// Makes a delivery the result of a script that stores one copy in `folder`, or keeps the message.
+pub(crate) fn filter_into(command: &mut Deliver, folder: Option<&str>) {
+    let filing = Filing {
+        names: Vec::from_iter(folder.map(name)),
+        ..Filing::default()
+    };
+    let actions = FilterActions {
+        copies: vec![filing],
+        ..FilterActions::default()
+    };
+    command.recipients[0].filtering = Some(Filtering {
+        scripts_version: 0,
+        actions: Some(Box::new(actions)),
+    });
 }
 
 /// Changes an identity from one value to another.

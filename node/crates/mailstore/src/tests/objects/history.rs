@@ -64,7 +64,7 @@ impl Visible {
                         mailbox,
                         uid,
                     },
-                    CopyRow::new(&hot, cold.thread),
+                    CopyRow::new(&hot, cold.thread, cold.snooze),
                 );
             }
         }

@@ -4,16 +4,18 @@ mod blobs;
 pub(super) mod builders;
 mod change_log;
 mod history;
+mod mutes;
 mod operations;
 mod random;
+mod snoozes;
 mod submissions;
 
 use bytes::Bytes;
 use mail_model::{EmailId, Level, MailboxId};
 
-use self::builders::change;
+use self::builders::{change, reply};
 use super::golden::builders::{append, ensure, inline, item, stored};
-use crate::command::{GroupCommand, Operation, Outcome, StartChangeLog, Sweep};
+use crate::command::{Deliver, GroupCommand, Operation, Outcome, RecipientOutcome, StartChangeLog, Sweep};
 use crate::query::GetLogEntries;
 use crate::record::{AccountRow, LogEntry, LogHead, LogState};
 use crate::rejection::Rejection;
@@ -75,6 +77,20 @@ impl Group {
 
     fn email(&mut self, mailbox: MailboxId) -> EmailId {
         self.fill(mailbox, 1)[0]
+    }
+
+    /// Delivers a message of the thread `topic`, after `adjust` has changed the command. Returns where its first copy is.
+    fn receive_with(&mut self, topic: &str, adjust: impl FnOnce(&mut Deliver)) -> (MailboxId, EmailId) {
+        let mut command = reply(self.replica.applied + 1, topic);
+        adjust(&mut command);
+        match self.run(command).outcomes.remove(0) {
+            RecipientOutcome::Stored { mailbox, email, .. } => (mailbox, email),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    fn receive(&mut self, topic: &str) -> (MailboxId, EmailId) {
+        self.receive_with(topic, |_| {})
     }
 
     fn sweep_after(&mut self, ms: u64) {

@@ -3,7 +3,10 @@
 use mail_model::{EmailId, FlagSet, MailboxId, SpecialUse, SystemFlags, Uid};
 
 use super::Group;
-use super::builders::{change, create_email, file, named, set_identity, submission_id, submit, update};
+use super::builders::{
+    change, clear_snooze, create_email, create_snoozed, file, named, set_identity, snooze, submission_id, submit,
+    update,
+};
 use crate::command::{
     AssignSpecialUse, ChangeList, ChangeObjects, DeliverTo, EmailUpdate, Filing, FilterActions, Filtering,
     GroupCommand, ImportMessages, ListMessage, ListStep, MailboxSettings, Operation, Pop3Quit, PurgeDeleted, Reopen,
@@ -74,7 +77,7 @@ impl RandomClient {
             SystemFlags::DRAFT,
             SystemFlags::DELETED,
         ]);
-        flags(system, self.pick::<&[&str]>(&[&[], &["red"], &["blue", "red"]]))
+        flags(system, self.pick::<&[&str]>(&[&[], &["red"], &["$muted", "red"]]))
     }
 
     /// A mailbox, preferably one with messages.
@@ -230,6 +233,7 @@ impl RandomClient {
             email: self.email(),
             thread: mail_model::ThreadId::default(),
             downgraded_size: None,
+            snooze: None,
         };
         self.run(RestoreMessages {
             account: ANN,
@@ -299,7 +303,7 @@ impl RandomClient {
             }
             6 | 7 => self.run(subscribe(any, coin)),
             _ => {
-                let special_use = self.pick(&SpecialUse::ALL);
+                let special_use = self.pick(&SpecialUse::DEFAULTS);
                 self.run(AssignSpecialUse {
                     account: ANN,
                     special_use,
@@ -351,6 +355,16 @@ impl RandomClient {
         }
     }
 
+    /// Snoozes an email, or creates the mailbox for that.
+    fn snooze_operation(&mut self, email: EmailId, target: Option<MailboxId>) -> Operation {
+        let until_ms = self.group.replica.now_ms + self.pick(&[0, HOUR_MS, 50 * HOUR_MS]);
+        let uses = self.group.account_row().change_log.unwrap_or_default().special_uses;
+        match uses.get(&SpecialUse::Snoozed) {
+            Some(mailbox) => snooze(email, *mailbox, until_ms, target),
+            None => create_snoozed(),
+        }
+    }
+
     fn operation(&mut self) -> Operation {
         let (email, mailboxes) = (self.email(), [self.mailbox().id, self.mailbox().id]);
         let (some_mailboxes, coin) = (&mailboxes[self.below(2)..], self.coin());
@@ -362,7 +376,7 @@ impl RandomClient {
             takes_uses: coin,
             ..named(self.pick(&[TOP, mailboxes[1]]), self.pick(&["a", "b", "d"]))
         };
-        match self.below(14) {
+        match self.below(18) {
             0 => create_email(self.number(), some_mailboxes),
             1 | 2 => file(email, some_mailboxes),
             3 | 4 => Operation::UpdateEmail(EmailUpdate {
@@ -380,6 +394,8 @@ impl RandomClient {
             9 => Operation::StoreBlob(inline(if coin { "one" } else { "two" })),
             10 => set_identity("J1", coin.then_some("name"), (!coin).then_some("name")),
             11 => submit(submission, email, coin.then_some(self.group.replica.now_ms + HOUR_MS)),
+            12..=14 => self.snooze_operation(email, coin.then_some(mailboxes[0])),
+            15 => clear_snooze(email),
             _ => {
                 use SubmissionStep::{Cancel, Claim, Finish, Hide, Withdraw};
                 let step = self.pick(&[Cancel, Claim, Hide, Withdraw, Finish(SubmissionResult::default())]);

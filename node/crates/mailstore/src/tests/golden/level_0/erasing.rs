@@ -104,7 +104,7 @@ fn forced_recovery_cases(log: &mut Recorder) {
 fn uid_exhaustion(log: &mut Recorder) {
     log.describe("no UID is left");
     log.expect_ok(erase(AccountId(79), ERASE_BATCH_ROWS));
-    for special in SpecialUse::ALL {
+    for special in SpecialUse::DEFAULTS {
         let name = name(special.mailbox());
         log.expect_ok(DeleteMailbox { account: BOB, name });
     }
