@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use crate::call::PEOPLE_ACCOUNT;
 use crate::capability::{
-    self, CONTACTS, CORE, EXTENSIONS, MAIL, MAIL_SHARE, PRINCIPALS, PRINCIPALS_OWNER, QUOTA, SIEVE, SUBMISSION,
-    VACATION, WEB_PUSH_VAPID,
+    self, CONTACTS, CORE, EXTENSIONS, MAIL, MAIL_SHARE, MDN, PRINCIPALS, PRINCIPALS_OWNER, QUOTA, SIEVE, SNOOZE,
+    SUBMISSION, VACATION, WEB_PUSH_VAPID,
 };
 use crate::error::Result;
 use crate::limits::{
@@ -50,6 +50,10 @@ impl Jmap {
                 session["primaryAccounts"][capability] = user.account_id().into();
             }
         }
+        if self.has_snooze(user.group) {
+            session["capabilities"][SNOOZE] = json!({});
+            session["primaryAccounts"][SNOOZE] = user.account_id().into();
+        }
         for listed in &shared {
             session["accounts"][account_id(listed.standing.owner)] = self.shared_account_object(user, listed);
         }
@@ -79,7 +83,8 @@ impl Jmap {
         let language = self.sieve_language(user.group);
         let shown = |listed: &ListedAccount| {
             let it = &listed.standing;
-            (it.owner, it.address.quoted(), it.rights, it.send, listed.is_read_only)
+            let abilities = (it.rights, it.send, listed.is_read_only, self.has_snooze(it.group));
+            (it.owner, it.address.quoted(), abilities)
         };
         let sharing = (
             self.has_sharing(user),
@@ -87,14 +92,21 @@ impl Jmap {
         );
         let vapid_key = self.vapid_key(user).unwrap_or_default();
         state::digest(format!(
-            "{release} {size} {} {} {contacts:?} {language:?}{vapid_key} {sharing:?}",
-            user.account, user.address
+            "{release} {size} {} {} {contacts:?} {language:?}{vapid_key} {sharing:?} {}",
+            user.account,
+            user.address,
+            self.has_snooze(user.group)
         ))
     }
 
     /// Whether `user` can share, and has principals.
     pub(crate) fn has_sharing(&self, user: &User) -> bool {
         self.delivery.directory.has_sharing() && self.delivery.store.level(user.group) >= Level::SHARING
+    }
+
+    /// Whether the accounts of a group can snooze mail.
+    fn has_snooze(&self, group: GroupId) -> bool {
+        self.delivery.store.level(group) >= Level::SNOOZE
     }
 
     /// The Account object of the user's own account.
@@ -142,8 +154,9 @@ impl Jmap {
 
     /// The capabilities that a request of `user` can name.
     pub(crate) fn capabilities(&self, user: &User) -> Vec<&'static str> {
-        let mut capabilities = vec![CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE, EXTENSIONS];
+        let mut capabilities = vec![CORE, MAIL, SUBMISSION, MDN, VACATION, QUOTA, SIEVE, EXTENSIONS];
         capabilities.extend(self.has_contacts(user).then_some(CONTACTS));
+        capabilities.extend(self.has_snooze(user.group).then_some(SNOOZE));
         capabilities.extend(self.vapid_key(user).map(|_| WEB_PUSH_VAPID));
         if self.has_sharing(user) {
             capabilities.extend([PRINCIPALS, PRINCIPALS_OWNER, MAIL_SHARE]);
@@ -190,10 +203,12 @@ impl Jmap {
         let sieve = json!({"implementation": concat!("Holdfast ", env!("CARGO_PKG_VERSION"))});
         json!({
             "capabilities": {
-                CORE: core, MAIL: {}, SUBMISSION: {}, VACATION: {}, QUOTA: {}, SIEVE: sieve, EXTENSIONS: {},
+                CORE: core, MAIL: {}, SUBMISSION: {}, MDN: {}, VACATION: {}, QUOTA: {}, SIEVE: sieve, EXTENSIONS: {},
             },
             "accounts": {&id: self.own_account_object(user)},
-            "primaryAccounts": {MAIL: id, SUBMISSION: id, VACATION: id, QUOTA: id, SIEVE: id, EXTENSIONS: id},
+            "primaryAccounts": {
+                MAIL: id, SUBMISSION: id, MDN: id, VACATION: id, QUOTA: id, SIEVE: id, EXTENSIONS: id,
+            },
             "username": name,
         })
     }
@@ -224,6 +239,7 @@ impl Jmap {
                     "SIZE": [self.upload_bytes_max().to_string()],
                 },
             },
+            MDN: {},
             VACATION: {},
             QUOTA: {},
             EXTENSIONS: {},
@@ -239,6 +255,9 @@ impl Jmap {
         });
         if self.has_contacts(user) {
             capabilities[CONTACTS] = contacts_capability(may_create);
+        }
+        if self.has_snooze(user.group) && self.has_snooze(group) {
+            capabilities[SNOOZE] = json!({});
         }
         capabilities
     }

@@ -13,6 +13,7 @@ use serde_json::Value;
 
 use super::keywords;
 use super::selection::{ONE_CLICK_SIGNED, SENDER_CHECK, Selection};
+use super::snooze::{self, SNOOZED};
 use crate::blob::message_blob_id;
 use crate::call::Call;
 use crate::error::Result;
@@ -63,6 +64,7 @@ pub(crate) async fn read_email(
     let selection = Selection {
         projection,
         has_sender_check: false,
+        has_snoozed: false,
     };
     let catalog = call.catalog().await?;
     let mut objects = read_emails(call, &catalog, catalog.email(id).as_slice(), &selection).await?;
@@ -77,7 +79,7 @@ async fn read_emails(
     selection: &Selection,
 ) -> Result<Vec<Object>> {
     let projection = &selection.projection;
-    let metadata = |email: &&Email| metadata(call, catalog, email, projection);
+    let metadata = |email: &&Email| metadata(call, catalog, email, selection);
     if !projection.needs_message() && !selection.has_sender_check {
         return Ok(emails.iter().map(metadata).collect());
     }
@@ -126,7 +128,7 @@ fn sender_check(details: &Details) -> Value {
     name.into()
 }
 
-fn metadata(call: &Call<'_>, catalog: &Catalog, email: &Email, projection: &Projection) -> Object {
+fn metadata(call: &Call<'_>, catalog: &Catalog, email: &Email, selection: &Selection) -> Object {
     let row = &email.first().row;
     let values: [(&str, &dyn Fn() -> Value); 7] = [
         ("id", &|| email.id.to_string().into()),
@@ -141,8 +143,12 @@ fn metadata(call: &Call<'_>, catalog: &Catalog, email: &Email, projection: &Proj
     ];
     let wanted = values
         .into_iter()
-        .filter(|(name, _)| *name == "id" || projection.has(name));
-    wanted.map(|(name, value)| (name.to_owned(), value())).collect()
+        .filter(|(name, _)| *name == "id" || selection.projection.has(name));
+    let mut object: Object = wanted.map(|(name, value)| (name.to_owned(), value())).collect();
+    if selection.has_snoozed {
+        object.insert(SNOOZED.to_owned(), snooze::to_json(call, catalog, email));
+    }
+    object
 }
 
 /// The properties that come from a stored message. `body` is all of it but the prefix, if that was read already.

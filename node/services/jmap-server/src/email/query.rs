@@ -1,7 +1,7 @@
 //! `Email/query` and `Email/queryChanges` (RFC 8621 4.4, 4.5).
 
 use jmap_wire::{Arguments, Comparator, FilterTree, MethodError, QueryChangesArguments, Window};
-use mail_model::{EmailId, SortKey};
+use mail_model::{EmailId, MailboxId, SortKey};
 use mailbox::emails::{EmailFilter, EmailOrder, EmailQuery, QueryResults};
 use mailstore::record::DataKind;
 use serde_json::Value;
@@ -17,8 +17,9 @@ use crate::state::{self, StateFormat};
 const UNREADABLE: &str = "holdfast.invalid:unreadable";
 
 /// `emailQuerySortOptions`.
-pub(crate) const SORT_OPTIONS: [&str; 9] = [
+pub(crate) const SORT_OPTIONS: [&str; 10] = [
     "receivedAt",
+    "snoozedUntil",
     "size",
     "from",
     "to",
@@ -111,16 +112,21 @@ fn take_query(call: &Call<'_>, arguments: &mut Arguments) -> Result<EmailQuery, 
         filter: translate(call, FilterTree::take(arguments)?)?,
         order: Comparator::take_all(arguments)?
             .into_iter()
-            .map(order)
+            .map(|comparator| order(call, comparator))
             .collect::<Result<_, _>>()?,
         collapses_threads: arguments.or_default("collapseThreads")?,
     })
 }
 
-fn order(mut comparator: Comparator) -> Result<(EmailOrder, bool), MethodError> {
+fn order(call: &Call<'_>, mut comparator: Comparator) -> Result<(EmailOrder, bool), MethodError> {
     let mut label = || keyword(&mut comparator.others, "keyword");
     let order = match comparator.property.as_str() {
         "receivedAt" => EmailOrder::Received,
+        "snoozedUntil" => {
+            let mailbox: Option<String> = comparator.others.optional("mailboxId")?;
+            // No mailbox has the id 0.
+            EmailOrder::SnoozedUntil(mailbox.map(|id| call.parse_mailbox_id(&id).unwrap_or(MailboxId(0))))
+        }
         "size" => EmailOrder::Size,
         "from" => EmailOrder::Header(SortKey::DisplayFrom),
         "to" => EmailOrder::Header(SortKey::DisplayTo),

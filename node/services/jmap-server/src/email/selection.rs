@@ -37,7 +37,10 @@ impl Selection {
             }
         }
         let mut has_snoozed = false;
-        if let Some(names) = properties.as_mut().filter(|_| !for_parse && call.using.contains(SNOOZE)) {
+        if let Some(names) = properties
+            .as_mut()
+            .filter(|_| !for_parse && call.using.contains(SNOOZE))
+        {
             has_snoozed = names.iter().any(|name| name == SNOOZED);
             names.retain(|name| name != SNOOZED);
         }

@@ -1,4 +1,4 @@
-//! Reads the patch of an email (RFC 8621 4.6). Only its keywords and its mailboxes can change.
+//! Reads the patch of an email (RFC 8621 4.6). Only its keywords, its mailboxes and its snooze can change.
 
 use jmap_email::ProjectionArgs;
 use jmap_wire::{Object, SetError, changed_properties, patch_paths};
@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use super::keywords::{flag_set, mailbox_set, members};
 use super::read_email;
+use super::snooze::{self, SNOOZED};
 use crate::call::Call;
 use crate::error::{Refused, Result};
 
@@ -40,17 +41,19 @@ impl SetPatch {
 pub(super) async fn parse(call: &Call<'_>, id: &str, patch: Object) -> Result<EmailUpdate, Refused> {
     let email = EmailId::parse(id).ok_or_else(SetError::not_found)?;
     let (mut keywords, mut mailboxes, mut others) = (SetPatch::default(), SetPatch::default(), Vec::new());
+    let mut snooze_patch = Vec::new();
     for (path, value) in patch_paths(patch)? {
         match path[0].as_str() {
             "keywords" => keywords.add(&path, value)?,
             "mailboxIds" => mailboxes.add(&path, value)?,
+            SNOOZED => snooze_patch.push((path, value)),
             _ => others.push((path, value)),
         }
     }
     if !others.is_empty() {
         check_unchanged(call, email, others).await?;
     }
-    Ok(EmailUpdate {
+    let mut update = EmailUpdate {
         email,
         added_flags: flag_set(&keywords.added)?,
         removed_flags: flag_set(&keywords.removed)?,
@@ -63,7 +66,12 @@ pub(super) async fn parse(call: &Call<'_>, id: &str, patch: Object) -> Result<Em
             .filter_map(|id| call.parse_mailbox_id(id))
             .collect(),
         replaces_mailboxes: mailboxes.replaces,
-    })
+        snooze: None,
+    };
+    if !snooze_patch.is_empty() {
+        update.snooze = snooze::parse(call, email, snooze_patch, &update.added_mailboxes).await?;
+    }
+    Ok(update)
 }
 
 /// A patch may repeat the immutable properties as they are.
@@ -80,6 +88,10 @@ async fn check_unchanged(call: &Call<'_>, email: EmailId, patch: Vec<(Vec<String
     let changed = changed_properties(&current.ok_or_else(SetError::not_found)?, patch)?;
     match changed.is_empty() {
         true => Ok(()),
-        false => Err(SetError::invalid(changed.keys().cloned(), "only keywords and mailboxIds can change").into()),
+        false => Err(SetError::invalid(
+            changed.keys().cloned(),
+            "only keywords, mailboxIds and snoozed can change",
+        )
+        .into()),
     }
 }

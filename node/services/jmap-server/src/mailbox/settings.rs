@@ -35,7 +35,9 @@ pub(super) fn parse(call: &Call<'_>, mut properties: Object, is_new: bool) -> Re
         settings.parent = Some(parent.ok_or_else(|| rejected(Rejection::NoSuchMailbox))?);
     }
     if properties.has("role") {
-        let role = properties.property::<String>("role")?.map(|role| special_use(&role));
+        let role = properties
+            .property::<String>("role")?
+            .map(|role| special_use(call, &role));
         // A new mailbox may get a role by its name, which the response then reports.
         settings.uses = Some(BTreeSet::from_iter(role.transpose()?)).filter(|uses| !is_new || !uses.is_empty());
     }
@@ -62,9 +64,14 @@ fn checked_name(name: String) -> Result<String, SetError> {
     Err(SetError::invalid(["name"], cause))
 }
 
-fn special_use(role: &str) -> Result<SpecialUse, SetError> {
-    let special = SpecialUse::ALL.into_iter().find(|special| role_name(*special) == role);
-    let names = || SpecialUse::ALL.map(role_name).join(", ");
+fn special_use(call: &Call<'_>, role: &str) -> Result<SpecialUse, SetError> {
+    let uses: &[SpecialUse] = if call.account.supports_snooze() {
+        &SpecialUse::ALL
+    } else {
+        &SpecialUse::DEFAULTS
+    };
+    let special = uses.iter().copied().find(|special| role_name(*special) == role);
+    let names = || Vec::from_iter(uses.iter().copied().map(role_name)).join(", ");
     special.ok_or_else(|| {
         SetError::invalid(
             ["role"],

@@ -85,7 +85,12 @@ impl EmailQuery {
     }
 
     fn has_newest_first(&self) -> bool {
-        let is_time = |order: &EmailOrder| matches!(order, EmailOrder::Received | EmailOrder::SnoozedUntil(_) | EmailOrder::Header(SortKey::Date));
+        let is_time = |order: &EmailOrder| {
+            matches!(
+                order,
+                EmailOrder::Received | EmailOrder::SnoozedUntil(_) | EmailOrder::Header(SortKey::Date)
+            )
+        };
         let by_time = self.order.iter().find(|(order, _)| is_time(order));
         by_time.is_some_and(|(_, is_descending)| *is_descending)
     }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use mail_model::EmailId;
 
 use super::filter::Matches;
-use super::{Catalog, Email, EmailFilter, EmailQuery, History};
+use super::{Catalog, Email, EmailFilter, EmailOrder, EmailQuery, History};
 
 /// The emails whose place in the results may have changed.
 #[derive(Debug, Default)]
@@ -32,6 +32,7 @@ impl EmailQuery {
     pub fn is_immutable(&self) -> bool {
         use EmailFilter as F;
         !self.collapses_threads
+            && !self.sorts_by_snooze()
             && (self.leaves()).all(|leaf| matches!(leaf, F::Received(_) | F::Size(_) | F::Content(_)))
     }
 
@@ -74,12 +75,17 @@ impl EmailQuery {
         Some(changes)
     }
 
+    /// A snooze changes only together with the place of a copy.
+    fn sorts_by_snooze(&self) -> bool {
+        (self.order.iter()).any(|(order, _)| matches!(order, EmailOrder::SnoozedUntil(_)))
+    }
+
     fn dependencies(&self) -> Dependencies {
         use EmailFilter as F;
         let has = |test: fn(&F) -> bool| self.leaves().any(test);
         let on_thread = has(|leaf| matches!(leaf, F::SomeInThread(_) | F::AllInThread(_)));
         Dependencies {
-            places: has(|leaf| matches!(leaf, F::InMailbox(_) | F::OutsideOf(_))),
+            places: self.sorts_by_snooze() || has(|leaf| matches!(leaf, F::InMailbox(_) | F::OutsideOf(_))),
             flags: on_thread || has(|leaf| matches!(leaf, F::Has(_))),
             thread: on_thread || self.collapses_threads,
         }

@@ -16,12 +16,17 @@ async fn session_has_each_shared_account_with_the_capabilities_of_its_rights() {
     for (rights, send, is_read_only, expected) in [
         (Rights::NONE, SendRight::As, false, ""),
         (Rights::PRESET_READ, SendRight::None, true, "quota"),
-        (Rights::PRESET_WRITE, SendRight::OnBehalf, false, "quota submission"),
+        (
+            Rights::PRESET_WRITE,
+            SendRight::OnBehalf,
+            false,
+            "mail:snooze quota submission",
+        ),
         (
             Rights::PRESET_MANAGE,
             SendRight::None,
             false,
-            "quota sieve vacationresponse",
+            "mail:snooze quota sieve vacationresponse",
         ),
     ] {
         office.share(rights, send).await;
