@@ -83,7 +83,7 @@ pub use outbound::{
 };
 pub use page::page;
 pub use password_generator::{generate_password, is_generated_password};
-pub use password_strength::password_weakness;
+pub use password_strength::{PasswordWeakness, password_weakness};
 pub use push::{PUSH_KEY_PATH, PushConfig};
 pub use settings::Setting;
 pub use sieve_config::SieveConfig;

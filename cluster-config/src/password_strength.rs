@@ -4,16 +4,26 @@ use zxcvbn::{Score, zxcvbn};
 
 use crate::limits::PASSWORD_LENGTH_MIN;
 
-/// If this password for `address` could be guessed within a million attempts, returns the reason as a phrase, such as "is common,
-/// or easy to guess".
+/// Why a password is weak. It displays as a phrase that follows "the password".
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum PasswordWeakness {
+    /// It is below the minimum length.
+    #[error("has fewer than {PASSWORD_LENGTH_MIN} characters")]
+    Short,
+    /// It is a well-known password, a pattern, or close to the address.
+    #[error("is common, or easy to guess")]
+    Guessable,
+}
+
+/// If this password for `address` could be guessed within a million attempts, returns the reason.
 #[must_use]
-pub fn password_weakness(password: &str, address: &str) -> Option<String> {
+pub fn password_weakness(password: &str, address: &str) -> Option<PasswordWeakness> {
     if password.chars().count() < PASSWORD_LENGTH_MIN {
-        return Some(format!("has fewer than {PASSWORD_LENGTH_MIN} characters"));
+        return Some(PasswordWeakness::Short);
     }
     let mut user_inputs = vec![address];
     user_inputs.extend(address.split('@').chain(address.split(['@', '.'])));
-    (zxcvbn(password, &user_inputs).score() < Score::Two).then(|| "is common, or easy to guess".to_owned())
+    (zxcvbn(password, &user_inputs).score() < Score::Two).then_some(PasswordWeakness::Guessable)
 }
 
 #[cfg(test)]

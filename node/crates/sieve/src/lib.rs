@@ -48,4 +48,4 @@ pub use message::{Content, Header, Message, ReadChunk, Unreadable};
 pub use octets::text as readable_text;
 pub use outline::WrittenAction;
 pub use program::{Program, RunOptions, SiteScripts};
-pub use settings::{AutoReply, Forward, SETTINGS_SCRIPT, Settings};
+pub use settings::{AutoReply, DEFAULT_REPLY_TEXT, Forward, InvalidReply, ReplyState, SETTINGS_SCRIPT, Settings};

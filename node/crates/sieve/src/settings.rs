@@ -1,6 +1,8 @@
 //! A vacation reply and a forwarding address, for people who write no scripts. They become a script of their own, so they never
 //! touch the scripts of other programs.
 
+use std::fmt;
+
 use jiff::Timestamp;
 use jiff::civil::Date;
 use mail_message::{BodyText, MimeFields, Param, RawText};
@@ -12,8 +14,8 @@ use crate::run::values;
 /// The name of the generated script in traces.
 pub const SETTINGS_SCRIPT: &str = "account page";
 
-/// The text of a reply that a mail client has switched on without one.
-const DEFAULT_TEXT: &str = "I am away, and will read your message when I am back.";
+/// The text of a reply that a mail client has switched on without one. Whoever sends the reply may translate it.
+pub const DEFAULT_REPLY_TEXT: &str = "I am away, and will read your message when I am back.";
 
 /// The settings of one account. They are stored, so field numbers are never reused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -66,34 +68,93 @@ pub struct Forward {
     pub keeps_copy: bool,
 }
 
+/// Why a vacation reply cannot be stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum InvalidReply {
+    /// The first or the last day is not a date.
+    #[error("write a day as in 2027-03-31")]
+    Day,
+    /// It would end before it begins.
+    #[error("the last day is before the first day")]
+    DaysReversed,
+    /// It would have ended already.
+    #[error("the last day has passed")]
+    Over,
+    /// It is on, and has no text.
+    #[error("the reply needs a text")]
+    NoText,
+    /// The text is over its limit.
+    #[error("the text is longer than {SETTINGS_TEXT_BYTES_MAX} bytes")]
+    LongText,
+    /// The HTML is over its limit, or has a NUL.
+    #[error("the HTML is longer than {SETTINGS_HTML_BYTES_MAX} bytes, or has a control character")]
+    Html,
+    /// The subject is over its limit.
+    #[error("the subject is longer than {SETTINGS_SUBJECT_CHARACTERS_MAX} characters")]
+    LongSubject,
+    /// The subject has a control character, or the text a NUL.
+    #[error("the subject or the text has a control character")]
+    ControlCharacter,
+}
+
+/// Whether a vacation reply is sent, as seen on one day. Days are as in `2027-03-31`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReplyState<'a> {
+    /// It is switched off.
+    Off,
+    /// This last day has passed.
+    Ended(&'a str),
+    /// It begins on this day, and has no end.
+    From(&'a str),
+    /// It begins on the first day, and ends with the second.
+    Between(&'a str, &'a str),
+    /// It is sent, and has no end.
+    On,
+    /// It is sent up to this day.
+    Until(&'a str),
+}
+
+impl fmt::Display for ReplyState<'_> {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Off => formatter.write_str("off"),
+            Self::Ended(last) => write!(formatter, "ended on {last}"),
+            Self::From(first) => write!(formatter, "on from {first}"),
+            Self::Between(first, last) => write!(formatter, "on from {first} until {last}"),
+            Self::On => formatter.write_str("on"),
+            Self::Until(last) => write!(formatter, "on until {last}"),
+        }
+    }
+}
+
 impl AutoReply {
     /// Checks a reply that is set on the day `today`.
     ///
     /// # Errors
-    /// What is wrong, for the person who has typed it.
-    pub fn check(&self, today: &str) -> Result<(), String> {
+    /// See [`InvalidReply`].
+    pub fn check(&self, today: &str) -> Result<(), InvalidReply> {
         let is_day = |day: &str| day.is_empty() || day.len() == 10 && day.parse::<Date>().is_ok();
         let has_end = self.is_on && !self.last_day.is_empty();
         Err(if !is_day(&self.first_day) || !is_day(&self.last_day) {
-            "write a day as in 2027-03-31".to_owned()
+            InvalidReply::Day
         } else if has_end && self.last_day < self.first_day {
-            "the last day is before the first day".to_owned()
+            InvalidReply::DaysReversed
         } else if has_end && self.last_day.as_str() < today {
-            "the last day has passed".to_owned()
+            InvalidReply::Over
         } else if self.is_on && self.text.trim().is_empty() {
-            "the reply needs a text".to_owned()
+            InvalidReply::NoText
         } else if self.text.len() > SETTINGS_TEXT_BYTES_MAX {
-            format!("the text is longer than {SETTINGS_TEXT_BYTES_MAX} bytes")
+            InvalidReply::LongText
         } else if self
             .html
             .as_ref()
             .is_some_and(|html| html.len() > SETTINGS_HTML_BYTES_MAX || html.contains('\0'))
         {
-            format!("the HTML is longer than {SETTINGS_HTML_BYTES_MAX} bytes, or has a control character")
+            InvalidReply::Html
         } else if self.subject.chars().count() > SETTINGS_SUBJECT_CHARACTERS_MAX {
-            format!("the subject is longer than {SETTINGS_SUBJECT_CHARACTERS_MAX} characters")
+            InvalidReply::LongSubject
         } else if self.subject.contains(char::is_control) || self.text.contains('\0') {
-            "the subject or the text has a control character".to_owned()
+            InvalidReply::ControlCharacter
         } else {
             return Ok(());
         })
@@ -107,16 +168,16 @@ impl AutoReply {
         Self { html, ..self }
     }
 
-    /// Describes its state on the day `today`, such as `on until 2027-03-31`.
+    /// Its state on the day `today`.
     #[must_use]
-    pub fn state(&self, today: &str) -> String {
+    pub fn state(&self, today: &str) -> ReplyState<'_> {
         match (self.first_day.as_str(), self.last_day.as_str()) {
-            _ if !self.is_on => "off".to_owned(),
-            (_, last) if !last.is_empty() && last < today => format!("ended on {last}"),
-            (first, "") if first > today => format!("on from {first}"),
-            (first, last) if first > today => format!("on from {first} until {last}"),
-            (_, "") => "on".to_owned(),
-            (_, last) => format!("on until {last}"),
+            _ if !self.is_on => ReplyState::Off,
+            (_, last) if !last.is_empty() && last < today => ReplyState::Ended(last),
+            (first, "") if first > today => ReplyState::From(first),
+            (first, last) if first > today => ReplyState::Between(first, last),
+            (_, "") => ReplyState::On,
+            (_, last) => ReplyState::Until(last),
         }
     }
 
@@ -155,7 +216,11 @@ impl AutoReply {
             Some(html) if self.text.trim().is_empty() => text_of_html(html),
             _ => self.text.clone(),
         };
-        let text = if text.trim().is_empty() { DEFAULT_TEXT } else { &text };
+        let text = if text.trim().is_empty() {
+            DEFAULT_REPLY_TEXT
+        } else {
+            &text
+        };
         match html {
             Some(html) => format!(":mime {}", string(&mail_message::AutoReply::alternatives(text, html))),
             None => string(text),

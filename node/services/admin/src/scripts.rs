@@ -51,7 +51,7 @@ pub(super) async fn list(node: CallContext, call: ListScripts) -> Result<Scripts
     Ok(ScriptsReport {
         scripts: list.scripts.iter().map(row).collect(),
         settings_script: settings.script(),
-        vacation_state: settings.auto_reply.state(&settings::today(&node.delivery)),
+        vacation_state: settings.auto_reply.state(&settings::today(&node.delivery)).to_string(),
         forward_error: settings.forward.as_ref().and_then(|forward| forward.mailbox().err()),
         forward_to: settings.forward.map(|forward| forward.to),
         vacation: VacationRow {

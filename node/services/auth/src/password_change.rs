@@ -1,6 +1,6 @@
 //! The rules for a new password that an account's owner chooses, whichever protocol carries it.
 
-use cluster_config::password_weakness;
+use cluster_config::{PasswordWeakness, password_weakness};
 use cluster_directory::{Account, Credential, Stage};
 use futures::future::BoxFuture;
 use mail_model::Secret;
@@ -13,8 +13,8 @@ use crate::{Authenticator, CredentialError, LoggedIn};
 pub struct AcceptedPassword {
     /// What to store.
     pub credentials: Vec<Credential>,
-    /// Why it is weak, if it is: a phrase such as "is common, or easy to guess".
-    pub weakness: Option<String>,
+    /// Why it is weak, if it is.
+    pub weakness: Option<PasswordWeakness>,
 }
 
 /// Why an owner cannot have a new password.
@@ -27,7 +27,7 @@ pub enum PasswordRefusal {
     /// The password must be changed, and the new one is the same.
     Unchanged,
     /// The site refuses weak passwords. See [`AcceptedPassword::weakness`].
-    Weak(String),
+    Weak(PasswordWeakness),
     /// The password is not valid, or cannot be hashed now.
     Credential(CredentialError),
 }

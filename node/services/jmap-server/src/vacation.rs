@@ -99,7 +99,7 @@ async fn update(call: &mut Call<'_>, run: &mut ScriptsCall, patch: Object) -> Re
     };
     switched_off
         .check(&today(&call.jmap.delivery))
-        .map_err(|cause| SetError::invalid(names, cause))?;
+        .map_err(|cause| SetError::invalid(names, cause.to_string()))?;
     let mut adjusted = object(&settings.auto_reply, zone);
     adjusted.retain(|name, value| changed.get(name).is_some_and(|sent| sent != value));
     let change = ScriptChange::SetSettings(settings.to_bytes().map(ObjectValue));

@@ -12,6 +12,7 @@ mod activity;
 mod deleted;
 mod filters;
 mod form;
+mod language;
 mod notice;
 mod openid;
 mod overview;
@@ -36,7 +37,6 @@ use std::sync::Arc;
 use admin::Dispatcher;
 use auth::Purpose;
 use axum::Router;
-use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{Response, Result};
 use axum::routing::{get, post};
@@ -57,6 +57,15 @@ pub(super) struct Routes {
 }
 
 impl Routes {
+    /// Gives the site's account page a link to webmail.
+    pub(super) fn with_webmail_url(self, webmail_url: Option<String>) -> Self {
+        let of_site = self.common.clone().with_state(AccountPageState {
+            webmail_url,
+            ..self.state.clone()
+        });
+        Self { of_site, ..self }
+    }
+
     /// `dispatcher` records the sign-ins that fail.
     pub(super) fn of_console(&self, dispatcher: Dispatcher) -> Router {
         self.common.clone().with_state(AccountPageState {
@@ -79,6 +88,7 @@ pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_
             get(password_reset::address_form).post(password_reset::request_link),
         )
         .route("/account/reset", get(password_reset::show_link).post(reset_password))
+        .route("/account/language", post(language::pick))
         .route("/account/openid", get(openid::begin))
         .route(openid::CALLBACK_PATH, get(openid::finish));
     Routes {
@@ -92,12 +102,12 @@ pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_
     }
 }
 
-async fn show(State(state): State<AccountPageState>, visitor: Visitor) -> Result<Response> {
+async fn show(state: AccountPageState, visitor: Visitor) -> Result<Response> {
     let identity = state.identify(&visitor).await?;
     state.current_page(identity, None, &visitor).await
 }
 
-async fn submit(State(state): State<AccountPageState>, visitor: Visitor, fields: Fields) -> Result<Response> {
+async fn submit(state: AccountPageState, visitor: Visitor, fields: Fields) -> Result<Response> {
     let owner = match &fields.token {
         Some(token) => {
             let Identity { session, user, account } = state.identify_sender(&visitor, token, false).await?;
@@ -111,17 +121,12 @@ async fn submit(State(state): State<AccountPageState>, visitor: Visitor, fields:
     run_to_completion(Box::pin(owner.serve(fields))).await
 }
 
-async fn reset_password(State(state): State<AccountPageState>, visitor: Visitor, fields: Fields) -> Result<Response> {
+async fn reset_password(state: AccountPageState, visitor: Visitor, fields: Fields) -> Result<Response> {
     run_to_completion(password_reset::use_link(state, &visitor, fields).await?).await
 }
 
 async fn run_to_completion(change: impl Future<Output = Response> + Send + 'static) -> Result<Response> {
     // Spawn a task, so that the change is logged even if the client disconnects.
-    let internal_error = |_| {
-        ErrorPage::new(
-            StatusCode::INTERNAL_SERVER_ERROR,
-            "Something went wrong on this server.",
-        )
-    };
+    let internal_error = |_| ErrorPage::translated(StatusCode::INTERNAL_SERVER_ERROR, "common-error-internal".into());
     Ok(tokio::spawn(change).await.map_err(internal_error)?)
 }

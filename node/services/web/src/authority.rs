@@ -52,12 +52,7 @@ impl Site {
 }
 
 pub(super) async fn download(State(site): State<Arc<Site>>) -> Result<impl IntoResponse, ErrorPage> {
-    let unneeded = || {
-        ErrorPage::new(
-            StatusCode::NOT_FOUND,
-            "You need not install a certificate for this service.",
-        )
-    };
+    let unneeded = || ErrorPage::translated(StatusCode::NOT_FOUND, "account-setup-no-certificate".into());
     let authority = site.needed_authority().ok_or_else(unneeded)?;
     let headers = [
         (header::CONTENT_TYPE, "application/pkix-cert".to_owned()),

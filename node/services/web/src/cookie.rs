@@ -25,10 +25,19 @@ impl Cookie<'_> {
 
     /// The header that sets it. Without a lifetime, the browser keeps it until it is closed.
     pub(super) fn set(self, value: &str, lifetime: Option<Duration>) -> (HeaderName, String) {
+        self.header(value, lifetime, " HttpOnly;")
+    }
+
+    /// Like [`Self::set`], for a cookie that scripts may read and replace.
+    pub(super) fn set_for_scripts(self, value: &str, lifetime: Duration) -> (HeaderName, String) {
+        self.header(value, Some(lifetime), "")
+    }
+
+    fn header(self, value: &str, lifetime: Option<Duration>, http_only: &str) -> (HeaderName, String) {
         let max_age = lifetime.map_or_else(String::new, |lifetime| format!(" Max-Age={};", lifetime.as_secs()));
         // `Lax` sends the cookie with a link from another site, such as the redirect from an OpenID provider, but not with a form.
         let cookie = format!(
-            "__Host-{}={value};{max_age} Path=/; Secure; HttpOnly; SameSite=Lax",
+            "__Host-{}={value};{max_age} Path=/; Secure;{http_only} SameSite=Lax",
             self.0
         );
         (header::SET_COOKIE, cookie)

@@ -14,12 +14,13 @@ use mail_model::NodeId;
 use node_base::events::EventKind;
 
 use super::limits::{HISTORY_ITEMS_MAX, INCIDENT_MERGE_WINDOW, PLANNED_RESTART_DURATION_MAX};
+use super::translation::Text;
 
 /// One history item.
 pub(super) struct HistoryItem {
     /// When the incident began, in milliseconds since 1970.
     pub(super) time_ms: u64,
-    pub(super) text: String,
+    pub(super) text: Text,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -165,46 +166,33 @@ impl Incident {
         self.is_planned && self.ended_ms.is_some_and(is_short)
     }
 
-    fn text(&self, name_of: impl Fn(NodeId) -> String) -> String {
+    fn text(&self, name_of: impl Fn(NodeId) -> String) -> Text {
+        let about = |id: &'static str, node: NodeId| Text::new(id).with("server", name_of(node));
         let description = match self.topic {
-            Topic::NodeDown(node) if self.is_planned => {
-                format!("Server {} was shut down in an orderly way.", name_of(node))
-            }
-            Topic::NodeDown(node) => format!("Server {} stopped answering.", name_of(node)),
-            Topic::Disk(node, _) => format!("A disk of server {} went out of service.", name_of(node)),
-            Topic::Started(node) => return format!("Server {} started.", name_of(node)),
-            Topic::Upgraded => return "An upgrade of the mail software was completed.".to_owned(),
-            Topic::Restored => {
-                return "All mail was restored from a backup. Mail that arrived or changed after that backup is missing."
-                    .to_owned();
-            }
-            Topic::Recovered => {
-                return "After a failure, some data was restored from its last copy. Mail that arrived or changed shortly \
-                        before may be missing."
-                    .to_owned();
-            }
+            Topic::NodeDown(node) if self.is_planned => about("account-history-shut-down", node),
+            Topic::NodeDown(node) => about("account-history-silent", node),
+            Topic::Disk(node, _) => about("account-history-disk", node),
+            Topic::Started(node) => return about("account-history-started", node),
+            Topic::Upgraded => return Text::new("account-history-upgraded"),
+            Topic::Restored => return Text::new("account-history-restored"),
+            Topic::Recovered => return Text::new("account-history-recovered"),
         };
-        match self.ended_ms {
-            Some(ended_ms) => format!(
-                "{description} It was back {}.",
-                describe_duration(ended_ms - self.began_ms)
-            ),
-            None => description,
-        }
+        description.then(self.ended_ms.map(|ended_ms| describe_return(ended_ms - self.began_ms)))
     }
 }
 
-fn describe_duration(ms: u64) -> String {
-    match ms.div_ceil(60_000) {
-        0..=1 => "within a minute".to_owned(),
-        minutes @ 2..120 => format!("after {minutes} minutes"),
-        minutes @ 120..2_880 => format!("after {} hours", minutes / 60),
-        minutes => format!("after {} days", minutes / 1_440),
+fn describe_return(after_ms: u64) -> Text {
+    match after_ms.div_ceil(60_000) {
+        0..=1 => Text::new("account-history-back-at-once"),
+        minutes @ 2..120 => Text::new("account-history-back-minutes").count("count", minutes),
+        minutes @ 120..2_880 => Text::new("account-history-back-hours").count("count", minutes / 60),
+        minutes => Text::new("account-history-back-days").count("count", minutes / 1_440),
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use localization::Language;
     use mail_model::ShelfId;
 
     use super::*;
@@ -226,7 +214,7 @@ mod tests {
         let items = summarize(events.iter().map(event).collect(), 3, |node| {
             (node.0[0] < 9).then(|| format!("n{}", node.0[0]))
         });
-        items.into_iter().map(|one| one.text).collect()
+        items.into_iter().map(|one| one.text.plain(Language::English)).collect()
     }
 
     #[test]

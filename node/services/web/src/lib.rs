@@ -172,6 +172,7 @@ impl Site {
             branding.clone(),
             node.config.refuse_weak_passwords,
         );
+        let account = account.with_webmail_url(self.webmail_url.clone());
         let common = Router::new()
             .route("/style.css", get(style))
             .merge(branding.routes())

@@ -12,6 +12,7 @@ use axum::extract::DefaultBodyLimit;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::map_response;
 use axum::response::{IntoResponse, Response};
+use localization::Language;
 use mail_model::AccountId;
 use net::budget::{Client, RateLimiter};
 use node_base::lock;
@@ -21,6 +22,7 @@ use crate::limits::{
     WEB_BODY_BYTES_MAX, WEB_PUSH_TTL, WEB_REQUEST_DELAY_MAX, WEB_RESPONSE_TIMEOUT, WEB_TRANSFER_TIMEOUT,
     WEB_UPLOAD_BYTES_MAX,
 };
+use crate::translation::Text;
 
 /// What a route carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -190,18 +192,22 @@ impl RequestLimits {
 #[derive(Clone, Copy, Debug)]
 pub struct TooManyRequests(&'static str);
 
+impl TooManyRequests {
+    pub(crate) fn text(self) -> Text {
+        Text::new("common-error-too-many-requests").with("sender", self.0)
+    }
+}
+
 impl fmt::Display for TooManyRequests {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            formatter,
-            "Your {} has sent too many requests. Try again in a few seconds.",
-            self.0
-        )
+        formatter.write_str(&self.text().plain(Language::English))
     }
 }
 
 impl IntoResponse for TooManyRequests {
     fn into_response(self) -> Response {
-        (StatusCode::TOO_MANY_REQUESTS, format!("{self}\n")).into_response()
+        let mut response = (StatusCode::TOO_MANY_REQUESTS, format!("{self}\n")).into_response();
+        response.extensions_mut().insert(self.text());
+        response
     }
 }

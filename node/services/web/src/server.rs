@@ -19,6 +19,7 @@ use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use hyper_util::service::TowerToHyperService;
+use localization::Language;
 use net::admission::Ticket;
 use net::budget::{Client, RateLimiter};
 use net::limits::HANDSHAKE_TIMEOUT;
@@ -33,7 +34,8 @@ use super::limits::{
     WEB_REQUEST_REFILL_PERIOD, WEB_RESPONSE_TIMEOUT, WEB_STREAMS_MAX, WEB_WINDOW_BYTES,
 };
 use super::route_kind::{Deadline, RequestLimits, RouteKind, TooManyRequests};
-use super::{api, jmap};
+use super::translation::Text;
+use super::{api, jmap, language};
 
 const HTTP_2: &[u8] = b"h2";
 
@@ -138,10 +140,15 @@ async fn handle_request(
     limits: Result<RequestLimits, TooManyRequests>,
     keep_alive_end: Option<Instant>,
 ) -> Result<Response, Infallible> {
-    let refuse: fn(StatusCode, &str) -> Response = match request.uri().path() {
-        path if jmap::has_path(path) => jmap::refuse,
-        path if api::has_path(path) => api::refuse,
-        _ => |status, text| (status, format!("{text}\n")).into_response(),
+    let refuse_program: Option<fn(StatusCode, &str) -> Response> = match request.uri().path() {
+        path if jmap::has_path(path) => Some(jmap::refuse),
+        path if api::has_path(path) => Some(api::refuse),
+        _ => None,
+    };
+    let reader = language::of_request(request.headers(), request.extensions());
+    let refuse = |status: StatusCode, text: Text| match refuse_program {
+        Some(refuse) => refuse(status, &text.plain(Language::English)),
+        None => (status, format!("{}\n", text.plain(reader))).into_response(),
     };
     let mut response = match limits {
         Ok(limits) => {
@@ -150,10 +157,10 @@ async fn handle_request(
             tokio::select! {
                 biased;
                 response = handling => response?,
-                () = limits.deadline.passed() => refuse(StatusCode::REQUEST_TIMEOUT, "This took too long. Try again."),
+                () = limits.deadline.passed() => refuse(StatusCode::REQUEST_TIMEOUT, Text::new("common-error-timeout")),
             }
         }
-        Err(refusal) => refuse(StatusCode::TOO_MANY_REQUESTS, &refusal.to_string()),
+        Err(refusal) => refuse(StatusCode::TOO_MANY_REQUESTS, refusal.text()),
     };
     if keep_alive_end.is_some_and(|end| end <= Instant::now()) {
         let headers = response.headers_mut();

@@ -2,6 +2,8 @@
 //!
 //! Invariant: the page needs no quorum. Unreadable parts are marked as missing, and all other parts are shown.
 
+mod selftest_texts;
+
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,18 +16,22 @@ use axum::response::Html;
 use cluster_directory::{Announcement, Event, Read, Unavailable};
 use futures::{StreamExt, stream};
 use inspect::problem::{Problem, ProblemKind};
-use inspect::selftest::{self, Mode, Report, Row, Service, Verdict};
+use inspect::selftest::{self, Cell, Report, Row, Service, Verdict};
 use list_server::Health;
 use mail_model::{GroupId, Level};
 use node_base::clock::now_ms;
 use replication::GroupClient;
 use tokio::time::{Instant, timeout};
 
+use self::selftest_texts::service_title;
 use super::authority::Authority;
 use super::branding::Branding;
 use super::history::{self, HistoryItem};
+use super::language::Picker;
 use super::limits::{ANNOUNCEMENT_PIN_PERIOD, GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT, HISTORY_EVENTS_MAX};
 use super::settings::{AddressBook, Server};
+use super::translation::{Text, Translator};
+use super::visitor::Visitor;
 use super::{ErrorPage, Site, Time, render};
 
 /// Measurements that are too expensive to repeat for each visitor.
@@ -50,51 +56,55 @@ enum Mailboxes {
 }
 
 /// One item under "What happened".
-struct Item<'a> {
+struct Item {
     time: Time,
-    text: &'a str,
+    text: String,
     is_announcement: bool,
 }
 
 #[derive(Template)]
 #[template(path = "front.html")]
 struct Page<'a> {
+    t: Translator,
+    picker: Picker,
     branding: &'a Branding,
     node: &'a str,
     measured: &'a Measurements,
     measured_at: Time,
-    /// What the cluster's problems mean for users.
+    /// The ids of the texts that say what the cluster's problems mean for users.
     warnings: BTreeSet<&'static str>,
-    on_top: Option<Item<'a>>,
+    findings: Vec<Text>,
+    on_top: Option<Item>,
     servers: Vec<&'a Server>,
     address_book: Option<&'a AddressBook>,
     jmap_url: Option<&'a str>,
     carddav_url: Option<&'a str>,
     webmail_url: Option<&'a str>,
     authority: Option<&'a Authority>,
-    items: Vec<Item<'a>>,
+    items: Vec<Item>,
     is_history_whole: bool,
 }
 
-pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, ErrorPage> {
+pub(super) async fn page(State(site): State<Arc<Site>>, visitor: Visitor) -> Result<Html<String>, ErrorPage> {
+    let language = visitor.language;
     let (measured, announcements) =
         tokio::join!(site.measurement_cache.get(measure(site.clone())), announcements(&site));
-    let failed = || ErrorPage::new(StatusCode::INTERNAL_SERVER_ERROR, "The services could not be measured.");
+    let failed = || ErrorPage::translated(StatusCode::INTERNAL_SERVER_ERROR, "account-status-not-measured".into());
     let measured = measured.ok_or_else(failed)?;
     let item = |(time_ms, text, is_announcement)| Item {
-        time: site.time(time_ms),
+        time: Time::local(&site.context.zone, time_ms, language),
         text,
         is_announcement,
     };
     let announced = announcements
         .iter()
         .flatten()
-        .map(|entry| (entry.time_ms, entry.text.as_str(), true));
+        .map(|entry| (entry.time_ms, entry.text.clone(), true));
     let history_items = measured
         .history
         .iter()
         .flatten()
-        .map(|entry| (entry.time_ms, entry.text.as_str(), false));
+        .map(|entry| (entry.time_ms, entry.text.plain(language), false));
     let mut items = Vec::from_iter(announced.clone().chain(history_items).rev());
     items.sort_by_key(|(time_ms, ..)| Reverse(*time_ms));
     let is_new = |time_ms| u128::from(now_ms().saturating_sub(time_ms)) < ANNOUNCEMENT_PIN_PERIOD.as_millis();
@@ -102,14 +112,17 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
     let mut warnings = filter_warnings(&[own_filters, measured.filters.clone()].concat());
     warnings.extend(measured.problems.iter().filter_map(problem_warning));
     if measured.lists.is_some_and(|health| health != Health::Working) {
-        warnings.insert("Posts to mailing lists may be delayed. Do not send them again.");
+        warnings.insert("account-status-lists-delayed");
     }
     Ok(Html(render(&Page {
+        t: Translator::new(language),
+        picker: Picker::for_visitor(language, "/"),
         branding: &site.branding,
         node: &site.node.name,
         measured: &measured,
         measured_at: site.time(measured.time_ms),
         warnings,
+        findings: selftest_texts::findings(&measured.report, language),
         on_top: announced
             .clone()
             .next_back()
@@ -177,10 +190,8 @@ async fn mailboxes(site: &Site) -> Mailboxes {
 /// Describes for users the effect of a problem that the page's own measurements do not show. Names no host and no cause.
 fn problem_warning(problem: &Problem) -> Option<&'static str> {
     match problem.kind {
-        ProblemKind::RouteFailing => {
-            Some("Mail to other sites may be delayed. It is kept and sent later, so do not send it again.")
-        }
-        ProblemKind::ConfigDiffers => Some("The servers have different settings. If something fails, try again."),
+        ProblemKind::RouteFailing => Some("account-status-outbound-delayed"),
+        ProblemKind::ConfigDiffers => Some("account-status-settings-differ"),
         _ => None,
     }
 }
@@ -188,9 +199,9 @@ fn problem_warning(problem: &Problem) -> Option<&'static str> {
 /// Describes for users the effect of filters that some node cannot reach. Names no host and no cause.
 fn filter_warnings(rows: &[FilterRow]) -> BTreeSet<&'static str> {
     let sentence = |row: &FilterRow| match (row.defers, row.is_scanner) {
-        (true, _) => "A mail filter does not work. Mail from other sites may arrive late.",
-        (false, true) => "The virus scanner does not work. Take care with attachments.",
-        (false, false) => "The spam filter does not work. You may get more spam.",
+        (true, _) => "account-status-filter-down",
+        (false, true) => "account-status-scanner-down",
+        (false, false) => "account-status-spam-filter-down",
     };
     rows.iter()
         .filter(|row| row.all_hosts_down(rows))
@@ -223,24 +234,28 @@ impl Site {
 }
 
 impl Page<'_> {
-    /// Returns the CSS class and text of the headline.
+    /// Returns the CSS class and the text id of the headline.
     fn headline(&self) -> (&'static str, &'static str) {
         match (self.measured.mailboxes, self.measured.report.verdict) {
-            (Mailboxes::None, _) => ("bad", "Mailboxes cannot be opened at the moment"),
-            (Mailboxes::Some, _) => ("bad", "Some mailboxes cannot be opened at the moment"),
-            (Mailboxes::All, Verdict::Down) => ("bad", "A service does not work at the moment"),
-            (Mailboxes::All, Verdict::Ok) if self.warnings.is_empty() => ("good", "Everything works"),
-            (Mailboxes::All, Verdict::Ok | Verdict::Impaired) => ("warning", "Mail works, with some faults"),
+            (Mailboxes::None, _) => ("bad", "account-status-no-mailboxes"),
+            (Mailboxes::Some, _) => ("bad", "account-status-some-mailboxes"),
+            (Mailboxes::All, Verdict::Down) => ("bad", "account-status-service-down"),
+            (Mailboxes::All, Verdict::Ok) if self.warnings.is_empty() => ("good", "account-status-all-well"),
+            (Mailboxes::All, Verdict::Ok | Verdict::Impaired) => ("warning", "account-status-impaired"),
         }
     }
 
     /// Returns the CSS class and the state of the mailing lists, if there are any.
     fn lists_state(&self) -> Option<(&'static str, &'static str)> {
         self.measured.lists.map(|health| match health {
-            Health::Working => ("good", "work"),
-            Health::Delayed => ("warning", "delayed"),
-            Health::Unavailable => ("bad", "unavailable"),
+            Health::Working => ("good", "account-state-lists-work"),
+            Health::Delayed => ("warning", "account-state-lists-delayed"),
+            Health::Unavailable => ("bad", "account-state-lists-unavailable"),
         })
+    }
+
+    fn cell_state(&self, cell: &Cell) -> Text {
+        selftest_texts::cell_state(cell, self.t.language)
     }
 
     /// Whether a port of a running node fails. The ports of a node that is down are not in the table.
@@ -276,13 +291,26 @@ impl Page<'_> {
         };
         Some(match mailboxes {
             _ if !is_for_clients || !works && !has_fault => return None,
-            Mailboxes::None => ("bad", "unavailable"),
-            Mailboxes::Some => ("bad", "unavailable for some"),
-            Mailboxes::All if has_fault => ("warning", "has faults"),
-            Mailboxes::All if is_route_failing && row.service == Service::Submission => ("warning", "delayed"),
-            Mailboxes::All => ("good", "works"),
+            Mailboxes::None => ("bad", "account-state-unavailable"),
+            Mailboxes::Some => ("bad", "account-state-unavailable-for-some"),
+            Mailboxes::All if has_fault => ("warning", "account-state-faults"),
+            Mailboxes::All if is_route_failing && row.service == Service::Submission => {
+                ("warning", "account-state-delayed")
+            }
+            Mailboxes::All => ("good", "account-state-works"),
         })
     }
+}
+
+fn describe_ldap_server(book: &AddressBook) -> Text {
+    let text = match (book.tls_port, book.start_tls_port) {
+        (Some(tls), Some(start_tls)) => Text::new("account-setup-ldap-both")
+            .with("tls", tls)
+            .with("starttls", start_tls),
+        (Some(port), None) => Text::new("account-setup-ldap-tls").with("port", port),
+        (None, port) => Text::new("account-setup-ldap-starttls").with("port", port.unwrap_or_default()),
+    };
+    text.with("host", &book.host)
 }
 
 /// Returns the CSS class for a table cell that shows this state.

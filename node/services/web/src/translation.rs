@@ -108,6 +108,13 @@ impl Text {
     }
 }
 
+impl From<&'static str> for Text {
+    /// The text with this id.
+    fn from(id: &'static str) -> Self {
+        Self::new(id)
+    }
+}
+
 /// Gives a template its texts.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Translator {

@@ -14,6 +14,8 @@ use crate::{ErrorPage, RequestLimits, language};
 /// A request from a script with the session cookie has to carry this header, with any value. A page of another origin cannot.
 pub(super) const OWN_HEADER: &str = "x-holdfast-request";
 
+const UNKNOWN_BROWSER: &str = "Unknown browser";
+
 /// The sender of a request. Extracting it refuses a form from another site, which could act with its visitor's cookie or use up
 /// the login attempts of that visitor's network.
 pub(super) struct Visitor {
@@ -97,8 +99,21 @@ fn describe_device(user_agent: &str) -> String {
         let found = names.iter().find(|(mark, _)| user_agent.contains(mark));
         found.map(|(_, name)| *name)
     };
-    let browser = find(&BROWSERS).unwrap_or("Unknown browser");
+    let browser = find(&BROWSERS).unwrap_or(UNKNOWN_BROWSER);
     find(&SYSTEMS).map_or_else(|| browser.to_owned(), |system| format!("{browser} on {system}"))
+}
+
+/// Translates a [`Visitor::device`], which sessions store in English.
+pub(super) fn device_name(device: &str, language: Language) -> String {
+    let browser_name = |browser: &str| match browser {
+        UNKNOWN_BROWSER => language.text("account-sessions-unknown-browser"),
+        _ => browser.to_owned(),
+    };
+    let Some((browser, system)) = device.split_once(" on ") else {
+        return browser_name(device);
+    };
+    let text = Text::new("account-sessions-device").with("browser", browser_name(browser));
+    text.with("system", system).plain(language)
 }
 
 #[cfg(test)]
@@ -142,6 +157,7 @@ mod tests {
             ("<b>curl/8.0", "Unknown browser"),
         ] {
             assert_eq!(describe_device(user_agent), device);
+            assert_eq!(device_name(device, Language::English), device);
         }
     }
 }

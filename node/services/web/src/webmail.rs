@@ -39,15 +39,17 @@ struct Client {
     branding: Arc<Branding>,
 }
 
-/// Tells the client the name and the logo of the site.
+/// Tells the client the name and the logo of the site, and the language of the request.
 #[derive(Template)]
 #[template(
     ext = "html",
     source = r#"<meta name="application-name" content="{{ branding.name }}">
-{%- if branding.logo.is_some() %}<meta name="logo" content="/logo">{% endif %}"#
+{%- if branding.logo.is_some() %}<meta name="logo" content="/logo">{% endif -%}
+<meta name="language" content="{{ language }}">"#
 )]
 struct SiteTags<'a> {
     branding: &'a Branding,
+    language: &'a str,
 }
 
 /// The routes of the client. Without `directory`, its files are looked for near the program.
@@ -79,9 +81,8 @@ async fn page(State(client): State<Arc<Client>>, visitor: Visitor, uri: Uri) -> 
     let count = |result| metrics::counter!("holdfast_webmail_page_loads_total", "result" => result).increment(1);
     let Some(index) = client.files.index().await else {
         count("not_installed");
-        let text = "The files of webmail are not installed on this server. An administrator gets them with the package, or with \
-                    \"make webmail\". Mail clients work as usual.";
-        return ErrorPage::new(StatusCode::SERVICE_UNAVAILABLE, text).into_response();
+        let text = "account-webmail-not-installed".into();
+        return ErrorPage::translated(StatusCode::SERVICE_UNAVAILABLE, text).into_response();
     };
     // The page has no mail in it, so JMAP alone checks the session. That saves a read from the account's group.
     if SESSION_COOKIE.get(&visitor.headers).is_none() {
@@ -95,8 +96,8 @@ async fn page(State(client): State<Arc<Client>>, visitor: Visitor, uri: Uri) -> 
         return invalid_host();
     };
     count("ok");
-    let branding = &client.branding;
-    let html = index.replacen(SITE_PLACEHOLDER, &render(&SiteTags { branding }), 1);
+    let (branding, language) = (&client.branding, visitor.language.tag());
+    let html = index.replacen(SITE_PLACEHOLDER, &render(&SiteTags { branding, language }), 1);
     let isolation = [("cross-origin-opener-policy", "same-origin")];
     ([(header::CONTENT_SECURITY_POLICY, policy)], isolation, Html(html)).into_response()
 }

@@ -3,3 +3,4 @@
 mod catalogues;
 mod formats;
 mod sources;
+mod templates;

@@ -133,7 +133,7 @@ fn a_reply_is_sent_from_its_first_to_its_last_local_day() {
             replies,
             "{state}"
         );
-        assert_eq!(delivery.settings.auto_reply.state("2027-03-02"), state);
+        assert_eq!(delivery.settings.auto_reply.state("2027-03-02").to_string(), state);
     }
 }
 
@@ -194,7 +194,7 @@ fn invalid_settings_are_refused() {
             last_day,
             ..AutoReply::default()
         };
-        reply.check("2027-03-02").unwrap_err()
+        reply.check("2027-03-02").unwrap_err().to_string()
     });
 }
 

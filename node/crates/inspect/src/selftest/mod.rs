@@ -29,7 +29,7 @@ use tokio_rustls::TlsConnector;
 
 use self::port::Port;
 pub use self::port::{Mode, Service};
-pub use self::report::{Cell, Check, Report, Row, State, Verdict};
+pub use self::report::{Cell, Check, PortFault, Report, Row, State, Verdict};
 pub use self::sharing::SHARING_PATH;
 pub use self::webmail::MISSING_FILE_HEADER;
 

@@ -80,6 +80,28 @@ pub struct Cell {
     pub state: State,
     /// A label for that state, with the nodes that have it unless all do.
     pub words: String,
+    /// The nodes that `words` names.
+    pub nodes: Vec<String>,
+}
+
+/// A fault that some nodes have at the same ports.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PortFault {
+    /// In ascending order.
+    pub ports: Vec<u16>,
+    /// The names of the nodes.
+    pub nodes: Vec<String>,
+    /// See [`Check::reason`].
+    pub reason: &'static str,
+}
+
+impl PortFault {
+    fn sentence(&self) -> String {
+        let plural = |count: usize| if count == 1 { "" } else { "s" };
+        let (ports_s, nodes_s) = (plural(self.ports.len()), plural(self.nodes.len()));
+        let (ports, nodes) = (comma_separated(&self.ports), comma_separated(&self.nodes));
+        format!("Port{ports_s} {ports} of server{nodes_s} {nodes}: {}.", self.reason)
+    }
 }
 
 /// The row of one service.
@@ -112,6 +134,9 @@ pub struct Report {
     pub findings: Vec<String>,
     /// Nodes at which all ports are closed.
     pub away: BTreeSet<String>,
+    /// The faults of all other nodes.
+    #[serde(skip)]
+    pub port_faults: Vec<PortFault>,
     /// Everything that was measured, node by node.
     pub checks: Vec<Check>,
     /// The table.
@@ -129,7 +154,8 @@ impl Report {
         let away = &nodes(|state| state == State::Closed) - &answering;
         let reachable_checks = || checks.iter().filter(|check| !away.contains(&check.node));
         let mut findings = Vec::from_iter(away.iter().map(|node| format!("Server {node} does not answer.")));
-        findings.extend(faults(reachable_checks()));
+        let port_faults = faults(reachable_checks());
+        findings.extend(port_faults.iter().map(PortFault::sentence));
         let shown = match answering.is_empty() {
             true => Vec::from_iter(&checks),
             false => reachable_checks().collect(),
@@ -159,6 +185,7 @@ impl Report {
             findings,
             rows: rows.collect(),
             away,
+            port_faults,
             checks,
         }
     }
@@ -175,7 +202,7 @@ fn is_down(service: Service, checks: &[Check]) -> bool {
     states().any(|state| state >= State::Failed) && states().all(|state| state != State::Ok)
 }
 
-fn faults<'a>(checks: impl Iterator<Item = &'a Check>) -> Vec<String> {
+fn faults<'a>(checks: impl Iterator<Item = &'a Check>) -> Vec<PortFault> {
     let mut ports: BTreeMap<_, BTreeSet<u16>> = BTreeMap::new();
     for check in checks {
         if let Some(reason) = check.reason {
@@ -186,20 +213,13 @@ fn faults<'a>(checks: impl Iterator<Item = &'a Check>) -> Vec<String> {
         }
     }
     // Nodes with the same fault at the same ports share a sentence.
-    let mut shared: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+    let mut shared: BTreeMap<_, Vec<String>> = BTreeMap::new();
     for ((node, reason), ports) in ports {
-        shared.entry((ports, reason)).or_default().push(node);
+        let ports = Vec::from_iter(ports);
+        shared.entry((ports, reason)).or_default().push(node.to_owned());
     }
-    let sentence = |((ports, reason), nodes): ((BTreeSet<u16>, &str), Vec<&str>)| {
-        let plural = |count: usize| if count == 1 { "" } else { "s" };
-        let (ports_s, nodes_s) = (plural(ports.len()), plural(nodes.len()));
-        format!(
-            "Port{ports_s} {} of server{nodes_s} {}: {reason}.",
-            comma_separated(ports),
-            comma_separated(nodes)
-        )
-    };
-    shared.into_iter().map(sentence).collect()
+    let faults = shared.into_iter();
+    Vec::from_iter(faults.map(|((ports, reason), nodes)| PortFault { ports, nodes, reason }))
 }
 
 fn row(service: Service, checks: &[&Check]) -> Option<Row> {
@@ -215,15 +235,22 @@ fn row(service: Service, checks: &[&Check]) -> Option<Row> {
 fn cell(checks: &[&Check]) -> Option<Cell> {
     let state = checks.iter().map(|check| check.state).max()?;
     let worst = checks.iter().filter(|check| check.state == state);
-    let mut nodes = Vec::from_iter(worst.map(|check| &check.node));
+    let mut nodes = Vec::from_iter(worst.map(|check| check.node.clone()));
     // A node has a check for each domain with an MTA-STS policy.
     nodes.dedup();
-    let words = match state >= State::NotOffered && checks.iter().any(|check| !nodes.contains(&&check.node)) {
-        true => format!("{} at {}", state.label(), comma_separated(nodes)),
-        false => state.label().to_owned(),
+    let words = if state >= State::NotOffered && checks.iter().any(|check| !nodes.contains(&check.node)) {
+        format!("{} at {}", state.label(), comma_separated(&nodes))
+    } else {
+        nodes.clear();
+        state.label().to_owned()
     };
     let ports = comma_separated(BTreeSet::from_iter(checks.iter().map(|check| check.port)));
-    Some(Cell { ports, state, words })
+    Some(Cell {
+        ports,
+        state,
+        words,
+        nodes,
+    })
 }
 
 fn comma_separated(all: impl IntoIterator<Item: ToString>) -> String {

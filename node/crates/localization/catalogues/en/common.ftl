@@ -79,6 +79,11 @@ common-error-not-found = There is no such page.
 common-error-internal = Something went wrong on this server.
 common-error-other-site = This form came from another site. Nothing was changed.
 common-error-unreadable-form = This form cannot be read.
+common-error-timeout = This took too long. Try again.
+common-error-too-many-requests = { $sender ->
+    [network] Your network has sent too many requests. Try again in a few seconds.
+   *[account] Your account has sent too many requests. Try again in a few seconds.
+}
 # Headings, by HTTP status.
 common-status-bad-request = Bad Request
 common-status-forbidden = Forbidden

@@ -16,7 +16,7 @@ pub(super) struct Vacation;
 impl ItemKind for Vacation {
     async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
         let reply = read_settings(&person.mail(node)).await?.auto_reply;
-        let item = || Item::new(reply.state(&today(&node.delivery)), excerpt(&reply));
+        let item = || Item::new(reply.state(&today(&node.delivery)).to_string(), excerpt(&reply));
         Ok(Vec::from_iter((reply != AutoReply::default()).then(item)))
     }
 

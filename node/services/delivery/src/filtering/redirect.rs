@@ -32,11 +32,34 @@ pub(super) struct Targets {
     pub(super) remote: Vec<Mailbox>,
 }
 
+/// Why mail cannot be redirected to an address.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum RedirectRefusal {
+    /// It is valid in SMTP, but no account or site can have it.
+    #[error("<{0}> is not a mail address")]
+    NoAddress(Mailbox),
+    /// Its account is not migrated yet, and the old server cannot be reached.
+    #[error("<{0}> is on the old server, to which there is no route")]
+    OnOldServer(Mailbox),
+    /// `redirect_to_other_sites` is off.
+    #[error("this site does not allow forwarding to other sites")]
+    OtherSitesForbidden,
+    /// Its account is not ready for mail.
+    #[error("<{0}> takes no mail at the moment")]
+    NotReady(Mailbox),
+    /// It is in a domain of the cluster, and leads nowhere.
+    #[error("<{0}> does not exist or takes no mail")]
+    Unknown(Mailbox),
+    /// Outbound mail is off.
+    #[error("this server sends no mail to other sites")]
+    NoOutboundMail,
+}
+
 impl Runner<'_> {
     /// Resolves the address of a redirect, or says why it cannot be used.
-    pub(super) async fn resolve_redirect(self, to: &Mailbox) -> Result<Result<Targets, String>, Postponed> {
+    pub(super) async fn resolve_redirect(self, to: &Mailbox) -> Result<Result<Targets, RedirectRefusal>, Postponed> {
         let Some(address) = to.address() else {
-            return Ok(Err(format!("<{to}> is not a mail address")));
+            return Ok(Err(RedirectRefusal::NoAddress(to.clone())));
         };
         let (accounts, remote) = match self.directory.resolve(&address).await {
             Ok(route)
@@ -45,22 +68,22 @@ impl Runner<'_> {
                     .iter()
                     .any(|to| self.relay_policy.lacks_route_to_old_server(to)) =>
             {
-                return Ok(Err(format!("<{to}> is on the old server, to which there is no route")));
+                return Ok(Err(RedirectRefusal::OnOldServer(to.clone())));
             }
             Ok(route) => (
                 route.accounts,
                 route.remote.iter().filter_map(Forward::mailbox).collect(),
             ),
             Err(ResolveError::NoSuchDomain) if !self.filters.may_redirect_outside() => {
-                return Ok(Err("this site does not allow forwarding to other sites".to_owned()));
+                return Ok(Err(RedirectRefusal::OtherSitesForbidden));
             }
             Err(ResolveError::NoSuchDomain) if is_site(address.domain()) => (Vec::new(), vec![to.clone()]),
             Err(ResolveError::Unavailable(error)) => return Err(error.into()),
-            Err(ResolveError::NotReady) => return Ok(Err(format!("<{to}> takes no mail at the moment"))),
-            Err(_) => return Ok(Err(format!("<{to}> does not exist or takes no mail"))),
+            Err(ResolveError::NotReady) => return Ok(Err(RedirectRefusal::NotReady(to.clone()))),
+            Err(_) => return Ok(Err(RedirectRefusal::Unknown(to.clone()))),
         };
         if !remote.is_empty() && !self.relay_policy.is_enabled(self.directory, Read::Local).await? {
-            return Ok(Err("this server sends no mail to other sites".to_owned()));
+            return Ok(Err(RedirectRefusal::NoOutboundMail));
         }
         Ok(Ok(Targets { accounts, remote }))
     }
@@ -81,7 +104,8 @@ impl Plan<'_> {
         if has_returned || path.len() >= REDIRECT_HOPS_MAX || path.contains(&to.address()) {
             return Ok((Check::None, self.keep_because("the message would loop")));
         }
-        let mut targets = self.runner.resolve_redirect(to).await?;
+        let targets = self.runner.resolve_redirect(to).await?;
+        let mut targets = targets.map_err(|refusal| refusal.to_string());
         let mut obstacle = None;
         if let Some(edited) = header {
             match Box::pin(self.check_authors(edited)).await? {

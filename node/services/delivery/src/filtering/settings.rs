@@ -1,13 +1,15 @@
 //! Reads and changes an account's vacation reply and forwarding, for the account page and the admin API.
 
+use mail_model::Mailbox;
 use mailstore::command::ScriptChange;
 use mailstore::front::Freshness;
 use mailstore::record::ObjectValue;
 use mailstore::{Account, StoreError};
 use node_base::clock::now_ms;
-use sieve::{AutoReply, Forward};
+use sieve::{AutoReply, Forward, InvalidReply};
 
 use super::Runner;
+pub use super::redirect::RedirectRefusal;
 use crate::DeliveryContext;
 pub use crate::script_cache::decode;
 
@@ -19,12 +21,29 @@ pub enum Change {
     Forward(Option<Forward>),
 }
 
+/// Why a value cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum InvalidSetting {
+    /// The vacation reply is not valid.
+    #[error(transparent)]
+    Reply(InvalidReply),
+    /// The forwarding address cannot be parsed, for this reason.
+    #[error("{0}")]
+    Syntax(String),
+    /// Mail cannot go to the forwarding address.
+    #[error(transparent)]
+    Target(RedirectRefusal),
+    /// The forwarding address leads only to the account itself.
+    #[error("<{0}> is an address of this account")]
+    OwnAddress(Mailbox),
+}
+
 /// Why the settings are unchanged.
 #[derive(Debug, thiserror::Error)]
 pub enum ChangeError {
-    /// The new value cannot be used, for this reason.
-    #[error("{0}")]
-    Invalid(String),
+    /// The new value cannot be used.
+    #[error(transparent)]
+    Invalid(#[from] InvalidSetting),
     /// The store has failed.
     #[error(transparent)]
     Store(#[from] StoreError),
@@ -45,7 +64,7 @@ pub async fn change(context: &DeliveryContext, account: &Account, change: Change
     let mut settings = decode(&list)?;
     match change {
         Change::AutoReply(reply) => {
-            reply.check(&today(context)).map_err(ChangeError::Invalid)?;
+            reply.check(&today(context)).map_err(InvalidSetting::Reply)?;
             settings.auto_reply = reply.with_html_of(settings.auto_reply);
         }
         Change::Forward(forward) => {
@@ -61,14 +80,14 @@ pub async fn change(context: &DeliveryContext, account: &Account, change: Change
 }
 
 async fn check_forward(context: &DeliveryContext, account: &Account, forward: &Forward) -> Result<(), ChangeError> {
-    let to = forward.mailbox().map_err(ChangeError::Invalid)?;
+    let to = forward.mailbox().map_err(InvalidSetting::Syntax)?;
     let targets = Runner::new(context)
         .resolve_redirect(&to)
         .await
         .map_err(StoreError::from)?;
-    let targets = targets.map_err(ChangeError::Invalid)?;
+    let targets = targets.map_err(InvalidSetting::Target)?;
     match targets.remote.is_empty() && targets.accounts.iter().all(|target| target.account == account.id()) {
-        true => Err(ChangeError::Invalid(format!("<{to}> is an address of this account"))),
+        true => Err(InvalidSetting::OwnAddress(to).into()),
         false => Ok(()),
     }
 }

@@ -31,12 +31,16 @@ pub enum Pattern {
 /// Why a text is not a valid pattern.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidPattern {
+    /// It has only wildcards.
     #[error("{0:?} would match everybody")]
     Everybody(String),
+    /// It has a character that only looks like the intended one, which the second field describes.
     #[error("{0:?} has {1}: type it again")]
     Lookalike(String, String),
+    /// It is a network that cannot be used.
     #[error(transparent)]
     Network(#[from] InvalidNetwork),
+    /// It has none of the forms of a pattern.
     #[error(
         "{0:?} is no address, domain or network: write ann@example.org, example.org, .top, 192.0.2.0/24, or 'Subject: text'"
     )]

@@ -4,39 +4,40 @@ use cluster_directory::{AuditKind, AuditRecord};
 
 use super::owner::Owner;
 use crate::limits::ACCOUNT_ACTIVITY_SHOWN_MAX;
+use crate::translation::Text;
 
-/// What calls are about, by the beginning of their names. The first match counts.
+/// The texts for calls, by the beginning of their names. The first match counts.
 const TOPICS: &[(&str, &str)] = &[
-    ("account/password", "your password"),
-    ("account/secure", "your password and devices"),
-    ("account/sign-out", "your sessions"),
-    ("account/forward", "your forwarding"),
-    ("account/vacation", "your vacation reply"),
-    ("account/quota", "your quota"),
-    ("account/address", "your addresses"),
-    ("account/rename", "your addresses"),
-    ("account/report", "your personal data"),
-    ("app-password", "your app passwords"),
-    ("second-factor", "your second factor"),
-    ("session", "your sessions"),
-    ("sieve", "your filters"),
-    ("send-as", "your sender addresses"),
-    ("shared", "who has access"),
-    ("role", "your roles"),
-    ("token", "your API tokens"),
-    ("contacts", "your contacts"),
-    ("mailbox/list", "your list of folders"),
-    ("mailbox/deleted", "your list of deleted mail"),
-    ("mail", "your mail"),
-    ("message", "your mail"),
-    ("backup", "your mail, from the backup"),
+    ("account/password", "account-activity-password"),
+    ("account/secure", "account-activity-devices"),
+    ("account/sign-out", "account-activity-sessions"),
+    ("account/forward", "account-activity-forwarding"),
+    ("account/vacation", "account-activity-vacation"),
+    ("account/quota", "account-activity-quota"),
+    ("account/address", "account-activity-addresses"),
+    ("account/rename", "account-activity-addresses"),
+    ("account/report", "account-activity-personal-data"),
+    ("app-password", "account-activity-app-passwords"),
+    ("second-factor", "account-activity-second-factor"),
+    ("session", "account-activity-sessions"),
+    ("sieve", "account-activity-filters"),
+    ("send-as", "account-activity-senders"),
+    ("shared", "account-activity-access"),
+    ("role", "account-activity-roles"),
+    ("token", "account-activity-tokens"),
+    ("contacts", "account-activity-contacts"),
+    ("mailbox/list", "account-activity-folders"),
+    ("mailbox/deleted", "account-activity-deleted"),
+    ("mail", "account-activity-mail"),
+    ("message", "account-activity-mail"),
+    ("backup", "account-activity-backup"),
 ];
 
 /// One action on the page.
 pub(super) struct ActivityRow {
     pub(super) time: String,
     pub(super) actor: String,
-    pub(super) action: String,
+    pub(super) action: Text,
     /// The name of the call, for a question to the help desk.
     pub(super) call: String,
 }
@@ -68,14 +69,17 @@ impl Owner {
 }
 
 /// Returns `None` for a call that has certainly had no effect.
-fn describe(record: &AuditRecord) -> Option<String> {
-    let verb = match (record.kind, record.outcome.as_deref()) {
-        (AuditKind::Change, Some("done")) if record.call == "account/add" => "Created",
-        (AuditKind::Change, Some("done")) => "Changed",
-        (AuditKind::Change, None | Some("outcome-unknown")) => "May have changed",
-        (AuditKind::Read, None | Some("done" | "outcome-unknown")) => "Looked at",
+fn describe(record: &AuditRecord) -> Option<Text> {
+    let action = match (record.kind, record.outcome.as_deref()) {
+        (AuditKind::Change, Some("done")) if record.call == "account/add" => {
+            return Some(Text::new("account-activity-created"));
+        }
+        (AuditKind::Change, Some("done")) => "changed",
+        (AuditKind::Change, None | Some("outcome-unknown")) => "uncertain",
+        (AuditKind::Read, None | Some("done" | "outcome-unknown")) => "read",
         _ => return None,
     };
     let topic = TOPICS.iter().find(|(start, _)| record.call.starts_with(start));
-    Some(format!("{verb} {}", topic.map_or("your account", |(_, topic)| *topic)))
+    let id = topic.map_or("account-activity-account", |(_, id)| *id);
+    Some(Text::new(id).with("action", action))
 }

@@ -4,7 +4,6 @@ use std::cmp::Reverse;
 
 use accounts::deleter_names;
 use cluster_config::text::trimmed;
-use inspect::amounts::bytes;
 use mailstore::front::{DeletedFilter, DeletedSelection, ErrorClass, Freshness, SenderAndSubject};
 use node_base::clock::now_ms;
 use tokio::sync::SemaphorePermit;
@@ -14,6 +13,7 @@ use super::form::Fields;
 use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use crate::limits::{DELETED_SHOWN_MAX, DELETED_TEXT_CHARS_SHOWN_MAX, UNDELETE_TIMEOUT};
+use crate::translation::Text;
 
 /// The result of a search in deleted mail.
 pub(super) struct Found {
@@ -78,27 +78,27 @@ impl Owner {
             });
         }
         if selection.amount().messages == 0 {
-            return Err(Notice::refused("This mail is back already, or is no longer kept."));
+            return Err(Notice::refused("account-deleted-gone"));
         }
         let quota = mail.quota(Freshness::Seen).await.map_err(|_| Notice::busy())?;
         if let Some(needed) = quota.bytes_over_quota(selection.amount()) {
-            let reason = format!(
-                "This mail takes {}, and your account has less room left.",
-                bytes(needed)
-            );
-            return Err(Notice::refused(&reason));
+            let size = self.state.language.size(needed);
+            return Err(Notice::refused(Text::new("account-deleted-no-room").with("size", size)));
         }
         let progress = mail.undelete(&selection, deadline).await;
-        let count = match progress.processed.messages {
-            1 => "1 message is".to_owned(),
-            messages => format!("{messages} messages are"),
-        };
+        let messages = progress.processed.messages;
+        let restored = |id: &'static str| Text::new(id).count("count", messages);
         let outcome = match (progress.has_more, &selection.folders[..]) {
             (Err(error), _) if error.class() == ErrorClass::Uncertain => Err(Notice::uncertain()),
-            (Err(error), _) if progress.steps == 0 => return Err(Notice::refused(&format!("This failed: {error}."))),
-            (Ok(false), [folder]) => Ok(Notice::done(format!("{count} back in {}.", folder.name))),
-            (Ok(false), _) => Ok(Notice::done(format!("{count} back in their folders."))),
-            (Ok(true) | Err(_), _) => Ok(Notice::done(format!("{count} back. Restore the rest in the same way."))),
+            (Err(error), _) if progress.steps == 0 => {
+                tracing::info!(account = %self.user.address, %error, "failed to restore deleted mail for its owner");
+                return Err(Notice::refused("account-deleted-failed"));
+            }
+            (Ok(false), [folder]) => Ok(Notice::done(
+                restored("account-deleted-restored-in").with("folder", &folder.name),
+            )),
+            (Ok(false), _) => Ok(Notice::done(restored("account-deleted-restored"))),
+            (Ok(true) | Err(_), _) => Ok(Notice::done(restored("account-deleted-restored-some"))),
         };
         self.log("deleted mail restored by its owner", None, None);
         outcome

@@ -2,21 +2,24 @@
 
 use cluster_config::text::trimmed;
 use delivery::filtering::new_forwarding;
-use delivery::filtering::settings::{self, Change, ChangeError};
+use delivery::filtering::settings::{self, Change, ChangeError, InvalidSetting, RedirectRefusal};
+use mail_model::Mailbox;
 use mailstore::front::{ErrorClass, Freshness};
-use sieve::{AutoReply, Forward};
+use sieve::limits::{SETTINGS_SUBJECT_CHARACTERS_MAX, SETTINGS_TEXT_BYTES_MAX};
+use sieve::{AutoReply, Forward, InvalidReply, ReplyState};
 use tokio::time::timeout;
 
 use super::form::{Action, Fields};
 use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use crate::limits::ACCOUNT_CHANGE_TIMEOUT;
+use crate::translation::Text;
 
 /// What the two forms show.
 pub(super) struct FilterForms {
     pub(super) reply: AutoReply,
-    /// The stored state of the reply, such as `on until 2027-03-31`.
-    pub(super) reply_state: String,
+    /// The stored state of the reply.
+    pub(super) reply_state: Text,
     /// The stored forwarding.
     pub(super) forward: Option<Forward>,
     /// The values in the form for the forwarding.
@@ -59,7 +62,7 @@ impl Owner {
             keeps_copy: true,
         };
         Some(FilterForms {
-            reply_state: stored.auto_reply.state(&settings::today(&context.delivery)),
+            reply_state: self.describe_reply("account-vacation-state", &stored.auto_reply),
             reply: typed(Action::Vacation).map_or(stored.auto_reply, Fields::auto_reply),
             forward_form: typed(Action::Forward)
                 .map(Fields::forward)
@@ -70,12 +73,25 @@ impl Owner {
         })
     }
 
+    /// The text `id`, which selects a sentence by today's state of `reply`.
+    fn describe_reply(&self, id: &'static str, reply: &AutoReply) -> Text {
+        let (state, first_day, last_day) = match reply.state(&settings::today(&self.state.context.delivery)) {
+            ReplyState::Off => ("off", "", ""),
+            ReplyState::Ended(last) => ("ended", "", last),
+            ReplyState::From(first) => ("from", first, ""),
+            ReplyState::Between(first, last) => ("between", first, last),
+            ReplyState::On => ("on", "", ""),
+            ReplyState::Until(last) => ("until", "", last),
+        };
+        Text::new(id)
+            .with("state", state)
+            .with("first", self.state.written_day(first_day))
+            .with("last", self.state.written_day(last_day))
+    }
+
     pub(super) async fn set_vacation(&self, fields: &Fields) -> Outcome {
         let reply = fields.auto_reply();
-        let text = format!(
-            "Your vacation reply is {}.",
-            reply.state(&settings::today(&self.state.context.delivery))
-        );
+        let text = self.describe_reply("account-vacation-saved", &reply);
         self.change_filters(Change::AutoReply(reply), "vacation reply set by its owner", None)
             .await?;
         Ok(Notice::done(text))
@@ -86,10 +102,10 @@ impl Owner {
         let to = forward.as_ref().map(|forward| forward.to.clone());
         self.change_filters(Change::Forward(forward), "forwarding set by its owner", to.as_deref())
             .await?;
-        let text = to.map_or("Forwarding is off.".to_owned(), |to| {
-            format!("New mail is forwarded to {to}.")
-        });
-        Ok(Notice::done(text))
+        Ok(Notice::done(match to {
+            Some(to) => Text::new("account-forwarding-saved").with("address", to),
+            None => Text::new("account-forwarding-removed"),
+        }))
     }
 
     async fn change_filters(&self, change: Change, description: &str, to: Option<&str>) -> Result<(), Notice> {
@@ -104,12 +120,46 @@ impl Owner {
                 self.log(description, None, to);
                 Ok(())
             }
-            Ok(Err(ChangeError::Invalid(reason))) => Err(Notice::refused(&format!("This cannot be saved: {reason}."))),
+            Ok(Err(ChangeError::Invalid(reason))) => Err(Notice::refused(describe_invalid(&reason))),
             Ok(Err(ChangeError::Store(error))) if error.class() != ErrorClass::Uncertain => Err(Notice::busy()),
             Ok(Err(ChangeError::Store(_))) | Err(_) => {
                 self.log(&format!("outcome unknown: {description}"), None, to);
                 Err(Notice::uncertain())
             }
         }
+    }
+}
+
+fn describe_invalid(reason: &InvalidSetting) -> Text {
+    let about = |id: &'static str, to: &Mailbox| Text::new(id).with("address", to);
+    match reason {
+        InvalidSetting::Reply(reason) => describe_invalid_reply(*reason),
+        InvalidSetting::Syntax(_) => Text::new("account-no-address"),
+        InvalidSetting::OwnAddress(to) => about("account-forwarding-own-address", to),
+        InvalidSetting::Target(refusal) => match refusal {
+            RedirectRefusal::NoAddress(_) => Text::new("account-no-address"),
+            RedirectRefusal::OnOldServer(to) => about("account-forwarding-on-old-server", to),
+            RedirectRefusal::OtherSitesForbidden => Text::new("account-forwarding-forbidden"),
+            RedirectRefusal::NotReady(to) => about("account-forwarding-not-ready", to),
+            RedirectRefusal::Unknown(to) => about("account-forwarding-unknown", to),
+            RedirectRefusal::NoOutboundMail => Text::new("account-forwarding-no-outbound"),
+        },
+    }
+}
+
+fn describe_invalid_reply(reason: InvalidReply) -> Text {
+    match reason {
+        InvalidReply::Day => Text::new("account-vacation-bad-day"),
+        InvalidReply::DaysReversed => Text::new("account-vacation-days-reversed"),
+        InvalidReply::Over => Text::new("account-vacation-over"),
+        InvalidReply::NoText => Text::new("account-vacation-no-text"),
+        // The form has no HTML.
+        InvalidReply::LongText | InvalidReply::Html => {
+            Text::new("account-vacation-long-text").count("limit", SETTINGS_TEXT_BYTES_MAX)
+        }
+        InvalidReply::LongSubject => {
+            Text::new("account-vacation-long-subject").count("limit", SETTINGS_SUBJECT_CHARACTERS_MAX)
+        }
+        InvalidReply::ControlCharacter => Text::new("account-vacation-control-character"),
     }
 }

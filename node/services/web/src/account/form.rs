@@ -54,6 +54,9 @@ pub(super) struct Fields {
     pub(super) hours: u32,
     pub(super) from: String,
     pub(super) with_drafts: Option<String>,
+    /// The language picker: a tag, or nothing for the language of the browser, and the path to return to.
+    pub(super) language: String,
+    pub(super) back: String,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -81,6 +84,7 @@ pub(super) enum Action {
     ProposeRecoveryAddress,
     VerifyRecoveryAddress,
     RemoveRecoveryAddress,
+    SetLanguage,
     EndSession,
     EndOtherSessions,
     SignOut,
@@ -119,7 +123,10 @@ impl<S: Send + Sync> FromRequest<S> for Fields {
     async fn from_request(request: Request, state: &S) -> Result<Self, ErrorPage> {
         match Form::<Self>::from_request(request, state).await {
             Ok(Form(fields)) => Ok(fields),
-            Err(error) => Err(ErrorPage::new(error.status(), "This form cannot be read.")),
+            Err(error) => Err(ErrorPage::translated(
+                error.status(),
+                "common-error-unreadable-form".into(),
+            )),
         }
     }
 }

@@ -1,16 +1,19 @@
 //! The result of a form, and the texts of its failures.
 
-use auth::{CredentialError, LoginError, PasswordRefusal};
+use auth::{CredentialError, InvalidPassword, LoginError, PasswordRefusal};
 use axum::http::StatusCode;
+use cluster_config::PasswordWeakness;
+use cluster_config::limits::PASSWORD_LENGTH_MIN;
 use cluster_directory::Rejection;
-use cluster_directory::limits::APP_PASSWORDS_MAX;
-use mail_model::Secret;
+use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
+
+use crate::translation::Text;
 
 /// The result of a submitted form.
 pub(super) struct Notice {
     pub(super) status: StatusCode,
-    pub(super) text: String,
-    /// Secrets that were just created, and what to do with them.
+    pub(super) text: Text,
+    /// Secrets that were just created, and the id of the text that says what to do with them.
     pub(super) secrets: Vec<Secret>,
     pub(super) advice: &'static str,
 }
@@ -19,7 +22,7 @@ pub(super) struct Notice {
 pub(super) type Outcome = Result<Notice, Notice>;
 
 impl Notice {
-    pub(super) fn new(status: StatusCode, text: impl Into<String>) -> Self {
+    pub(super) fn new(status: StatusCode, text: impl Into<Text>) -> Self {
         Self {
             status,
             text: text.into(),
@@ -28,76 +31,63 @@ impl Notice {
         }
     }
 
-    pub(super) fn done(text: impl Into<String>) -> Self {
+    pub(super) fn done(text: impl Into<Text>) -> Self {
         Self::new(StatusCode::OK, text)
     }
 
-    pub(super) fn refused(reason: &str) -> Self {
-        Self::new(
-            StatusCode::UNPROCESSABLE_ENTITY,
-            format!("{reason} Nothing was changed."),
-        )
+    pub(super) fn refused(reason: impl Into<Text>) -> Self {
+        let text = reason.into().then(Text::new("account-nothing-changed"));
+        Self::new(StatusCode::UNPROCESSABLE_ENTITY, text)
     }
 
     pub(super) fn needs_upgrade() -> Self {
-        Self::refused("This comes when your administrator runs holdfast upgrade finish.")
+        Self::refused("account-needs-upgrade")
     }
 
     pub(super) fn busy() -> Self {
-        let text = "This cannot be done at the moment. Nothing was changed. Try again later.";
-        Self::new(StatusCode::SERVICE_UNAVAILABLE, text)
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, "account-busy")
     }
 
     pub(super) fn uncertain() -> Self {
-        let text = "The servers cannot tell yet whether your change was made. Look again in a few minutes.";
-        Self::new(StatusCode::GATEWAY_TIMEOUT, text)
+        Self::new(StatusCode::GATEWAY_TIMEOUT, "account-uncertain")
     }
 }
 
 impl From<&LoginError> for Notice {
     fn from(error: &LoginError) -> Self {
-        let forbidden = |text| Self::new(StatusCode::FORBIDDEN, text);
-        match error {
-            LoginError::Denied => {
-                forbidden("The address or the password is wrong. App passwords do not work on this page.")
-            }
-            LoginError::Disabled => forbidden("This account is disabled. Ask your administrator."),
-            LoginError::NeedsAppPassword => {
-                forbidden("This account needs a second factor, so sign in first. Nothing was changed.")
-            }
-            LoginError::BadToken(_) => forbidden(
-                "Your organisation's sign-in did not lead to an account here. If you have one, ask your administrator.",
-            ),
-            LoginError::NoIssuerKeys => Self::new(
-                StatusCode::SERVICE_UNAVAILABLE,
-                "Your organisation's sign-in cannot be reached at the moment. Try again later.",
-            ),
-            LoginError::Stopped => Self::new(
-                StatusCode::TOO_MANY_REQUESTS,
-                "Too many wrong passwords came from your network. Try again tomorrow, or from another network.",
-            ),
-            _ => Self::new(
-                StatusCode::SERVICE_UNAVAILABLE,
-                "Your password cannot be checked at the moment. Nothing was changed. Try again later.",
-            ),
-        }
+        let (status, id) = match error {
+            LoginError::Denied => (StatusCode::FORBIDDEN, "account-login-denied"),
+            LoginError::Disabled => (StatusCode::FORBIDDEN, "account-login-disabled"),
+            LoginError::NeedsAppPassword => (StatusCode::FORBIDDEN, "account-login-needs-second-factor"),
+            LoginError::BadToken(_) => (StatusCode::FORBIDDEN, "account-login-no-account"),
+            LoginError::NoIssuerKeys => (StatusCode::SERVICE_UNAVAILABLE, "account-login-issuer-unavailable"),
+            LoginError::Stopped => (StatusCode::TOO_MANY_REQUESTS, "account-login-stopped"),
+            _ => (StatusCode::SERVICE_UNAVAILABLE, "account-login-unavailable"),
+        };
+        Self::new(status, id)
     }
 }
 
 impl From<Rejection> for Notice {
     fn from(rejection: Rejection) -> Self {
         match rejection {
-            Rejection::AppPasswordExists => Self::refused("You have an app password of this name already."),
-            Rejection::NoSuchAppPassword => Self::refused("This app password is gone already."),
-            Rejection::NoSecondFactor => Self::refused("You have no second factor."),
-            Rejection::RecoveryNotAllowed => Self::refused("Your account cannot use a recovery address."),
-            Rejection::InvalidRecoveryLink => Self::refused("This code or link is wrong, or has expired."),
-            Rejection::NoSuchListRule { .. } => Self::refused("This rule is gone already."),
-            Rejection::TooMany { what, .. } if what.starts_with("app passwords") => Self::refused(&format!(
-                "You have {APP_PASSWORDS_MAX} app passwords. Revoke one first."
-            )),
-            Rejection::TooMany { .. } => Self::refused(&format!("This cannot be saved: {rejection}.")),
-            _ => Self::refused("Somebody has changed your account just now."),
+            Rejection::AppPasswordExists => Self::refused("account-apps-exists"),
+            Rejection::NoSuchAppPassword => Self::refused("account-apps-gone"),
+            Rejection::NoSecondFactor => Self::refused("account-factor-none"),
+            Rejection::RecoveryNotAllowed => Self::refused("account-recovery-not-allowed"),
+            Rejection::InvalidRecoveryLink => Self::refused("account-recovery-invalid-code"),
+            Rejection::NoSuchListRule { .. } => Self::refused("account-rules-gone"),
+            Rejection::TooMany { what, limit } => {
+                // The directory names its limits only in words.
+                let id = match what.split(' ').next() {
+                    Some("app") => "account-apps-too-many",
+                    Some("links") => "account-limit-mails",
+                    Some("octets") => "account-limit-bytes",
+                    _ => "account-limit-other",
+                };
+                Self::refused(Text::new(id).count("limit", limit))
+            }
+            _ => Self::refused("account-changed-meanwhile"),
         }
     }
 }
@@ -105,7 +95,11 @@ impl From<Rejection> for Notice {
 impl From<CredentialError> for Notice {
     fn from(error: CredentialError) -> Self {
         match error {
-            CredentialError::Invalid(reason) => Self::refused(&format!("The new password does not do: {reason}.")),
+            CredentialError::Invalid(InvalidPassword::Empty) => Self::refused("account-password-empty"),
+            CredentialError::Invalid(InvalidPassword::TooLong) => {
+                Self::refused(Text::new("account-password-too-long").count("limit", SASL_TEXT_BYTES_MAX))
+            }
+            CredentialError::Invalid(InvalidPassword::Control) => Self::refused("account-password-control-characters"),
             CredentialError::Busy | CredentialError::NoRandomness => Self::busy(),
         }
     }
@@ -114,18 +108,13 @@ impl From<CredentialError> for Notice {
 impl From<PasswordRefusal> for Notice {
     fn from(refusal: PasswordRefusal) -> Self {
         match refusal {
-            PasswordRefusal::OnOldServer => {
-                Self::refused("Your mail is still on the old server. Change your password there.")
+            PasswordRefusal::OnOldServer => Self::refused("account-password-on-old-server"),
+            PasswordRefusal::AtSource => Self::refused("account-password-at-source"),
+            PasswordRefusal::Unchanged => Self::refused("account-password-unchanged"),
+            PasswordRefusal::Weak(PasswordWeakness::Short) => {
+                Self::refused(Text::new("account-password-short").count("length", PASSWORD_LENGTH_MIN))
             }
-            PasswordRefusal::AtSource => {
-                Self::refused("Your password is the one of your organisation's directory. Change it there.")
-            }
-            PasswordRefusal::Unchanged => {
-                Self::refused("The new password must differ from the one that you were given.")
-            }
-            PasswordRefusal::Weak(reason) => {
-                Self::refused(&format!("The new password {reason}. Try some unrelated words."))
-            }
+            PasswordRefusal::Weak(PasswordWeakness::Guessable) => Self::refused("account-password-guessable"),
             PasswordRefusal::Credential(error) => error.into(),
         }
     }

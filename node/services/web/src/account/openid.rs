@@ -1,7 +1,7 @@
 //! The sign-in by OpenID Connect: sends the browser to the issuer, and takes it back.
 
 use auth::{CodeFlow, LoginError};
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::http::StatusCode;
 use axum::response::{AppendHeaders, IntoResponse, Redirect, Response, Result};
 use cluster_directory::Read;
@@ -35,7 +35,7 @@ fn redirect_uri(visitor: &Visitor) -> String {
     format!("https://{}{CALLBACK_PATH}", visitor.authority)
 }
 
-pub(super) async fn begin(State(state): State<AccountPageState>, visitor: Visitor) -> Result<Response> {
+pub(super) async fn begin(state: AccountPageState, visitor: Visitor) -> Result<Response> {
     let issuer = state.context.auth.issuer().filter(|issuer| issuer.has_web_client());
     let issuer = issuer.ok_or_else(ErrorPage::not_found)?;
     if state
@@ -59,7 +59,7 @@ pub(super) async fn begin(State(state): State<AccountPageState>, visitor: Visito
 }
 
 pub(super) async fn finish(
-    State(state): State<AccountPageState>,
+    state: AccountPageState,
     visitor: Visitor,
     Query(callback): Query<Callback>,
 ) -> Result<Response> {
@@ -69,7 +69,7 @@ pub(super) async fn finish(
     });
     // Otherwise a link could sign its visitor in to the account of whoever sent it.
     let Some(flow) = flow.filter(|flow| flow.state() == callback.state) else {
-        let text = "This sign-in has expired, or was begun in another browser. Start again.";
+        let text = "account-login-openid-expired";
         return Err(state
             .sign_in_page("", Some(Notice::new(StatusCode::FORBIDDEN, text)))
             .into());

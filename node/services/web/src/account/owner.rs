@@ -6,13 +6,14 @@ use accounts::web_sessions::{Duty, Session};
 use auth::LoggedIn;
 use axum::response::Result;
 use cluster_directory::{Account, ChangeError, DirectoryCommand, Policy, Read};
-use delivery::security_notice::{ChangedBy, SecurityChange, report_change};
+use delivery::security_notice::{ChangedBy, Interface, SecurityChange, report_change};
 use mail_model::Level;
 use replication::ProposeError;
 use tokio::time::timeout;
 
 use super::notice::Notice;
 use super::state::AccountPageState;
+use crate::language::chosen_by;
 use crate::limits::{ACCOUNT_CHANGE_TIMEOUT, APP_PASSWORD_LIST_TIMEOUT};
 use crate::visitor::Visitor;
 
@@ -20,6 +21,7 @@ use crate::visitor::Visitor;
 const TARGET: &str = "node::web::account::change";
 
 pub(super) struct Owner {
+    /// Has the language that the owner has chosen, if any.
     pub(super) state: AccountPageState,
     pub(super) user: LoggedIn,
     /// The account as it was before the change.
@@ -43,10 +45,14 @@ impl AccountPageState {
         visitor: &Visitor,
     ) -> Result<Owner> {
         let directory = &self.context.directory;
+        let chosen = chosen_by(&self.context.store.account(user.account, account.group)).await;
         Ok(Owner {
             level: directory.level(Read::Local).await.map_err(|_| self.try_later())?,
             policy: directory.policy(Read::Local).await.map_err(|_| self.try_later())?,
-            state: self.clone(),
+            state: Self {
+                language: chosen.unwrap_or(self.language),
+                ..self.clone()
+            },
             user,
             account,
             session,
@@ -76,7 +82,9 @@ impl Owner {
     }
 
     pub(super) fn require_session(&self) -> Result<&Session, Notice> {
-        self.session.as_ref().ok_or_else(|| Notice::refused("Sign in first."))
+        self.session
+            .as_ref()
+            .ok_or_else(|| Notice::refused("account-sign-in-first"))
     }
 
     /// Reads the account as it is now.
@@ -138,9 +146,9 @@ impl Owner {
     /// This visitor, in a notice to the owner.
     pub(super) fn changed_by(&self) -> ChangedBy {
         let through = if self.state.is_webmail {
-            "webmail"
+            Interface::Webmail
         } else {
-            "the account page"
+            Interface::AccountPage
         };
         ChangedBy::User {
             through,

@@ -13,6 +13,7 @@ use super::activity::ActivityRow;
 use super::deleted::Found;
 use super::filters::FilterForms;
 use super::form::{Action, Effect, Fields};
+use super::language::show_in_new_language;
 use super::notice::Notice;
 use super::overview::Overview;
 use super::owner::Owner;
@@ -26,14 +27,20 @@ use super::state::session_cookie;
 use super::tab::Tab;
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
+use crate::language::Picker;
 use crate::limits::ACCOUNT_OVERVIEW_TIMEOUT;
 use crate::render;
+use crate::translation::Translator;
 
 /// A section that is `None` cannot be read in time, or needs a higher level. The page leaves it out.
 #[derive(Template)]
 #[template(path = "account/page.html")]
 struct Page {
+    t: Translator,
+    /// `None` without a session.
+    picker: Option<Picker>,
     branding: Arc<Branding>,
+    webmail_url: Option<String>,
     is_webmail: bool,
     is_console: bool,
     /// The only part to show, in a frame of webmail.
@@ -97,6 +104,16 @@ impl Page {
         self.tab.is_none_or(|only| only == tab)
     }
 
+    /// The target and the text of the link to where the owner has come from, or to their mail.
+    fn way_out(&self) -> Option<(&str, &'static str)> {
+        match &self.webmail_url {
+            _ if self.duty.is_some() => None,
+            _ if self.is_webmail => Some(("/", "account-back-to-mail")),
+            _ if self.is_console => Some(("/", "account-back-to-console")),
+            url => url.as_deref().map(|url| (url, "account-open-webmail")),
+        }
+    }
+
     /// Whether a frame has nothing to show, because its section cannot be read.
     fn is_unavailable(&self) -> bool {
         match self.tab {
@@ -111,7 +128,7 @@ impl Page {
     /// The section with the form of `action`, if the page has it.
     fn section_of(&self, action: Action) -> Section {
         let (section, is_shown) = match action {
-            Action::Show | Action::SignOut => (Section::Top, true),
+            Action::Show | Action::SetLanguage | Action::SignOut => (Section::Top, true),
             Action::Vacation => (Section::Vacation, self.filters.is_some()),
             Action::Forward => (Section::Forwarding, self.filters.is_some()),
             Action::SetRule | Action::RemoveRule => (Section::Rules, self.rules.is_some()),
@@ -154,6 +171,9 @@ impl Owner {
             Ok(notice) => (notice, false),
             Err(notice) => (Some(notice), true),
         };
+        if fields.action == Action::SetLanguage && !is_refused {
+            return show_in_new_language(&fields);
+        }
         if !matches!(
             fields.action,
             Action::Show | Action::FindDeleted | Action::BeginSecondFactor
@@ -202,6 +222,7 @@ impl Owner {
         let outcome = match fields.action {
             Action::Show | Action::FindDeleted => return Ok(None),
             Action::BeginSecondFactor => return self.require_session().map(|_| None),
+            Action::SetLanguage => return self.set_language(fields).await.map(|()| None),
             Action::ChangePassword => Box::pin(self.change_password(fields)).await,
             Action::CreateAppPassword => self.create_app_password(fields).await,
             Action::RevokeAppPassword => self.revoke_app_password(fields.id).await,
@@ -229,23 +250,27 @@ impl Owner {
     }
 
     fn check_allowed(&self, action: Action) -> Result<(), Notice> {
-        use Action::{BeginSecondFactor, ChangePassword, ConfirmSecondFactor, RevokeAppPassword, Show, SignOut};
+        use Action::{
+            BeginSecondFactor, ChangePassword, ConfirmSecondFactor, RevokeAppPassword, SetLanguage, Show, SignOut,
+        };
         let reason = match (self.duty(), action) {
-            (_, Show | SignOut | RevokeAppPassword) | (Some(Duty::ChangePassword), ChangePassword) => return Ok(()),
-            (Some(Duty::ChangePassword), _) => "Change your password first.",
-            (Some(Duty::SetUpSecondFactor), action) if !matches!(action, BeginSecondFactor | ConfirmSecondFactor) => {
-                "Set up a second factor first."
+            (_, Show | SetLanguage | SignOut | RevokeAppPassword) | (Some(Duty::ChangePassword), ChangePassword) => {
+                return Ok(());
             }
-            _ if action.needs_recent_sign_in() && !self.is_recent() => "Sign in again first.",
+            (Some(Duty::ChangePassword), _) => "account-password-first",
+            (Some(Duty::SetUpSecondFactor), action) if !matches!(action, BeginSecondFactor | ConfirmSecondFactor) => {
+                "account-factor-first"
+            }
+            _ if action.needs_recent_sign_in() && !self.is_recent() => "account-sign-in-again-first",
             _ => return Ok(()),
         };
         Err(Notice::refused(reason))
     }
 
     async fn page(&self, notice: Option<Notice>, typed: Fields, found: Option<Found>) -> Page {
-        let (context, account) = (&self.state.context, &self.account);
+        let (context, account, language) = (&self.state.context, &self.account, self.state.language);
         let (overview, filters, rules, sharing, sessions, activity) = tokio::join!(
-            in_time(Overview::read(context, self.user.account, account)),
+            in_time(Overview::read(context, self.user.account, account, language)),
             in_time(self.filter_forms(Some(&typed))),
             in_time(self.rule_rows()),
             in_time(self.sharing_section()),
@@ -259,8 +284,12 @@ impl Owner {
         let has_undelete = context.store.supports_undelete(account.group);
         let app_passwords = account.app_passwords.iter().map(|app| self.app_password_row(app));
         let factor = account.second_factor.as_ref();
+        let token = self.session.as_ref().map(|session| session.form_token());
         Page {
+            t: Translator::new(language),
+            picker: token.clone().map(|token| Picker::for_session(language, token)),
             branding: self.state.branding.clone(),
+            webmail_url: self.state.webmail_url.clone(),
             is_webmail: self.state.is_webmail,
             is_console: self.state.is_console,
             tab: self.state.tab,
@@ -269,7 +298,7 @@ impl Owner {
             notice,
             notice_section: Section::Top,
             address: self.user.address.to_string(),
-            token: self.session.as_ref().map(|session| session.form_token()),
+            token,
             is_recent: self.is_recent(),
             duty: self.duty(),
             overview,

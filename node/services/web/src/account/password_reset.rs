@@ -13,13 +13,14 @@ use anyhow::Context;
 use askama::Template;
 use auth::second_factor::{CodeError, generate_recovery_code, recovery_hash};
 use auth::{AcceptedPassword, LoggedIn};
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse, Response, Result};
 use cluster_config::text::trimmed;
 use cluster_directory::{Account, AccountRecovery, ChangeAccountRecovery, Read, RecoveryStep, Unavailable};
-use delivery::RecoveryRecipient;
 use delivery::security_notice::SecurityChange;
+use delivery::{MailReader, RecoveryMail, RecoveryRecipient};
+use localization::Language;
 use mail_model::{AccountId, Mailbox, SASL_TEXT_BYTES_MAX, Secret};
 use metrics::counter;
 use net::budget::Client;
@@ -34,7 +35,9 @@ use super::passwords::weakness_advice;
 use super::sign_in::code_notice;
 use super::state::AccountPageState;
 use crate::branding::Branding;
+use crate::language::Picker;
 use crate::limits::ACCOUNT_CHANGE_TIMEOUT;
+use crate::translation::{Text, Translator};
 use crate::visitor::Visitor;
 use crate::{WebContext, render};
 
@@ -51,6 +54,8 @@ pub(super) struct Link {
 #[derive(Template)]
 #[template(path = "account/password_reset.html")]
 struct Page {
+    t: Translator,
+    picker: Picker,
     branding: Arc<Branding>,
     notice: Option<Notice>,
     form: Form,
@@ -71,8 +76,20 @@ struct PasswordForm {
 impl AccountPageState {
     fn reset_page(&self, form: Form, notice: Option<Notice>) -> Response {
         let status = notice.as_ref().map_or(StatusCode::OK, |notice| notice.status);
-        let branding = self.branding.clone();
-        (status, Html(render(&Page { branding, notice, form }))).into_response()
+        let own_path = match &form {
+            Form::Password(PasswordForm { link, .. }) => {
+                format!("/account/reset?account={}&key={}", link.account, link.key)
+            }
+            Form::None | Form::Address => "/account/forgot".to_owned(),
+        };
+        let page = Page {
+            t: Translator::new(self.language),
+            picker: Picker::for_visitor(self.language, own_path),
+            branding: self.branding.clone(),
+            notice,
+            form,
+        };
+        (status, Html(render(&page))).into_response()
     }
 
     async fn require_reset_policy(&self) -> Result<()> {
@@ -80,7 +97,7 @@ impl AccountPageState {
         if policy.map_err(|_| self.try_later())?.allows_password_reset {
             return Ok(());
         }
-        let notice = Notice::new(StatusCode::OK, "Ask your administrator for a new password.");
+        let notice = Notice::new(StatusCode::OK, "account-reset-off");
         Err(self.reset_page(Form::None, Some(notice)).into())
     }
 
@@ -93,7 +110,7 @@ impl AccountPageState {
             let user = self.context.auth.resume(id, &account, account.credential_version);
             Some((user.ok()?, account))
         });
-        let text = "This link has been used, has expired, or was replaced by a newer one. Ask for another.";
+        let text = "account-reset-invalid-link";
         opened.ok_or_else(|| {
             self.reset_page(Form::Address, Some(Notice::new(StatusCode::NOT_FOUND, text)))
                 .into()
@@ -112,19 +129,15 @@ async fn account_of_link(context: &WebContext, id: AccountId, key: &str) -> Resu
     Ok((is_valid && AccountRecovery::is_allowed(&account, &policy, time_ms)).then_some(account))
 }
 
-pub(super) async fn address_form(State(state): State<AccountPageState>) -> Result<Response> {
+pub(super) async fn address_form(state: AccountPageState) -> Result<Response> {
     state.require_reset_policy().await?;
     Ok(state.reset_page(Form::Address, None))
 }
 
-pub(super) async fn request_link(
-    State(state): State<AccountPageState>,
-    visitor: Visitor,
-    fields: Fields,
-) -> Result<Response> {
+pub(super) async fn request_link(state: AccountPageState, visitor: Visitor, fields: Fields) -> Result<Response> {
     state.require_reset_policy().await?;
     if !admit_request(&state, &visitor) {
-        let text = "Too many links were requested from your network. Try again later.";
+        let text = "account-reset-too-many";
         return Ok(state.reset_page(Form::Address, Some(Notice::new(StatusCode::TOO_MANY_REQUESTS, text))));
     }
     let (context, name, client) = (
@@ -134,8 +147,10 @@ pub(super) async fn request_link(
     );
     if name.len() <= SASL_TEXT_BYTES_MAX {
         let pending = state.pending_resets.clone();
+        let requested = crate::language::requested(&visitor.headers);
         state.context.clients.sessions.spawn(async move {
-            let outcome = timeout(ACCOUNT_CHANGE_TIMEOUT, Box::pin(send_link(&context, &pending, &name))).await;
+            let sending = Box::pin(send_link(&context, &pending, &name, requested));
+            let outcome = timeout(ACCOUNT_CHANGE_TIMEOUT, sending).await;
             if let Err(error) = outcome.unwrap_or_else(|elapsed| Err(elapsed.into())) {
                 counter!(METRIC, "step" => "not-sent").increment(1);
                 tracing::info!(%client, ?name, error = format!("{error:#}"), "sent no link to reset a password");
@@ -145,8 +160,7 @@ pub(super) async fn request_link(
             }
         });
     }
-    let text = "If this account has a recovery address, a link is on its way there. It works for an hour. If nothing arrives, \
-                look in your spam folder, or ask your administrator.";
+    let text = "account-reset-sent";
     Ok(state.reset_page(Form::None, Some(Notice::done(text))))
 }
 
@@ -185,7 +199,13 @@ impl Drop for PendingReset<'_> {
     }
 }
 
-async fn send_link(context: &WebContext, pending: &Mutex<BTreeSet<AccountId>>, name: &str) -> anyhow::Result<()> {
+/// The mail is in the `requested` language of the page, or else in that of the account.
+async fn send_link(
+    context: &WebContext,
+    pending: &Mutex<BTreeSet<AccountId>>,
+    name: &str,
+    requested: Option<Language>,
+) -> anyhow::Result<()> {
     let (directory, origin) = (&context.directory, context.origin.as_ref().context("HTTPS is off")?);
     let login = directory
         .login_record(name, Read::Fresh)
@@ -202,18 +222,14 @@ async fn send_link(context: &WebContext, pending: &Mutex<BTreeSet<AccountId>>, n
     let (key, hash) = generate_recovery_code();
     let step = RecoveryStep::BeginReset { address, hash };
     directory.change(ChangeAccountRecovery { account: id, step }).await?;
-    let text = format!(
-        "Somebody has asked to reset the password of {owner}.\n\n\
-         If that was you, open this link within an hour. It works once, and replaces earlier links.\n\n\
-         {origin}/account/reset?account={}&key={}\n\n\
-         If you have asked more than once and this link does not work, use the link in the other mail.\n\n\
-         If it was not you, ignore this mail. Your password stays as it is.\n",
-        id.0,
-        key.expose()
-    );
-    Ok(recipient
-        .send(&context.delivery, (&owner, &account), "Reset your password", &text)
-        .await?)
+    let language = match requested {
+        Some(language) => language,
+        None => context.delivery.mail_language(MailReader::Account(id)).await,
+    };
+    let url = format!("{origin}/account/reset?account={}&key={}", id.0, key.expose());
+    let mail = RecoveryMail::ResetLink(&url);
+    let sending = recipient.send(&context.delivery, (&owner, &account), mail, language);
+    Ok(sending.await?)
 }
 
 fn password_form(link: Link, user: &LoggedIn, account: &Account) -> Form {
@@ -224,7 +240,7 @@ fn password_form(link: Link, user: &LoggedIn, account: &Account) -> Form {
     })
 }
 
-pub(super) async fn show_link(State(state): State<AccountPageState>, Query(link): Query<Link>) -> Result<Response> {
+pub(super) async fn show_link(state: AccountPageState, Query(link): Query<Link>) -> Result<Response> {
     let (user, account) = state.open_link(&link).await?;
     Ok(state.reset_page(password_form(link, &user, &account), None))
 }
@@ -255,7 +271,7 @@ pub(super) async fn use_link(
 impl Owner {
     async fn reset_password(&self, fields: &Fields) -> Outcome {
         if fields.new != fields.again {
-            return Err(Notice::refused("The two new passwords differ."));
+            return Err(Notice::refused("account-password-differs"));
         }
         let (auth, refuses_weak) = (&self.state.context.auth, self.state.refuses_weak_passwords);
         let (old, new) = (Secret::new(String::new()), Secret::new(fields.new.clone()));
@@ -266,10 +282,7 @@ impl Owner {
             auth.use_code(&self.user, factor, &fields.code)
                 .await
                 .map_err(|error| match error {
-                    CodeError::Wait(_) => Notice::new(
-                        StatusCode::TOO_MANY_REQUESTS,
-                        "Too many codes were wrong. Try again later.",
-                    ),
+                    CodeError::Wait(_) => Notice::new(StatusCode::TOO_MANY_REQUESTS, "account-code-too-many"),
                     error => code_notice(error),
                 })?;
         }
@@ -283,9 +296,7 @@ impl Owner {
         .await?;
         counter!(METRIC, "step" => "done").increment(1);
         self.report(SecurityChange::PasswordReset).await;
-        let advice = weakness_advice(weakness);
-        Ok(Notice::done(format!(
-            "Your password is changed.{advice} Sign in with it. Your app passwords no longer work."
-        )))
+        let text = Text::new("account-password-changed").then(weakness.map(weakness_advice));
+        Ok(Notice::done(text.then(Text::new("account-reset-done"))))
     }
 }

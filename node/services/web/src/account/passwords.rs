@@ -1,6 +1,8 @@
 //! The forms for the account's password and its app passwords.
 
 use auth::{AcceptedPassword, Purpose, report_denial};
+use cluster_config::PasswordWeakness;
+use cluster_config::limits::PASSWORD_LENGTH_MIN;
 use cluster_config::text::trimmed;
 use cluster_directory::limits::APP_PASSWORD_NAME_BYTES_MAX;
 use cluster_directory::{
@@ -15,12 +17,14 @@ use super::form::Fields;
 use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use super::state::PROTOCOL;
+use crate::translation::Text;
 
-/// The sentence that follows the acceptance of a weak password, with a blank before it. Empty for another password.
-pub(super) fn weakness_advice(weakness: Option<String>) -> String {
-    weakness.map_or_else(String::new, |reason| {
-        format!(" It {reason}: some unrelated words would be safer.")
-    })
+/// The sentence that follows the acceptance of a weak password.
+pub(super) fn weakness_advice(weakness: PasswordWeakness) -> Text {
+    match weakness {
+        PasswordWeakness::Short => Text::new("account-password-short-advice").count("length", PASSWORD_LENGTH_MIN),
+        PasswordWeakness::Guessable => Text::new("account-password-guessable-advice"),
+    }
 }
 
 /// One app password on the page.
@@ -36,20 +40,21 @@ pub(super) struct AppPasswordRow {
 
 impl Owner {
     pub(super) fn app_password_row(&self, app: &AppPassword) -> AppPasswordRow {
+        let (state, language, is_expired) = (&self.state, self.state.language, app.is_expired(now_ms()));
         let scope_name = |scope: &Scope| match scope {
-            Scope::Mail => "mail",
-            Scope::Contacts => "contacts",
-            Scope::Ldap => "LDAP",
+            Scope::Mail => language.text("account-apps-scope-mail"),
+            Scope::Contacts => language.text("account-apps-scope-contacts"),
+            Scope::Ldap => "LDAP".to_owned(),
         };
-        let (state, is_expired) = (&self.state, app.is_expired(now_ms()));
         AppPasswordRow {
             id: app.id,
             name: app.name.clone(),
-            scopes: Vec::from_iter(app.scopes().iter().map(scope_name)).join(", "),
+            scopes: Vec::from_iter(app.scopes().iter().map(scope_name)).join(language.list_separator()),
             created: state.day(app.created_ms),
-            used: app
-                .last_used_ms
-                .map_or_else(|| "never".to_owned(), |used_ms| state.day(used_ms)),
+            used: app.last_used_ms.map_or_else(
+                || language.text("account-apps-never-used"),
+                |used_ms| state.day(used_ms),
+            ),
             end: app
                 .expires_ms
                 .map(|end_ms| (state.day(end_ms.saturating_sub(1)), is_expired)),
@@ -58,7 +63,7 @@ impl Owner {
 
     pub(super) async fn change_password(&mut self, fields: &Fields) -> Outcome {
         if fields.new != fields.again {
-            return Err(Notice::refused("The two new passwords differ."));
+            return Err(Notice::refused("account-password-differs"));
         }
         let (old, new) = (Secret::new(fields.password.clone()), Secret::new(fields.new.clone()));
         if self.session.is_some() {
@@ -88,19 +93,16 @@ impl Owner {
             account.credentials == stored && account.second_factor.as_ref().map(|factor| factor.key) == key
         })
         .await;
-        let advice = weakness_advice(weakness);
-        let app_password_note = match self.account.app_passwords.len() {
-            0 => "",
-            _ => " Your app passwords no longer work: make new ones.",
-        };
+        let has_app_passwords = !self.account.app_passwords.is_empty();
         // Whoever knew the old password could have set it.
         let recovery_address = self.recovery_section().await.and_then(|section| section.verified);
-        let recovery_note = recovery_address.map_or_else(String::new, |address| {
-            format!(" Your recovery address is still {address}: remove it if it is not yours.")
-        });
-        Ok(Notice::done(format!(
-            "Your password is changed.{advice} Your mail clients will ask for a password again.{app_password_note}{recovery_note}"
-        )))
+        let recovery_note = |address: String| Text::new("account-password-changed-recovery").with("address", address);
+        let text = Text::new("account-password-changed")
+            .then(weakness.map(weakness_advice))
+            .then(Text::new("account-password-changed-clients"))
+            .then(has_app_passwords.then(|| Text::new("account-password-changed-apps")))
+            .then(recovery_address.map(recovery_note));
+        Ok(Notice::done(text))
     }
 
     async fn check_current_password(&self, password: &Secret) -> Result<(), Notice> {
@@ -111,7 +113,7 @@ impl Owner {
         Box::pin(login).await.map(drop).map_err(|error| {
             report_denial(&context.refusals, PROTOCOL, self.client, &name, &error);
             match error.is_permanent() {
-                true => Notice::refused("The current password is wrong."),
+                true => Notice::refused("account-password-wrong"),
                 false => Notice::from(&error),
             }
         })
@@ -121,12 +123,10 @@ impl Owner {
         self.require_level(Level::APP_PASSWORDS)?;
         let name = trimmed(&fields.name);
         if name.is_empty() || name.contains(char::is_control) {
-            return Err(Notice::refused(
-                "Give the app password a name in one line, such as that of its device.",
-            ));
+            return Err(Notice::refused("account-apps-needs-name"));
         }
         if name.len() > APP_PASSWORD_NAME_BYTES_MAX {
-            return Err(Notice::refused("This name is too long."));
+            return Err(Notice::refused("account-apps-long-name"));
         }
         let (scopes, expires_ms) = (scopes(fields)?, self.end_of(trimmed(&fields.last_day))?);
         let (password, credentials) = self.state.context.auth.make_app_password(&self.account).await?;
@@ -144,8 +144,8 @@ impl Owner {
         self.report(SecurityChange::AppPassword(name.to_owned())).await;
         Ok(Notice {
             secrets: vec![password],
-            advice: "Type it in place of your password, with its hyphens. It is shown only this once.",
-            ..Notice::done(format!("This is the app password for {name}:"))
+            advice: "account-apps-made-advice",
+            ..Notice::done(Text::new("account-apps-made").with("name", name))
         })
     }
 
@@ -153,8 +153,8 @@ impl Owner {
         match self.state.context.zone.end_of_day_ms(last_day) {
             _ if last_day.is_empty() => Ok(None),
             Some(end_ms) if end_ms > now_ms() => Ok(Some(end_ms)),
-            Some(_) => Err(Notice::refused("The last day has passed.")),
-            None => Err(Notice::refused("Write the last day as in 2030-03-31.")),
+            Some(_) => Err(Notice::refused("account-last-day-passed")),
+            None => Err(Notice::refused("account-last-day-invalid")),
         }
     }
 
@@ -166,7 +166,7 @@ impl Owner {
         let command = RemoveAppPasswords { account, id };
         self.commit(command, "app password taken back by its owner", Some(name))
             .await?;
-        Ok(Notice::done(format!("The app password for {name} no longer works.")))
+        Ok(Notice::done(Text::new("account-apps-revoked").with("name", name)))
     }
 }
 
@@ -179,7 +179,7 @@ fn scopes(fields: &Fields) -> Result<Option<Vec<Scope>>, Notice> {
     ];
     let checked = Vec::from_iter(boxes.iter().filter_map(|(field, scope)| field.as_ref().map(|_| *scope)));
     match checked[..] {
-        [] if fields.has_scopes.is_some() => Err(Notice::refused("Choose what the app password opens.")),
+        [] if fields.has_scopes.is_some() => Err(Notice::refused("account-apps-needs-scope")),
         [] | [Scope::Mail] => Ok(None),
         _ => Ok(Some(checked)),
     }

@@ -7,7 +7,7 @@ use auth::second_factor::{generate_recovery_code, recovery_hash};
 use cluster_config::text::trimmed;
 use cluster_directory::{AccountRecovery, ChangeAccountRecovery, Read, RecoveryStep};
 use delivery::security_notice::SecurityChange;
-use delivery::{NotifyError, RecoveryRecipient};
+use delivery::{NotifyError, RecoveryMail, RecoveryRecipient};
 use mail_model::{Level, TypedAddress};
 use node_base::clock::now_ms;
 use tokio::time::timeout;
@@ -16,6 +16,7 @@ use super::form::Fields;
 use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use crate::limits::ACCOUNT_CHANGE_TIMEOUT;
+use crate::translation::Text;
 
 /// The section of the page.
 pub(super) struct RecoverySection {
@@ -44,20 +45,14 @@ impl Owner {
     pub(super) async fn propose_recovery_address(&self, fields: &Fields) -> Outcome {
         self.require_level(Level::PASSWORD_RESET)?;
         let typed = TypedAddress::parse_bare(trimmed(&fields.recovery_address));
-        let mailbox = typed
-            .map_err(|error| Notice::refused(&format!("This is no mail address: {error}.")))?
-            .mailbox;
+        let mailbox = typed.map_err(|_| Notice::refused("account-no-address"))?.mailbox;
         let (delivery, address) = (&self.state.context.delivery, mailbox.to_string());
         let recipient = match RecoveryRecipient::resolve(delivery, mailbox).await {
             Ok(recipient) => recipient,
-            Err(NotifyError::OutboundDisabled) => {
-                let text =
-                    "This server sends no mail to other providers, so it cannot send a code. Ask your administrator.";
-                return Err(Notice::refused(text));
-            }
+            Err(NotifyError::OutboundDisabled) => return Err(Notice::refused("account-recovery-no-outbound")),
             Err(_) => return Err(Notice::busy()),
         };
-        let recipient = recipient.ok_or_else(|| Notice::refused("Choose an address at another provider."))?;
+        let recipient = recipient.ok_or_else(|| Notice::refused("account-recovery-same-provider"))?;
         let (code, hash) = generate_recovery_code();
         let step = RecoveryStep::Propose {
             version: self.user.credential_version,
@@ -66,17 +61,12 @@ impl Owner {
         };
         self.change_recovery(step, "recovery address proposed by its owner")
             .await?;
-        let (owner, code) = (&self.user.address, code.expose());
-        let text = format!(
-            "The owner of {owner} wants to use your address for resetting a forgotten password.\n\n\
-             If that is you, type this code on your account page within an hour:\n\n    {code}\n\n\
-             If it is not, ignore this mail.\n"
-        );
-        let sending = recipient.send(delivery, (owner, &self.account), "Confirm your recovery address", &text);
+        let (owner, mail) = (&self.user.address, RecoveryMail::Code(code.expose()));
+        let sending = recipient.send(delivery, (owner, &self.account), mail, self.state.language);
         match timeout(ACCOUNT_CHANGE_TIMEOUT, Box::pin(sending)).await {
-            Ok(Ok(())) => Ok(Notice::done(format!(
-                "A code is on its way to {address}. Type it below."
-            ))),
+            Ok(Ok(())) => Ok(Notice::done(
+                Text::new("account-recovery-code-sent").with("address", address),
+            )),
             Ok(Err(_)) | Err(_) => Err(Notice::busy()),
         }
     }
@@ -86,7 +76,7 @@ impl Owner {
         let (address, hash) = (address.unwrap_or_default(), recovery_hash(&fields.code));
         self.change_recovery(RecoveryStep::Verify { hash }, "recovery address verified by its owner")
             .await?;
-        let notice = Notice::done(format!("If you forget your password, a link goes to {address}."));
+        let notice = Notice::done(Text::new("account-recovery-confirmed").with("address", &address));
         self.report(SecurityChange::RecoveryAddress(address)).await;
         Ok(notice)
     }
@@ -95,7 +85,7 @@ impl Owner {
         self.require_level(Level::PASSWORD_RESET)?;
         self.change_recovery(RecoveryStep::Remove, "recovery address removed by its owner")
             .await?;
-        Ok(Notice::done("Your recovery address is removed."))
+        Ok(Notice::done("account-recovery-removed"))
     }
 
     async fn recovery(&self) -> Result<AccountRecovery, Notice> {

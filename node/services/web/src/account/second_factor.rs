@@ -45,8 +45,8 @@ impl Owner {
 
     pub(super) async fn confirm_second_factor(&mut self, fields: &Fields) -> Outcome {
         self.require_session()?;
-        let key = parse_key(&fields.key).ok_or_else(|| Notice::refused("This form cannot be read."))?;
-        let wrong = || Notice::refused("This code is wrong. Check that the clock of your phone is right.");
+        let key = parse_key(&fields.key).ok_or_else(|| Notice::refused("common-error-unreadable-form"))?;
+        let wrong = || Notice::refused("account-factor-wrong-code");
         let step = step_of(&key, &fields.code, now_ms()).ok_or_else(wrong)?;
         let (codes, recovery_hashes) = generate_recovery_codes();
         let command = SetSecondFactor {
@@ -63,10 +63,7 @@ impl Owner {
             account.credentials == credentials && account.second_factor.as_ref().is_some_and(|factor| factor.key == key)
         })
         .await;
-        Ok(with_recovery_codes(
-            "Your second factor is on. Your mail clients now need app passwords, which you make below. These are your recovery codes:",
-            codes,
-        ))
+        Ok(with_recovery_codes("account-factor-turned-on", codes))
     }
 
     pub(super) async fn renew_recovery_codes(&self) -> Outcome {
@@ -80,31 +77,28 @@ impl Owner {
         self.commit(command, "recovery codes replaced by its owner", None)
             .await?;
         self.report(SecurityChange::RecoveryCodes).await;
-        Ok(with_recovery_codes(
-            "These recovery codes replace your old ones:",
-            codes,
-        ))
+        Ok(with_recovery_codes("account-factor-codes-replaced", codes))
     }
 
     pub(super) async fn remove_second_factor(&self) -> Outcome {
         self.require_session()?;
         if self.policy.second_factor.is_some() {
-            return Err(Notice::refused("Your organisation demands a second factor."));
+            return Err(Notice::refused("account-factor-demanded"));
         }
         let command = RemoveSecondFactor {
             account: self.user.account,
             version: Some(self.user.credential_version),
         };
         self.commit(command, "second factor removed by its owner", None).await?;
-        Ok(Notice::done("Your second factor is off."))
+        Ok(Notice::done("account-factor-turned-off"))
     }
 }
 
-fn with_recovery_codes(text: &str, codes: Vec<Secret>) -> Notice {
+fn with_recovery_codes(id: &'static str, codes: Vec<Secret>) -> Notice {
     Notice {
         secrets: codes,
-        advice: "Each one stands in for the app once. Print them, or keep them apart from your phone. They are shown only now.",
-        ..Notice::done(text)
+        advice: "account-factor-codes-advice",
+        ..Notice::done(id)
     }
 }
 

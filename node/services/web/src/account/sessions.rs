@@ -5,6 +5,7 @@ use mailstore::command::WebSessionChange;
 
 use super::notice::{Notice, Outcome};
 use super::owner::Owner;
+use crate::visitor::device_name;
 
 /// One browser on the page.
 pub(super) struct SessionRow {
@@ -24,7 +25,7 @@ impl Owner {
         let rows = sessions.ok()?.into_iter().map(|(id, session)| SessionRow {
             is_current: id == current,
             id,
-            device: session.device,
+            device: device_name(&session.device, self.state.language),
             client: session.client,
             created: self.state.minute(session.created_ms),
             used: self.state.minute(session.used_ms),
@@ -39,15 +40,15 @@ impl Owner {
         self.change_sessions(WebSessionChange::End(id)).await?;
         self.is_signed_out = is_current;
         Ok(Notice::done(match is_current {
-            true => "You are signed out.",
-            false => "That browser is signed out.",
+            true => "account-signed-out",
+            false => "account-sessions-ended",
         }))
     }
 
     pub(super) async fn end_other_sessions(&self) -> Outcome {
         let current = self.require_session()?.id();
         self.change_sessions(WebSessionChange::EndAll(Some(current))).await?;
-        Ok(Notice::done("All other browsers are signed out."))
+        Ok(Notice::done("account-sessions-others-ended"))
     }
 
     async fn change_sessions(&self, change: WebSessionChange) -> Result<(), Notice> {

@@ -3,7 +3,7 @@
 use accounts::shares::{self, ListedShare, NamedGrant, ShareError};
 use cluster_config::text::trimmed;
 use cluster_directory::{ChangeError, Read, Share, Standing};
-use delivery::security_notice::SecurityChange;
+use delivery::security_notice::{NamedGrantee, SecurityChange};
 use mail_model::{AccountId, Address, Grantee, Level, Rights, SendRight};
 use mailstore::record::Collection;
 use node_base::clock::now_ms;
@@ -13,6 +13,7 @@ use super::form::Fields;
 use super::notice::{Notice, Outcome};
 use super::owner::Owner;
 use crate::limits::ACCOUNT_CHANGE_TIMEOUT;
+use crate::translation::Text;
 
 pub(super) struct SharingSection {
     pub(super) given: Vec<GivenRow>,
@@ -24,7 +25,7 @@ pub(super) struct GivenRow {
     /// Identifies the grantee in the form that revokes.
     pub(super) key: String,
     pub(super) name: String,
-    pub(super) lines: Vec<String>,
+    pub(super) lines: Vec<Text>,
     /// The last day, and whether it has passed.
     pub(super) end: Option<(String, bool)>,
 }
@@ -32,7 +33,7 @@ pub(super) struct GivenRow {
 /// One other account that the owner can open.
 pub(super) struct ReceivedRow {
     pub(super) address: String,
-    pub(super) lines: Vec<String>,
+    pub(super) lines: Vec<Text>,
     /// The name with which a mail client opens it as an account of its own.
     pub(super) login_name: Option<String>,
 }
@@ -45,28 +46,31 @@ fn key_of(grantee: Grantee) -> String {
     }
 }
 
-fn describe_rights(rights: Rights) -> String {
-    rights
-        .preset()
-        .map_or_else(|| format!("rights {rights}"), str::to_owned)
+fn describe_rights(rights: Rights) -> Text {
+    match rights.preset() {
+        Some(preset) => Text::new("account-sharing-preset").with("preset", preset),
+        None => Text::new("account-sharing-letters").with("letters", rights),
+    }
 }
 
-fn describe(rights: Rights, send: SendRight) -> Vec<String> {
-    let whole = (!rights.is_empty()).then(|| format!("All mail and contacts: {}", describe_rights(rights)));
+fn describe(rights: Rights, send: SendRight) -> Vec<Text> {
+    let whole =
+        (!rights.is_empty()).then(|| Text::new("account-sharing-whole").nested("rights", describe_rights(rights)));
     let sending = match send {
         SendRight::None => None,
-        SendRight::OnBehalf => Some("Send on behalf of the account".to_owned()),
-        SendRight::As => Some("Send as the account".to_owned()),
+        SendRight::OnBehalf => Some(Text::new("account-sharing-sends-on-behalf")),
+        SendRight::As => Some(Text::new("account-sharing-sends-as")),
     };
     whole.into_iter().chain(sending).collect()
 }
 
-fn describe_grant(grant: &NamedGrant) -> String {
-    let kind = match grant.collection {
-        Collection::Mailbox(_) => "Folder",
-        Collection::Book(_) => "Address book",
+fn describe_grant(grant: &NamedGrant) -> Text {
+    let id = match grant.collection {
+        Collection::Mailbox(_) => "account-sharing-folder",
+        Collection::Book(_) => "account-sharing-book",
     };
-    format!("{kind} {}: {}", grant.name, describe_rights(grant.rights))
+    let text = Text::new(id).with("name", &grant.name);
+    text.nested("rights", describe_rights(grant.rights))
 }
 
 impl Owner {
@@ -85,28 +89,31 @@ impl Owner {
 
     /// Returns `None` for a share that gives nothing.
     fn given_row(&self, ListedShare { summary, grants }: &ListedShare) -> Option<GivenRow> {
-        let (share, zone) = (summary.share, &self.state.context.zone);
+        let (share, language) = (summary.share, self.state.language);
+        let last_day = |end_ms: u64| self.state.written_day(&self.state.context.zone.day_ending_at(end_ms));
         let mut lines = describe(share.rights, share.send);
         match grants {
             Some(grants) => lines.extend(grants.iter().map(describe_grant)),
-            None => lines.push("Single folders cannot be shown at the moment".to_owned()),
+            None => lines.push(Text::new("account-sharing-folders-unavailable")),
         }
         (!lines.is_empty()).then(|| GivenRow {
             key: key_of(summary.grantee),
             name: match summary.grantee {
                 Grantee::Account(_) => summary.grantee_name.clone(),
-                Grantee::Team(_) => format!("Team {}", summary.grantee_name),
-                Grantee::Everyone => "Everyone".to_owned(),
+                Grantee::Team(_) => Text::new("account-sharing-team")
+                    .with("name", &summary.grantee_name)
+                    .plain(language),
+                Grantee::Everyone => language.text("account-sharing-everyone"),
             },
             lines,
-            end: (share.expires_ms).map(|end_ms| (zone.day_ending_at(end_ms), share.is_expired(now_ms()))),
+            end: (share.expires_ms).map(|end_ms| (last_day(end_ms), share.is_expired(now_ms()))),
         })
     }
 
     fn received_row(&self, standing: &Standing) -> ReceivedRow {
         let mut lines = describe(standing.rights, standing.send);
         if lines.is_empty() {
-            lines.push("Single folders or address books".to_owned());
+            lines.push(Text::new("account-sharing-single"));
         }
         let is_readable = standing.rights.contains(Rights::PRESET_READ);
         ReceivedRow {
@@ -121,13 +128,13 @@ impl Owner {
         self.require_level(Level::SHARING)?;
         let rights = fields.rights.parse::<Rights>();
         let share = Share {
-            rights: rights.map_err(|_| Notice::refused("Choose what this person may do."))?,
+            rights: rights.map_err(|_| Notice::refused("account-sharing-needs-rights"))?,
             send: fields.send,
             expires_ms: self.end_of(trimmed(&fields.last_day))?,
             set_by: Some(self.user.account),
         };
         if share.is_only_for_grants() {
-            return Err(Notice::refused("Allow this person to read or to send."));
+            return Err(Notice::refused("account-sharing-needs-any-right"));
         }
         let (id, address) = self.find_delegate(trimmed(&fields.delegate)).await?;
         let mail = self.mail_account();
@@ -139,19 +146,22 @@ impl Owner {
             Err(_) => None,
         };
         self.conclude(outcome, "access given by its owner", Some(&address))?;
-        self.report(SecurityChange::Delegation(address.clone())).await;
-        Ok(Notice::done(format!("{address} has access to your account now.")))
+        let change = SecurityChange::Delegation(NamedGrantee::Person(address.clone()));
+        self.report(change).await;
+        Ok(Notice::done(
+            Text::new("account-sharing-given").with("address", address),
+        ))
     }
 
     /// The person who has this address or alias, and their primary address.
     async fn find_delegate(&self, text: &str) -> Result<(AccountId, String), Notice> {
         let directory = &self.state.context.directory;
-        let unknown = || Notice::refused("No person here has this address.");
+        let unknown = || Notice::refused("account-sharing-unknown");
         let address = Address::new(text).map_err(|_| unknown())?;
         let holder = directory.holder_of(&address, Read::Local).await;
         let id = holder.map_err(|_| Notice::busy())?.ok_or_else(unknown)?;
         if id == self.user.account {
-            return Err(Notice::refused("This is your own address."));
+            return Err(Notice::refused("account-sharing-own-address"));
         }
         let account = directory.account(id, Read::Local).await.map_err(|_| Notice::busy())?;
         let person = account.filter(|account| account.kind.is_person()).ok_or_else(unknown)?;
@@ -164,10 +174,10 @@ impl Owner {
         let given = directory.given_shares(self.user.account, Read::Local).await;
         let mut given = given.map_err(|_| Notice::busy())?.into_iter();
         let summary = given.find(|summary| key_of(summary.grantee) == key);
-        let summary = summary.ok_or_else(|| Notice::refused("This access is gone already."))?;
+        let summary = summary.ok_or_else(|| Notice::refused("account-sharing-gone"))?;
         let revoking = Box::pin(shares::revoke(directory, &mail, summary.grantee));
         let outcome: Option<Result<(), ChangeError>> = timeout(ACCOUNT_CHANGE_TIMEOUT, revoking).await.ok();
         self.conclude(outcome, "access revoked by its owner", Some(key))?;
-        Ok(Notice::done("The access has ended."))
+        Ok(Notice::done("account-sharing-revoked"))
     }
 }

@@ -3,11 +3,10 @@
 use accounts::web_sessions::{Session, SignIn};
 use auth::second_factor::CodeError;
 use auth::{LoggedIn, LoginError, Purpose, report_denial};
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::http::StatusCode;
 use axum::response::{AppendHeaders, IntoResponse, Redirect, Response, Result};
 use cluster_directory::{Account, Unavailable};
-use inspect::amounts;
 use mailstore::command::WebSessionChange;
 use node_base::clock::now_ms;
 use serde::Deserialize;
@@ -17,6 +16,7 @@ use super::notice::Notice;
 use super::state::{AccountPageState, Identity, PROTOCOL, session_cookie};
 use crate::cookie::{Cookie, SESSION_COOKIE};
 use crate::limits::SIGN_IN_RETURN_TTL;
+use crate::translation::Text;
 use crate::visitor::Visitor;
 
 /// The page of a mailing list, of webmail or of the console that has sent the browser here. As a cookie, it outlasts the code
@@ -28,16 +28,17 @@ pub(super) struct Next {
     next: Option<String>,
 }
 
+/// Whether a redirect to `path` stays on this host. Any other target would let a link lead from our pages to another site.
+pub(super) fn is_local_path(path: &str) -> bool {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~@+%/?=&".contains(&byte);
+    let before_query = path.split('?').next().unwrap_or_default();
+    path.starts_with('/') && !path.starts_with("//") && !before_query.contains("..") && path.bytes().all(is_plain)
+}
+
 impl AccountPageState {
-    /// Any other target would let a link lead from our sign-in to another site.
     fn may_lead_to(&self, path: &str) -> bool {
-        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~@+%/?=&".contains(&byte);
-        let is_page = match self.is_webmail || self.is_console {
-            true => path.starts_with('/') && !path.starts_with("//"),
-            false => path == "/lists" || path.starts_with("/lists/"),
-        };
-        let before_query = path.split('?').next().unwrap_or_default();
-        is_page && !before_query.contains("..") && path.bytes().all(is_plain)
+        let is_page = self.is_webmail || self.is_console || path == "/lists" || path.starts_with("/lists/");
+        is_page && is_local_path(path)
     }
 
     /// Gives the browser its session, and leads back to where it came from, or else to the account or to webmail.
@@ -56,16 +57,12 @@ impl AccountPageState {
 }
 
 /// Shows the form even to somebody who is signed in, since some changes need a recent sign-in.
-pub(super) async fn form(
-    State(state): State<AccountPageState>,
-    visitor: Visitor,
-    Query(query): Query<Next>,
-) -> Response {
+pub(super) async fn form(state: AccountPageState, visitor: Visitor, Query(query): Query<Next>) -> Response {
     let identity = state.identify(&visitor).await.ok().flatten();
     let address = identity.map(|identity| identity.user.address.to_string());
     let next = query.next.filter(|path| state.may_lead_to(path));
     let is_repeated = state.is_console && address.is_some() && next.is_some();
-    let notice = is_repeated.then(|| Notice::done("This change needs a recent sign-in. Sign in again to continue."));
+    let notice = is_repeated.then(|| Notice::done("account-sign-in-repeat"));
     let cookie = next.map(|path| NEXT_COOKIE.set(&path, Some(SIGN_IN_RETURN_TTL)));
     (
         AppendHeaders(cookie),
@@ -74,11 +71,7 @@ pub(super) async fn form(
         .into_response()
 }
 
-pub(super) async fn by_password(
-    State(state): State<AccountPageState>,
-    visitor: Visitor,
-    fields: Fields,
-) -> Result<Response> {
+pub(super) async fn by_password(state: AccountPageState, visitor: Visitor, fields: Fields) -> Result<Response> {
     let (user, account) = state.check_password(Purpose::WebSignIn, &fields, &visitor).await?;
     let stays_signed_in = fields.stays_signed_in.is_some();
     match state.admit(&user, &account, None, stays_signed_in, &visitor).await {
@@ -92,11 +85,7 @@ pub(super) async fn by_password(
     }
 }
 
-pub(super) async fn by_code(
-    State(state): State<AccountPageState>,
-    visitor: Visitor,
-    fields: Fields,
-) -> Result<Response> {
+pub(super) async fn by_code(state: AccountPageState, visitor: Visitor, fields: Fields) -> Result<Response> {
     let token = fields.token.as_deref().unwrap_or_default();
     let Identity { session, user, account } = state.identify_sender(&visitor, token, true).await?;
     let stays_signed_in = fields.stays_signed_in.is_some();
@@ -133,20 +122,22 @@ pub(super) async fn by_code(
 }
 
 pub(super) fn code_notice(error: CodeError) -> Notice {
-    let forbidden = |text| Notice::new(StatusCode::FORBIDDEN, text);
     match error {
-        CodeError::Wrong => {
-            forbidden("This code is wrong. Each code works only once, and those of the app need a right clock.")
-        }
-        CodeError::Used => forbidden("This code has been used. Wait for the next one."),
-        CodeError::Outdated => forbidden("Your account has changed meanwhile. Start again."),
+        CodeError::Wrong => Notice::new(StatusCode::FORBIDDEN, "account-code-wrong"),
+        CodeError::Used => Notice::new(StatusCode::FORBIDDEN, "account-code-used"),
+        CodeError::Outdated => Notice::new(StatusCode::FORBIDDEN, "account-code-outdated"),
         CodeError::Wait(wait) => {
-            let wait = amounts::duration(wait.as_secs() + 1);
-            let text = format!(
-                "Too many codes were wrong. Try again in {wait}. If they were not yours, somebody knows your password: ask your \
-                 administrator for a new one."
-            );
-            Notice::new(StatusCode::TOO_MANY_REQUESTS, text)
+            let seconds = wait.as_secs() + 1;
+            let (id, count) = match seconds {
+                0..60 => ("account-code-wait-seconds", seconds),
+                60..3_600 => ("account-code-wait-minutes", seconds.div_ceil(60)),
+                _ => ("account-code-wait-hours", seconds.div_ceil(3_600)),
+            };
+            let text = Text::new(id).count("count", count);
+            Notice::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                text.then(Text::new("account-code-wait-advice")),
+            )
         }
         CodeError::Unavailable => Notice::busy(),
     }
@@ -182,8 +173,8 @@ impl AccountPageState {
             return Ok(sender);
         }
         let text = match identity {
-            Some(_) => "This form is out of date, or was sent before. It has changed nothing this time.",
-            None => "This form belongs to a sign-in that has ended. Nothing was changed.",
+            Some(_) => "account-form-outdated",
+            None => "account-form-signed-out",
         };
         let notice = Some(Notice::new(StatusCode::FORBIDDEN, text));
         Err(Box::pin(self.current_page(identity, notice, visitor)).await?.into())

@@ -2,6 +2,7 @@
 
 mod activity;
 mod console;
+mod languages;
 mod password_reset;
 mod sessions;
 mod sharing;
@@ -226,7 +227,7 @@ async fn vacation_reply_and_forwarding_are_checked_and_leave_scripts_intact() {
             "the last day has passed",
         ),
         (format!("{vacation}&last_day=31.3.2099"), 422, "write a day as in"),
-        (format!("{vacation}&last_day=2099-03-31"), 200, "on until 2099-03-31"),
+        (format!("{vacation}&last_day=2099-03-31"), 200, "on until 31 Mar 2099"),
         (
             "action=forward&forward_to=user1@demo.test".to_owned(),
             422,
@@ -242,7 +243,7 @@ async fn vacation_reply_and_forwarding_are_checked_and_leave_scripts_intact() {
             200,
             "no copy stays",
         ),
-        (String::new(), 200, "on until 2099-03-31"),
+        (String::new(), 200, "on until 31 Mar 2099"),
         ("action=forward".to_owned(), 200, "Forwarding is off"),
     ] {
         let response = post(services, PASSWORD, &fields).await;

@@ -57,10 +57,10 @@ pub(super) async fn handle(
     ensure_served(&site, address.domain()).await?;
     let [incoming, outgoing] =
         [false, true].map(|is_outgoing| site.servers.iter().find(|server| server.is_outgoing() == is_outgoing));
-    let missing_servers = "A profile needs servers for reading and for sending, and this service does not have both.";
+    let missing_servers = "account-setup-no-profile";
     let (incoming, outgoing) = incoming
         .zip(outgoing)
-        .ok_or_else(|| ErrorPage::new(StatusCode::NOT_FOUND, missing_servers))?;
+        .ok_or_else(|| ErrorPage::translated(StatusCode::NOT_FOUND, missing_servers.into()))?;
     let profile = render(&Profile {
         name: site.name().as_str(),
         address: address.to_string(),

@@ -19,6 +19,7 @@ use cluster_directory::Read;
 use inspect::selftest::Service;
 use mail_model::{Address, Domain};
 
+use super::translation::Text;
 use super::{ErrorPage, Site};
 
 const XML: [(axum::http::HeaderName, &str); 1] = [(axum::http::header::CONTENT_TYPE, "text/xml; charset=utf-8")];
@@ -134,18 +135,12 @@ fn address(text: &str) -> Result<Address, ErrorPage> {
     // XML cannot represent these two characters.
     let is_xml_safe = !text.contains(['\u{fffe}', '\u{ffff}']);
     let address = Address::new(text.trim()).ok().filter(|_| is_xml_safe);
-    let error_text = "This is no mail address. Type it in full, as in name@example.org.";
-    address.ok_or_else(|| ErrorPage::new(StatusCode::BAD_REQUEST, error_text))
+    address.ok_or_else(|| ErrorPage::translated(StatusCode::BAD_REQUEST, "account-no-address".into()))
 }
 
 /// Rejects a domain that the cluster does not serve.
 async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
-    let unavailable = |_| {
-        ErrorPage::new(
-            StatusCode::SERVICE_UNAVAILABLE,
-            "The settings cannot be read now. Try again later.",
-        )
-    };
+    let unavailable = |_| ErrorPage::translated(StatusCode::SERVICE_UNAVAILABLE, "account-setup-unavailable".into());
     let mut after = None;
     loop {
         let mut page = site
@@ -163,8 +158,8 @@ async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
             .map(|row| row.domain)
             .filter(|last| page.has_more && last < domain);
         if after.is_none() {
-            let text = format!("This service has no mailboxes for {domain}. Check the address for typing errors.");
-            return Err(ErrorPage::new(StatusCode::NOT_FOUND, text));
+            let text = Text::new("account-setup-unknown-domain").with("domain", domain);
+            return Err(ErrorPage::translated(StatusCode::NOT_FOUND, text));
         }
     }
 }

@@ -64,7 +64,7 @@ async fn page_has_the_name_of_the_site_and_runs_only_its_assets() {
     .await;
     assert_eq!(
         page.body,
-        "<head><meta name=\"application-name\" content=\"&#34;Lab&#34;\"></head>"
+        "<head><meta name=\"application-name\" content=\"&#34;Lab&#34;\"><meta name=\"language\" content=\"en\"></head>"
     );
     let policy = page.header("content-security-policy");
     assert!(
@@ -88,6 +88,16 @@ async fn visitor_without_a_session_is_led_to_the_sign_in_and_back() {
         let answer = send(&installed(), request(path)).await;
         assert_eq!(answer.status, 303);
         assert_eq!(answer.header("location"), format!("/account/sign-in{target}"));
+    }
+}
+
+#[tokio::test]
+async fn page_names_the_language_of_the_cookie_or_else_of_the_browser() {
+    for (cookie, tag) in [("", "de"), ("; __Host-language=ja", "ja")] {
+        let request = request("/").header("cookie", format!("__Host-session=x{cookie}"));
+        let page = send(&installed(), request.header("accept-language", "de-AT, en;q=0.5")).await;
+        let expected = format!("<meta name=\"language\" content=\"{tag}\">");
+        assert!(String::from_utf8_lossy(&page.body).contains(&expected), "{page:?}");
     }
 }
 

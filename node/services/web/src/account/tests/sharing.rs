@@ -49,7 +49,7 @@ async fn owner_delegates_until_a_day_is_told_and_revokes() {
 
     let fields = format!("{DELEGATE}&rights=write&send=on_behalf&last_day=2999-01-01");
     let page = post(services, PASSWORD, &fields).await;
-    assert_response(&page, 200, "until 2999-01-01");
+    assert_response(&page, 200, "until 1 Jan 2999");
     assert_eq!(
         access_at(services, now_ms()).await,
         Some((Rights::PRESET_WRITE, SendRight::OnBehalf))
