@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 interface LockFile {
-  packages: Record<string, { dev?: boolean; license?: string; resolved?: string }>;
+  packages: Record<string, { dev?: boolean; optional?: boolean; license?: string; resolved?: string }>;
 }
 
 const packages = Object.entries((JSON.parse(readFileSync('package-lock.json', 'utf8')) as LockFile).packages);
@@ -18,6 +18,12 @@ function allowedLicences(): string[] {
 test('no package is tied to a registry host', () => {
   const tied = packages.filter(([, { resolved }]) => resolved !== undefined).map(([path]) => path);
   assert.deepEqual(tied, []);
+});
+
+// `pdfjs-dist` names a native canvas, which only Node.js uses. After an update, remove it and `optionalDependencies` again.
+test('no runtime package is optional', () => {
+  const optional = packages.filter(([, { dev, optional }]) => optional && !dev).map(([path]) => path);
+  assert.deepEqual(optional, []);
 });
 
 test('each runtime package is under a permissive licence or MPL-2.0', () => {
