@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 interface LockFile {
-  packages: Record<string, { dev?: boolean; optional?: boolean; license?: string; resolved?: string }>;
+  packages: Record<string, { dev?: boolean; os?: string[]; license?: string; resolved?: string }>;
 }
 
 const packages = Object.entries((JSON.parse(readFileSync('package-lock.json', 'utf8')) as LockFile).packages);
@@ -21,9 +21,9 @@ test('no package is tied to a registry host', () => {
 });
 
 // `pdfjs-dist` names a native canvas, which only Node.js uses. After an update, remove it and `optionalDependencies` again.
-test('no runtime package is optional', () => {
-  const optional = packages.filter(([, { dev, optional }]) => optional && !dev).map(([path]) => path);
-  assert.deepEqual(optional, []);
+test('no runtime package has native code', () => {
+  const native = packages.filter(([, { dev, os }]) => os && !dev).map(([path]) => path);
+  assert.deepEqual(native, []);
 });
 
 test('each runtime package is under a permissive licence or MPL-2.0', () => {
