@@ -7,6 +7,7 @@ use mailstore::record::{PushId, PushSubscription, TypeStates};
 use net::web_push::PushMessage;
 use serde_json::json;
 
+use super::inbox_delivery::INBOX_DELIVERY;
 use crate::limits::{JMAP_PUSH_MESSAGE_ACCOUNTS_MAX, JMAP_PUSH_MESSAGE_TTL, JMAP_VERIFICATION_TTL};
 use crate::shared_watch::{SharedStates, changed_accounts, digest_of};
 use crate::type_states::{self, EMAIL_DELIVERY};
@@ -64,7 +65,7 @@ pub(super) fn state_change(
     current: States,
 ) -> Option<(PushMessage, States)> {
     let mut own = type_states::changed(Some(&known.own), &current.own);
-    let mut is_urgent = own.contains_key(EMAIL_DELIVERY);
+    let mut is_urgent = own.contains_key(EMAIL_DELIVERY) || own.contains_key(INBOX_DELIVERY);
     own.retain(|name, _| is_wanted(subscription, name));
     let (mut changed, mut shared) = (BTreeMap::new(), known.shared);
     changed.extend((!own.is_empty()).then(|| (account_id(account), own)));

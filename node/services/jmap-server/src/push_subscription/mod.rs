@@ -18,6 +18,7 @@
 //! - Of shared accounts the row has only a digest. If a new leader finds another one, it announces all of them.
 //! - An idle subscription waits for events. An account without subscriptions costs nothing.
 
+mod inbox_delivery;
 mod message;
 mod sender;
 mod service;

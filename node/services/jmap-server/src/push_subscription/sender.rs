@@ -18,7 +18,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep};
 
 use super::message::{self, States};
-use super::{PushService, time_left};
+use super::{PushService, inbox_delivery, time_left};
 use crate::error::{Failure, Result};
 use crate::limits::{
     JMAP_PUSH_ATTEMPTS_MAX, JMAP_PUSH_BURST_MAX, JMAP_PUSH_CHECK_INTERVAL, JMAP_PUSH_DELAY, JMAP_PUSH_RATE_PERIOD,
@@ -149,8 +149,10 @@ impl Sender {
         recorded: &TypeStates,
     ) -> Result<Option<(PushMessage, States)>> {
         let (directory, has_contacts) = (&self.group.delivery.directory, subscription.has_contacts);
+        let mut own = type_states::read(directory, &self.account, has_contacts, Freshness::Seen).await?;
+        inbox_delivery::add_state(&self.account, subscription, Some(recorded), &mut own).await?;
         let current = States {
-            own: type_states::read(directory, &self.account, has_contacts, Freshness::Seen).await?,
+            own,
             shared: message::wanted(subscription, self.shared.current(has_contacts).await?),
         };
         let first = || match message::is_recorded(recorded, &current.shared) {

@@ -47,6 +47,35 @@ async fn s7_2_only_a_verified_subscription_gets_changes_and_only_of_its_types() 
 }
 
 #[tokio::test]
+async fn inbox_delivery_is_announced_only_for_unread_mail_in_the_inbox() {
+    const INBOX_DELIVERY: &str = "holdfast.invalid:InboxDelivery";
+    let mut site = Site::start().await;
+    site.new_mail().await;
+    let mut of_browser = at("browser.test");
+    of_browser["types"] = json!([INBOX_DELIVERY]);
+    site.subscribe(&site.client, of_browser).await;
+    site.subscribe(&site.client, at("mail.test")).await;
+    for properties in [
+        json!({"mailboxIds": {site.client.mailbox("drafts").await: true}}),
+        json!({"mailboxIds": {site.client.mailbox("junk").await: true}}),
+        json!({"keywords": {"$seen": true}}),
+    ] {
+        site.client.import("Subject: quiet\n\ntext\n", properties).await;
+        site.until_recorded("mail.test").await;
+    }
+
+    // The next leader compares with the recorded state.
+    site.stop_worker().await;
+    site.new_mail().await;
+    site.worker = start_worker(&site.node.services, Some(site.service.clone()));
+    let request = site.request("browser.test", 1).await;
+    let changed = &request.json["changed"][site.client.user.account_id()];
+    assert_eq!(changed.as_object().unwrap().len(), 1);
+    assert!(text(&changed[INBOX_DELIVERY]).ends_with("-4"), "{changed}");
+    assert_eq!(request.headers["urgency"], "high");
+}
+
+#[tokio::test]
 async fn next_leader_announces_what_was_missed_and_repeats_no_message() {
     let mut site = Site::start().await;
     site.services
