@@ -77,6 +77,8 @@ struct Site {
     scripts: Arc<SiteScripts>,
     /// For accounts without scripts.
     alone: Arc<Program>,
+    /// Only the scripts that an account can include.
+    global: Arc<SiteScripts>,
 }
 
 #[derive(Default)]
@@ -100,7 +102,8 @@ impl Filters {
             let language = Language::at(level, config.editheader);
             let scripts = Arc::new(SiteScripts::new(before, after, &config.global, language));
             let alone = Arc::new(Program::new(scripts.clone(), None, &Settings::default()));
-            Site { scripts, alone }
+            let global = Arc::new(SiteScripts::new(None, None, &config.global, language));
+            Site { scripts, alone, global }
         };
         Self(Arc::new(Shared {
             legacy_site: site(Level::SIEVE),
@@ -174,7 +177,26 @@ impl Filters {
     async fn compile(&self, account: &Account, site: &Arc<SiteScripts>) -> Result<Scripts, Postponed> {
         let list = account.scripts(Freshness::Seen).await?;
         let settings = decode(&list)?;
-        let mut program = Program::new(site.clone(), list.active.as_deref(), &settings);
+        let program = Program::new(site.clone(), list.active.as_deref(), &settings);
+        self.add_missing(program, account, &list).await
+    }
+
+    /// Compiles a script that is not stored, to run it without the site's scripts and the settings. Its name is empty.
+    pub(crate) async fn compile_alone(&self, account: &Account, source: Vec<u8>) -> Result<Scripts, Postponed> {
+        let list = account.scripts(Freshness::Seen).await?;
+        let level = account.store().level(account.group());
+        let program = Program::new(self.site(level).global.clone(), Some(""), &Settings::default());
+        let program = add_script(program, String::new(), source, self.language(level)).await?;
+        self.add_missing(program, account, &list).await
+    }
+
+    /// Adds the scripts of `list` that the program may run.
+    async fn add_missing(
+        &self,
+        mut program: Program,
+        account: &Account,
+        list: &ScriptList,
+    ) -> Result<Scripts, Postponed> {
         while let Some(name) = program.next_missing() {
             if list.contains(&name) {
                 let source = match account.script(&name).await {
@@ -184,11 +206,7 @@ impl Filters {
                     source => source?,
                 };
                 let language = self.language(list.language_level(&name));
-                let compiled = spawn_blocking(move || {
-                    program.add(&name, &source, language);
-                    program
-                });
-                program = compiled.await.map_err(|error| Postponed::Other(error.to_string()))?;
+                program = add_script(program, name, source, language).await?;
             }
         }
         Ok(Scripts {
@@ -200,6 +218,19 @@ impl Filters {
     fn cache(&self) -> MutexGuard<'_, Cache> {
         self.0.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+async fn add_script(
+    mut program: Program,
+    name: String,
+    source: Vec<u8>,
+    language: Language,
+) -> Result<Program, Postponed> {
+    let compiled = spawn_blocking(move || {
+        program.add(&name, &source, language);
+        program
+    });
+    compiled.await.map_err(|error| Postponed::Other(error.to_string()))
 }
 
 impl Cache {

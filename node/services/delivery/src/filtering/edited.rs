@@ -18,7 +18,7 @@ use mailstore::front::Body;
 use sieve::EditedHeader;
 
 use super::plan::Plan;
-use super::{Arrival, Postponed, Runner};
+use super::{Postponed, Runner};
 
 /// Whether a redirect may have an edited header.
 pub(super) enum AuthorCheck {
@@ -80,13 +80,13 @@ impl Uploads {
 }
 
 impl Runner<'_> {
-    /// Why scripts cannot edit this message, if so. Their other rules still run.
-    pub(super) fn why_no_header_edits(self, arrival: &Arrival<'_>) -> Option<&'static str> {
+    /// Why scripts cannot edit a message with these trace fields, if so. Their other rules still run.
+    pub(super) fn why_no_header_edits(self, group: GroupId, prefix: &[u8]) -> Option<&'static str> {
         if !self.filters.allows_edit_header() {
             Some("this site has not switched editheader on")
-        } else if self.store.level(arrival.group) < Level::SIEVE_EXTENSIONS {
+        } else if self.store.level(group) < Level::SIEVE_EXTENSIONS {
             Some("the upgrade of the cluster is not finished")
-        } else if ListFacts::split(arrival.prefix).1.len() < arrival.prefix.len() {
+        } else if ListFacts::split(prefix).1.len() < prefix.len() {
             // The list relies on what was found out about author and signature. The members' scripts edit their copies.
             Some("the recipient is a mailing list")
         } else {

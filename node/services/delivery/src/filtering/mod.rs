@@ -11,12 +11,13 @@
 //!
 //! `settings` reads and changes the vacation reply and the forwarding of the account page. `reachable` reads the scripts that can
 //! run, and `new_forwarding` tells the owner when a change makes mail go to a new address. `validate` decides whether a script
-//! may be saved or activated.
+//! may be saved or activated. `dry_run` says what a script would do with stored mail.
 //!
 //! Invariants
 //! - Scripts see only envelope, trace fields and stored bytes. So they decide the same for a direct and for a queued delivery.
 //! - If an action cannot be carried out and no folder has the message, it goes where it would go without scripts.
 
+pub mod dry_run;
 mod edited;
 pub mod new_forwarding;
 mod notify;
@@ -31,6 +32,7 @@ pub mod validate;
 mod worker;
 
 use cluster_directory::Directory;
+use localization::Language;
 use mail_model::{AccountId, Domain, GroupId, InternalDate};
 use mailstore::command::Filtering;
 use mailstore::{DeliveryId, Mailstore};
@@ -40,7 +42,7 @@ pub(crate) use self::summary::Summary;
 pub use self::worker::ReplyWorker;
 pub use crate::script_cache::Filters;
 pub(crate) use crate::script_cache::{Postponed, Scripts};
-use crate::{DeliveryContext, Notifier, RelayPolicy};
+use crate::{DeliveryContext, Languages, MailReader, Notifier, RelayPolicy};
 
 /// What running scripts needs.
 #[derive(Clone, Copy)]
@@ -49,6 +51,7 @@ pub(crate) struct Runner<'a> {
     store: &'a Mailstore,
     directory: &'a Directory,
     relay_policy: &'a RelayPolicy,
+    languages: &'a Languages,
     /// The name of this server.
     host: &'a Domain,
 }
@@ -60,6 +63,7 @@ impl<'a> Runner<'a> {
             store: &context.store,
             directory: &context.directory,
             relay_policy: &context.relay_policy,
+            languages: &context.languages,
             host: &context.settings.host,
         }
     }
@@ -70,8 +74,16 @@ impl<'a> Runner<'a> {
             store: &notifier.store,
             directory: &notifier.directory,
             relay_policy: &notifier.relay_policy,
+            languages: &notifier.languages,
             host,
         }
+    }
+
+    /// The language of the texts that an account's scripts leave to us.
+    async fn language_of(self, account: AccountId) -> Language {
+        let reader = MailReader::Account(account);
+        let own = self.languages.of_reader(self.directory, self.store, reader).await;
+        own.unwrap_or(self.languages.site)
     }
 }
 

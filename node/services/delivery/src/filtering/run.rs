@@ -77,7 +77,7 @@ impl Runner<'_> {
         let mut facts = Facts {
             spam_percent: arrival.is_junk.then_some(100).or(results.spam_percent),
             has_virus: results.has_virus,
-            why_no_header_edits: self.why_no_header_edits(arrival),
+            why_no_header_edits: self.why_no_header_edits(arrival.group, arrival.prefix),
             ..Facts::new(sender, arrival.recipient.to_owned(), arrival.date)
         };
         self.add_account_facts(scripts, &account, freshness, &mut facts).await?;
@@ -127,7 +127,7 @@ impl Runner<'_> {
         plan.finish(outcome, scripts.version).await
     }
 
-    async fn add_account_facts(
+    pub(super) async fn add_account_facts(
         self,
         scripts: &Scripts,
         account: &Account,

@@ -29,7 +29,7 @@ pub(super) fn label(keyword: &str) -> Option<Label> {
 }
 
 /// The property `keywords`. An IMAP keyword such as `$Seen` is left out, because it is not the flag.
-pub(super) fn to_json(flags: &FlagSet) -> Value {
+pub(crate) fn to_json(flags: &FlagSet) -> Value {
     let system = SYSTEM_KEYWORDS.iter().filter(|(_, flag)| flags.system.contains(*flag));
     let others = flags
         .keywords

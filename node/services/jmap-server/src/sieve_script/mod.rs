@@ -1,5 +1,6 @@
 //! The SieveScript type (RFC 9661): the same scripts as those of ManageSieve.
 
+mod dry_run;
 mod forwarding;
 mod order;
 mod scripts_call;
@@ -16,6 +17,7 @@ use mailstore::query::ScriptList;
 use mailstore::{Rejection, StoreError};
 use serde_json::{Value, json};
 
+pub(crate) use self::dry_run::test;
 pub(crate) use self::scripts_call::ScriptsCall;
 pub(crate) use self::set::set;
 use crate::blob::script_blob_id;
@@ -121,6 +123,14 @@ async fn valid_source(call: &Call<'_>, blob_id: &str) -> Result<Vec<u8>, Refused
         return Err(set_error(Rejection::ScriptTooLarge).into());
     }
     let source = Vec::from(call.load(blob).await?.bytes);
+    checked_source(call, source).await
+}
+
+/// `source`, if it is a valid script.
+async fn checked_source(call: &Call<'_>, source: Vec<u8>) -> Result<Vec<u8>, Refused> {
+    if source.len() > SCRIPT_BYTES_MAX {
+        return Err(set_error(Rejection::ScriptTooLarge).into());
+    }
     // RFC 9661 2.2 asks for UTF-8. But a client must be able to save what it has read, which may be an imported script in Latin-1.
     if source.is_empty() {
         return Err(SetError::new("invalidSieve", "a script cannot be empty").into());
