@@ -1,4 +1,5 @@
 //! The Email object of JMAP (RFC 8621 4): reads its properties from a message, and writes a message from its properties.
+//! `mdn` does both for read receipts (RFC 9007).
 //!
 //! Invariants
 //! - No message and no JSON value causes a panic.
@@ -15,6 +16,7 @@ mod email_json;
 mod header_form;
 mod header_property;
 pub mod limits;
+mod mdn;
 mod part_reader;
 mod projection;
 mod readable_text;
@@ -25,6 +27,7 @@ mod snippet;
 pub use body_lists::has_attachment;
 pub use body_part::part_content;
 pub use draft::{Draft, InvalidProperties};
+pub use mdn::{MdnDisposition, MdnDraft, MdnRequest, NoMdn, parse_mdn};
 pub use projection::{Projection, ProjectionArgs};
 pub use readable_text::readable_text;
 pub use reader::EmailReader;

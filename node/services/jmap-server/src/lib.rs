@@ -1,5 +1,5 @@
-//! JMAP: its core (RFC 8620), mail (RFC 8621), quotas (RFC 9425), contacts (RFC 9610), Sieve scripts (RFC 9661) and sharing
-//! (RFC 9670). `docs/developer/jmap.md` has the design.
+//! JMAP: its core (RFC 8620), mail (RFC 8621), read receipts (RFC 9007), quotas (RFC 9425), contacts (RFC 9610), Sieve scripts
+//! (RFC 9661) and sharing (RFC 9670). `docs/developer/jmap.md` has the design.
 //!
 //! `methods` lists the methods, and each data type has a module.
 //!

@@ -1,9 +1,11 @@
 //! Helpers for the tests. A test of a requirement of RFC 8621 has its section at the start of its name.
 
+mod any_mdn;
 mod body;
 mod corpus;
 mod create;
 mod headers;
+mod mdn;
 mod properties;
 mod reading;
 mod snippet;

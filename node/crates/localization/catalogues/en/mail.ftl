@@ -299,3 +299,13 @@ mail-unsent-unconfirmed-subject = Not confirmed: { $subject }
 mail-unsent = Your message could not be sent to these recipients:
 mail-unsent-unconfirmed = These recipients may have got your message. Ask them before you send it again:
 mail-unsent-others = It was sent to all other recipients.
+
+## Read receipts that a mail client leaves to the server to word
+
+# $subject is that of the message which has asked for the receipt.
+mail-receipt-subject = Receipt: { $subject }
+# In this text and the next three, $address is the address that the message was sent to.
+mail-receipt-displayed = Your message to { $address } was displayed. This does not prove that it was read.
+mail-receipt-deleted = Your message to { $address } was deleted. It may not have been read.
+mail-receipt-dispatched = Your message to { $address } was printed or forwarded. It may not have been read.
+mail-receipt-processed = Your message to { $address } was processed without being displayed.

@@ -11,7 +11,15 @@ use serde_json::{Value, json};
 
 /// All capabilities at the level of JMAP.
 pub(crate) fn using() -> Value {
-    let names = ["core", "mail", "submission", "vacationresponse", "quota", "sieve"];
+    let names = [
+        "core",
+        "mail",
+        "submission",
+        "vacationresponse",
+        "quota",
+        "sieve",
+        "mdn",
+    ];
     let standard = names.map(|name| format!("urn:ietf:params:jmap:{name}"));
     let extensions = "https://holdfast.invalid/jmap/extensions".to_owned();
     standard.into_iter().chain([extensions]).collect()

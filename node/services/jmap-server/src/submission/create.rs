@@ -208,7 +208,7 @@ async fn check_message(call: &Call<'_>, header: &Object) -> Result<(), Refused> 
     Ok(())
 }
 
-async fn check_envelope(
+pub(super) async fn check_envelope(
     call: &Call<'_>,
     sender: &Sender,
     request: &SubmissionRequest,

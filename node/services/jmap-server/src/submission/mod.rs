@@ -7,6 +7,7 @@ mod hold;
 mod reply;
 mod send;
 mod set;
+mod unstored;
 mod worker;
 
 use std::collections::BTreeSet;
@@ -18,6 +19,7 @@ use mailstore::record::{DataKind, LogHead, SubmissionRow, SubmissionStage};
 use serde_json::{Value, json};
 
 pub(crate) use self::set::set;
+pub(crate) use self::unstored::{NotSent, Unstored};
 pub use self::worker::SubmissionWorker;
 use crate::call::Call;
 use crate::changes::{object_history, removed_and_affected};

@@ -155,18 +155,7 @@ impl Sender {
                 }
             };
         }
-        let mut delivered = transaction.deliver(message, row.bytes).await;
-        let answer = delivered.answers.pop().unwrap_or(Answer::Refused(Refusal::TryLater));
-        if let Answer::Refused(refusal) = answer {
-            for (to, outcome) in request.recipients.into_iter().zip(delivered.after_refusal) {
-                attempt.note(to, &outcome.answer, outcome.may_be_stored);
-            }
-            return Err(refusal.into());
-        }
-        for to in request.recipients {
-            attempt.note(to, &answer, true);
-        }
-        Ok(())
+        complete(transaction, (message, row.bytes), request.recipients, attempt).await
     }
 
     /// Since the request, the submitter may have been locked, may have lost the address or the right, or may have got another
@@ -274,6 +263,27 @@ impl Sender {
         let subject = fields.finish().first().map(|field| field.text()).unwrap_or_default();
         format!("{:.200}", subject.replace(char::is_control, " "))
     }
+}
+
+/// Delivers a whole message of so many bytes, and notes the answer for each recipient of the transaction.
+pub(super) async fn complete(
+    transaction: Transaction,
+    (message, bytes): (delivery::Message, u64),
+    recipients: Vec<String>,
+    attempt: &mut Attempt,
+) -> Result<(), Reply> {
+    let mut delivered = transaction.deliver(message, bytes).await;
+    let answer = delivered.answers.pop().unwrap_or(Answer::Refused(Refusal::TryLater));
+    if let Answer::Refused(refusal) = answer {
+        for (to, outcome) in recipients.into_iter().zip(delivered.after_refusal) {
+            attempt.note(to, &outcome.answer, outcome.may_be_stored);
+        }
+        return Err(refusal.into());
+    }
+    for to in recipients {
+        attempt.note(to, &answer, true);
+    }
+    Ok(())
 }
 
 fn client_of(request: &SubmissionRequest) -> std::net::IpAddr {

@@ -20,7 +20,7 @@ async fn session_has_each_shared_account_with_the_capabilities_of_its_rights() {
             Rights::PRESET_WRITE,
             SendRight::OnBehalf,
             false,
-            "mail:snooze quota submission",
+            "mail:snooze mdn quota submission",
         ),
         (
             Rights::PRESET_MANAGE,

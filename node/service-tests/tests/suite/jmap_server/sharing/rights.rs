@@ -87,6 +87,10 @@ struct Objects {
     /// One to read and flag, one to move, and one to destroy.
     emails: [String; 3],
     thread: String,
+    /// It asks for a read receipt.
+    asking_email: String,
+    /// A read receipt.
+    receipt: String,
     /// One with cards, and one to destroy.
     books: [String; 2],
     cards: [String; 2],
@@ -118,6 +122,7 @@ impl Objects {
         }
         let label = json!({format!("keywords/{secret}"): true});
         owner.update("Email", &it.emails[2], label).await;
+        Box::pin(it.add_receipts(owner, &secret)).await;
         for id in &mut it.cards {
             *id = add_card(owner, &it.books[0], &secret).await;
         }
@@ -131,6 +136,18 @@ impl Objects {
         it.script_blob = person.upload(b"keep;").await;
         [it.owner, it.own, it.third] = [owner, person, &office.third].map(Client::account_id);
         Self { secret, ..it }
+    }
+
+    async fn add_receipts(&mut self, owner: &Client, secret: &str) {
+        let asking = format!("Subject: {secret}\nDisposition-Notification-To: user3@demo.test\n\ntext\n");
+        let receipt = format!(
+            "Subject: {secret}\nContent-Type: multipart/report; boundary=b\n\n--b\n\ntext\n\
+             --b\nContent-Type: message/disposition-notification\n\n\
+             Disposition: manual-action/MDN-sent-manually; displayed\n--b--\n"
+        );
+        let place = json!({"mailboxIds": {&self.folders[0]: true}});
+        self.asking_email = owner.import(&asking, place.clone()).await;
+        self.receipt = owner.import(&receipt, place).await;
     }
 
     async fn give(&self, office: &Office, case: Case) {
@@ -173,6 +190,7 @@ impl Objects {
             self.email_rows(),
             self.contact_rows(),
             self.account_rows(),
+            self.receipt_rows(),
         ];
         tables.into_iter().flatten().collect()
     }
@@ -329,6 +347,21 @@ impl Objects {
         ]
     }
 
+    fn receipt_rows(&self) -> Vec<Row> {
+        let disposition =
+            json!({"actionMode": "manual-action", "sendingMode": "mdn-sent-manually", "type": "displayed"});
+        let send = json!({
+            "identityId": self.identity,
+            "send": {"new": {"forEmailId": self.asking_email, "disposition": disposition}},
+            "onSuccessUpdateEmail": {"#new": {"keywords/$mdnsent": true}},
+        });
+        let parse = json!({"blobIds": [format!("B{}", self.receipt)]});
+        vec![
+            row("MDN/send", Need::Sending("lrw"), send, &self.secret),
+            row("MDN/parse", Need::Sending("lr"), parse, &self.secret),
+        ]
+    }
+
     fn account_rows(&self) -> Vec<Row> {
         let (read, send, manage) = (Need::Account("lr"), Need::Sending("lr"), Need::Account(ALL));
         let envelope = json!({
@@ -367,6 +400,12 @@ impl Objects {
                 "",
             ),
             row("SieveScript/validate", manage, json!({"blobId": self.script_blob}), ""),
+            row(
+                "SieveScript/test",
+                manage,
+                json!({"script": "keep;", "emailIds": [self.emails[0]]}),
+                &self.emails[0],
+            ),
             row("Quota/changes", read, self.since("Quota"), ""),
             row("Quota/queryChanges", read, self.since_query("Quota"), ""),
         ];
@@ -434,8 +473,13 @@ async fn try_case(office: &Office, number: usize, case: Case) -> Vec<String> {
     for is_allowed in [false, true] {
         let rows = Vec::from_iter(rows.iter().filter(|row| case.meets(row.need) == is_allowed));
         for rows in rows.chunks(16) {
-            let calls = rows.iter().map(|row| json!([row.method, row.arguments, "c"])).collect();
-            for (row, response) in rows.iter().zip(office.reader.batch(calls).await) {
+            let calls =
+                (rows.iter().enumerate()).map(|(index, row)| json!([row.method, row.arguments, index.to_string()]));
+            let calls = Value::from_iter(calls);
+            let mut responses = office.reader.batch(calls).await;
+            // An implicit call has the id of its cause.
+            responses.dedup_by_key(|response| response[2].clone());
+            for (row, response) in rows.iter().zip(responses) {
                 let is_revealing = !is_allowed && response.to_string().contains(&objects.secret);
                 if has_succeeded(row, &response) != is_allowed || is_revealing {
                     mismatches.push(format!("{case:?}: {} {} gives {response}", row.method, row.arguments));
