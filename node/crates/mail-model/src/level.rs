@@ -143,7 +143,8 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         release: "0.27.0",
-        summary: "snoozed and muted conversations, and mail from the cluster in people's own language",
+        summary: "snoozed and muted conversations, languages for mailing lists, larger signatures, preferences that two devices can \
+                 change at the same time, and stricter checks of changes to shared folders",
     },
 ];
 
@@ -309,11 +310,17 @@ impl Level {
     /// From this level on, mail can be snoozed, and new mail of a muted conversation skips the inbox.
     pub const SNOOZE: Self = Self(26);
 
-    /// From this level on, the site and each mailing list can have a language.
+    /// From this level on, a mailing list can have a language, and writes to people in theirs.
     pub const LANGUAGES: Self = Self(26);
 
     /// From this level on, `apply` checks special names and hidden children when a person changes the folders of another.
     pub const SHARED_FOLDER_CHECKS: Self = Self(26);
+
+    /// From this level on, a change of metadata can require that the entries have not changed since they were read.
+    pub const CONDITIONAL_METADATA: Self = Self(26);
+
+    /// From this level on, the settings of a JMAP identity have a higher limit, so that a signature can embed a picture.
+    pub const LARGE_IDENTITIES: Self = Self(26);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

@@ -40,7 +40,7 @@ impl GroupCommand for SetMetadata {
 
     fn level(&self) -> Level {
         match self.expected_version {
-            Some(_) => Self::CONDITION_LEVEL,
+            Some(_) => Level::CONDITIONAL_METADATA,
             None => Level::METADATA,
         }
     }
@@ -76,9 +76,6 @@ impl GroupCommand for SetMetadata {
 }
 
 impl SetMetadata {
-    /// The first level that accepts `expected_version`.
-    pub(crate) const CONDITION_LEVEL: Level = Level(26);
-
     /// The version of all entries of one mailbox, which are given in ascending order.
     pub(crate) fn version_of<'a>(all: impl Iterator<Item = (&'a EntryName, ModSeq)>) -> [u8; 16] {
         let mut bytes = Vec::new();

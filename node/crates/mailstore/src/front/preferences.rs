@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::EntryName;
+use mail_model::{EntryName, Level};
 
 use super::{Account, Freshness, StoreError};
 use crate::command::SetMetadata;
@@ -121,7 +121,7 @@ impl Account {
         for (name, value) in changes {
             entries.insert(entry_name(&name)?, value.map(EntryValue));
         }
-        let has_condition = own.store().client().level(own.group()) >= SetMetadata::CONDITION_LEVEL;
+        let has_condition = own.store().client().level(own.group()) >= Level::CONDITIONAL_METADATA;
         let command = SetMetadata {
             account: own.id(),
             mailbox: None,

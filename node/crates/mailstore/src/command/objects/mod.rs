@@ -31,8 +31,6 @@ use crate::state::{
     store_blob,
 };
 
-const LARGE_IDENTITY_LEVEL: Level = Level(26);
-
 /// Runs operations in order. The account needs a complete change log.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ChangeObjects {
@@ -246,7 +244,7 @@ fn set_identity(
     if old.as_ref().map(ObjectValue::fingerprint) != expected {
         return Err(Rejection::StateMismatch.into());
     }
-    let bytes_max = if buffer.level() >= LARGE_IDENTITY_LEVEL {
+    let bytes_max = if buffer.level() >= Level::LARGE_IDENTITIES {
         LARGE_IDENTITY_BYTES_MAX
     } else {
         IDENTITY_BYTES_MAX
