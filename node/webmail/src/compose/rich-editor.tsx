@@ -85,6 +85,7 @@ export function RichEditor(props: Props) {
       <div
         ref={root}
         class="rich-editor"
+        dir="auto"
         role="textbox"
         aria-multiline
         aria-label={props.label}

@@ -75,6 +75,7 @@ function ScriptEditor({ script, initial, close }: { script?: Script; initial: st
         <textarea
           ref={area}
           class="settings-source"
+          dir="ltr"
           defaultValue={initial}
           wrap="off"
           spellcheck={false}
