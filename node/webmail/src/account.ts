@@ -2,9 +2,8 @@
 import { fetchText } from './jmap/connection';
 import { checked, JmapError } from './jmap/errors';
 import { call } from './jmap/request';
-import { accountKey, forgetSession } from './jmap/session';
 import type { GetResponse, Id, SetResponse } from './jmap/types';
-import { removeStored, storedKeys } from './storage';
+import { eraseAccountData } from './own-device';
 import { text } from './text';
 import { UserError } from './text/error';
 
@@ -41,8 +40,7 @@ export async function signOut(): Promise<void> {
   await fetchText('/account/action', new URLSearchParams({ action: 'sign-out' })).catch((error: unknown) => {
     if (!(error instanceof JmapError && error.type === 'signedOut')) throw error;
   });
-  storedKeys(accountKey('')).forEach(removeStored);
-  forgetSession();
+  await eraseAccountData();
   location.assign('/account/sign-in');
 }
 

@@ -6,12 +6,13 @@ import './ui/layout.css';
 import { computed, effect } from '@preact/signals';
 import { render } from 'preact';
 import { signInUrl } from './account';
-import { removeExpiredRecords } from './compose';
+import { removeOutdatedRecords } from './compose';
 import { connection } from './jmap/connection';
 import { announce, listenForChanges, onChange } from './jmap/push';
 import { Batch } from './jmap/request';
 import { accountId, forgetSession, session } from './jmap/session';
 import { preloadList } from './mail/mail-view';
+import { removeLeftovers, watchDevice } from './own-device';
 import { followHistory, route } from './router';
 import { App } from './shell/app';
 import { followPreferences, requestPreferences } from './store/account-preferences';
@@ -49,10 +50,11 @@ function Starting() {
 
 async function show(root: Element, opening: Promise<void>): Promise<void> {
   followHistory();
-  await removeExpiredRecords();
+  await removeOutdatedRecords();
   effect(leaveIfRefused);
   render(<Starting />, root);
   await opening;
+  watchDevice();
   preloadList(route.value);
   const { mailboxes } = mailAccount();
   const firstBatch = new Batch();
@@ -65,6 +67,7 @@ async function show(root: Element, opening: Promise<void>): Promise<void> {
   });
   await firstFolders;
   hasAnswered = true;
+  removeLeftovers();
   onChange(['Mailbox'], () => run(mailboxes.load()), accountId());
   followShares();
   followPreferences();

@@ -12,7 +12,7 @@ import type * as OnDemand from './on-demand';
 import './compose.css';
 
 export { saveDrafts } from './dock';
-export { removeExpiredRecords } from './local-drafts';
+export { removeOutdatedRecords } from './local-drafts';
 export { parseMailto } from './mailto';
 export type { Original } from './original';
 export { scheduledCount } from './scheduled-count';

@@ -1,6 +1,7 @@
 // Keeps open drafts in the browser, and makes sure that only one tab works on each.
 import { accountId, accountKey } from '../jmap/session';
 import type { Id } from '../jmap/types';
+import { ENDED_SIGN_IN_MS_MAX, isDraftKey } from '../own-device';
 import { readStored, removeStored, storedKeys, writeStored } from '../storage';
 import type { Content } from './content';
 import type { SendOrder } from './submission';
@@ -34,17 +35,22 @@ interface StoredRecord extends DraftRecord {
   storedAtMs?: number;
 }
 
-/** A sign-in that ends by itself leaves its records behind. Their owner has this long to come back. */
+/** A sign-in that ends by itself leaves its records behind. On their own device, the owner has this long to come back. */
 const RECORD_AGE_MS_MAX = 7 * 24 * 60 * 60 * 1000;
 
 const storageKey = (key: string) => accountKey(`draft ${key}`);
-const RECORD_OF_ANY_ACCOUNT = / draft [\da-f-]+$/;
+
+/** The storage keys of the records whose locks this tab has. */
+const locked = new Set<string>();
+/** Names the records that change. */
+let changes: BroadcastChannel | undefined;
 
 /** Returns whether it is stored. If not, the former record goes too: acting on it could send a message again. */
 export function writeRecord(record: DraftRecord): boolean {
   const stored: StoredRecord = { ...record, accountId: accountId(), storedAtMs: Date.now() };
   const isStored = writeStored(storageKey(record.key), stored);
-  if (!isStored) removeRecord(record.key);
+  if (isStored) changes?.postMessage(storageKey(record.key));
+  else removeRecord(record.key);
   return isStored;
 }
 
@@ -55,16 +61,23 @@ export function readRecord(key: string): DraftRecord | undefined {
 
 export function removeRecord(key: string): void {
   removeStored(storageKey(key));
+  changes?.postMessage(storageKey(key));
 }
 
-/** Removes the old records of all accounts, unless a tab has them open. It needs no session. */
-export async function removeExpiredRecords(): Promise<void> {
-  for (const name of storedKeys('').filter((name) => RECORD_OF_ANY_ACCOUNT.test(name))) {
+/** Removes the old records of all accounts that no tab has open, and from now on outdated copies. It needs no session. */
+export async function removeOutdatedRecords(): Promise<void> {
+  // A tab that is duplicated, or opened by another, starts with copies of the records of that one.
+  changes = new BroadcastChannel('drafts');
+  changes.addEventListener('message', ({ data: name }: MessageEvent<string>) => {
+    if (!locked.has(name)) removeStored(name, ['sessionStorage']);
+  });
+  for (const name of storedKeys('').filter(isDraftKey)) {
+    const ageMsMax = storedKeys(name, ['sessionStorage']).length > 0 ? ENDED_SIGN_IN_MS_MAX : RECORD_AGE_MS_MAX;
     await navigator.locks.request(name, { ifAvailable: true }, (lock) => {
       const stored = lock && (readStored(name) as StoredRecord | undefined);
       if (!stored) return;
       if (stored.storedAtMs === undefined) writeStored(name, { ...stored, storedAtMs: Date.now() });
-      else if (Date.now() - stored.storedAtMs > RECORD_AGE_MS_MAX) removeStored(name);
+      else if (Date.now() - stored.storedAtMs > ageMsMax) removeStored(name);
     });
   }
 }
@@ -84,7 +97,13 @@ export function allRecords(): DraftRecord[] {
 
 /** Resolves, with the function that releases the lock, once no other tab has it. Closing the tab releases it too. */
 export function lockRecord(key: string, signal?: AbortSignal): Promise<() => void> {
+  const name = storageKey(key);
   return new Promise((resolve, reject) => {
-    navigator.locks.request(storageKey(key), { signal }, () => new Promise<void>(resolve)).catch(reject);
+    const hold = async () => {
+      locked.add(name);
+      await new Promise<void>(resolve);
+      locked.delete(name);
+    };
+    navigator.locks.request(name, { signal }, hold).catch(reject);
   });
 }

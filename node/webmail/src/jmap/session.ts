@@ -69,13 +69,18 @@ async function fetchSession(): Promise<void> {
     throw error;
   }
   const fresh = JSON.parse(text) as Session;
-  writeStored(STORAGE_KEY, fresh);
+  writeStored(STORAGE_KEY, fresh, fresh.username);
   if (current.value && (current.value.username !== fresh.username || accountId() !== fresh.primaryAccounts[MAIL])) {
     location.assign('/');
     // No request of the old page may go on with the new account.
     return new Promise(() => undefined);
   }
   current.value = fresh;
+}
+
+/** Stores it again, in the place that the account's values now belong. */
+export function storeSession(): void {
+  writeStored(STORAGE_KEY, session(), session().username);
 }
 
 export function forgetSession(): void {

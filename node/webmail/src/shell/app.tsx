@@ -1,13 +1,15 @@
 // The page: the sidebar, the view of the route, and all that floats above them.
 import { CircleAlert, LogIn, SquarePen, WifiOff } from 'lucide-preact';
-import { useEffect, useErrorBoundary } from 'preact/hooks';
+import { useEffect, useErrorBoundary, useLayoutEffect } from 'preact/hooks';
 import { signInUrl } from '../account';
 import { compose, Composers, ScheduledView } from '../compose';
 import { ContactsView } from '../contacts';
 import { connection } from '../jmap/connection';
 import { pickFolder } from '../mail/folder-picker';
+import { density } from '../mail/layout';
 import { listTitle } from '../mail/list-pane';
 import { MailView } from '../mail/mail-view';
+import { isOwnDevice } from '../own-device';
 import { navigate, pathOf, route } from '../router';
 import { SettingsView } from '../settings';
 import { allAccounts, mailAccount } from '../store/accounts';
@@ -16,6 +18,8 @@ import { describeError } from '../text/error';
 import { Button, IconButton } from '../ui/button';
 import { Dialogs } from '../ui/dialog';
 import { isDrawerOpen } from '../ui/drawer';
+import { focusRegion, isFocusLost, useRegionKeys } from '../ui/regions';
+import { screen } from '../ui/screen';
 import { useShortcuts } from '../ui/shortcuts';
 import { EmptyState } from '../ui/states';
 import { run, Toasts, undoLatest } from '../ui/toast';
@@ -23,9 +27,11 @@ import { useBackToClose } from '../ui/use-back';
 import { showShortcuts } from './shortcut-help';
 import { Sidebar } from './sidebar';
 import { site } from './site';
+import { SkipLinks } from './skip-links';
 import './shell.css';
 
 export function App() {
+  useRegionKeys();
   useShortcuts({
     c: () => compose(),
     g: () => run(goToFolder()),
@@ -36,11 +42,12 @@ export function App() {
   const current = route.value;
   const isList = (current.view === 'mail' || current.view === 'search') && !current.threadId;
   return (
-    <div class="app">
+    <div class={density.value === 'compact' ? 'app is-compact' : 'app'}>
       <Title />
+      {!isDrawerOpen.value && <SkipLinks />}
       <Sidebar />
       {isDrawerOpen.value && <Scrim />}
-      <main>
+      <main tabIndex={-1} inert={isDrawerOpen.value}>
         <ConnectionBanner />
         <View />
         {isList && (
@@ -101,7 +108,20 @@ function Scrim() {
   const close = () => (isDrawerOpen.value = false);
   useShortcuts({ Escape: close });
   useBackToClose(close);
-  useEffect(() => document.querySelector<HTMLElement>('.sidebar [aria-current]')?.focus(), []);
+  const isNarrow = screen.isNarrow.value;
+  useEffect(() => {
+    if (!isNarrow) close();
+  }, [isNarrow]);
+  useLayoutEffect(() => {
+    const [opener, sidebar] = [document.activeElement, document.querySelector<HTMLElement>('.sidebar')];
+    focusRegion(sidebar);
+    // Until the page is rendered, the opener is inert.
+    return () =>
+      queueMicrotask(() => {
+        if (opener instanceof HTMLElement && (isFocusLost() || sidebar?.contains(document.activeElement)))
+          opener.focus();
+      });
+  }, []);
   return <div class="scrim" onClick={close} />;
 }
 
@@ -123,7 +143,7 @@ function ConnectionBanner() {
       {connection.value === 'signedOut' && (
         <p class="notice bad banner">
           <LogIn aria-hidden />
-          <span>{text.common.signedOut}</span>
+          <span>{isOwnDevice.value ? text.common.signedOutOnOwnDevice : text.common.signedOut}</span>
           <a class="button primary" href={signInUrl()}>
             {text.common.signIn}
           </a>
