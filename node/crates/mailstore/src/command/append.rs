@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::id::{IdSeed, ThreadKey};
-use crate::record::Pop3Identity;
+use crate::record::{KeywordBits, Pop3Identity};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, WriteBuffer};
 use crate::state::{AccountTxn, BodySource, NewMailboxMessage, adopt_body, thread_of};
@@ -88,6 +88,7 @@ impl GroupCommand for AppendMessages {
             let email = self.seed.email(&account, message_index);
             account.charge_append(self.mailbox, body.facts.size)?;
             let keywords = account.keyword_bits(self.mailbox, &item.flags.keywords)?;
+            let keywords = account.without_forbidden_mute(self.mailbox, &KeywordBits::NONE, keywords)?;
             let new_message = NewMailboxMessage {
                 flags: item.flags.system,
                 keywords,

@@ -6,6 +6,7 @@
 use mail_model::{AccountId, FlagSet, GroupId, Level, MailboxName, SpecialUse};
 use minicbor::{Decode, Encode};
 
+use super::special_use::level_with_uses;
 use super::{EditedMessage, RemoteRecipient};
 use crate::codec;
 use crate::id::{DeliveryKey, RememberedId};
@@ -36,13 +37,18 @@ impl Filtering {
             return Level::SIEVE;
         };
         let redirects = actions.remote_redirects.as_ref();
-        if !actions.edited.is_empty() || !actions.notifications.is_empty() || !actions.more_failures.is_empty() {
-            Level::SIEVE_EXTENSIONS
-        } else if redirects.is_some_and(|redirects| redirects.allowance.hold.is_some()) {
-            Level::THEFT_DETECTION
-        } else {
-            Level::SIEVE
-        }
+        let level =
+            if !actions.edited.is_empty() || !actions.notifications.is_empty() || !actions.more_failures.is_empty() {
+                Level::SIEVE_EXTENSIONS
+            } else if redirects.is_some_and(|redirects| redirects.allowance.hold.is_some()) {
+                Level::THEFT_DETECTION
+            } else {
+                Level::SIEVE
+            };
+        level_with_uses(
+            level,
+            actions.copies.iter().filter_map(|copy| copy.special_use.as_ref()),
+        )
     }
 
     /// The encoded size of its actions.

@@ -6,7 +6,7 @@ use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use mail_model::{AccountId, EntryName, Level, MailboxName, ModSeq, SpecialUse};
 use minicbor::{Decode, Encode};
 
-use super::special_use::{OtherUses, assign_uses};
+use super::special_use::{OtherUses, assign_uses, level_with_uses};
 use crate::command::GroupCommand;
 use crate::id::derive_id;
 use crate::key;
@@ -39,10 +39,11 @@ impl GroupCommand for SetMetadata {
     type Reply = ();
 
     fn level(&self) -> Level {
-        match self.expected_version {
+        let level = match self.expected_version {
             Some(_) => Level::CONDITIONAL_METADATA,
             None => Level::METADATA,
-        }
+        };
+        level_with_uses(level, self.uses.iter().flatten())
     }
 
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {

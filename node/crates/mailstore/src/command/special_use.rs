@@ -56,7 +56,7 @@ impl GroupCommand for AssignSpecialUse {
     }
 
     fn level(&self) -> Level {
-        Level::ACCOUNT_RULES
+        level_with_uses(Level::ACCOUNT_RULES, [&self.special_use])
     }
 }
 
@@ -73,8 +73,17 @@ impl GroupCommand for CreateWithUses {
     }
 
     fn level(&self) -> Level {
-        Level::ACCOUNT_RULES
+        level_with_uses(Level::ACCOUNT_RULES, &self.uses)
     }
+}
+
+/// The level of a command that names these uses, and otherwise needs `level`. Older releases cannot decode a newer use.
+pub(super) fn level_with_uses<'a>(level: Level, uses: impl IntoIterator<Item = &'a SpecialUse>) -> Level {
+    let levels = uses.into_iter().map(|special| match special {
+        SpecialUse::Drafts | SpecialUse::Sent | SpecialUse::Junk | SpecialUse::Trash | SpecialUse::Archive => level,
+        SpecialUse::Snoozed => Level::SNOOZE,
+    });
+    levels.fold(level, Level::max)
 }
 
 /// Whether the chosen mailbox retains its other special uses.

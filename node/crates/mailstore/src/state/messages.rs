@@ -7,7 +7,7 @@
 //!   reference.
 //! - UIDs are assigned in ascending order and never reused.
 
-use mail_model::{AccountId, EmailId, InternalDate, Keyword, Level, MailboxId, SystemFlags, ThreadId, Uid};
+use mail_model::{AccountId, EmailId, InternalDate, Keyword, Level, MailboxId, SpecialUse, SystemFlags, ThreadId, Uid};
 
 use crate::key;
 use crate::limits::PREFIX_BYTES_MAX;
@@ -94,8 +94,9 @@ impl AccountTxn<'_, '_, '_> {
         cold.saved_ms = self.buffer.now_ms();
         // A UIDL is unique in its maildrop and identifies the original message, so the copy does not inherit it.
         cold.pop3 = None;
-        // Only the original wakes, so a move ends the snooze.
-        cold.snooze = cold.snooze.filter(|snooze| snooze.has_woken);
+        // Only the original wakes, so a move ends the snooze. In the mailbox for snoozed mail, a woken one would seem to be waiting.
+        let is_for_snoozed = self.logged_holder(SpecialUse::Snoozed) == Some(to);
+        cold.snooze = cold.snooze.filter(|snooze| snooze.has_woken && !is_for_snoozed);
         let (flags, keywords) = self.permitted_flags(to, None, (hot.flags, hot.keywords.clone()))?;
         copied.flags = flags;
         copied.keywords = self.translate_keywords(from, to, &keywords)?;
@@ -215,6 +216,7 @@ impl AccountTxn<'_, '_, '_> {
         keywords: KeywordBits,
     ) -> Result<bool, Failure> {
         let (flags, keywords) = self.permitted_flags(mailbox, Some(hot), (flags, keywords))?;
+        let keywords = self.without_forbidden_mute(mailbox, &hot.keywords, keywords)?;
         if hot.flags == flags && hot.keywords == keywords {
             return Ok(false);
         }

@@ -5,18 +5,26 @@
 //!
 //! Invariants
 //! - A message that mutes has one row in each of the two tables. Those of a deleted mailbox count for nothing, and are swept with it.
-//! - Nothing mutes that is in a restored mailbox, or that got the keyword from somebody who may not remove mail from INBOX.
+//! - Nothing mutes that is in a restored mailbox.
+//! - Only somebody who may read INBOX and remove mail from it can add the keyword. A copy keeps it, whoever makes that.
 //! - An account that has never used the keyword reads and writes no row here.
+//!
+//! [Threads](super::threads) rest on ids that senders choose. Somebody who knows an id in a muted thread can send a message into it
+//! under the id of another message. Replies to that message are then muted too. They are unread in Archive.
 
-use mail_model::{AccountId, Keyword, Level, MailboxId, Rights, SystemFlags, ThreadId, Uid};
+use mail_model::{AccountId, FlagSet, Keyword, Level, MailboxId, Rights, SystemFlags, ThreadId, Uid};
 
 use crate::key;
 use crate::record::{HotRow, KeywordBits, MailboxRow};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{AccountTxn, INBOX, MessagePlace, cold_row};
+use crate::state::{AccountTxn, INBOX, MessagePlace, Visitor, allow_if, cold_row};
 use crate::tables::AccountTable;
 
 const MUTED: &str = "$muted";
+
+fn is_mute_keyword(keyword: &Keyword) -> bool {
+    keyword.as_str().eq_ignore_ascii_case(MUTED)
+}
 
 /// Whether a message of this mailbox has the flags of one that mutes.
 pub(crate) fn has_muting_flags(mailbox: &MailboxRow, hot: &HotRow) -> bool {
@@ -47,11 +55,7 @@ impl AccountTxn<'_, '_, '_> {
         keywords: &[Keyword],
         used: &KeywordBits,
     ) -> Result<(), Failure> {
-        let is_muted = |number: &usize| {
-            keywords
-                .get(*number)
-                .is_some_and(|it| it.as_str().eq_ignore_ascii_case(MUTED))
-        };
+        let is_muted = |number: &usize| keywords.get(*number).is_some_and(is_mute_keyword);
         if let Some(number) = used.iter().find(is_muted)
             && self.buffer.level() >= Level::SNOOZE
         {
@@ -72,7 +76,7 @@ impl AccountTxn<'_, '_, '_> {
         let [had_flags, has_flags] = [before, after].map(|hot| hot.is_some_and(|hot| has_muting_flags(row, hot)));
         if had_flags && !has_flags {
             remove_mute(self.buffer, account, place)?;
-        } else if has_flags && !had_flags && self.may_mute()? && !self.is_restored(mailbox)? {
+        } else if has_flags && !had_flags && !self.is_restored(mailbox)? {
             let thread = cold_row(self.buffer, account, mailbox, uid)?.thread;
             let member = key::threads::member(AccountTable::MutedThread, account, thread, place);
             self.buffer.put_bytes(member, Vec::new());
@@ -82,13 +86,39 @@ impl AccountTxn<'_, '_, '_> {
         Ok(())
     }
 
-    /// Otherwise, whoever may write to one mailbox could keep any conversation out of the owner's INBOX.
-    fn may_mute(&mut self) -> Result<bool, Failure> {
-        let Some(actor) = self.buffer.actor() else {
+    /// Returns `wanted`, but without `$muted` if `old` lacks that and the sender of the command may not add it.
+    pub(crate) fn without_forbidden_mute(
+        &mut self,
+        mailbox: MailboxId,
+        old: &KeywordBits,
+        mut wanted: KeywordBits,
+    ) -> Result<KeywordBits, Failure> {
+        if self.buffer.actor().is_some()
+            && let Some(number) = self.mailbox(mailbox)?.muted_keyword.map(usize::from)
+            && wanted.contains(number)
+            && !old.contains(number)
+            && !self.may_mute()?
+        {
+            wanted.remove(number);
+        }
+        Ok(wanted)
+    }
+
+    /// Rejects a change of an email's flags that adds `$muted`, if the sender of the command may not add it.
+    pub(crate) fn check_mute(&self, old: &FlagSet, new: &FlagSet) -> Result<(), Failure> {
+        let [had_keyword, has_keyword] = [old, new].map(|flags| flags.keywords.iter().any(is_mute_keyword));
+        allow_if(had_keyword || !has_keyword || self.may_mute()?)?;
+        Ok(())
+    }
+
+    /// Otherwise, whoever may write to one mailbox could keep any conversation out of the owner's INBOX, and a reader of Archive
+    /// could read it there.
+    fn may_mute(&self) -> Result<bool, Failure> {
+        let Some(actor) = self.buffer.actor().filter(|_| self.buffer.level() >= Level::SNOOZE) else {
             return Ok(true);
         };
-        let rights = actor.rights_with(self.mailbox(INBOX)?.grants.as_ref());
-        Ok(rights.contains(Rights::REMOVE))
+        let rights = Visitor::new(&*self.buffer, self.account, &actor).rights(INBOX)?;
+        Ok(rights.contains(Rights::PRESET_READ | Rights::REMOVE))
     }
 
     pub(super) fn is_muted(&self, thread: ThreadId) -> Result<bool, Failure> {

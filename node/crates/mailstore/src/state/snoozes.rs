@@ -16,7 +16,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, EmailId, FlagSet, Keyword, MailboxId, SystemFlags, ThreadId, Uid};
+use mail_model::{AccountId, EmailId, FlagSet, Keyword, MailboxId, SpecialUse, SystemFlags, ThreadId, Uid};
 use replication::KeyRange;
 
 use super::special::mailboxes_in_trash;
@@ -99,6 +99,11 @@ impl AccountTxn<'_, '_, '_> {
     /// Whether the account is below its limit of waiting messages.
     pub(crate) fn can_snooze_more(&self) -> bool {
         self.row.snoozed.unwrap_or(0) < SNOOZED_PER_ACCOUNT
+    }
+
+    /// The mailbox that had a use before the step. `None` also in an account without a change log.
+    pub(crate) fn logged_holder(&self, special: SpecialUse) -> Option<MailboxId> {
+        self.row.change_log.as_ref()?.special_uses.get(&special).copied()
     }
 
     /// Gives a message another snooze, or none. Returns whether that has changed it.

@@ -6,8 +6,11 @@ use cluster_directory::{ChangeTeam, Members};
 use delivery::Refusal;
 use list_server::limits::{COPIES_PER_ENTRY, MEMBERS_PER_ENTRY};
 use list_server::{Decision, ListError};
+use mail_model::{FlagSet, Keyword};
 use mailstore::Rejection;
-use mailstore::command::{EnsureAccount, Reopen};
+use mailstore::command::{EnsureAccount, Reopen, StoreMode};
+use mailstore::front::{Freshness, QueueBatch};
+use mailstore::testing::uid;
 use replication::{Command, GroupClient};
 
 use super::*;
@@ -37,6 +40,50 @@ async fn each_copy_has_its_own_bounce_address_link_and_signature() {
         assert!(!copy.text.contains("Holdfast-List"), "{}", copy.text);
     }
     assert_eq!(world.list().await.status().await.unwrap().outgoing, 0);
+}
+
+/// Posts a message of the thread that `<root>` has started, and delivers the copies for members at this site.
+async fn post_and_deliver(world: &World, root: &str) {
+    let fields = format!(
+        "References: <{root}>\nMessage-ID: <{}@lax.example>\nSubject: Re: plan",
+        rand::random::<u64>()
+    );
+    world.send(ANN, LIST, &fields).await;
+    world.lists.settle().await;
+    let store = &world.node.services.store;
+    for group in store.outbound_groups() {
+        let mut queue = store.queue(group);
+        while let page @ [_, ..] = &queue.page(None).await.unwrap()[..] {
+            for batch in QueueBatch::split_page(page) {
+                let results = Box::pin(queue.deliver(&batch)).await.unwrap();
+                assert!(results.iter().all(Result::is_ok));
+            }
+            queue.complete(&Vec::from_iter(page)).await.unwrap();
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_post_of_a_muted_thread_goes_to_the_archive_of_that_member() {
+    let world = World::latest(&[], &[ANN, "user2@demo.test"]).await;
+    let services = &world.node.services;
+    let login = services.directory.login_record("user2@demo.test", Read::Fresh).await;
+    let login = login.unwrap().unwrap();
+    let user = services.store.account(login.account, login.group);
+    Box::pin(post_and_deliver(&world, "plan@lax.example")).await;
+    let inbox = user.list(Freshness::Latest).await.unwrap().by_name("INBOX").unwrap().id;
+    let mut muted = FlagSet::default();
+    muted.add_keyword(Keyword::new("$muted").unwrap());
+    user.store_flags(inbox, &[uid(1)], StoreMode::Add, &muted)
+        .await
+        .unwrap();
+
+    for root in ["plan@lax.example", "other@lax.example"] {
+        Box::pin(post_and_deliver(&world, root)).await;
+    }
+    let list = user.list(Freshness::Latest).await.unwrap();
+    let counts = ["INBOX", "Archive"].map(|folder| list.by_name(folder).unwrap().messages);
+    assert_eq!(counts, [2, 1]);
 }
 
 #[tokio::test]

@@ -127,6 +127,7 @@ impl EmailUpdate {
         let merged = self.patched(old_flags.clone());
         let remaining = (staying.iter().map(|(id, _)| id.mailbox)).chain(targets.iter().copied());
         require_in_each(txn.buffer, account, remaining, rights_to_change(&old_flags, &merged))?;
+        txn.check_mute(&old_flags, &merged)?;
         let mut is_changed = !leaving.is_empty() || !targets.is_empty();
         let mut places = Vec::from_iter(staying.iter().map(|(id, _)| (id.mailbox, id.uid)));
         for (id, hot) in staying {

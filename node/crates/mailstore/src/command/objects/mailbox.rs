@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 
 use super::Outcome;
 use crate::command::delete_mailbox::delete_mailbox;
-use crate::command::special_use::{OtherUses, assign_uses};
+use crate::command::special_use::{OtherUses, assign_uses, level_with_uses};
 use crate::command::{CreateMailbox, GroupCommand, RenameMailbox, SetSubscription};
 use crate::key;
 use crate::rejection::{LimitKind, Rejection};
@@ -43,16 +43,7 @@ pub struct MailboxSettings {
 impl MailboxSettings {
     /// The first level that can apply them.
     pub(super) fn level(&self) -> Level {
-        if self
-            .uses
-            .iter()
-            .flatten()
-            .any(|special| *special == SpecialUse::Snoozed)
-        {
-            Level::SNOOZE
-        } else {
-            Level::JMAP
-        }
+        level_with_uses(Level::JMAP, self.uses.iter().flatten())
     }
 
     pub(super) fn create(&self, buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<Outcome, Failure> {

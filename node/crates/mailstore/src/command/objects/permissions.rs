@@ -117,8 +117,8 @@ fn permit_creation(visitor: &Visitor<'_, impl Rows>, settings: &mut MailboxSetti
     require_parent(visitor, parent)?;
     visitor.require_no_hidden_child(parent, settings.leaf.as_deref().unwrap_or_default())?;
     settings.uses.take_if(|uses| uses.is_empty());
-    // Whoever may snooze needs that mailbox, and no mail gets there by itself.
-    let may_add_snoozed = visitor.actor.may_snooze() && !settings.takes_uses;
+    // Whoever may snooze needs that mailbox. Below another one it would inherit grants, which expose what the owner snoozes.
+    let may_add_snoozed = visitor.actor.may_snooze() && parent == TOP && !settings.takes_uses;
     let only_snoozed = (settings.uses).take_if(|uses| may_add_snoozed && uses.iter().eq(&[SpecialUse::Snoozed]));
     permit_settings(visitor, settings)?;
     settings.uses = settings.uses.take().or(only_snoozed);

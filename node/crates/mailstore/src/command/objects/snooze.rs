@@ -51,9 +51,7 @@ fn waiting_copy(
     until: i64,
     target: MailboxId,
 ) -> Result<(MessagePlace, Snooze), Failure> {
-    let log = txn.row.change_log.as_ref();
-    let [snoozed, trash] =
-        [SpecialUse::Snoozed, SpecialUse::Trash].map(|special| log?.special_uses.get(&special).copied());
+    let [snoozed, trash] = [SpecialUse::Snoozed, SpecialUse::Trash].map(|special| txn.logged_holder(special));
     let copy = copies.iter().find(|(mailbox, _)| Some(*mailbox) == snoozed);
     let copy = *copy.ok_or(Rejection::NotInSnoozed)?;
     if target == copy.0 || Some(target) == trash || (target != INBOX && !txn.takes_woken_mail(target)?) {

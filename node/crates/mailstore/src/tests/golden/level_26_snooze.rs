@@ -3,16 +3,16 @@
 use mail_model::{EmailId, MailboxId, Rights, SystemFlags, ThreadId};
 
 use super::Script;
-use super::builders::{INBOX, copy, create, delete, ensure, id, rename, store, stored};
+use super::builders::{INBOX, append, copy, create, delete, ensure, id, inline, item, rename, store, stored};
 use super::log::Machine::Mail;
 use super::recorder::{EncodedCommand, Recorder};
 use crate::command::{
-    Deliver, EraseAccount, Operation, Outcome, RecipientOutcome, RestoreMessages, RestoredItem, Retaining,
+    AppendItem, Deliver, EraseAccount, Operation, Outcome, RecipientOutcome, RestoreMessages, RestoredItem, Retaining,
     StartChangeLog, StoreMode, Sweep,
 };
 use crate::limits::{MESSAGES_PER_APPEND, SNOOZE_RETRY_MS, SNOOZED_PER_ACCOUNT};
 use crate::record::Snooze;
-use crate::testing::{ANN, ARCHIVE, DATE, TRASH, uid};
+use crate::testing::{ANN, ARCHIVE, DATE, TRASH, flags, uid};
 use crate::tests::objects::builders::{
     SNOOZED, change, clear_snooze, create_snoozed, file, filter_into, mute, reply, snooze,
 };
@@ -81,6 +81,7 @@ fn snoozes(log: &mut Recorder) {
 
     log.describe("a copy keeps the time of waking, and a reply wakes its thread");
     log.operate(file(first, &[ARCHIVE]));
+    log.operate(file(first, &[ARCHIVE, SNOOZED]));
     snoozed(log, "f", Some(ARCHIVE));
     receive_with(log, "f", |command| filter_into(command, Some("Sent")));
     receive(log, "f");
@@ -109,7 +110,7 @@ fn many_snoozes(log: &mut Recorder) {
     start(log);
     let (_, email) = receive(log, "a");
     let body = log.last_index();
-    let item = |number: u64| RestoredItem {
+    let restored = |number: u64| RestoredItem {
         source: stored(body),
         prefix: Vec::new(),
         flags: SystemFlags::SEEN.into(),
@@ -124,7 +125,7 @@ fn many_snoozes(log: &mut Recorder) {
         }),
     };
     log.describe("a restore snoozes up to the limit");
-    let items = Vec::from_iter((0..=u64::from(SNOOZED_PER_ACCOUNT)).map(item));
+    let items = Vec::from_iter((0..=u64::from(SNOOZED_PER_ACCOUNT)).map(restored));
     let mut previous_step = None;
     for (number, messages) in (0..).zip(items.chunks(MESSAGES_PER_APPEND)) {
         let step = RestoreStep(id(number));
@@ -162,9 +163,17 @@ fn mutes(log: &mut Recorder) {
     let (mailbox, email) = receive(log, "a");
     assert_eq!(mailbox, INBOX);
 
-    log.describe("a reader has to be allowed to remove mail from INBOX");
-    let may_write = bob_with(Rights::PRESET_READ | Rights::WRITE);
+    log.describe("a reader who may not remove mail from INBOX cannot add the keyword");
+    let may_write = bob_with(Rights::PRESET_READ | Rights::WRITE | Rights::INSERT);
     log.apply(EncodedCommand::mail(acting(&may_write, change([mute(email)]))));
+    let muting = store(INBOX, &[3], StoreMode::Add, SystemFlags::NONE, &["red", "$muted"]);
+    log.apply(EncodedCommand::mail(acting(&may_write, muting)));
+    let forged = AppendItem {
+        flags: flags(SystemFlags::NONE, &["$muted"]),
+        thread_keys: reply(0, "a").thread_keys,
+        ..item(inline("text"))
+    };
+    log.apply(EncodedCommand::mail(acting(&may_write, append(TRASH, 1_000, vec![forged]))).with_blob());
     let (mailbox, email) = receive(log, "a");
     assert_eq!(mailbox, INBOX);
     log.operate(mute(email));

@@ -242,6 +242,15 @@ const LOGS: &[(&str, &str)] = &[
     ("level-25/mail-share-notifications", "8785a73541cf81f3"),
     ("level-25/mail-delegated-submissions", "dcd33c07753e012e"),
     ("level-25/mail-imported-grants", "c203dbb3dcd5ecff"),
+    ("level-26/mail-rights", ""),
+    ("level-26/mail-special-names", ""),
+    ("level-26/mail-hidden-children", ""),
+    ("level-26/mail-snoozes", ""),
+    ("level-26/mail-many-snoozes", ""),
+    ("level-26/mail-mutes", ""),
+    ("level-26/mail-conditional-metadata", ""),
+    ("level-26/mail-large-identities", ""),
+    ("level-26/mail-objects", ""),
 ];
 
 /// A script that records a log.

@@ -15,7 +15,9 @@ use mail_model::{EmailId, Level, MailboxId};
 
 use self::builders::{change, reply};
 use super::golden::builders::{append, ensure, inline, item, stored};
-use crate::command::{Deliver, GroupCommand, Operation, Outcome, RecipientOutcome, StartChangeLog, Sweep};
+use super::sharing::acting;
+use crate::actor::Actor;
+use crate::command::{Answer, Deliver, GroupCommand, Operation, Outcome, RecipientOutcome, StartChangeLog, Sweep};
 use crate::query::GetLogEntries;
 use crate::record::{AccountRow, LogEntry, LogHead, LogState};
 use crate::rejection::Rejection;
@@ -52,6 +54,17 @@ impl Group {
     #[track_caller]
     fn run<C: GroupCommand>(&mut self, command: C) -> C::Reply {
         self.try_run(command).unwrap()
+    }
+
+    /// Like `run`, for a command that somebody other than Ann sends.
+    #[track_caller]
+    fn run_as<C: GroupCommand>(&mut self, actor: &Actor, command: C) -> C::Reply {
+        let (payload, blob) = (codec::encode(&acting(actor, command)), Bytes::from_static(b"blob"));
+        let reply = self.replica.apply_payload(payload.into(), Some(blob)).reply;
+        match codec::decode("reply", &reply).unwrap() {
+            Answer::Done(reply) => reply,
+            Answer::Rejected(rejection) => panic!("{rejection}"),
+        }
     }
 
     #[track_caller]

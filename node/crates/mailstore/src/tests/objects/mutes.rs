@@ -3,15 +3,15 @@
 use mail_model::{Level, MailboxId, Rights, SystemFlags};
 
 use super::Group;
-use super::builders::{file, filter_into, mute};
-use crate::codec;
-use crate::command::{Operation, Retaining, StoreMode};
+use super::builders::{change, file, filter_into, mute};
+use crate::command::{AppendItem, ChangeGrants, Operation, Outcome, Retaining, StoreMode};
 use crate::limits::SWEEP_ROWS;
 use crate::state::INBOX;
 use crate::tables::AccountTable;
-use crate::testing::{ARCHIVE, SENT, TRASH};
-use crate::tests::golden::builders::{create, delete, store};
-use crate::tests::sharing::{acting, bob_with};
+use crate::testing::{ANN, ARCHIVE, SENT, TRASH, flags, uid};
+use crate::tests::golden::builders::{append, create, delete, inline, item, move_to, store};
+use crate::tests::sharing::{bob_with, grant_to_bob};
+use crate::{Rejection, ThreadKey};
 
 const JUNK: MailboxId = MailboxId(4);
 
@@ -106,18 +106,54 @@ fn a_deleted_mailbox_mutes_nothing_even_before_it_is_swept() {
 }
 
 #[test]
-fn another_person_mutes_only_with_the_right_to_remove_mail_from_the_inbox() {
-    let mut group = Group::new();
-    let may_write = Rights::PRESET_READ | Rights::WRITE;
-    group.receive("a");
-    group.receive("b");
-    for (number, topic, rights, is_muted) in [(1, "a", may_write, false), (2, "b", may_write | Rights::REMOVE, true)] {
-        let command = store(INBOX, &[number], StoreMode::Add, SystemFlags::NONE, &["$muted"]);
-        let payload = codec::encode(&acting(&bob_with(rights), command));
-        group.replica.apply_payload(payload.into(), None);
-        group.run(store(INBOX, &[number], StoreMode::Add, SystemFlags::SEEN, &[]));
-        assert_eq!(group.mutes(topic), is_muted);
+fn another_person_adds_the_keyword_only_with_the_rights_to_read_the_inbox_and_remove_from_it() {
+    let may_write = Rights::PRESET_READ | Rights::WRITE | Rights::INSERT;
+    for (rights, is_muted) in [
+        (may_write, false),
+        (Rights::PRESET_WRITE.without(Rights::READ), false),
+        (may_write | Rights::REMOVE, true),
+    ] {
+        let (mut group, bob) = (Group::new(), bob_with(rights));
+        group.run(ChangeGrants {
+            account: ANN,
+            collection: ARCHIVE.into(),
+            update: grant_to_bob("lrwi"),
+        });
+        let emails = ["a", "b"].map(|topic| group.receive(topic).1);
+        group.run(move_to(INBOX, [uid(1), uid(2)].into_iter().collect(), ARCHIVE));
+        let forged = AppendItem {
+            flags: flags(SystemFlags::NONE, &["$muted"]),
+            thread_keys: vec![ThreadKey::of_message_id(b"c")],
+            ..item(inline("text"))
+        };
+        let muting = store(ARCHIVE, &[1], StoreMode::Add, SystemFlags::NONE, &["$muted"]);
+        group.run_as(&bob, muting);
+        group.run_as(&bob, append(ARCHIVE, 1_000, vec![forged]));
+        let outcome = group.run_as(&bob, change([mute(emails[1])])).outcomes.remove(0);
+        assert_eq!(outcome == Outcome::Rejected(Rejection::Forbidden), !is_muted);
+
+        // The owner's copies of these messages must not mute either.
+        group.run(move_to(ARCHIVE, [uid(1), uid(2), uid(3)].into_iter().collect(), TRASH));
+        assert_eq!(["a", "b", "c"].map(|topic| group.mutes(topic)), [is_muted; 3]);
     }
+}
+
+#[test]
+fn a_thread_stays_muted_when_a_reader_of_other_mailboxes_moves_its_message() {
+    let mut group = Group::new();
+    let (_, email) = group.receive("a");
+    group.operate(mute(email));
+    group.operate(file(email, &[ARCHIVE]));
+    for mailbox in [ARCHIVE, TRASH] {
+        group.run(ChangeGrants {
+            account: ANN,
+            collection: mailbox.into(),
+            update: grant_to_bob("lrswite"),
+        });
+    }
+    let changed = group.run_as(&bob_with(Rights::NONE), change([file(email, &[TRASH])]));
+    assert!(matches!(changed.outcomes[..], [Outcome::Moved(..)]), "{changed:?}");
+    assert!(group.mutes("a"));
 }
 
 #[test]

@@ -1,21 +1,26 @@
 //! Snoozed mail returns once, at its time or with a reply, and only if nobody has moved or deleted it.
 
-use mail_model::{EmailId, FlagSet, Level, MailboxId, Rights, SystemFlags};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use mail_model::{EmailId, FlagSet, Level, MailboxId, Rights, SpecialUse, SystemFlags};
 
 use super::Group;
-use super::builders::{SNOOZED, change, clear_snooze, create_snoozed, file, filter_into, snooze};
+use super::builders::{SNOOZED, change, clear_snooze, create_snoozed, file, filter_into, named, reply, snooze};
 use crate::command::{
-    Answer, EraseAccount, ObjectsChanged, Operation, Outcome, Retaining, SetQuota, StoreMode, Sweep, Undelete,
+    AssignSpecialUse, CreateWithUses, EraseAccount, GroupCommand, MailboxSettings, Operation, Outcome, Retaining,
+    SetMetadata, SetQuota, StoreMode, Sweep, Undelete,
 };
+use crate::front::{Freshness, Sweeper};
 use crate::limits::{SNOOZE_RETRY_MS, SNOOZED_PER_ACCOUNT};
 use crate::query::ListSnoozed;
 use crate::record::{DataKind, DeletedItemId};
 use crate::rejection::Rejection;
-use crate::state::INBOX;
+use crate::state::{INBOX, cold_row, mailbox_row};
 use crate::tables::{AccountTable, DUE};
-use crate::testing::{ANN, ARCHIVE, MailReplica, TRASH, flags, name, uid};
+use crate::testing::{ANN, ARCHIVE, Cluster, Fault, MailReplica, ONE, TRASH, flags, name, uid};
 use crate::tests::golden::builders::{copy, create, delete, expunge, move_to, rename, store};
-use crate::tests::sharing::{acting, bob_with};
+use crate::tests::sharing::bob_with;
 use crate::{UidSet, codec};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -223,12 +228,7 @@ fn another_person_needs_the_rights_to_move_on_the_whole_account() {
     let email = group.email(INBOX);
     let mut outcomes_with = |rights: Rights| {
         let operations = [create_snoozed(), snooze(email, SNOOZED, 0, None)];
-        let command = acting(&bob_with(rights), change(operations));
-        let reply = group.replica.apply_payload(codec::encode(&command).into(), None).reply;
-        match codec::decode::<Answer<ObjectsChanged>>("reply", &reply).unwrap() {
-            Answer::Done(changed) => changed.outcomes,
-            Answer::Rejected(rejection) => panic!("{rejection}"),
-        }
+        group.run_as(&bob_with(rights), change(operations)).outcomes
     };
     let forbidden = Outcome::Rejected(Rejection::Forbidden);
     let refused = outcomes_with(Rights::PRESET_WRITE.without(Rights::SEEN));
@@ -239,6 +239,91 @@ fn another_person_needs_the_rights_to_move_on_the_whole_account() {
         "{done:?}"
     );
     assert_eq!(group.woken_after(0), 1);
+}
+
+#[test]
+fn a_writer_cannot_create_the_mailbox_where_it_would_inherit_grants() {
+    let mut group = Group::new();
+    let below_archive = Operation::CreateMailbox(MailboxSettings {
+        uses: Some([SpecialUse::Snoozed].into()),
+        ..named(ARCHIVE, "Snoozed")
+    });
+    for (rights, expected) in [
+        (Rights::PRESET_WRITE, Outcome::Rejected(Rejection::Forbidden)),
+        (Rights::PRESET_MANAGE, Outcome::Mailbox(SNOOZED)),
+    ] {
+        let changed = group.run_as(&bob_with(rights), change([below_archive.clone()]));
+        assert_eq!(changed.outcomes, [expected]);
+    }
+}
+
+#[test]
+fn woken_mail_that_is_only_moved_back_does_not_seem_to_wait() {
+    let mut group = Group::with_snoozed_mailbox();
+    let email = group.snoozed_email("a", None);
+    assert_eq!(group.woken_after(HOUR_MS), 1);
+    for (mailbox, has_snooze) in [(ARCHIVE, true), (SNOOZED, false)] {
+        let Outcome::Moved(_, (_, new_uid)) = group.operate(file(email, &[mailbox])) else {
+            panic!("not moved")
+        };
+        let cold = cold_row(&group.replica.view(), ANN, mailbox, new_uid).unwrap();
+        assert_eq!(cold.snooze.is_some(), has_snooze);
+    }
+}
+
+#[test]
+fn every_command_that_names_the_use_needs_its_level() {
+    let (account, special_use) = (ANN, SpecialUse::Snoozed);
+    let assigning = AssignSpecialUse {
+        account,
+        special_use,
+        mailbox: None,
+    };
+    let creating = CreateWithUses {
+        create: create("Later"),
+        uses: [special_use].into(),
+    };
+    let setting = SetMetadata {
+        account,
+        mailbox: Some(name("Archive")),
+        entries: BTreeMap::new(),
+        uses: Some([special_use].into()),
+        expected_version: None,
+    };
+    let mut filing = reply(1, "a");
+    filter_into(&mut filing, Some("Later"));
+    let filtering = filing.recipients[0].filtering.as_mut().unwrap();
+    filtering.actions.as_mut().unwrap().copies[0].special_use = Some(special_use);
+    let levels = [assigning.level(), creating.level(), setting.level(), filing.level()];
+    assert_eq!(levels, [Level::SNOOZE; 4]);
+}
+
+/// A fork has applied the log, and has nothing else of the old leader.
+#[tokio::test(start_paused = true)]
+async fn mail_wakes_once_although_leaders_fail_before_and_while_it_wakes() {
+    let (mut leader, ann) = Cluster::with_account(ANN).await;
+    leader.fill(&ann, INBOX, 1, 10);
+    ann.states(Freshness::Latest).await.unwrap();
+    let email = ann.details(INBOX, &[uid(1)], false).await.unwrap().0[0].cold.email;
+    let snoozing = snooze(email, SNOOZED, leader.now_ms(ONE) + HOUR_MS, None);
+    let changed = ann.change_objects(None, vec![create_snoozed(), snoozing]).await;
+    assert!(matches!(changed.unwrap().outcomes[1], Outcome::Moved(..)));
+
+    for (fault, expected) in [
+        (Some(Fault::NoLeader), (0, 2)),
+        (Some(Fault::LostAnswer), (1, 3)),
+        (None, (1, 3)),
+    ] {
+        leader = leader.fork(ONE);
+        leader.advance_time(ONE, Duration::from_hours(2));
+        leader.groups.set(ONE, fault);
+        let sweeper = Sweeper::new(leader.mailstore().clone());
+        let swept = sweeper.sweep(ONE, leader.now_ms(ONE)).await;
+        assert!(fault.is_some() || matches!(swept, Ok(0)));
+        let inbox = leader.replica(ONE, |replica| mailbox_row(&replica.view(), ANN, INBOX).unwrap());
+        assert_eq!((inbox.messages, inbox.uid_next), expected, "{fault:?}");
+        leader.check(ONE, &[ANN]);
+    }
 }
 
 #[test]
