@@ -3,6 +3,7 @@ import { BookUser } from 'lucide-preact';
 import type { Id } from '../jmap/types';
 import { text } from '../text';
 import { DrawerButton } from '../ui/drawer';
+import { Splitter } from '../ui/splitter';
 import { EmptyState } from '../ui/states';
 import { usePaneFocus } from '../ui/use-pane-focus';
 import { CardPane } from './card-pane';
@@ -27,6 +28,7 @@ export function ContactsView({ cardId }: { cardId?: Id }) {
     <div ref={panes} class={cardId ? 'panes has-detail' : 'panes'}>
       <div class="pane" tabIndex={-1}>
         <ListPane openReference={cardId} />
+        <Splitter of="listWidth" />
       </div>
       <section class="pane" aria-label={text.contacts.detail} tabIndex={-1}>
         {cardId ? (

@@ -2,7 +2,6 @@
 import {
   Archive,
   Copy,
-  Ellipsis,
   Flag,
   FlagOff,
   FolderInput,
@@ -16,26 +15,32 @@ import {
 } from 'lucide-preact';
 import { sharedAccounts } from '../store/accounts';
 import { text } from '../text';
-import { IconButton } from '../ui/button';
-import { Menu } from '../ui/menu';
+import { CommandBar, type Command } from '../ui/command-bar';
 import { run } from '../ui/toast';
 import { areAllFlagged, fileInChosenFolder, hasUnread, moveToRole, remove, setFlagged, setRead } from './actions';
 import { editLabels } from './labels';
 import type { ListState } from './list-state';
 import { may, mayMoveTo } from './rights';
 
-export interface Command {
-  label: string;
-  icon: LucideIcon;
-  shortcut: string;
-  onSelect: () => void;
-}
+const { short } = text.layout;
+
+/** By the full label. */
+const SHORT_LABELS: Record<string, Pick<Command, 'shortLabel' | 'oppositeLabel'>> = {
+  [text.mail.actions.junk]: { shortLabel: short.junk },
+  [text.mail.actions.move]: { shortLabel: short.move },
+  [text.mail.actions.copy]: { shortLabel: short.copy },
+  [text.mail.actions.markRead]: { shortLabel: short.read, oppositeLabel: short.unread },
+  [text.mail.actions.markUnread]: { shortLabel: short.unread, oppositeLabel: short.read },
+  [text.mail.actions.flag]: { shortLabel: short.flag },
+  [text.mail.actions.unflag]: { shortLabel: short.flag },
+};
 
 /** What can be done with the targets of `state`, most used first. Buttons, the menu and the keys share it. */
 export function commandsOf(state: ListState): Command[] {
   const [role, messages] = [state.account.mailboxes.roleOf(state.source.mailboxId), text.mail.actions];
   const command = (label: string, icon: LucideIcon, shortcut: string, task: () => Promise<void>) => ({
     label,
+    ...SHORT_LABELS[label],
     icon,
     shortcut,
     onSelect: () => run(task()),
@@ -62,25 +67,10 @@ export function commandsOf(state: ListState): Command[] {
   ].filter((offered) => offered !== false);
 }
 
-/** The commands after the first `buttons` go into a menu. */
-export function ActionBar({ state, buttons }: { state: ListState; buttons: number }) {
-  const commands = commandsOf(state);
-  const rest = commands.slice(buttons);
+export function ActionBar({ state }: { state: ListState }) {
+  const { label, markRead } = text.mail.actions;
   // The selection may reach beyond the loaded rows, so both directions are offered.
-  if (state.selection.value.size > 1 && !hasUnread(state) && may(state, 'maySetSeen')) {
-    rest.push({
-      label: text.mail.actions.markRead,
-      icon: MailOpen,
-      shortcut: '',
-      onSelect: () => run(setRead(state, true)),
-    });
-  }
-  return (
-    <div class="actions" role="group" aria-label={text.mail.actions.label}>
-      {commands.slice(0, buttons).map(({ onSelect, ...command }) => (
-        <IconButton key={command.shortcut} {...command} onClick={onSelect} />
-      ))}
-      {rest.length > 0 && <Menu icon={Ellipsis} label={text.common.more} items={rest} />}
-    </div>
-  );
+  const offersBoth = state.selection.value.size > 1 && !hasUnread(state) && may(state, 'maySetSeen');
+  const extra = offersBoth ? [{ label: markRead, icon: MailOpen, onSelect: () => run(setRead(state, true)) }] : [];
+  return <CommandBar label={label} commands={commandsOf(state)} extra={extra} />;
 }

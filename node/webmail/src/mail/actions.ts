@@ -2,15 +2,15 @@
 import { JmapError } from '../jmap/errors';
 import type { Id, Mailbox, Role } from '../jmap/types';
 import { allAccounts, fullName, mailAccount, type MailAccount } from '../store/accounts';
-import { readThreadStates, type Row } from '../store/email-reads';
+import { readStates, readThreadStates, type Row } from '../store/email-reads';
 import { transferEmails, undoTransfer } from '../store/email-transfers';
-import { changeEmails, type EmailChange } from '../store/email-writes';
+import { changeEmails, stillValid, type EmailChange } from '../store/email-writes';
 import type { EmailState } from '../store/emails';
 import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { UserError } from '../text/error';
 import { confirm } from '../ui/dialog';
-import { showToast, TOAST_DURATION_MS } from '../ui/toast';
+import { rememberUndo, showToast } from '../ui/toast';
 import { pickFolder } from './folder-picker';
 import type { ListState } from './list-state';
 import { may, mayMoveTo, openTarget } from './rights';
@@ -37,17 +37,23 @@ export function changeWithProgress(account: MailAccount, changes: EmailChange[])
 
 /** Offers Undo at once. Writes keep their order, so it works before the server has answered. */
 export async function offerUndo(account: MailAccount, message: string, write: Promise<EmailChange[]>): Promise<void> {
-  const undo = async () => {
-    await changeWithProgress(account, await write);
-    showToast(text.common.undone);
-  };
-  const dismiss = showToast(message, { undo, durationMs: Infinity });
-  await write.catch((error: unknown) => {
-    dismiss();
-    throw error;
-  });
-  // A large change takes longer than a toast lasts.
-  setTimeout(dismiss, TOAST_DURATION_MS);
+  showToast(message, { undo: async () => undoChanges(account, await write), task: write });
+  await write;
+}
+
+/** Takes the result of a write. Minutes may have passed since, so it reads the emails again. */
+export async function undoChanges(account: MailAccount, changes: EmailChange[]): Promise<void> {
+  if (changes.length === 0) return;
+  await account.writeQueue;
+  const valid = stillValid(
+    changes,
+    await readStates(
+      account,
+      changes.map(({ email }) => email.id),
+    ),
+  );
+  if (valid.length === 0) throw new UserError(text.organize.undo.changedMeanwhile);
+  await changeWithProgress(account, valid);
 }
 
 type ChangesOf = (emails: EmailState[], row: Row) => EmailChange[];
@@ -60,7 +66,8 @@ async function plan(account: MailAccount, rows: Row[], changesOf: ChangesOf): Pr
   return rows.flatMap((row) => changesOf(states.get(row.threadId) ?? [], row));
 }
 
-async function change(account: MailAccount, rows: Row[], changesOf: ChangesOf): Promise<EmailChange[]> {
+/** Returns the changes that undo it. */
+export async function change(account: MailAccount, rows: Row[], changesOf: ChangesOf): Promise<EmailChange[]> {
   return changeWithProgress(account, await plan(account, rows, changesOf));
 }
 
@@ -97,7 +104,7 @@ async function file(state: ListState, target: Mailbox, rows: Row[], kind: 'move'
   state.clearSelection();
   await offerUndo(
     account,
-    (kind === 'move' ? messages.moved : messages.copied)(rows.length, mailboxName(target)),
+    (kind === 'move' ? state.texts.moved : state.texts.copied)(rows.length, mailboxName(target)),
     write,
   );
 }
@@ -127,40 +134,37 @@ async function fileInOtherAccount(state: ListState, target: Mailbox, rows: Row[]
     const isFull = error instanceof JmapError && error.type === 'overQuota' && !to.isOwn;
     throw isFull ? new UserError(messages.full(to.name)) : error;
   });
-  const undo = async () => {
-    await undoTransfer(account, to, transferred);
-    showToast(text.common.undone);
-  };
+  const undo = () => undoTransfer(account, to, transferred);
   const mayReturn = transferred.every(({ leftIds }) =>
     leftIds.every((id) => account.mailboxes.get(id)?.myRights.mayAddItems),
   );
   const canUndo = mayReturn && target.myRights.mayReadItems && target.myRights.mayRemoveItems;
   const name = to.isOwn ? text.sharing.ownFolder(mailboxName(target)) : fullName(target);
-  showToast((kind === 'move' ? messages.moved : messages.copied)(rows.length, name), {
+  showToast((kind === 'move' ? state.texts.moved : state.texts.copied)(rows.length, name), {
     undo: canUndo ? undo : undefined,
   });
 }
 
-export async function moveToRole(state: ListState, role: Role): Promise<void> {
-  const rows = state.targets;
-  if (!mayMoveTo(state, role)) return;
+export async function moveToRole(state: ListState, role: Role, rows = state.targets): Promise<void> {
+  if (!mayMoveTo(state, role, rows)) return;
   const shared = state.account.isOwn ? undefined : openTarget(state, role);
   await move(state, shared ?? (await mailAccount().mailboxes.require(role)), rows);
 }
 
 export async function fileInChosenFolder(state: ListState, kind: 'move' | 'copy'): Promise<void> {
   const [rows, accounts] = [state.targets, allAccounts(state.account)];
-  const target =
-    rows.length > 0 && (await pickFolder(messages[kind], accounts, ({ myRights }) => myRights.mayAddItems));
+  // Mail that is only moved into Snoozed would never return.
+  const isOffered = ({ myRights, role }: Mailbox) => myRights.mayAddItems && role !== 'snoozed';
+  const target = rows.length > 0 && (await pickFolder(messages[kind], accounts, isOffered));
   if (target) await file(state, target, rows, kind);
 }
 
 /** Moves to Trash. From there, it deletes permanently. */
-export async function remove(state: ListState): Promise<void> {
-  const [rows, { account }, { mailboxId }] = [state.targets, state, state.source];
-  if (!mailboxId || account.mailboxes.roleOf(mailboxId) !== 'trash') return moveToRole(state, 'trash');
-  if (rows.length === 0 || !may(state, 'mayRemoveItems')) return;
-  if (!(await confirm(messages.destroy, messages.destroyQuestion(rows.length)))) return;
+export async function remove(state: ListState, rows = state.targets): Promise<void> {
+  const [{ account }, { mailboxId }] = [state, state.source];
+  if (!mailboxId || account.mailboxes.roleOf(mailboxId) !== 'trash') return moveToRole(state, 'trash', rows);
+  if (rows.length === 0 || !may(state, 'mayRemoveItems', rows)) return;
+  if (!(await confirm(messages.destroy, state.texts.destroyQuestion(rows.length)))) return;
   const write = change(account, rows, (emails) =>
     emails.map((email) => ({ email, mailboxIds: { [mailboxId]: false } })),
   );
@@ -169,12 +173,13 @@ export async function remove(state: ListState): Promise<void> {
   showToast(messages.destroyed((await write).length));
 }
 
-/** `newest` changes only the message that stands for each conversation. */
+/** `newest` changes only the message that stands for each conversation. Without `offersUndo`, only the key undoes it. */
 export async function setKeywords(
   state: ListState,
   rows: Row[],
   keywords: Record<string, boolean>,
   which: 'all' | 'newest',
+  { offersUndo = rows.length > 1, message = stepName(state, rows, keywords) } = {},
 ): Promise<void> {
   const [{ account, scope }, right] = [state, '$seen' in keywords ? 'maySetSeen' : 'maySetKeywords'] as const;
   const chosen = (emails: EmailState[], emailId: Id) =>
@@ -184,7 +189,16 @@ export async function setKeywords(
       .filter((email) => account.may(right, email))
       .map((email) => ({ email, keywords })),
   );
-  await (rows.length > 1 ? offerUndo(account, messages.changed(rows.length), write) : write);
+  if (offersUndo) return offerUndo(account, message, write);
+  if (rows.length > 0) rememberUndo(message, { undo: async () => undoChanges(account, await write), task: write });
+  await write;
+}
+
+function stepName(state: ListState, rows: Row[], keywords: Record<string, boolean>): string {
+  const { read, unread, flagged, unflagged } = text.organize.undo.steps;
+  if (rows.length === 1 && '$seen' in keywords) return keywords.$seen ? read : unread;
+  if (rows.length === 1 && '$flagged' in keywords) return keywords.$flagged ? flagged : unflagged;
+  return state.texts.changed(rows.length);
 }
 
 /** The loaded rows decide for a selection that reaches beyond them. */

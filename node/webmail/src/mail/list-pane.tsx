@@ -11,7 +11,9 @@ import { Button, IconButton } from '../ui/button';
 import { Menu, type MenuItems } from '../ui/menu';
 import { EmptyState, ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
+import { Toolbar } from '../ui/toolbar';
 import { ActionBar } from './action-bar';
+import { LayoutMenu } from './layout-menu';
 import type { ListState } from './list-state';
 import { isReadOnly } from './rights';
 import { RowList } from './row-list';
@@ -84,7 +86,7 @@ function Heading({ state, route }: { state: ListState; route: ListRoute }) {
     })),
   ];
   return (
-    <div class="list-heading">
+    <Toolbar class="list-heading" label={text.layout.toolbars.list}>
       <label class="select-all" title={messages.selectAll}>
         <input
           type="checkbox"
@@ -104,22 +106,23 @@ function Heading({ state, route }: { state: ListState; route: ListRoute }) {
           : selected > 0
             ? messages.selected(selected)
             : total
-              ? messages.total(total)
+              ? state.texts.total(total)
               : ''}
       </span>
-      <span class="spacer" />
       {selected > 0 ? (
         <>
-          <ActionBar state={state} buttons={2} />
+          <ActionBar state={state} />
           <IconButton icon={X} label={messages.clearSelection} onClick={() => state.clearSelection()} />
         </>
       ) : (
         <>
+          <span class="spacer" />
           {showsUnreadOnly.value && <span class="chip plain">{messages.unreadOnly}</span>}
           <Menu icon={ListFilter} label={messages.view} items={viewItems} />
+          <LayoutMenu />
         </>
       )}
-    </div>
+    </Toolbar>
   );
 }
 

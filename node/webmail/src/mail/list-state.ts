@@ -5,14 +5,15 @@ import type { Id } from '../jmap/types';
 import { prefetchConversation } from '../message';
 import { navigate, navigateUp, route } from '../router';
 import { mailAccount, type MailAccount } from '../store/accounts';
-import { readResults, type Row } from '../store/email-reads';
+import { readResults, rowOf, type Row } from '../store/email-reads';
 import type { CachedEmail } from '../store/emails';
 import { ThreadList } from '../store/thread-list';
+import { text } from '../text';
+import { currentReadingPane } from './layout';
 import { visibleEmails, type Scope } from './scope';
 import { scopeOf, type Source } from './source';
 
-/** Must match the breakpoint in `layout.css`. */
-export const isPhone = () => matchMedia('(max-width: 48rem)').matches;
+const CONVERSATION_TEXTS: typeof text.layout.single = { ...text.mail.actions, ...text.mail.list };
 
 export class ListState {
   readonly account: MailAccount;
@@ -31,6 +32,16 @@ export class ListState {
 
   get isSelecting(): boolean {
     return this.pendingRange.value !== undefined;
+  }
+
+  /** False with conversations off, where each row is one message. */
+  get isThreaded(): boolean {
+    return this.source.query.collapseThreads !== false;
+  }
+
+  /** The texts that say what the rows are. */
+  get texts(): typeof text.layout.single {
+    return this.isThreaded ? CONVERSATION_TEXTS : text.layout.single;
   }
 
   get scope(): Scope {
@@ -125,7 +136,7 @@ export class ListState {
       try {
         const emails = await readResults(this.account, this.list.query, start, count);
         if (this.pendingRange.value !== range) return;
-        rows = emails.map(({ id, threadId }) => ({ emailId: id, threadId }));
+        rows = emails.map((email) => rowOf(this.list.query, email));
       } finally {
         if (this.pendingRange.value === range) this.pendingRange.value = undefined;
       }
@@ -153,7 +164,7 @@ export class ListState {
     this.list.remove(threadIds, write);
     this.moveCursor(index);
     if (threadIds.has(this.openThreadId ?? '')) {
-      this.showThread(isPhone() || rows.length > 1 ? undefined : this.cursor.value.threadId);
+      this.showThread(currentReadingPane() === 'off' || rows.length > 1 ? undefined : this.cursor.value.threadId);
     }
   }
 }

@@ -1,18 +1,24 @@
-// The view of a folder or a search: the list beside the open conversation.
+// The view of a folder or a search: the list and the open conversation.
 import { Lock } from 'lucide-preact';
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { Route } from '../router';
 import { mailAccount, type MailAccount } from '../store/accounts';
 import { text } from '../text';
 import { Link } from '../ui/button';
 import { DrawerButton } from '../ui/drawer';
+import { focusRegion, isFocusLost } from '../ui/regions';
+import { screen } from '../ui/screen';
 import { useShortcuts } from '../ui/shortcuts';
+import { Splitter } from '../ui/splitter';
 import { EmptyState, ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
+import { useBackToClose } from '../ui/use-back';
 import { commandsOf } from './action-bar';
 import { remove } from './actions';
+import { currentReadingPane } from './layout';
 import { ListPane } from './list-pane';
-import { isPhone, ListState } from './list-state';
+import { ListState } from './list-state';
+import { read, useReadingFocus } from './reading-focus';
 import { SearchBox } from './search-box';
 import { sourceOf, type ListRoute, type Source } from './source';
 import { ThreadPane } from './thread-pane';
@@ -60,16 +66,12 @@ export function MailView({ route }: { route: ListRoute }) {
   const state = useMemo(() => source && takeList(source), [key]);
   useLayoutEffect(() => () => state?.list.close(), [state]);
 
-  // On a phone one pane hides the other, and the focus must not stay in the hidden one.
-  const [panes, hasDetail] = [useRef<HTMLDivElement>(null), Boolean(state && route.threadId)];
-  useLayoutEffect(() => {
-    if (isPhone())
-      panes.current?.querySelector<HTMLElement>(hasDetail ? '.thread-pane' : '.rows')?.focus({ preventScroll: true });
-  }, [hasDetail]);
+  const [threadId, place] = [state && route.threadId, currentReadingPane()];
+  const panes = useReadingFocus(threadId);
 
   return (
-    <div ref={panes} class={hasDetail ? 'panes has-detail' : 'panes'}>
-      <div class="pane list-pane">
+    <div ref={panes} class={`panes reading-${place} ${threadId ? 'has-detail' : ''}`}>
+      <div class="pane list-pane" tabIndex={-1}>
         <div class="bar">
           <DrawerButton />
           <SearchBox account={account} query={route.view === 'search' ? route.query : undefined} />
@@ -90,8 +92,9 @@ export function MailView({ route }: { route: ListRoute }) {
         ) : (
           <LoadingState />
         )}
+        {place !== 'off' && <Splitter of={place === 'below' ? 'listHeight' : 'listWidth'} />}
       </div>
-      <section class="pane thread-pane" aria-label={text.mail.list.openThread} tabIndex={-1}>
+      <section class="pane thread-pane" aria-label={(state?.texts ?? text.mail.list).openThread} tabIndex={-1}>
         {state && <ThreadPane state={state} />}
       </section>
       {state && <ListShortcuts state={state} />}
@@ -105,16 +108,19 @@ function ListShortcuts({ state }: { state: ListState }) {
     commandsOf(state)
       .find(({ shortcut }) => shortcut === key)
       ?.onSelect();
-  const isOnPage = () => document.activeElement === document.body;
+  const hasSelection = state.selection.value.size > 0 || state.isSelecting;
+  useBackToClose(() => state.clearSelection(), hasSelection && (screen.isPhone.value || screen.isTouch.value));
+  const pane = () => document.querySelector<HTMLElement>('.list-pane');
+  const [enterList, isOnPage] = [() => focusRegion(pane()), () => isFocusLost() || document.activeElement === pane()];
+  useShortcuts({ ArrowDown: enterList, ArrowUp: enterList }, () => isOnPage() && !state.openThreadId);
+  useShortcuts({ Enter: () => read(state) }, isOnPage);
+  useShortcuts({ n: () => state.step(1), p: () => state.step(-1) }, () => !state.isThreaded);
   useShortcuts({
     ...Object.fromEntries(commandsOf(state).map(({ shortcut }) => [shortcut, command(shortcut)])),
     Delete: () => run(remove(state)),
     j: () => state.step(1),
     k: () => state.step(-1),
-    o: () => state.open(state.cursorIndex),
-    get Enter() {
-      return isOnPage() ? () => state.open(state.cursorIndex) : undefined;
-    },
+    o: () => read(state),
     u: () => state.showThread(undefined),
     x: () => state.toggle(state.cursorIndex),
     'Ctrl+a': state.openThreadId ? undefined : () => run(state.selectAll()),

@@ -17,9 +17,9 @@ export function openTarget({ account }: ListState, role: Role): Mailbox | undefi
 }
 
 /** Without such a folder, deleted mail goes to the user's own Trash, and the others are not offered. */
-export function mayMoveTo(state: ListState, role: Role): boolean {
+export function mayMoveTo(state: ListState, role: Role, rows: Row[] = state.targets): boolean {
   const hasTarget = state.account.isOwn || role === 'trash' || openTarget(state, role) !== undefined;
-  return hasTarget && may(state, 'mayRemoveItems');
+  return hasTarget && may(state, 'mayRemoveItems', rows);
 }
 
 /** Whether the list's folder lets the user change nothing. */

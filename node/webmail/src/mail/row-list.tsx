@@ -1,22 +1,32 @@
 // The scrolling list. Only the rows on the screen are in the document.
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Id } from '../jmap/types';
+import type { Row } from '../store/email-reads';
 import { labelsOf, rememberLabels } from '../store/labels';
-import { text } from '../text';
+import { inlineSign } from '../ui/direction';
+import { keyOf } from '../ui/keys';
+import { scrollPane } from '../ui/regions';
+import { screen } from '../ui/screen';
 import { run } from '../ui/toast';
+import { density } from './layout';
 import type { ListState } from './list-state';
+import { read, readingPaneElement } from './reading-focus';
 import { rowId, ThreadRow } from './row';
+import { useRowGestures } from './row-gestures';
+import { rowShape } from './row-shape';
+import { swipeCommand, SwipeHint } from './swipe';
+import './rows.css';
 
-/** Must match `.row` in `list.css`. */
-const ROW_HEIGHT_REM = 4.625;
 /** Browsers cannot scroll much more. A longer list moves faster than its scroll bar. */
 const SCROLL_HEIGHT_MAX_PX = 15_000_000;
 const OVERSCAN_ROWS = 4;
 
 export function RowList({ state, total }: { state: ListState; total: number }) {
   const ref = useRef<HTMLDivElement>(null);
-  const [{ scrollTop, height }, setViewport] = useState({ scrollTop: 0, height: innerHeight });
-  const [rowHeight] = useState(() => ROW_HEIGHT_REM * parseFloat(getComputedStyle(document.documentElement).fontSize));
+  const [{ scrollTop, height, width }, setViewport] = useState({ scrollTop: 0, height: innerHeight, width: 0 });
+  const [rem] = useState(() => parseFloat(getComputedStyle(document.documentElement).fontSize));
+  const { lines, heightRem } = rowShape(density.value, width / rem, screen.isTouch.value);
+  const rowHeight = heightRem * rem;
   const scrollHeight = Math.min(total * rowHeight, SCROLL_HEIGHT_MAX_PX);
   const scale = scrollHeight < total * rowHeight ? (total * rowHeight - height) / (scrollHeight - height) : 1;
   /** How much of the whole list is above the screen. */
@@ -28,7 +38,9 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
   ];
 
   const measure = () => {
-    if (ref.current) setViewport({ scrollTop: ref.current.scrollTop, height: ref.current.clientHeight });
+    const list = ref.current;
+    // The width includes the scroll bar, which comes and goes with the height of the rows.
+    if (list) setViewport({ scrollTop: list.scrollTop, height: list.clientHeight, width: list.offsetWidth });
   };
   const scrollTo = (newOffset: number) => {
     ref.current?.scrollTo({ top: newOffset / scale });
@@ -37,6 +49,7 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
   useLayoutEffect(() => {
     const observer = new ResizeObserver(measure);
     if (ref.current) observer.observe(ref.current);
+    measure();
     return () => observer.disconnect();
   }, []);
   useLayoutEffect(() => state.list.show(start, end), [start, end]);
@@ -47,6 +60,9 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
     const shift = (state.list.indexOf(anchor.current.threadId) ?? anchor.current.index) - anchor.current.index;
     if (offset > 0 && shift !== 0) scrollTo(offset + shift * rowHeight);
   }, [rows]);
+  useLayoutEffect(() => {
+    if (anchor.current.index > 0) scrollTo(anchor.current.index * rowHeight);
+  }, [rowHeight]);
   useLayoutEffect(() => {
     anchor.current = { threadId: rows.get(first)?.threadId, index: first };
   });
@@ -66,31 +82,46 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
   const emails = indexes.flatMap((index) => state.emailsOf(rows.get(index)?.threadId ?? ''));
   useEffect(() => rememberLabels(labelsOf(emails), state.account.id));
 
+  const { swipe, listeners } = useRowGestures<Row>({
+    rowAt: (target) => state.rowAt(indexes.find((index) => rowId(index) === target.closest('.row')?.id)),
+    canSwipe: (wanted) => swipeCommand(state, wanted) !== undefined,
+    onSwipe: (done) => {
+      const command = swipeCommand(state, done);
+      if (command) run(command.task());
+    },
+    onLongPress: ({ threadId }) => state.toggle(state.list.indexOf(threadId) ?? -1),
+  });
+  const swipedIndex = swipe && state.list.indexOf(swipe.row.threadId);
+  const topOf = (index: number) => index * rowHeight - (scale === 1 ? 0 : offset - scrollTop);
+
   const onKeyDown = (event: KeyboardEvent) => {
-    const page = Math.floor(height / rowHeight);
+    const [page, key, isSelecting] = [Math.floor(height / rowHeight), keyOf(event), state.selection.value.size > 0];
     const direction = ({ ArrowDown: 1, ArrowUp: -1 } as Record<string, 1 | -1>)[event.key];
     const jump = { Home: 0, End: total - 1, PageDown: cursorIndex + page, PageUp: cursorIndex - page }[event.key];
     if (direction && !event.shiftKey) state.step(direction);
     else if (direction ?? jump !== undefined) {
       state.moveCursor(jump ?? cursorIndex + (direction ?? 0));
       if (event.shiftKey) run(state.selectRange(cursorIndex, state.cursorIndex));
-    } else if (event.key === ' ') state.toggle(cursorIndex);
-    else if (event.key === 'Enter') state.open(cursorIndex);
-    else if (event.key === 'a' && (event.ctrlKey || event.metaKey)) run(state.selectAll());
+    } else if (key.endsWith('Space') && state.openThreadId && !isSelecting) scrollPane(readingPaneElement(), key);
+    else if (key.endsWith('Space')) state.toggle(cursorIndex);
+    else if (key === 'Enter') read(state);
+    else if (key === 'Ctrl+a') run(state.selectAll());
     else return;
     event.preventDefault();
   };
   return (
     <div
       ref={ref}
-      class={state.selection.value.size > 0 ? 'scroller rows selecting' : 'scroller rows'}
+      class={`scroller rows lines-${lines} ${state.selection.value.size > 0 ? 'selecting' : ''}`}
+      style={{ '--row-height': `${rowHeight}px` }}
       role="listbox"
       tabIndex={0}
-      aria-label={text.mail.list.label}
+      aria-label={state.texts.label}
       aria-multiselectable
       aria-activedescendant={indexes.includes(cursorIndex) ? rowId(cursorIndex) : undefined}
       onScroll={measure}
       onKeyDown={onKeyDown}
+      {...listeners}
     >
       <div class="rows-extent" style={{ height: `${scrollHeight}px` }} role="none">
         {indexes.map((index) => (
@@ -100,9 +131,11 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
             index={index}
             hasCursor={index === cursorIndex}
             isOpen={index === openIndex}
-            top={index * rowHeight - (scale === 1 ? 0 : offset - scrollTop)}
+            top={topOf(index)}
+            shift={swipe && index === swipedIndex ? swipe.distance * inlineSign() : 0}
           />
         ))}
+        {swipe && swipedIndex !== undefined && <SwipeHint state={state} swipe={swipe} top={topOf(swipedIndex)} />}
       </div>
     </div>
   );

@@ -9,6 +9,8 @@ import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { displayName, fullDate, shortDate, withoutBidiControls } from '../text/format';
 import { formatList, formatNumber } from '../text/locale';
+import { Avatar } from '../ui/avatar';
+import { screen } from '../ui/screen';
 import { run } from '../ui/toast';
 import { move, setFlagged } from './actions';
 import { endDrag, startDrag } from './drag';
@@ -26,16 +28,18 @@ interface RowProps {
   state: ListState;
   index: number;
   top: number;
+  /** How far a finger has moved it to the right. */
+  shift: number;
   /** As props, these render only two rows again when the user goes to the next one. */
   hasCursor: boolean;
   isOpen: boolean;
 }
 
-export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
+export function ThreadRow({ state, index, top, shift, hasCursor, isOpen }: RowProps) {
   const row = state.rowAt(index);
   const place = {
     id: rowId(index),
-    style: { top: `${top}px` },
+    style: { top: `${top}px`, translate: shift === 0 ? undefined : `${shift}px` },
     'aria-posinset': index + 1,
     'aria-setsize': state.list.total.value,
   };
@@ -56,9 +60,10 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
 
   const onClick = (event: MouseEvent) => {
     const isOn = (selector: string) => (event.target as Element).closest(selector);
-    if (mayFlag && isOn('.row-flag')) run(setFlagged(state, !isFlagged, [row]));
+    const isAdding = screen.isTouch.value && state.selection.value.size > 0;
+    if (mayFlag && !isAdding && isOn('.row-flag')) run(setFlagged(state, !isFlagged, [row]));
     else if (event.shiftKey) run(state.selectRange(state.cursorIndex, index));
-    else if (event.ctrlKey || event.metaKey || isOn('.row-check')) state.toggle(index);
+    else if (event.ctrlKey || event.metaKey || isAdding || isOn('.row-check')) state.toggle(index);
     else {
       state.clearSelection();
       state.open(index);
@@ -66,11 +71,12 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
   };
   const onDragStart = (event: DragEvent) => {
     const rows = isSelected ? state.targets : [row];
-    startDrag(event, rows.length > 1 ? messages.total(rows.length) : subject, (target) =>
+    startDrag(event, rows.length > 1 ? state.texts.total(rows.length) : subject, (target) =>
       run(move(state, target, rows)),
     );
   };
-  const classes = ['row', isUnread && 'unread', isFlagged && 'flagged', hasCursor && 'cursor'];
+  const classes = ['row', isUnread && 'unread', isFlagged && 'flagged', hasCursor && 'cursor', shift !== 0 && 'swiped'];
+  const person = personOf(state.account, head, emails);
   // An option cannot contain controls. The keyboard and the toolbar have the same actions as the check box and the flag.
   return (
     <div
@@ -79,24 +85,27 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
       role="option"
       aria-selected={isSelected}
       aria-current={isOpen || undefined}
-      draggable
+      draggable={!screen.isTouch.value}
       onClick={onClick}
       onPointerEnter={() => state.prefetch(index)}
       onDragStart={onDragStart}
       onDragEnd={endDrag}
     >
       <span class="row-check" aria-hidden>
-        <span>{isSelected && <Check />}</span>
+        <Avatar name={person ? displayName(person) : ''} email={person?.email ?? ''} />
+        <span class="row-box">{isSelected && <Check />}</span>
       </span>
       {isUnread && <span class="visually-hidden">{messages.unread}</span>}
       <span class="row-line">
-        <bdi class="row-names truncate">{names(state.account, head, emails)}</bdi>
-        {emails.some(({ keywords }) => keywords.$draft) && <span class="row-draft">{messages.draft}</span>}
-        {emails.length > 1 && (
-          <span class="row-count" role="img" aria-label={messages.messages(emails.length)}>
-            {formatNumber(emails.length)}
-          </span>
-        )}
+        <span class="row-people">
+          <bdi class="row-names truncate">{names(state.account, head, emails)}</bdi>
+          {emails.some(({ keywords }) => keywords.$draft) && <span class="row-draft">{messages.draft}</span>}
+          {emails.length > 1 && (
+            <span class="row-count" role="img" aria-label={messages.messages(emails.length)}>
+              {formatNumber(emails.length)}
+            </span>
+          )}
+        </span>
         <span class="spacer" />
         {head?.keywords.$answered && <Reply role="img" aria-label={messages.answered} />}
         {head?.hasAttachment && <Paperclip role="img" aria-label={messages.hasAttachment} />}
@@ -132,16 +141,24 @@ export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
   );
 }
 
+function isOwn({ mailboxes }: MailAccount, email: CachedEmail | undefined): boolean {
+  return Object.keys(email?.mailboxIds ?? {}).some((id) => ['sent', 'drafts'].includes(mailboxes.roleOf(id) ?? ''));
+}
+
+/** The last other person who has written, or whom one's own message is to. */
+function personOf(account: MailAccount, head: CachedEmail | undefined, emails: CachedEmail[]): Address | undefined {
+  if (isOwn(account, head)) return head?.to?.[0];
+  return (emails.findLast((email) => !isOwn(account, email)) ?? head)?.from?.[0];
+}
+
 /** Who has written in the conversation, or whom one's own message is to. */
 function names(account: MailAccount, head: CachedEmail | undefined, emails: CachedEmail[]): string {
-  const isOwn = (email: CachedEmail | undefined) =>
-    Object.keys(email?.mailboxIds ?? {}).some((id) => ['sent', 'drafts'].includes(account.mailboxes.roleOf(id) ?? ''));
-  if (isOwn(head)) return head?.to?.length ? messages.to(joinNames(head.to)) : messages.noRecipient;
+  if (isOwn(account, head)) return head?.to?.length ? messages.to(joinNames(head.to)) : messages.noRecipient;
   // Anybody can write the user's address into From, so only a message in Sent is from "me".
   const me = { name: messages.me, email: session().username };
   const authors = emails
     .filter(({ keywords }) => !keywords.$draft)
-    .flatMap((email) => (account.isOwn && isOwn(email) ? [me] : (email.from ?? [])));
+    .flatMap((email) => (account.isOwn && isOwn(account, email) ? [me] : (email.from ?? [])));
   return joinNames(authors.length > 0 ? authors : (head?.from ?? [])) || messages.noSender;
 }
 

@@ -7,6 +7,7 @@ import { mailAccount } from '../store/accounts';
 import type { EmailQuery } from '../store/email-reads';
 import type { Mailboxes } from '../store/mailboxes';
 import { fold } from '../text/fold';
+import { showsConversations } from './layout';
 import type { Scope } from './scope';
 import { ANYWHERE, parseSearch, type Filter } from './search-query';
 
@@ -72,7 +73,7 @@ function queryOf(filters: Filter[]): EmailQuery {
   return {
     filter: conditions.length > 1 ? { operator: 'AND', conditions } : (conditions[0] ?? null),
     sort: sort.property === 'receivedAt' ? [sort] : [sort, SORTS.newest],
-    collapseThreads: true,
+    collapseThreads: showsConversations.value,
   };
 }
 

@@ -4,17 +4,19 @@ import { useEffect, useLayoutEffect } from 'preact/hooks';
 import type { Id } from '../jmap/types';
 import { Conversation } from '../message';
 import { readThread } from '../store/email-reads';
+import type { CachedEmail } from '../store/emails';
 import { labelsOf } from '../store/labels';
+import { singleEmailId, singleThreadId } from '../store/single-messages';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
 import { EmptyState, ErrorState, LoadingState } from '../ui/states';
+import { Toolbar } from '../ui/toolbar';
 import { useLoad } from '../ui/use-load';
 import { ActionBar } from './action-bar';
 import { moveToRole } from './actions';
 import { LabelChip } from './labels';
-import { isPhone, type ListState } from './list-state';
-
-const messages = text.mail.actions;
+import { currentReadingPane } from './layout';
+import type { ListState } from './list-state';
 
 export function ThreadPane({ state }: { state: ListState }) {
   const [threadId, index] = [state.openThreadId, state.cursorIndex];
@@ -31,40 +33,49 @@ export function ThreadPane({ state }: { state: ListState }) {
 
   if (!threadId) {
     return (
-      <EmptyState icon={MailOpen} title={text.mail.list.nothingOpen}>
+      <EmptyState icon={MailOpen} title={state.texts.nothingOpen}>
         <p>{text.mail.list.shortcutHint}</p>
       </EmptyState>
     );
   }
+  const isAlone = currentReadingPane() === 'off';
   return (
     <>
-      <div class="bar">
-        <IconButton
-          icon={ArrowLeft}
-          label={text.common.back}
-          class="phone-only"
-          onClick={() => state.showThread(undefined)}
-        />
-        {state.selection.value.size === 0 && <ActionBar state={state} buttons={isPhone() ? 4 : Infinity} />}
-        <span class="spacer" />
+      {isAlone && <h1 class="visually-hidden">{state.texts.openThread}</h1>}
+      <Toolbar class="bar" label={text.layout.toolbars.reading}>
+        {isAlone && (
+          <IconButton
+            icon={ArrowLeft}
+            label={text.common.back}
+            shortcut="u"
+            onClick={() => state.showThread(undefined)}
+          />
+        )}
+        {state.selection.value.size === 0 ? <ActionBar state={state} /> : <span class="spacer" />}
         <IconButton
           icon={ChevronUp}
-          label={messages.previous}
+          label={state.texts.previous}
           shortcut="k"
           disabled={listedIndex === 0}
           onClick={() => state.step(-1)}
         />
         <IconButton
           icon={ChevronDown}
-          label={messages.next}
+          label={state.texts.next}
           shortcut="j"
           disabled={listedIndex === (state.list.total.value ?? 0) - 1}
           onClick={() => state.step(1)}
         />
-      </div>
+      </Toolbar>
       <OpenThread key={`${state.account.id} ${threadId}`} state={state} threadId={threadId} />
     </>
   );
+}
+
+/** The conversation of a message. With conversations off, the newest message of one, if possible in the list's folder. */
+function counterpart({ isThreaded, source }: ListState, emails: CachedEmail[]): Id | undefined {
+  const email = emails.findLast(({ mailboxIds }) => mailboxIds[source.mailboxId ?? '']) ?? emails.at(-1);
+  return email && (isThreaded ? email.threadId : singleThreadId(email.id));
 }
 
 function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
@@ -78,6 +89,13 @@ function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
     account.id,
   );
   const emails = state.emailsOf(threadId);
+  // A link, or the time before a change of the setting, may name a conversation in a list of messages, or the reverse.
+  const fittingId =
+    (singleEmailId(threadId) === undefined) === state.isThreaded ? undefined : counterpart(state, emails);
+  useLayoutEffect(() => {
+    if (fittingId) state.showThread(fittingId);
+  }, [fittingId]);
+  if (fittingId) return <LoadingState />;
   if (emails.length > 0) {
     const labels = labelsOf(emails).map((label) => <LabelChip key={label} label={label} />);
     const onJunk = () => {
@@ -89,7 +107,7 @@ function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
   }
   if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
   return isListed || account.emails.threadEmails(threadId) ? (
-    <EmptyState icon={MailX} title={text.mail.list.threadGone} />
+    <EmptyState icon={MailX} title={state.texts.threadGone} />
   ) : (
     <LoadingState />
   );

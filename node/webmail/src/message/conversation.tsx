@@ -14,6 +14,7 @@ import { useShortcuts } from '../ui/shortcuts';
 import { run } from '../ui/toast';
 import { fold, initiallyExpanded, initiallyShown, isUnread } from './folding';
 import { MessageCard } from './message-card';
+import { useMessageKeys } from './message-keys';
 import { printMessages } from './print';
 import { loadMessage, messageCache } from './use-message';
 import './message.css';
@@ -39,6 +40,7 @@ export function Conversation(props: {
   const collapsed = listed.filter(({ id }) => !isExpanded(id));
   useSummaries(account, listed);
   const scroller = useScrollTo(emails.find(isUnread)?.id);
+  useMessageKeys(scroller, emails, { isExpanded, setExpanded });
 
   const received = emails.filter(({ keywords }) => !keywords.$draft);
   const answer = (kind: Parameters<typeof reply>[1], email = received.at(-1)) => {

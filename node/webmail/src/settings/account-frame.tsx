@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import { ConnectionError } from '../jmap/errors';
 import { call } from '../jmap/request';
+import { handleShortcut } from '../ui/shortcuts';
 import { ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 
@@ -11,6 +12,7 @@ export function AccountFrame({ tab, title }: { tab: string; title: string }) {
   const onLoad = (frame: HTMLIFrameElement) => {
     // The browser's own error page has another origin. It also replaces the sign-in page, which refuses to be framed.
     setState(frame.contentDocument ? 'shown' : 'failed');
+    frame.contentDocument?.addEventListener('keydown', handleShortcut);
     // This finds the cause, and the page's banner shows it.
     if (!frame.contentDocument) run(call('Core/echo', {}));
   };

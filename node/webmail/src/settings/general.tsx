@@ -1,5 +1,6 @@
 // The tab with the general settings. Each area has a section of its own.
 import type { ComponentType } from 'preact';
+import { ReadingSection } from '../message/settings';
 import { preferences } from '../preferences';
 import { arePreferencesOnServer } from '../store/account-preferences';
 import { chooseLanguage, chosenLanguage } from '../store/language';
@@ -7,6 +8,7 @@ import { text } from '../text';
 import { CATALOGUES } from '../text/catalogues';
 import { LANGUAGE_NAMES, type Language } from '../text/locale';
 import { run } from '../ui/toast';
+import { LayoutSection, SwipeSection } from './layout';
 import { CheckOption, Section, SelectOption } from './options';
 
 const messages = text.settings.general;
@@ -15,8 +17,11 @@ const UNDO_SECONDS = [0, 5, 10, 20, 30];
 const SECTIONS: ComponentType[] = [
   // In the order in which they are shown.
   LanguageOption,
+  LayoutSection,
+  ReadingSection,
   WritingSection,
   KeyboardSection,
+  SwipeSection,
 ];
 
 export function GeneralSettings() {

@@ -3,6 +3,7 @@ import { text } from '../text';
 
 const { shortcuts } = text.common;
 const { actions } = text.mail;
+const reading = text.layout.shortcuts;
 
 /** Keys are written as for `useShortcuts`. */
 export const SHORTCUT_GROUPS: { title: string; keys: [key: string, meaning: string][] }[] = [
@@ -17,6 +18,17 @@ export const SHORTCUT_GROUPS: { title: string; keys: [key: string, meaning: stri
       ['/', shortcuts.search],
       ['x', shortcuts.select],
       ['Ctrl+a', text.mail.list.selectAll],
+    ],
+  },
+  {
+    title: reading.group,
+    keys: [
+      ['Space', reading.scrollDown],
+      ['Shift+Space', reading.scrollUp],
+      ['n', reading.nextMessage],
+      ['p', reading.previousMessage],
+      ['F6', reading.nextPane],
+      ['Shift+F6', reading.previousPane],
     ],
   },
   {

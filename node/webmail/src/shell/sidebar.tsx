@@ -15,6 +15,8 @@ import { hueOf } from '../ui/avatar';
 import { Button, IconButton, Link } from '../ui/button';
 import { confirm } from '../ui/dialog';
 import { isDrawerOpen } from '../ui/drawer';
+import { useRovingFocus } from '../ui/roving-focus';
+import { Splitter } from '../ui/splitter';
 import { run } from '../ui/toast';
 import { useLoad } from '../ui/use-load';
 import { OwnFolders, SharedFolders } from './folder-tree';
@@ -25,17 +27,20 @@ import { site } from './site';
 const hasFolders = () => mailAccount().mailboxes.folders.value.length > 0;
 
 export function Sidebar() {
-  const closeAfterChoice = ({ target }: Event) => {
-    if ((target as Element).closest('a, .write')) isDrawerOpen.value = false;
+  const ref = useRovingFocus('column', '.scroller [aria-current]', '.scroller a');
+  const closeAfterChoice = ({ target, defaultPrevented }: Event) => {
+    // Closing goes back in the history, which would cancel a link to another page.
+    if ((target as Element).closest(defaultPrevented ? 'a' : '.write')) isDrawerOpen.value = false;
   };
   return (
     <nav
+      ref={ref}
       class={isDrawerOpen.value ? 'sidebar open' : 'sidebar'}
       aria-label={text.common.navigation}
       onClick={closeAfterChoice}
     >
       <div class="site">
-        {site.logo ? <img src={site.logo} alt={site.name} /> : <span class="truncate">{site.name}</span>}
+        {site.logo ? <img src={site.logo} alt={site.name} /> : <span class="site-name truncate">{site.name}</span>}
       </div>
       <Button kind="primary" class="write" icon={SquarePen} onClick={() => compose()}>
         {text.mail.write}
@@ -61,6 +66,7 @@ export function Sidebar() {
         </div>
         <IconButton icon={LogOut} label={text.common.signOut} onClick={() => run(saveAndSignOut())} />
       </div>
+      <Splitter of="sidebar" />
     </nav>
   );
 }

@@ -12,11 +12,14 @@ import {
   type EmailState,
   type Thread,
 } from './emails';
+import { singleEmailId, singleThreadId } from './single-messages';
+import { withSnoozed } from './snooze';
 
 /** The arguments of `Email/query` that define its result. */
 export interface EmailQuery {
   filter: unknown;
-  sort?: { property: string; isAscending: boolean }[];
+  sort?: { property: string; isAscending: boolean; mailboxId?: Id }[];
+  /** `false` makes each email a row and a thread of its own. */
   collapseThreads?: boolean;
 }
 
@@ -43,19 +46,31 @@ export async function readPage(
 ): Promise<Page> {
   const [batch, sentAt] = [new Batch(account.id), performance.now()];
   const found = batch.add<QueryResponse>('Email/query', { ...query, ...window, calculateTotal: true });
-  const properties = isRefresh ? STATE_PROPERTIES : SUMMARY_PROPERTIES;
+  const properties = withSnoozed(isRefresh ? STATE_PROPERTIES : SUMMARY_PROPERTIES);
   const heads = batch.add<GetResponse<CachedEmail>>('Email/get', { '#ids': found.ref('/ids'), properties });
-  const threads = batch.add<GetResponse<Thread>>('Thread/get', { '#ids': heads.ref('/list/*/threadId') });
-  const members = addMembers(account, batch, threads, isRefresh ? STATE_PROPERTIES : MEMBER_PROPERTIES);
+  const threads =
+    query.collapseThreads === false
+      ? undefined
+      : batch.add<GetResponse<Thread>>('Thread/get', { '#ids': heads.ref('/list/*/threadId') });
+  const members = threads && addMembers(account, batch, threads, isRefresh ? STATE_PROPERTIES : MEMBER_PROPERTIES);
   await batch.send({ signal });
   const { queryState, position, total = 0, ids, 'holdfast.invalid:unreadable': unreadable = 0 } = found.result();
-  const emails = [...(await members()), ...heads.result().list];
+  const emails = [...(members ? await members() : []), ...heads.result().list];
   if (isRefresh) emails.push(...(await readMissing(account, ids, emails)));
   signal.throwIfAborted();
-  account.emails.storeResponse(sentAt, emails, threads.result().list);
+  account.emails.storeResponse(sentAt, emails, threads?.result().list ?? ids.map(singleThread));
   // A message that cannot be read keeps its place, so that the positions of the others stay right.
-  const rows = ids.map((emailId) => ({ emailId, threadId: account.emails.get(emailId)?.threadId ?? emailId }));
+  const rows = ids.map((id) => rowOf(query, account.emails.get(id) ?? { id, threadId: id }));
   return { queryState, position, total, unreadable, rows };
+}
+
+/** The row of an email that `query` has found. */
+export function rowOf(query: EmailQuery, { id, threadId }: Pick<EmailState, 'id' | 'threadId'>): Row {
+  return { emailId: id, threadId: query.collapseThreads === false ? singleThreadId(id) : threadId };
+}
+
+function singleThread(emailId: Id): Thread {
+  return { id: singleThreadId(emailId), emailIds: [emailId] };
 }
 
 /** Asks for the emails of `threads`. The returned function gives them, once the batch is sent. */
@@ -67,7 +82,7 @@ function addMembers(
 ): () => Promise<CachedEmail[]> {
   const members = batch.add<GetResponse<CachedEmail>>('Email/get', {
     '#ids': threads.ref('/list/*/emailIds'),
-    properties,
+    properties: withSnoozed(properties),
   });
   return async () => {
     try {
@@ -96,6 +111,15 @@ async function readMissing(account: MailAccount, headIds: Id[], emails: CachedEm
 /** Reads one thread into the cache. One that is gone has no emails. */
 export async function readThread(account: MailAccount, id: Id): Promise<void> {
   const [batch, sentAt] = [new Batch(account.id), performance.now()];
+  const emailId = singleEmailId(id);
+  if (emailId) {
+    const emails = await getAll<CachedEmail>('Email', [emailId], {
+      accountId: account.id,
+      properties: withSnoozed(SUMMARY_PROPERTIES),
+    });
+    account.emails.storeResponse(sentAt, emails, [{ id, emailIds: emails.map((email) => email.id) }]);
+    return;
+  }
   const threads = batch.add<GetResponse<Thread>>('Thread/get', { ids: [id] });
   const members = addMembers(account, batch, threads, MEMBER_PROPERTIES);
   await batch.send();
@@ -109,29 +133,49 @@ export async function readResults(
   position = 0,
   count = Infinity,
 ): Promise<EmailState[]> {
+  return readStates(account, await readResultIds(account, query, { position, count }));
+}
+
+export async function readResultIds(
+  account: MailAccount,
+  query: EmailQuery,
+  { position = 0, count = Infinity, signal }: { position?: number; count?: number; signal?: AbortSignal } = {},
+): Promise<Id[]> {
   let ids: Id[] = [];
   while (ids.length < count) {
     const limit = Math.min(count - ids.length, coreLimit('maxObjectsInGet'));
     // With an anchor, mail that arrives meanwhile does not shift the next page.
     const start = ids.length === 0 ? { position } : { anchor: ids.at(-1), anchorOffset: 1 };
-    const page = await call<QueryResponse>('Email/query', { accountId: account.id, ...query, ...start, limit });
+    const page = await call<QueryResponse>(
+      'Email/query',
+      { accountId: account.id, ...query, ...start, limit },
+      { signal },
+    );
     ids = ids.concat(page.ids);
     if (page.ids.length < limit) break;
   }
-  return readStates(account, ids);
+  return ids;
 }
 
 /** The emails of each thread. Those that the cache lacks bypass it. */
 export async function readThreadStates(account: MailAccount, threadIds: Id[]): Promise<Map<Id, EmailState[]>> {
   const states = new Map<Id, EmailState[]>(threadIds.map((id) => [id, account.emails.threadEmails(id) ?? []]));
   const missing = threadIds.filter((id) => !account.emails.threadEmails(id));
-  const emailIds = (await getAll<Thread>('Thread', missing, { accountId: account.id })).flatMap(
-    (thread) => thread.emailIds,
+  const threads = await getAll<Thread>(
+    'Thread',
+    missing.filter((id) => !singleEmailId(id)),
+    { accountId: account.id },
   );
-  for (const email of await readStates(account, emailIds)) states.get(email.threadId)?.push(email);
+  const emailIds = [
+    ...threads.flatMap((thread) => thread.emailIds),
+    ...missing.flatMap((id) => singleEmailId(id) ?? []),
+  ];
+  for (const email of await readStates(account, emailIds))
+    (states.get(singleThreadId(email.id)) ?? states.get(email.threadId))?.push(email);
   return states;
 }
 
-function readStates(account: MailAccount, ids: Id[]): Promise<EmailState[]> {
-  return getAll('Email', ids, { accountId: account.id, properties: STATE_PROPERTIES });
+/** They bypass the cache. */
+export function readStates(account: MailAccount, ids: Id[]): Promise<EmailState[]> {
+  return getAll('Email', ids, { accountId: account.id, properties: withSnoozed(STATE_PROPERTIES) });
 }

@@ -5,6 +5,13 @@
 // - A response does not overwrite a local change that the server may not have seen when it answered.
 import { signal } from '@preact/signals';
 import type { Address, Id, IdSet } from '../jmap/types';
+import { singleThreadId } from './single-messages';
+
+export interface Snooze {
+  until: string;
+  /** `null` for the inbox. */
+  moveToMailboxId: Id | null;
+}
 
 /** What can change. */
 export interface EmailState {
@@ -12,6 +19,8 @@ export interface EmailState {
   threadId: Id;
   mailboxIds: IdSet;
   keywords: IdSet;
+  /** It is read only with `withSnoozed`. */
+  snoozed?: Snooze | null;
 }
 
 /** What a row shows of its newest message. */
@@ -63,11 +72,11 @@ export class EmailCache {
   }
 
   /** Shows changes before the server has them. Returns the function to call once it has answered. */
-  changeLocally(changes: Pick<EmailState, 'id' | 'mailboxIds' | 'keywords'>[]): () => void {
-    const begun = changes.flatMap(({ id, mailboxIds, keywords }) => {
+  changeLocally(changes: Pick<EmailState, 'id' | 'mailboxIds' | 'keywords' | 'snoozed'>[]): () => void {
+    const begun = changes.flatMap(({ id, mailboxIds, keywords, snoozed }) => {
       const email = this.emails.get(id);
       if (!email) return [];
-      this.emails.set(id, { ...email, mailboxIds, keywords });
+      this.emails.set(id, { ...email, mailboxIds, keywords, snoozed: snoozed ?? email.snoozed });
       const write = this.writes.get(id) ?? { pending: 0, answeredAt: 0 };
       this.writes.set(id, write);
       write.pending++;
@@ -82,7 +91,7 @@ export class EmailCache {
   keepOnly(threadIds: Set<Id>): void {
     for (const id of this.threads.keys()) if (!threadIds.has(id)) this.threads.delete(id);
     for (const [id, { threadId }] of this.emails) {
-      if (threadIds.has(threadId)) continue;
+      if (threadIds.has(threadId) || threadIds.has(singleThreadId(id))) continue;
       this.emails.delete(id);
       this.writes.delete(id);
     }

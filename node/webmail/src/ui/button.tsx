@@ -21,11 +21,12 @@ export function Button({
   );
 }
 
-/** A button that shows only an icon. `label` is its name and its tooltip. */
+/** A button that shows an icon, and at most a short text. `label` is its name and its tooltip. */
 export function IconButton({
   icon: Icon,
   label,
   shortcut,
+  children,
   class: extra = '',
   ...rest
 }: ButtonProps & { icon: LucideIcon; label: string; shortcut?: string }) {
@@ -33,6 +34,7 @@ export function IconButton({
   return (
     <button type="button" class={`icon-button ${extra}`} aria-label={label} title={title} {...rest}>
       <Icon aria-hidden />
+      {children}
     </button>
   );
 }

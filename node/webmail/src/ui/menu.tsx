@@ -1,4 +1,4 @@
-// A button that opens a menu, with the keys that WAI-ARIA describes for one.
+// A button that opens a menu, with the keys that WAI-ARIA describes for one. On a phone it is a sheet at the bottom.
 import { Check, type LucideIcon } from 'lucide-preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { IconButton } from './button';
@@ -11,6 +11,8 @@ export interface MenuItem {
   icon?: LucideIcon;
   /** Makes it an option that is on or off. */
   isChecked?: boolean;
+  /** Makes the option one of several, of which exactly one is on. */
+  isOneOfMany?: boolean;
   onSelect: () => void;
 }
 
@@ -55,12 +57,13 @@ function Popup({
   close: () => void;
 }) {
   const ref = useRef<HTMLDivElement>(null);
-  useBackToClose(close, screen.isPhone.value);
+  const [isSheet] = useState(screen.isPhone.peek());
+  useBackToClose(close, isSheet);
   useLayoutEffect(() => {
     const menu = ref.current;
     if (!menu) return;
     menu.showPopover();
-    place(menu, anchor.getBoundingClientRect());
+    if (!isSheet) place(menu, anchor.getBoundingClientRect());
     menu.querySelector('button')?.focus();
     const closeIfOutside = ({ target }: Event) => {
       if (!(target instanceof Node && (menu.contains(target) || anchor.contains(target)))) close();
@@ -85,7 +88,15 @@ function Popup({
     event.preventDefault();
   };
   return (
-    <div ref={ref} class="menu" popover="manual" role="menu" aria-label={label} onKeyDown={onKeyDown}>
+    <div
+      ref={ref}
+      class={isSheet ? 'menu sheet' : 'menu'}
+      popover="manual"
+      role="menu"
+      aria-label={label}
+      onKeyDown={onKeyDown}
+    >
+      {isSheet && <div class="menu-scrim" onClick={close} />}
       {items.map((item) => item && (item === 'separator' ? <hr /> : <Item item={item} close={close} />))}
     </div>
   );
@@ -98,7 +109,7 @@ function Item({ item, close }: { item: MenuItem; close: () => void }) {
     close();
     item.onSelect();
   };
-  const role = item.isChecked === undefined ? 'menuitem' : 'menuitemcheckbox';
+  const role = item.isChecked === undefined ? 'menuitem' : item.isOneOfMany ? 'menuitemradio' : 'menuitemcheckbox';
   return (
     <button type="button" role={role} aria-checked={item.isChecked} tabIndex={-1} onClick={select}>
       {Icon ? <Icon aria-hidden /> : <span class="lucide" />}

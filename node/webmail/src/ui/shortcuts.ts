@@ -2,16 +2,21 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { preferences } from '../preferences';
 import { text } from '../text';
+import { keyOf } from './keys';
 
-/** By `KeyboardEvent.key`, with the prefix `Ctrl+` for Control or Command. */
+/** By the names that `keyOf` gives. */
 export type Shortcuts = Record<string, (() => void) | undefined>;
 
-const active: { current: Shortcuts }[] = [];
+/** Other keys act once however long they are held, so that none deletes one conversation after another. */
+const REPEATING = /^([jknp]|Arrow.+|Page.+|(Shift\+)?Space)$/;
+const FIELDS = 'input:not([type=checkbox]), textarea, select, [contenteditable], [data-no-shortcuts]';
 
-/** The shortcuts work for as long as the component is shown. */
-export function useShortcuts(shortcuts: Shortcuts): void {
-  const latest = useRef(shortcuts);
-  latest.current = shortcuts;
+const active: { current: { shortcuts: Shortcuts; isOn: () => boolean } }[] = [];
+
+/** The shortcuts work for as long as the component is shown. `isOn` is asked when one of their keys is pressed. */
+export function useShortcuts(shortcuts: Shortcuts, isOn = () => true): void {
+  const latest = useRef({ shortcuts, isOn });
+  latest.current = { shortcuts, isOn };
   useLayoutEffect(() => {
     active.push(latest);
     return () => {
@@ -30,19 +35,13 @@ export function keyName(key: string): string {
 
 /** The listener for `keydown`, in the page and in the frames of messages. */
 export function handleShortcut(event: KeyboardEvent): void {
-  const target = event.target as Partial<Element>;
-  const isTyping = target.closest?.(
-    'input:not([type=checkbox]), textarea, select, [contenteditable], [data-no-shortcuts]',
-  );
-  if (event.defaultPrevented || isTyping || document.querySelector('dialog:modal')) return;
-  // AltGr, which some layouts need for # or /, arrives as Control with Alt.
-  const hasControl = (event.ctrlKey && !event.altKey) || event.metaKey;
-  if (event.key.length === 1 && !hasControl && !preferences.hasShortcuts.value) return;
-  if (event.altKey && !event.ctrlKey && /^([a-z]|..+)$/i.test(event.key)) return;
-  const key = hasControl ? `Ctrl+${event.key}` : event.key;
-  const action = active.findLast(({ current }) => current[key])?.current[key];
+  const [target, key] = [event.target as Partial<Element>, keyOf(event)];
+  const isTyping = target.closest?.(FIELDS) && !key.endsWith('F6');
+  const isPressing = key.endsWith('Space') && target.closest?.('button, summary, input');
+  if (event.defaultPrevented || isTyping || isPressing || document.querySelector('dialog:modal')) return;
+  if (key.length === 1 && !preferences.hasShortcuts.value) return;
+  const action = active.findLast(({ current }) => current.shortcuts[key] && current.isOn())?.current.shortcuts[key];
   if (!action) return;
   event.preventDefault();
-  // A key that is held a moment too long must not delete one conversation after another.
-  if (!event.repeat || key === 'j' || key === 'k') action();
+  if (!event.repeat || REPEATING.test(key)) action();
 }

@@ -115,7 +115,7 @@ export function useSite(options: ClusterOptions = {}): Site {
 /** Checks what the page shows with axe, and saves a picture of it if that is asked for. */
 export async function inspect(page: Page, name: string, fullPage = false): Promise<void> {
   await savePicture(page, name, fullPage);
-  const findings = await axeFindings(page);
+  const findings = await axeFindings(page, ['target-size']);
   assert.deepEqual(findings, [], `axe in ${name}:\n${findings.join('\n')}`);
 }
 
@@ -126,12 +126,13 @@ export async function savePicture(page: Page, name: string, fullPage: boolean): 
   await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`), animations: 'disabled', fullPage });
 }
 
-export async function axeFindings(page: Page): Promise<string[]> {
+/** `optionalRules` are those that axe does not run unless it is asked to. */
+export async function axeFindings(page: Page, optionalRules: string[] = []): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
   // What is in a frame is somebody's message, or a page of its own.
-  const { violations } = await page.evaluate<axe.AxeResults>(
-    'axe.run({ iframes: false, resultTypes: ["violations"] })',
-  );
+  const rules = Object.fromEntries(optionalRules.map((id) => [id, { enabled: true }]));
+  const options = { iframes: false, resultTypes: ['violations'], rules };
+  const { violations } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
   return violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary ?? ''}`));
 }
 
