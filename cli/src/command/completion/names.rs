@@ -31,7 +31,7 @@ pub(super) fn candidates(words: &[String]) -> anyhow::Result<Vec<String>> {
         return Ok(Vec::new());
     };
     let global = Global::from_arg_matches(&matches)?;
-    runtime()?.block_on(async { timeout(STATUS_TIMEOUT, names(&global, kind)).await })?
+    runtime()?.block_on(async { timeout(STATUS_TIMEOUT, Box::pin(names(&global, kind))).await })?
 }
 
 fn kind(mut matches: &ArgMatches) -> Option<NameKind> {

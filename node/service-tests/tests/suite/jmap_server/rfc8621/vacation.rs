@@ -200,7 +200,7 @@ async fn s8_times_agree_with_the_days_of_the_account_page() {
     });
     client.update(KIND, "singleton", patch).await;
     assert_eq!(
-        on_account_page(&client).await.state("2090-01-01"),
+        on_account_page(&client).await.state("2090-01-01").to_string(),
         "on from 2090-03-01 until 2090-03-04"
     );
     for (typed_text, html) in [("a\nb", Some("<p>")), ("other", None)] {
