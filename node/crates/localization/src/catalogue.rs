@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::sync::LazyLock;
 
 use fluent_bundle::concurrent::FluentBundle;
+use fluent_bundle::types::{FluentNumber, FluentNumberOptions};
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
 use crate::argument::{Argument, isolated};
@@ -57,11 +58,25 @@ fn parse(language: Language, files: [&str; 4]) -> Bundle {
     bundle
 }
 
-fn format_number(language: Language, value: &FluentValue<'_>) -> Option<String> {
-    match value {
-        FluentValue::Number(number) => Some(language.number(number.value as u64)),
-        _ => None,
+/// In Arabic, the last two digits choose between the forms `few` and `many` (CLDR), but Fluent's rules look at the whole number. So
+/// Fluent gets those digits, and the text to show is in the option `currency`, which nothing else uses.
+fn count_value(language: Language, count: u64) -> FluentNumber {
+    if language != Language::Arabic || count < 100 || count % 100 < 3 {
+        return FluentNumber::from(count);
     }
+    let options = FluentNumberOptions {
+        currency: Some(language.number(count)),
+        ..FluentNumberOptions::default()
+    };
+    FluentNumber::new((count % 100) as f64, options)
+}
+
+fn format_number(language: Language, value: &FluentValue<'_>) -> Option<String> {
+    let FluentValue::Number(number) = value else {
+        return None;
+    };
+    let text = number.options.currency.clone();
+    Some(text.unwrap_or_else(|| language.number(number.value as u64)))
 }
 
 impl Language {
@@ -88,7 +103,7 @@ impl Language {
             let value = match argument {
                 Argument::Text(text) if is_isolating => FluentValue::String(isolated(text)),
                 Argument::Text(text) => FluentValue::String(Cow::Borrowed(text.as_str())),
-                Argument::Number(number) => FluentValue::from(*number),
+                Argument::Number(number) => FluentValue::Number(count_value(self, *number)),
             };
             values.set(*name, value);
         }

@@ -58,6 +58,19 @@ fn digits_are_grouped_as_the_language_does() {
 }
 
 #[test]
+fn arabic_plural_follows_the_last_two_digits() {
+    let words = |count: u64| {
+        let text = Language::Arabic.format("mail-held-subject", &[("count", count.into())]);
+        let digits = Language::Arabic.number(count);
+        assert!(text.contains(&digits), "{text}");
+        text.replace(&digits, "")
+    };
+    for (count, same_form) in [(103, 3), (1_010, 10), (111, 11), (102, 100)] {
+        assert_eq!(words(count), words(same_form), "{count}");
+    }
+}
+
+#[test]
 fn size_has_a_binary_unit_and_the_local_decimal_separator() {
     assert_eq!(Language::English.size(1_023), "1023 B");
     assert_eq!(Language::English.size(3 << 19), "1.5 MiB");
