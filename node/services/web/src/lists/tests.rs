@@ -3,7 +3,6 @@
 mod changing;
 mod languages;
 mod reading;
-mod templates;
 
 use axum::body::{Body, to_bytes};
 use axum::http::{HeaderMap, Request};
