@@ -1,6 +1,6 @@
 //! Checks the cluster's level before a call whose new fields an older node would ignore.
 
-use admin_api::{GetUpgrade, level_needed};
+use admin_api::{FailureCode, GetUpgrade, level_needed};
 use anyhow::ensure;
 use mail_model::Level;
 
@@ -13,6 +13,14 @@ pub(crate) async fn has_reached(client: &AdminClient, level: Level) -> Result<bo
         return Ok(true);
     }
     Ok(client.call_any(&GetUpgrade {}).await?.allowed.level >= level.0)
+}
+
+/// Like [`has_reached`], but true for a token that may not ask. For a change that the node itself refuses below `level`.
+pub(super) async fn may_have_reached(client: &AdminClient, level: Level) -> Result<bool, CallError> {
+    match has_reached(client, level).await {
+        Err(CallError::Failed { failure }) if failure.code == FailureCode::Forbidden => Ok(true),
+        answer => answer,
+    }
 }
 
 /// Fails unless the cluster has reached `level`.

@@ -67,7 +67,7 @@ pub(super) async fn import(run: &Run<'_>, old: &OldList, report: &mut ListReport
     (report.address, report.dropped) = (list.clone(), dropped);
     for (name, needed) in LEVELS_OF_SETTINGS {
         if let Some(index) = settings.iter().position(|(key, _)| key == name)
-            && !Box::pin(level::has_reached(client, needed)).await?
+            && !Box::pin(level::may_have_reached(client, needed)).await?
         {
             let (setting, value) = settings.remove(index);
             report.dropped.push(plan::DroppedRow {
