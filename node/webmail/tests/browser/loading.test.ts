@@ -25,9 +25,7 @@ describe('loading on demand', () => {
     context.after(() => setReachable(true));
     const page = await site.signIn(1);
     await waitUntil('the composer is loaded', () =>
-      page.evaluate(() =>
-        Object.keys(localStorage).some((key) => key.endsWith(' identities') && localStorage[key] !== '[]'),
-      ),
+      page.evaluate(() => Object.keys(sessionStorage).some((key) => key.endsWith(' identities'))),
     );
     assert.doesNotMatch((await scripts(page)).join(), /settings|contacts-on-demand|invitation/);
 
