@@ -4,6 +4,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { pdfAssetLicences, writePdfAssets } from './pdf-assets.js';
 
 /** The first load, with gzip: the page, the styles, the code that shows the inbox, and the largest catalogue. */
 const COMPRESSED_BYTES_MAX = 160_000;
@@ -86,13 +87,15 @@ const files = outputFiles.filter(({ path }) => !path.endsWith('.css') || basenam
 const names = files.map((file) => basename(file.path));
 const sizes = new Map();
 mkdirSync(assets, { recursive: true });
-for (const { path, contents } of files) {
+function writeAsset(path, contents) {
   const gzipped = gzipSync(contents, { level: 9 });
   writeFileSync(path, contents);
   writeFileSync(`${path}.gz`, gzipped);
   writeFileSync(`${path}.br`, brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }));
   sizes.set(basename(path), gzipped.length);
 }
+for (const { path, contents } of files) writeAsset(path, contents);
+const pdfNames = writePdfAssets(assets, writeAsset);
 const bytesOf = (some) => some.reduce((sum, name) => sum + sizes.get(name), 0);
 
 const named = names.filter((name) => /^(main|icon)-/.test(name));
@@ -109,12 +112,13 @@ const [firstLoad] = entries((entry) => CATALOGUE.test(entry))
   .map((catalogue) => [...new Set([...named, ...code, ...withImports([catalogue])])])
   .sort((a, b) => bytesOf(b) - bytesOf(a));
 const compressedBytes = index.length + bytesOf(firstLoad);
-writeFileSync(join(directory, 'licences.txt'), licences().join('\n'));
+writeFileSync(join(directory, 'licences.txt'), [...licences(), ...pdfAssetLicences()].join('\n'));
 // A running node reads these files, so the page is replaced in one step, before the old assets go.
 writeFileSync(join(directory, 'index.html.new'), index);
 renameSync(join(directory, 'index.html.new'), join(directory, 'index.html'));
 for (const name of readdirSync(assets)) {
-  if (!names.includes(name.replace(/\.(gz|br)$/, ''))) rmSync(join(assets, name));
+  if (![...names, ...pdfNames].includes(name.replace(/\.(gz|br)$/, '')))
+    rmSync(join(assets, name), { recursive: true });
 }
 
 if (process.env.WEBMAIL_SIZES) {

@@ -63,7 +63,7 @@ async function fetchModule(name: string): Promise<void> {
 }
 
 /** It leaves `connection` alone: an asset may come from the cache, and needs no sign-in. */
-async function fetchAsset(name: string): Promise<string> {
+export async function fetchAsset(name: string): Promise<string> {
   for (let failures = 0; ; failures++) {
     const response = await fetch(`/assets/${name}`, { signal: AbortSignal.timeout(FILE_TIMEOUT_MS) }).catch(
       () => undefined,

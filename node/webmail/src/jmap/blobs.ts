@@ -1,4 +1,5 @@
 // Uploads and downloads (RFC 8620 6).
+import { decoderFor } from '../text/charset';
 import { checkStatus, OWN_HEADER, withRetries } from './connection';
 import { JmapError } from './errors';
 import { call, chunks } from './request';
@@ -25,22 +26,31 @@ export function downloadUrl(blobId: Id, name: string, type: string, account = ac
 }
 
 /** The download ends after `bytesMax`. */
-export function downloadText(
+export function downloadBlob(
   { blobId, accountId }: { blobId: Id; accountId?: Id },
+  { bytesMax = Infinity, signal }: { bytesMax?: number; signal?: AbortSignal } = {},
+): Promise<Blob> {
+  const url = downloadUrl(blobId, 'file', 'application/octet-stream', accountId);
+  return withRetries(async () => {
+    const { status, blob } = await fetch(url, { cache: 'no-store', signal })
+      .then(async (response) => ({ status: response.status, blob: await readAtMost(response, bytesMax) }))
+      .catch(() => ({ status: 0, blob: new Blob() }));
+    signal?.throwIfAborted();
+    if (status !== 200) checkStatus(status, await blob.text());
+    return blob;
+  }, signal);
+}
+
+export async function downloadText(
+  source: { blobId: Id; accountId?: Id },
   charset = 'utf-8',
   bytesMax = Infinity,
 ): Promise<string> {
-  return withRetries(async () => {
-    const { status, bytes } = await fetch(downloadUrl(blobId, 'text', 'text/plain', accountId), { cache: 'no-store' })
-      .then(async (response) => ({ status: response.status, bytes: await readAtMost(response, bytesMax) }))
-      .catch(() => ({ status: 0, bytes: new ArrayBuffer(0) }));
-    const text = decoder(charset).decode(bytes);
-    checkStatus(status, text);
-    return text;
-  });
+  const blob = await downloadBlob(source, { bytesMax });
+  return (decoderFor(charset) ?? new TextDecoder()).decode(await blob.arrayBuffer());
 }
 
-async function readAtMost(response: Response, bytesMax: number): Promise<ArrayBuffer> {
+async function readAtMost(response: Response, bytesMax: number): Promise<Blob> {
   const [reader, pieces] = [response.body?.getReader(), [] as BlobPart[]];
   for (let bytes = 0; bytes < bytesMax;) {
     const piece = (await reader?.read())?.value;
@@ -49,15 +59,7 @@ async function readAtMost(response: Response, bytesMax: number): Promise<ArrayBu
     bytes += piece.length;
   }
   await reader?.cancel();
-  return new Blob(pieces).arrayBuffer();
-}
-
-function decoder(charset: string): TextDecoder {
-  try {
-    return new TextDecoder(charset);
-  } catch {
-    return new TextDecoder();
-  }
+  return new Blob(pieces);
 }
 
 /** Copies blobs of a shared account into the user's own. Returns the new ids by the old ones, without those that failed. */

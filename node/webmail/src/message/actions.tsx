@@ -1,10 +1,11 @@
 // The reply button and the menu of one message.
-import { Ban, Code, Download, Ellipsis, Forward, Paperclip, Printer, Reply, ReplyAll, UserPlus } from 'lucide-preact';
+import { Ban, Code, Download, Ellipsis, Forward, Funnel, Paperclip, Printer, Reply, ReplyAll, UserPlus } from 'lucide-preact';
 import { blockSender } from '../account';
 import { reply, type Original } from '../compose';
 import { showOrAddContact } from '../contacts';
 import { downloadText, downloadUrl } from '../jmap/blobs';
 import { session } from '../jmap/session';
+import { createRuleLike } from '../settings';
 import { mailAccount } from '../store/accounts';
 import { text } from '../text';
 import { byteSize, withoutBidiControls } from '../text/format';
@@ -14,12 +15,13 @@ import { Menu, type MenuItems } from '../ui/menu';
 import { ErrorState, LoadingState } from '../ui/states';
 import { run, showToast } from '../ui/toast';
 import { useLoad } from '../ui/use-load';
+import { hasFixedWidth, toggleFixedWidth } from './fixed-width';
 import type { Message } from './message';
+import { nameFromSubject } from './part-url';
 import { printMessages } from './print';
 
 const messages = text.message;
 const SOURCE_BYTES_MAX = 200_000;
-const FILE_NAME_CHARACTERS_MAX = 80;
 
 /** `onJunk` moves the conversation to Junk when its sender is blocked. */
 export function MessageActions({ message, onJunk }: { message: Message; onJunk?: () => Promise<void> }) {
@@ -33,6 +35,11 @@ export function MessageActions({ message, onJunk }: { message: Message; onJunk?:
     { label: messages.forward, icon: Forward, onSelect: () => reply(original, 'forward') },
     { label: messages.forwardAsAttachment, icon: Paperclip, onSelect: () => reply(original, 'forwardAsAttachment') },
     'separator',
+    Object.values(message.bodyValues).some(({ isHtml }) => !isHtml) && {
+      label: messages.fixedWidth,
+      isChecked: hasFixedWidth(message),
+      onSelect: () => toggleFixedWidth(message),
+    },
     { label: messages.print, icon: Printer, onSelect: () => run(printMessages([message])) },
     { label: messages.showSource, icon: Code, onSelect: () => run(showSource(message)) },
     { label: messages.downloadMessage, icon: Download, onSelect: () => download(message) },
@@ -43,6 +50,8 @@ export function MessageActions({ message, onJunk }: { message: Message; onJunk?:
     if (id !== null && mailAccount(accountId).isOwn && !/^[*.@]/.test(sender.email))
       items.push({ label: messages.block, icon: Ban, onSelect: () => run(block(sender.email, onJunk)) });
   }
+  if (id !== null && mailAccount(accountId).isOwn)
+    items.push({ label: text.organize.rules.fromMessage, icon: Funnel, onSelect: () => run(createRuleLike(id)) });
   return (
     <>
       <IconButton icon={Reply} label={messages.reply} class="not-on-phone" onClick={() => reply(original, 'reply')} />
@@ -66,8 +75,7 @@ async function block(address: string, onJunk?: () => Promise<void>): Promise<voi
 }
 
 function download({ accountId, blobId, subject }: Message): void {
-  const title = withoutBidiControls(subject ?? '').replace(/[/\\]/g, ' ');
-  const name = title.trim().slice(0, FILE_NAME_CHARACTERS_MAX) || text.common.mail;
+  const name = nameFromSubject(subject) || text.common.mail;
   const href = downloadUrl(blobId, `${name}.eml`, 'message/rfc822', accountId);
   Object.assign(document.createElement('a'), { href, download: '' }).click();
 }

@@ -3,26 +3,13 @@
 // Invariants
 // - The sandbox never has `allow-scripts`. With `allow-same-origin`, a script could act as the user.
 // - A message enters only a document that has a content security policy of its own.
-import { signal } from '@preact/signals';
 import { session } from '../jmap/session';
-import type { Message } from './message';
 
 /** `allow-same-origin` gives inline images the cookie, and lets the page fill and measure the frame. */
 export const SANDBOX = 'allow-same-origin allow-popups allow-popups-to-escape-sandbox';
 
 /** An empty document whose policy allows remote images. A `srcdoc` could only narrow the policy of the page. */
 const REMOTE_FRAME = '/remote-frame';
-
-/** The accounts and blobs of the messages whose remote images the user has asked for, since the page was loaded. */
-const allowed = signal<ReadonlySet<string>>(new Set());
-
-export function showsRemoteImages({ accountId, blobId }: Message): boolean {
-  return allowed.value.has(`${accountId} ${blobId}`);
-}
-
-export function allowRemoteImages({ accountId, blobId }: Message): void {
-  allowed.value = new Set([...allowed.value, `${accountId} ${blobId}`]);
-}
 
 /** The attribute that gives a frame its empty document. */
 export function frameSource(isRemote: boolean): { src: string } | { srcdoc: string } {

@@ -1,6 +1,7 @@
 // Prepares the HTML of a message for its frame. All of this happens in a document that loads and runs nothing.
 import { text } from '../text';
 import { contentIdOf, REMOTE_PREFIX, replaceCss, replaceImageUrls } from '../jmap/image-urls';
+import { historyIn } from './html-history';
 import type { Part } from './message';
 import { partUrl } from './part-url';
 
@@ -9,6 +10,8 @@ export interface HtmlOptions {
   embedded: ReadonlyMap<string, Part>;
   isRemote: boolean;
   foldsQuotes: boolean;
+  /** Outlook's, which is not marked as a quote. */
+  foldsHistory?: boolean;
 }
 
 /** What connects or navigates whatever the policy says, and what can replace the properties of a document by its name. */
@@ -37,7 +40,9 @@ export function prepareHtml(html: string, options: HtmlOptions): HTMLElement {
   replaceCss(body, {
     other: (css) => css.replace(VIEWPORT_HEIGHT, (_, amount: string) => `${Number(amount) * PIXELS_PER_VH}px`),
   });
-  if (options.foldsQuotes) foldTrailingQuote(body);
+  const history = options.foldsHistory ? historyIn(body) : [];
+  if (history.length > 0) fold(body, history);
+  else if (options.foldsQuotes) foldTrailingQuote(body);
   body.dir = 'auto';
   return body;
 }
@@ -86,12 +91,14 @@ function foldTrailingQuote(body: HTMLElement): void {
   after.selectNodeContents(body);
   after.setStartAfter(quote);
   if (before.toString().trim() === '' || !/^(--\s|$)/.test(after.toString().trim())) return;
-  const details = Object.assign(body.ownerDocument.createElement('details'), { className: 'holdfast-quote' });
-  quote.replaceWith(details);
-  details.append(
-    Object.assign(body.ownerDocument.createElement('summary'), { textContent: text.message.body.quoted }),
-    quote,
-  );
+  fold(body, [quote]);
+}
+
+function fold({ ownerDocument }: HTMLElement, siblings: ChildNode[]): void {
+  const details = Object.assign(ownerDocument.createElement('details'), { className: 'holdfast-quote' });
+  details.append(Object.assign(ownerDocument.createElement('summary'), { textContent: text.message.body.quoted }));
+  siblings[0]?.before(details);
+  for (const node of siblings) details.append(node);
 }
 
 /** A message that sets any color expects a white page. */

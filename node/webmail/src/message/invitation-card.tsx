@@ -19,7 +19,7 @@ const ATTENDEES_MAX = 20;
 /** Its library is large, and most days bring no invitation. */
 const reader = lazyModule(() => import('./invitation'));
 
-async function load(part: Part): Promise<Invitation | undefined> {
+export async function loadInvitation(part: Part): Promise<Invitation | undefined> {
   const { charset, size } = part;
   if (size > CALENDAR_BYTES_MAX) return undefined;
   const { readInvitation } = await reader.load();
@@ -30,7 +30,7 @@ async function load(part: Part): Promise<Invitation | undefined> {
 }
 
 export function InvitationCard({ part }: { part: Part }) {
-  const { value: invitation, error } = useLoad(() => load(part));
+  const { value: invitation, error } = useLoad(() => loadInvitation(part));
   if (error !== undefined) return <p class="notice message-notice is-quiet">{messages.unreadable}</p>;
   if (!invitation) return null;
   const { kind, organizer, attendees, description, otherEvents } = invitation;

@@ -1,22 +1,23 @@
 // One message of a conversation: a line, or a card that marks it as read.
 import { Paperclip, Pencil } from 'lucide-preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { openDraft, takeDraft } from '../compose';
+import { editTemplate, openDraft, ScheduledMark, ScheduledNotice, takeDraft, writeFromTemplate } from '../compose';
 import { route } from '../router';
 import type { MailAccount } from '../store/accounts';
 import { setKeyword } from '../store/email-writes';
 import type { CachedEmail } from '../store/emails';
-import { mailboxName } from '../store/mailboxes';
+import { isTemplates, mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { displayName, fullDate, shortDate } from '../text/format';
 import { Avatar } from '../ui/avatar';
-import { Button } from '../ui/button';
+import { Button, IconButton } from '../ui/button';
 import { ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { MessageActions } from './actions';
 import { MessageBody } from './body';
 import { isUnread } from './folding';
 import { MessageHeader } from './header';
+import { ReceiptRequest } from './receipt-request';
 import { Unsubscribe } from './unsubscribe';
 import { useMessage } from './use-message';
 
@@ -72,6 +73,7 @@ function MessageLine({ account, email, onExpand }: { account: MailAccount; email
       {isUnread(email) && <span class="visually-hidden">{text.mail.list.unread}</span>}
       <bdi class="message-name truncate">{senderOf(email)}</bdi>
       <Place account={account} email={email} />
+      <ScheduledMark account={account} emails={[email]} />
       <bdi class="message-preview truncate">{preview}</bdi>
       {email.hasAttachment && <Paperclip role="img" aria-label={text.mail.list.hasAttachment} aria-hidden={false} />}
       {receivedAt && (
@@ -113,6 +115,7 @@ function ExpandedMessage(props: {
 
   if (!message) return error === undefined ? <LoadingState /> : <ErrorState error={error} onRetry={reload} />;
   const isDraft = Boolean(email.keywords.$draft);
+  const isTemplate = account.isOwn && route.value.view === 'mail' && isTemplates(account.mailboxes.get(route.value.mailboxId)) && email.mailboxIds[route.value.mailboxId ?? ''];
   const isJunk = Object.keys(email.mailboxIds).some((id) => account.mailboxes.roleOf(id) === 'junk');
   return (
     <>
@@ -122,7 +125,12 @@ function ExpandedMessage(props: {
         extra={!isDraft && !isJunk && account.maySend && <Unsubscribe message={message} />}
         onCollapse={props.onCollapse}
       >
-        {isDraft ? (
+        {isTemplate ? (
+          <>
+            <IconButton icon={Pencil} label={text.compose.templates.edit} onClick={() => editTemplate(email.id)} />
+            <Button onClick={() => writeFromTemplate(email.id)}>{text.compose.templates.use}</Button>
+          </>
+        ) : isDraft ? (
           <Button icon={Pencil} onClick={() => (account.isOwn ? openDraft(email.id) : run(takeDraft(account, email)))}>
             {account.isOwn ? text.message.editDraft : text.sharing.takeDraft}
           </Button>
@@ -130,6 +138,8 @@ function ExpandedMessage(props: {
           <MessageActions message={message} onJunk={isJunk ? undefined : props.onJunk} />
         )}
       </MessageHeader>
+      <ScheduledNotice account={account} emails={[email]} />
+      <ReceiptRequest account={account} email={email} message={message} />
       <MessageBody message={message} />
     </>
   );

@@ -4,6 +4,9 @@ import type { Address, GetResponse, Id } from '../jmap/types';
 import { text } from '../text';
 import { UserError } from '../text/error';
 
+/** The node adds it to an attached message. */
+export const PART_SUBJECT = 'holdfast.invalid:subject';
+
 export interface Part {
   /** That of its message. */
   accountId: Id;
@@ -16,6 +19,10 @@ export interface Part {
   disposition: string | null;
   cid: string | null;
   'header:Content-Type': string | null;
+  'header:Content-Transfer-Encoding'?: string | null;
+  [PART_SUBJECT]?: string;
+  /** The bytes of a file that the client has unpacked. `blobId` then names the part that contains it. */
+  content?: Blob;
 }
 
 export interface BodyValue {
@@ -46,6 +53,10 @@ export interface Message extends Record<(typeof ADDRESS_FIELDS)[number], Address
   bodyValues: Record<string, BodyValue>;
   'header:List-Unsubscribe:asURLs': string[] | null;
   'header:List-Unsubscribe-Post': string | null;
+  'header:Content-Type': string | null;
+  'header:Disposition-Notification-To:asAddresses': Address[] | null;
+  'header:Disposition-Notification-Options': string | null;
+  'header:Return-Path:all': string[];
   [SENDER_CHECK]: 'confirmed' | 'unconfirmed' | 'failed' | null;
   [ONE_CLICK_SIGNED]?: true;
 }
@@ -59,8 +70,13 @@ const ARGUMENTS = {
     ...ADDRESS_FIELDS,
     ...['id', 'blobId', 'size', 'subject', 'sentAt', 'receivedAt', 'htmlBody', 'attachments', 'bodyValues'],
     ...['header:List-Unsubscribe:asURLs', 'header:List-Unsubscribe-Post', SENDER_CHECK],
+    ...['header:Disposition-Notification-To:asAddresses', 'header:Disposition-Notification-Options'],
+    ...['header:Content-Type', 'header:Return-Path:all'],
   ],
-  bodyProperties: ['partId', 'blobId', 'size', 'name', 'type', 'charset', 'disposition', 'cid', 'header:Content-Type'],
+  bodyProperties: [
+    ...['partId', 'blobId', 'size', 'name', 'type', 'charset', 'disposition', 'cid'],
+    ...['header:Content-Type', 'header:Content-Transfer-Encoding'],
+  ],
   fetchHTMLBodyValues: true,
   sanitizeHtml: true,
   maxBodyValueBytes: FIRST_BODY_BYTES_MAX,

@@ -1,5 +1,6 @@
 // Turns plain text into blocks of text, quotes and a signature, in linear time. No I/O.
 import { flowedLines, SIGNATURE_SEPARATOR, type Line } from '../text/flowed';
+import { historyStart } from './history';
 import { linkSpans, type Span } from './links';
 
 export type Block =
@@ -16,10 +17,11 @@ const SIGNATURE_LINES_MAX = 15;
 const FOLDED_QUOTE_LINES_MIN = 5;
 const FOLDED_QUOTE_CHARACTERS_MIN = 400;
 
-/** `contentType` is the part's header field, which says whether the text is flowed. */
-export function plainBlocks(text: string, contentType: string | null): Block[] {
+/** `contentType` is the part's header field, which says whether the text is flowed. `quotesHistory` makes Outlook's a quote. */
+export function plainBlocks(text: string, contentType: string | null, quotesHistory = false): Block[] {
   const trimmed = text.trimEnd();
   const lines = flowedLines(trimmed, contentType)?.map(withLimitedDepth) ?? trimmed.split(/\r\n?|\n/).map(unquote);
+  if (quotesHistory) quoteHistory(lines);
   const signature = takeSignature(lines);
   const runs = runsOf(lines);
 
@@ -50,6 +52,12 @@ function withLimitedDepth(line: Line): Line {
   return line.depth > QUOTE_DEPTH_MAX
     ? { depth: QUOTE_DEPTH_MAX, text: `${'>'.repeat(line.depth - QUOTE_DEPTH_MAX)} ${line.text}` }
     : line;
+}
+
+function quoteHistory(lines: Line[]): void {
+  const start = historyStart(lines.map(({ depth, text }) => (depth > 0 ? '>' : text)));
+  for (const line of start === undefined ? [] : lines.slice(start))
+    Object.assign(line, withLimitedDepth({ ...line, depth: line.depth + 1 }));
 }
 
 function takeSignature(lines: Line[]): string | undefined {

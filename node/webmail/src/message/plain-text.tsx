@@ -7,10 +7,11 @@ import type { Span } from './links';
 import type { Part } from './message';
 import { plainBlocks, type Block } from './plain-blocks';
 
-export function PlainText({ value, part, foldsQuotes }: { value: string; part?: Part; foldsQuotes?: boolean }) {
+export function PlainText(props: { value: string; part?: Part; foldsQuotes?: boolean; foldsHistory?: boolean }) {
+  const { value, part, foldsQuotes, foldsHistory } = props;
   // Preact skips an element that is the same object as before.
   return useMemo(() => {
-    const blocks = plainBlocks(value, part?.['header:Content-Type'] ?? null);
+    const blocks = plainBlocks(value, part?.['header:Content-Type'] ?? null, foldsHistory);
     return <div class="message-text">{blocks.map((block) => renderBlock(block, foldsQuotes))}</div>;
   }, [value]);
 }

@@ -243,8 +243,8 @@ describe('reading', () => {
     assert.equal(download.suggestedFilename(), 'Outer.eml');
     assert.match(readFileSync(await download.path(), 'utf8'), /Third level/);
 
-    await button(page, /^Attached message/).click();
-    await button(page.locator('.message-attached'), /^Attached message/).click();
+    await button(page, /^Middle\.eml/).click();
+    await button(page.locator('.message-attached'), /^Inner\.eml/).click();
     await frameOf(page).getByText('Third level').waitFor();
     await inspect(page, 'reading-attached');
     await choose(page, 'Print');

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Page } from 'playwright-core';
+import { attachment, pdf, withParts } from '../support/files';
 import { HOSTILE_HTML } from '../support/hostile-html';
 import { message } from '../support/mail';
 import { inspect, row, useSite } from '../support/site';
@@ -134,6 +135,47 @@ describe('the walls around HTML mail', () => {
     assert.deepEqual(others, []);
   });
 
+  it('the viewer runs nothing of PDF, SVG and HTML, and requests nothing', async (test) => {
+    const [script, url] = [`console.log('${SCRIPT_MARK}')`, 'https://file.hostile.test/'];
+    const actions = [
+      `/S /JavaScript /JS (${script})`,
+      '/S /Launch /F (calc.exe)',
+      `/S /URI /URI (javascript:${script})`,
+      `/S /SubmitForm /F << /FS /URL /F (${url}) >>`,
+      `/S /URI /URI (${url})`,
+    ].map((action) => `<< ${action} >>`);
+    const links = actions.map((action) => `<< /Subtype /Link /Rect [0 0 99 99] /A ${action} >>`);
+    const document = pdf(['Harmless'], {
+      catalog: `/OpenAction << /S /Named /N /Print /Next [${actions.join(' ')}] >> /Names << /JavaScript << /Names [(a) ${actions[0] ?? ''}] >> >>`,
+      firstPage: `/AA << /O ${actions[0] ?? ''} >> /Annots [${links.join(' ')}]`,
+      objects: [`<< /Subtype /Form /BBox [0 0 9 9] /F << /FS /URL /F (${url}) >> /Length 0 >>\nstream\n\nendstream`],
+    });
+    const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="99" height="99" onload="${script}"><script>${script}</script>
+      <style>@import "${url}";</style><image href="${url}" width="9" height="9"/></svg>`;
+    await site
+      .account(5)
+      .deliver(
+        withParts({ Subject: 'Files' }, [
+          attachment('a.pdf', 'application/pdf', document),
+          attachment('b.svg', 'image/svg+xml', svg),
+          attachment('c.html', 'text/html', bodies.join('')),
+        ]),
+      );
+    const page = await ordinaryPage(test, site, 5);
+    const [leaks, viewer] = [new Leaks(site, page), page.getByRole('dialog')];
+    await row(page, 'Files').click();
+    await page.getByRole('button', { name: /^a\.pdf/ }).click();
+    await viewer.getByText('Harmless').waitFor();
+    // Only the link to the web is there, and it waits for a click.
+    assert.equal(await viewer.locator('.viewer-page > :is(a, button)').getAttribute('href'), url);
+    await page.keyboard.press('ArrowRight');
+    await viewer.getByAltText('b.svg').waitFor();
+    await page.keyboard.press('ArrowRight');
+    await viewer.getByText('<script>').waitFor();
+    assert.equal(page.context().pages().length, 1);
+    assert.deepEqual(await leaks.collect(), []);
+  });
+
   it('subjects, names, file names and invitations stay text', async () => {
     const markup = `<img src=//markup.hostile.test/ onerror=console.log('${SCRIPT_MARK}')>`;
     const calendar = ['BEGIN:VCALENDAR', 'BEGIN:VEVENT', `SUMMARY:${markup}`, 'END:VEVENT', 'END:VCALENDAR'];
@@ -166,7 +208,10 @@ describe('the walls around HTML mail', () => {
     assert.equal(await conversation.locator('img, iframe, b, form, a:not([download])').count(), 0);
     await inspect(page, 'walls-text');
 
-    const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('<b>x.html').click()]);
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByLabel('Download <b>x.html').click(),
+    ]);
     assert.match(download.suggestedFilename(), /x\.html$/);
     await choose(page, 'Print');
     await page.frameLocator('.message-print').getByRole('heading', { name: markup }).waitFor({ state: 'attached' });

@@ -6,13 +6,19 @@ import type { Address } from '../jmap/types';
 import { text } from '../text';
 import { byteSize, displayName, fullDate, withoutBidiControls } from '../text/format';
 import { formatList, isolate } from '../text/locale';
-import { frameSource, openFrame, SANDBOX, showsRemoteImages } from './frame';
+import { hasFixedWidth } from './fixed-width';
+import { frameSource, openFrame, SANDBOX } from './frame';
 import { Field } from './header';
 import { CONTENT_CSS, prepareHtml, type HtmlOptions } from './html-content';
+import type { Invitation } from './invitation';
+import { loadInvitation } from './invitation-card';
 import { ADDRESS_FIELDS, readWhole, SENDER_CHECK, type Message } from './message';
 import { fileName, partUrl } from './part-url';
-import { contentsOf } from './parts';
+import { contentsOf, type Contents } from './parts';
 import { PlainText } from './plain-text';
+import { protectionOf } from './protection';
+import { showsRemoteImages } from './remote-images';
+import { unpacked } from './use-contents';
 
 const IMAGES_TIMEOUT_MS = 10_000;
 
@@ -26,14 +32,23 @@ dd { margin: 0 }
 p { margin: .6em 0; white-space: pre-wrap; unicode-bidi: plaintext }
 blockquote { margin: 0; padding-inline-start: .75em; border-inline-start: 2px solid #bbb }
 img { max-width: 100% }
+.fixed-width .message-text { font: 9.5pt/1.4 ui-monospace, monospace }
 .html { contain: layout; overflow-y: clip; overflow-wrap: break-word }`;
+
+/** A message with all that has to be loaded for it. */
+interface Printed {
+  message: Message;
+  contents: Contents;
+  invitation?: Invitation;
+}
 
 /** It stays until the next one, since some browsers return from `print()` before they have printed. */
 let lastFrame: HTMLIFrameElement | undefined;
 
 export async function printMessages(truncated: Message[]): Promise<void> {
-  const messages: Message[] = [];
-  for (const message of truncated) messages.push(await readWhole(message));
+  const printed: Printed[] = [];
+  for (const message of truncated) printed.push(await load(await readWhole(message)));
+  const messages = printed.map(({ message }) => message);
   // The policy is one for all messages, so the user must have asked for the images of each.
   const withHtml = messages.filter(({ bodyValues }) => Object.values(bodyValues).some(({ isHtml }) => isHtml));
   const isRemote = withHtml.length > 0 && withHtml.every(showsRemoteImages);
@@ -53,8 +68,8 @@ export async function printMessages(truncated: Message[]): Promise<void> {
   render(
     <>
       <h1 dir="auto">{inner.title}</h1>
-      {messages.map((message) => (
-        <PrintedMessage key={message.blobId} message={message} isRemote={isRemote} />
+      {printed.map((one) => (
+        <PrintedMessage key={one.message.blobId} {...one} isRemote={isRemote} />
       ))}
     </>,
     inner.body,
@@ -65,11 +80,18 @@ export async function printMessages(truncated: Message[]): Promise<void> {
   frame.contentWindow?.print();
 }
 
-function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boolean }) {
-  const { sections, files, embedded, isTruncated } = contentsOf(message);
-  const { header } = text.message;
+async function load(message: Message): Promise<Printed> {
+  const contents = await unpacked(contentsOf(message));
+  // An invitation that cannot be read is still among the attachments.
+  const invitation = contents.invitation && (await loadInvitation(contents.invitation).catch(() => undefined));
+  return { message, contents, invitation };
+}
+
+function PrintedMessage({ message, contents, invitation, isRemote }: Printed & { isRemote: boolean }) {
+  const { sections, files, embedded, isTruncated } = contents;
+  const [{ header }, protection] = [text.message, protectionOf(message, contents)];
   return (
-    <article>
+    <article class={hasFixedWidth(message) ? 'fixed-width' : undefined}>
       <dl>
         {ADDRESS_FIELDS.map((field) => (
           <Field key={field} name={header.fields[field]}>
@@ -85,6 +107,8 @@ function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boo
         </Field>
       </dl>
       {message[SENDER_CHECK] === 'failed' && <h2>{text.message.sender.failed}</h2>}
+      {protection && <p>{text.message.protection[protection]}</p>}
+      {invitation && <PrintedInvitation invitation={invitation} />}
       {sections.map((section) => (
         <Fragment key={section.part.partId}>
           {section.kind === 'text' && <PlainText value={section.text} part={section.part} />}
@@ -96,6 +120,24 @@ function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boo
       ))}
       {isTruncated && <h2>{text.message.body.isTooLong}</h2>}
     </article>
+  );
+}
+
+function PrintedInvitation({ invitation }: { invitation: Invitation }) {
+  const { kind, title, when, repeats, place, organizer, attendees, description } = invitation;
+  const messages = text.message.invitation;
+  return (
+    <>
+      <dl>
+        <Field name={messages.kinds[kind]}>{withoutBidiControls(title) || messages.untitled}</Field>
+        <Field name={messages.when}>{when}</Field>
+        <Field name={messages.repeats}>{repeats}</Field>
+        <Field name={messages.where}>{place}</Field>
+        <Field name={messages.organizer}>{organizer && addressLine(organizer)}</Field>
+        <Field name={messages.attendees}>{formatList(attendees.map(addressLine), 'plain')}</Field>
+      </dl>
+      {description && <PlainText value={description} />}
+    </>
   );
 }
 
