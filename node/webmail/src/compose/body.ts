@@ -39,7 +39,7 @@ function signatureOf(identity: Identity | undefined, isRich: boolean): string {
   if (!textSignature && !htmlSignature) return '';
   const plain = textSignature.replaceAll('\r', '').trimEnd() || htmlToText(htmlSignature);
   const hasSeparator = /^-- ?\n/.test(plain);
-  if (!isRich) return hasSeparator ? plain : `${SIGNATURE_SEPARATOR}\n${plain}`;
+  if (!isRich) return hasSeparator || !plain ? plain : `${SIGNATURE_SEPARATOR}\n${plain}`;
   const html = htmlSignature ? serialize(clean(htmlSignature)) : textToHtml(plain);
   return `<div>${hasSeparator ? '' : textToHtml(SIGNATURE_SEPARATOR)}${html}</div>`;
 }

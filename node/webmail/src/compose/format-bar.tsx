@@ -1,6 +1,7 @@
 // The toolbar of the editor for rich text. It is one stop for Tab, and the arrow keys move within it.
 import {
   Bold,
+  Image,
   Italic,
   Link,
   List,
@@ -11,15 +12,18 @@ import {
   type LucideIcon,
 } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
-import type Squire from 'squire-rte';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
 import { prompt } from '../ui/dialog';
 import { arrowStep } from '../ui/direction';
 import { run } from '../ui/toast';
 import { isValidEmail } from './addresses';
+import type { MailEditor } from './mail-editor';
+import { ColorMenu, FontMenu } from './style-menus';
 
 const messages = text.compose.format;
+/** The menus follow the buttons that format characters. */
+const MENUS_POSITION = 3;
 
 type Command = 'bold' | 'italic' | 'underline' | 'makeUnorderedList' | 'makeOrderedList' | 'increaseQuoteLevel';
 type Removal = 'removeBold' | 'removeItalic' | 'removeUnderline' | 'removeList' | 'decreaseQuoteLevel' | 'removeLink';
@@ -34,14 +38,14 @@ const FORMATS: [tag: string, icon: LucideIcon, label: string, add: Command | typ
   ['A', Link, messages.link, addLink, 'removeLink'],
 ];
 
-async function addLink(editor: Squire): Promise<void> {
+async function addLink(editor: MailEditor): Promise<void> {
   const address = await prompt(messages.link, messages.linkAddress);
   if (!address) return;
   const scheme = /^(https?|mailto|tel):/i.test(address) ? '' : isValidEmail(address) ? 'mailto:' : 'https://';
   editor.makeLink(scheme + address);
 }
 
-export function FormatBar({ editor }: { editor: Squire }) {
+export function FormatBar({ editor, onChoosePicture }: { editor: MailEditor; onChoosePicture: () => void }) {
   const [activeTags, setActiveTags] = useState('');
   const update = () => setActiveTags(FORMATS.flatMap(([tag]) => (editor.hasFormat(tag) ? tag : [])).join());
   useEffect(() => {
@@ -50,9 +54,24 @@ export function FormatBar({ editor }: { editor: Squire }) {
 
   const moveFocus = (event: KeyboardEvent) => {
     const step = arrowStep(event.key);
-    const buttons = [...(event.currentTarget as Element).querySelectorAll('button')];
-    if (step) buttons.at((buttons.indexOf(event.target as HTMLButtonElement) + step) % buttons.length)?.focus();
+    const all = [...(event.currentTarget as Element).querySelectorAll('button')];
+    if (step) all.at((all.indexOf(event.target as HTMLButtonElement) + step) % all.length)?.focus();
   };
+  const buttons = FORMATS.map(([tag, icon, label, add, remove], index) => (
+    <IconButton
+      key={tag}
+      icon={icon}
+      label={label}
+      aria-pressed={activeTags.split(',').includes(tag)}
+      tabIndex={index === 0 ? 0 : -1}
+      onClick={() => {
+        if (editor.hasFormat(tag)) editor[remove]();
+        else if (typeof add === 'string') editor[add]();
+        else run(add(editor));
+        update();
+      }}
+    />
+  ));
   return (
     <div
       class="format-bar"
@@ -62,21 +81,11 @@ export function FormatBar({ editor }: { editor: Squire }) {
       // The selection stays in the editor.
       onMouseDown={(event) => event.preventDefault()}
     >
-      {FORMATS.map(([tag, icon, label, add, remove], index) => (
-        <IconButton
-          key={tag}
-          icon={icon}
-          label={label}
-          aria-pressed={activeTags.split(',').includes(tag)}
-          tabIndex={index === 0 ? 0 : -1}
-          onClick={() => {
-            if (editor.hasFormat(tag)) editor[remove]();
-            else if (typeof add === 'string') editor[add]();
-            else run(add(editor));
-            update();
-          }}
-        />
-      ))}
+      {buttons.slice(0, MENUS_POSITION)}
+      <FontMenu editor={editor} />
+      <ColorMenu editor={editor} />
+      {buttons.slice(MENUS_POSITION)}
+      <IconButton icon={Image} label={text.editor.insertPicture} tabIndex={-1} onClick={onChoosePicture} />
       <IconButton
         icon={RemoveFormatting}
         label={messages.clear}

@@ -1,7 +1,7 @@
 // The tab of the settings with the name, the Reply-To, the Bcc and the signature of each identity.
 import { Plus } from 'lucide-preact';
 import { useId, useState } from 'preact/hooks';
-import { checked } from '../jmap/errors';
+import { checked, JmapError } from '../jmap/errors';
 import { call } from '../jmap/request';
 import type { Address, Patch, SetResponse } from '../jmap/types';
 import { text } from '../text';
@@ -16,8 +16,11 @@ import { clean, forMessage, htmlToText } from './clean-html';
 import { identities, loadIdentities, type Identity } from './identities';
 import { textToHtml } from './plain-text';
 import { RichEditor } from './rich-editor';
+import { fitSignature } from './signature-pictures';
 
 const messages = text.compose.identities;
+/** An identity may have 300 KiB, or 128 KiB until an upgrade from 0.26 is finished. The rest is for its other fields. */
+const SIGNATURE_LENGTHS_MAX = [280_000, 110_000];
 
 export function IdentitySettings() {
   // The forms start from the server's values, not from those that the browser has kept.
@@ -74,12 +77,25 @@ async function save({ id }: Identity, { name, replyTo, bcc, signature }: Changes
   const patch: Patch = { name: name?.trim() };
   if (replyTo !== undefined) patch.replyTo = checkedAddresses(replyTo);
   if (bcc !== undefined) patch.bcc = checkedAddresses(bcc);
-  if (signature !== undefined) {
-    patch.textSignature = htmlToText(signature);
-    patch.htmlSignature = patch.textSignature || clean(signature).querySelector('img') ? forMessage(signature) : '';
-  }
-  checked(await call<SetResponse>('Identity/set', { update: { [id]: patch } }));
+  const update = async (more: Patch) =>
+    checked(await call<SetResponse>('Identity/set', { update: { [id]: { ...patch, ...more } } }));
+  await (signature === undefined ? update({}) : saveSignature(signature, update));
   await loadIdentities();
+}
+
+/** Its pictures are made smaller if they do not fit. */
+async function saveSignature(signature: string, update: (patch: Patch) => Promise<unknown>): Promise<void> {
+  const textSignature = htmlToText(signature);
+  const html = textSignature || clean(signature).querySelector('img') ? forMessage(signature) : '';
+  for (const lengthMax of SIGNATURE_LENGTHS_MAX) {
+    try {
+      await update({ textSignature, htmlSignature: await fitSignature(html, lengthMax) });
+      return;
+    } catch (error) {
+      if (!(error instanceof JmapError && error.type === 'tooLarge')) throw error;
+    }
+  }
+  throw new UserError(text.editor.signatureTooLarge);
 }
 
 function IdentityForm({ identity }: { identity: Identity }) {

@@ -12,10 +12,12 @@ import { unflowed } from '../text/flowed';
 import { displayName, fullDate } from '../text/format';
 import { formatAddress } from './addresses';
 import { emptyContent, newBody } from './body';
-import { clean, htmlToText, serialize } from './clean-html';
-import { newAttachment, type Attachment, type Content } from './content';
+import { clean, replaceSources, serialize } from './clean-html';
+import { newAttachment, RECEIPT_TO, type Attachment, type Content } from './content';
 import { identitiesFor, OWNER, type Identity } from './identities';
-import { quoted, textToHtml } from './plain-text';
+import { inlineStyles } from './inline-styles';
+import { parseSource } from './measuring-frame';
+import { quoted, textToHtml, treeToText } from './plain-text';
 import * as fields from './reply-fields';
 
 /** A stored email by its id, or an attached message by its blob. */
@@ -42,13 +44,14 @@ export interface Message extends fields.Header, Record<'textBody' | 'htmlBody' |
   blobId: Id;
   size: number;
   sentAt: string | null;
+  [RECEIPT_TO]: Address[] | null;
   bodyValues: Record<string, { value: string; isHtml?: boolean }>;
 }
 
 const READ_ARGUMENTS = {
   properties: (
     'threadId keywords mailboxIds blobId size sentAt from replyTo to cc bcc subject messageId inReplyTo references ' +
-    'textBody htmlBody attachments bodyValues'
+    `textBody htmlBody attachments bodyValues ${RECEIPT_TO}`
   ).split(' '),
   bodyProperties: ['partId', 'blobId', 'size', 'name', 'type', 'charset', 'cid', 'header:Content-Type'],
   fetchTextBodyValues: true,
@@ -70,9 +73,20 @@ export async function readMessage(original: Original): Promise<Message> {
   return message;
 }
 
+/** The HTML as its reader has seen it. */
+function asShown(html: string): DocumentFragment {
+  return inlineStyles(parseSource(html), 'message');
+}
+
+/** The editor's own HTML has no style sheet. It stays as the user has left it, even with white text. */
+function asWritten(html: string): DocumentFragment {
+  return html.startsWith('<style>') ? asShown(html) : clean(html);
+}
+
 /** The text of a message, and its other parts. Those that the HTML shows are inline, under new Content-IDs. */
-function bodyOf(message: Message, isRich: boolean): { body: string; attachments: Attachment[] } {
-  const values = (isRich ? message.htmlBody : message.textBody).flatMap((part) => {
+export function bodyOf(message: Message, isRich: boolean, read = asWritten): { body: string; attachments: Attachment[] } {
+  // A plain alternative is not what the user has read, and may say something else.
+  const values = message.htmlBody.flatMap((part) => {
     const body = message.bodyValues[part.partId];
     if (!body) return [];
     return body.isHtml ? body : { ...body, value: unflowed(body.value, part['header:Content-Type']) };
@@ -81,22 +95,19 @@ function bodyOf(message: Message, isRich: boolean): { body: string; attachments:
   const parts = [...new Map([...media, ...message.attachments].map((part) => [part.partId, part])).values()];
   const attachments = parts.map((part) => newAttachment(part));
   if (!isRich) {
-    const texts = values.map(({ value, isHtml }) => (isHtml ? htmlToText(value) : value));
+    const texts = values.map(({ value, isHtml }) => (isHtml ? treeToText(read(value)) : value));
     return { body: texts.join('\n'), attachments };
   }
   // Each part is cleaned alone, so that none can close an element around it.
-  const html = values.map(({ value, isHtml }) => (isHtml ? serialize(clean(value)) : textToHtml(value.trimEnd())));
+  const html = values.map(({ value, isHtml }) => (isHtml ? serialize(read(value)) : textToHtml(value.trimEnd())));
   const fragment = clean(html.join(''));
-  for (const image of fragment.querySelectorAll('img[src^="cid:"]')) {
-    const cid = contentIdOf(image.getAttribute('src') ?? '');
+  replaceSources(fragment, (source) => {
+    const cid = contentIdOf(source);
+    if (cid === undefined) return source;
     const attachment = attachments[parts.findIndex((part) => part.cid === cid)];
-    if (attachment) {
-      attachment.isInline = true;
-      image.setAttribute('src', `cid:${attachment.id}`);
-    } else {
-      image.remove();
-    }
-  }
+    if (attachment) attachment.isInline = true;
+    return attachment && `cid:${attachment.id}`;
+  });
   return { body: serialize(fragment), attachments };
 }
 
@@ -140,7 +151,7 @@ export function replyContent(
     const attachment = newAttachment({ name, type: 'message/rfc822', size: message.size, blobId: message.blobId });
     return { ...content, body: newBody(identity, isRich), attachments: [attachment] };
   }
-  const { body, attachments } = bodyOf(message, isRich);
+  const { body, attachments } = bodyOf(message, isRich, asShown);
   if (kind === 'forward') {
     const [quoteIntro, header] = [text.compose.quote.forwarded, forwardedHeader(message)];
     const quote = isRich
@@ -190,6 +201,7 @@ export function draftContent(message: Message, own: [Identity, ...Identity[]]): 
     subject: message.subject ?? '',
     inReplyTo: fields.usableMessageIds(message.inReplyTo),
     references: fields.usableMessageIds(message.references),
+    wantsReceipt: Boolean(message[RECEIPT_TO]?.length),
   };
 }
 

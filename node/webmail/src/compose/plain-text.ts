@@ -10,7 +10,9 @@ export interface TreeNode {
 }
 
 const PARAGRAPH = /^(P|H[1-6])$/;
-const BLOCK = /^(P|H[1-6]|DIV|PRE|TABLE|CAPTION|TR|D[LTD]|LI|CENTER|ADDRESS|ARTICLE|SECTION|HEADER|FOOTER|FIGURE)$/;
+const BLOCK = /^(P|H[1-6]|DIV|PRE|TABLE|CAPTION|D[LTD]|LI|CENTER|ADDRESS|ARTICLE|SECTION|HEADER|FOOTER|FIGURE)$/;
+/** Outlook writes each line as a paragraph without margins. */
+const NO_MARGIN_BELOW = /(^|;)\s*margin(-bottom:\s*0|:\s*0|:\s*0 [^\s;]+|:\s*[^\s;]+ [^\s;]+ 0( [^\s;]+)?)\s*(;|$)/;
 /** Deeper levels stay text. */
 const QUOTE_PREFIX = /^(?:> ?){0,20}/;
 
@@ -72,20 +74,38 @@ function linesOf(root: Pick<TreeNode, 'childNodes'>, isRootPreformatted: boolean
     else if (name === 'IMG') line += attribute('alt') && `[${attribute('alt')}]`;
     else if (name === 'BLOCKQUOTE') addBlock(quoted(linesOf(node, isPreformatted).join('\n')).split('\n'));
     else if (name === 'UL' || name === 'OL') addBlock(listLines(node));
+    else if (name === 'TR') addBlock(rowLines(node, isPreformatted));
     else {
-      if (BLOCK.test(name)) addBlock();
-      if ((name === 'TD' || name === 'TH') && line !== '') line = `${line.trimEnd()}\t`;
+      const display = /display:\s*([\w-]+)/.exec(attribute('style'))?.[1];
+      const isBlock = display ? !display.startsWith('inline') : BLOCK.test(name);
+      if (isBlock) addBlock();
       const start = line.length;
       for (const child of node.childNodes) visit(child, isPreformatted);
       if (name === 'A') line += linkSuffix(attribute('href'), line.slice(start));
-      if (BLOCK.test(name)) addBlock();
-      if (PARAGRAPH.test(name) && lines.at(-1)) lines.push('');
+      if (isBlock) addBlock();
+      if (isBlock && PARAGRAPH.test(name) && lines.at(-1) && !NO_MARGIN_BELOW.test(attribute('style'))) lines.push('');
     }
   };
   for (const child of root.childNodes) visit(child, isRootPreformatted);
   addBlock();
   while (lines.at(-1) === '') lines.pop();
   return lines;
+}
+
+/** Cells of one line each stand side by side. Others are a layout, and follow each other. */
+function rowLines(row: TreeNode, isPreformatted: boolean): string[] {
+  const cells = [...row.childNodes]
+    .filter(({ nodeName, nodeValue }) => nodeName !== '#text' || nodeValue?.trim())
+    .map((cell) => linesOf({ childNodes: [cell] }, isPreformatted));
+  const isLayout = cells.some(({ length }) => length > 1) || cells.filter(({ length }) => length > 0).length < 2;
+  return isLayout
+    ? cells.flat()
+    : [
+        cells
+          .map(([first = '']) => first)
+          .join('\t')
+          .trimEnd(),
+      ];
 }
 
 function listLines(list: TreeNode): string[] {

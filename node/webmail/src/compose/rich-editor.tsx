@@ -1,25 +1,33 @@
 // The editor for rich text, around Squire. All HTML enters it through `forEditor`.
 import type { RefObject } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import Squire from 'squire-rte';
-import { forEditor, SOURCE_ATTRIBUTE } from './clean-html';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { text } from '../text';
+import { run, showToast } from '../ui/toast';
+import { blockNavigation } from './block-navigation';
+import { forEditor, serialize, SOURCE_ATTRIBUTE } from './clean-html';
+import { replaceDataPictures, type AddPicture } from './data-pictures';
 import { FormatBar } from './format-bar';
+import { MailEditor } from './mail-editor';
+import { preparePasted } from './pasted-html';
+import { scaledPicture } from './signature-pictures';
 
 export interface InlineImages {
   /** Where the browser finds the image with this `cid:` URL. */
   urlOf(source: string): string | undefined;
-  /** Makes it a part of the message, and returns its `cid:` URL unless it is refused. */
-  add(file: File): string | undefined;
+  add: AddPicture;
 }
 
 export interface EditorHandle {
   insertImage(file: File): void;
+  /** At the cursor. */
+  insertHtml(html: string): void;
 }
 
 interface Props {
   html: string;
   label: string;
   onChange: (html: string) => void;
+  /** Without them, as for a signature, pictures are made small, and stay in the HTML. */
   images?: InlineImages;
   handle?: RefObject<EditorHandle | null>;
 }
@@ -28,42 +36,45 @@ export function RichEditor(props: Props) {
   const root = useRef<HTMLDivElement>(null);
   const latest = useRef(props);
   latest.current = props;
-  const [editor, setEditor] = useState<Squire>();
+  const [editor, setEditor] = useState<MailEditor>();
+  const navigation = useMemo(() => editor && blockNavigation(editor), [editor]);
+  /** A picture that is moved within the text also counts as a file. */
+  const isOwnDrag = useRef(false);
   /** `given` is the HTML that the parent has. `shown` is what the editor has made of it, which is no change. */
   const html = useRef({ given: '', shown: '' });
   const urlOf = (source: string) => latest.current.images?.urlOf(source);
-  const load = (squire: Squire) => {
+  const load = (squire: MailEditor) => {
     squire.setHTML(props.html);
-    html.current = { given: props.html, shown: htmlOf(squire) };
+    html.current = { given: props.html, shown: htmlOf(squire.getRoot()) };
+  };
+  const insertPicture = (squire: MailEditor, file: File) => {
+    const { images } = latest.current;
+    const insert = (src: string, attributes: Record<string, string>) =>
+      squire.saveUndoState().insertImage(src, attributes);
+    const source = images?.add(file);
+    if (source) insert(urlOf(source) ?? '', { [SOURCE_ATTRIBUTE]: source, alt: file.name });
+    if (!images) run(scaledPicture(file).then(({ url, width }) => insert(url, { width: String(width), alt: '' })));
+  };
+  const preparePaste = (source: string) => {
+    const { fragment, lacksPictures } = preparePasted(source, (url) => urlOf(url) !== undefined);
+    if (lacksPictures) showToast(text.editor.picturesNotPasted);
+    if (latest.current.images) replaceDataPictures(fragment, latest.current.images.add);
+    return serialize(fragment);
   };
 
   useLayoutEffect(() => {
-    if (!root.current) return;
-    const squire = new Squire(root.current, {
-      blockAttributes: { dir: 'auto' },
-      sanitizeToDOMFragment: (source) => forEditor(source, urlOf),
-      didError: reportError,
-    });
-    const addImage = (file: File) => {
-      const source = latest.current.images?.add(file);
-      return source === undefined ? undefined : { src: urlOf(source) ?? '', [SOURCE_ATTRIBUTE]: source };
-    };
+    const element = root.current;
+    if (!element) return;
+    const squire = new MailEditor(element, (source) => forEditor(source, urlOf), preparePaste);
     load(squire);
     squire.addEventListener('input', () => {
-      const shown = htmlOf(squire);
+      const shown = htmlOf(element);
       if (shown === html.current.shown) return;
       html.current = { given: shown, shown };
       latest.current.onChange(shown);
     });
-    squire.addEventListener('willPaste', (event) => {
-      const { fragment } = (event as CustomEvent<{ fragment?: DocumentFragment }>).detail;
-      if (fragment && latest.current.images) replaceDataImages(fragment, addImage);
-    });
-    const insertImage = (file: File) => {
-      const attributes = addImage(file);
-      if (attributes) squire.saveUndoState().insertImage(attributes.src, { ...attributes, alt: file.name });
-    };
-    if (props.handle) props.handle.current = { insertImage };
+    const insertImage = (file: File) => insertPicture(squire, file);
+    if (props.handle) props.handle.current = { insertImage, insertHtml: (added) => squire.focus().insertHTML(added) };
     setEditor(squire);
     return () => {
       if (props.handle) props.handle.current = null;
@@ -80,6 +91,16 @@ export function RichEditor(props: Props) {
     const url = urlOf(image.getAttribute(SOURCE_ATTRIBUTE) ?? '');
     if (url && url !== image.getAttribute('src')) editor?.modifyDocument(() => image.setAttribute('src', url));
   };
+  const insertAll = (files: Iterable<File>) => {
+    if (editor) for (const file of files) insertPicture(editor, file);
+  };
+  // A composer takes its files before they get here.
+  const takeFiles = (event: Event, files: FileList | undefined) => {
+    if (props.images || !files?.length) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    insertAll(files);
+  };
   return (
     <>
       <div
@@ -91,34 +112,40 @@ export function RichEditor(props: Props) {
         aria-label={props.label}
         tabIndex={0}
         onErrorCapture={reloadImage}
+        // These are added before Squire adds its own.
+        onKeyDownCapture={(event) => navigation?.onKeyDown(event)}
+        onKeyUp={navigation?.onKeyUp}
+        onMouseDown={navigation?.onMouseDown}
+        onPasteCapture={(event) => takeFiles(event, pastedFiles(event))}
+        onDragStart={() => (isOwnDrag.current = true)}
+        onDragEnd={() => (isOwnDrag.current = false)}
+        onDropCapture={(event) => {
+          if (!isOwnDrag.current) takeFiles(event, event.dataTransfer?.files);
+          isOwnDrag.current = false;
+        }}
       />
-      {editor && <FormatBar editor={editor} />}
+      {editor && (
+        <FormatBar editor={editor} onChoosePicture={() => choosePictures(props.images !== undefined, insertAll)} />
+      )}
     </>
   );
 }
 
 /** `getHTML` would take the handles of an image out of the document, which ends their dragging. */
-function htmlOf(editor: Squire): string {
-  const root = editor.getRoot();
+function htmlOf(root: Element): string {
   return root.innerHTML.replace(root.querySelector('.squire-image-resize-container')?.outerHTML ?? '', '');
 }
 
-/** Many mail clients do not show `data:` URLs. */
-function replaceDataImages(fragment: DocumentFragment, add: (file: File) => Record<string, string> | undefined): void {
-  for (const image of fragment.querySelectorAll('img[src^="data:"]')) {
-    const file = fileOf(image.getAttribute('src') ?? '');
-    const attributes = file && add(file);
-    if (!attributes) image.remove();
-    for (const [name, value] of Object.entries(attributes ?? {})) image.setAttribute(name, value);
-  }
+/** Office programs add a picture of the text that was copied. That is no file. */
+export function pastedFiles({ clipboardData }: ClipboardEvent): FileList | undefined {
+  const { files, types = [] } = clipboardData ?? {};
+  return types.includes('text/html') && types.includes('text/plain') ? undefined : files;
 }
 
-function fileOf(dataUrl: string): File | undefined {
-  const [, format = '', base64 = ''] = /^data:image\/(\w+);base64,(.*)$/is.exec(dataUrl) ?? [];
-  try {
-    const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-    return new File([bytes], `image.${format}`, { type: `image/${format}` });
-  } catch {
-    return undefined;
-  }
+/** A picture that is sent as it is must have a format that mail clients show. */
+function choosePictures(isSentUnchanged: boolean, take: (files: Iterable<File>) => void): void {
+  const accept = isSentUnchanged ? 'image/png,image/jpeg,image/gif,image/webp' : 'image/*';
+  const input = Object.assign(document.createElement('input'), { type: 'file', accept, multiple: true });
+  input.addEventListener('change', () => take(input.files ?? []));
+  input.click();
 }

@@ -3,7 +3,7 @@ import type { RefObject } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { attach } from './commands';
 import type { Draft } from './draft';
-import type { EditorHandle } from './rich-editor';
+import { pastedFiles, type EditorHandle } from './rich-editor';
 
 const INLINE_TYPES = /^image\/(png|jpeg|gif|webp)$/;
 
@@ -38,9 +38,8 @@ export function useFiles(draft: Draft, editor: RefObject<EditorHandle | null>) {
       isOwnDrag.current = false;
     },
     onPasteCapture: (event: ClipboardEvent) => {
-      const { files, types = [] } = event.clipboardData ?? {};
-      // Office programs add a picture of the text that was copied.
-      if (files?.length && !(types.includes('text/html') && types.includes('text/plain'))) take(event, files);
+      const files = pastedFiles(event);
+      if (files?.length) take(event, files);
     },
   };
   return { isDragOver, handlers };

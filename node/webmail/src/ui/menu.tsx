@@ -1,5 +1,6 @@
 // A button that opens a menu, with the keys that WAI-ARIA describes for one. On a phone it is a sheet at the bottom.
 import { Check, type LucideIcon } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { IconButton } from './button';
 import { inlineSign } from './direction';
@@ -21,7 +22,18 @@ export type MenuItems = (MenuItem | 'separator' | false)[];
 
 const MARGIN_PX = 8;
 
-export function Menu(props: { icon: LucideIcon; label: string; items: MenuItems; class?: string }) {
+interface Props {
+  icon: LucideIcon;
+  label: string;
+  /** A function is called when the menu opens. */
+  items: MenuItems | (() => MenuItems);
+  class?: string;
+  tabIndex?: number;
+  /** Buttons of another shape, below the items. */
+  children?: (close: () => void) => ComponentChildren;
+}
+
+export function Menu(props: Props) {
   const [anchor, setAnchor] = useState<HTMLElement>();
   const close = () => {
     anchor?.focus();
@@ -33,6 +45,7 @@ export function Menu(props: { icon: LucideIcon; label: string; items: MenuItems;
         icon={props.icon}
         label={props.label}
         class={props.class}
+        tabIndex={props.tabIndex}
         aria-haspopup="menu"
         aria-expanded={Boolean(anchor)}
         onClick={(event) => {
@@ -40,7 +53,16 @@ export function Menu(props: { icon: LucideIcon; label: string; items: MenuItems;
           setAnchor(anchor ? undefined : event.currentTarget);
         }}
       />
-      {anchor && <Popup anchor={anchor} label={props.label} items={props.items} close={close} />}
+      {anchor && (
+        <Popup
+          anchor={anchor}
+          label={props.label}
+          items={typeof props.items === 'function' ? props.items() : props.items}
+          close={close}
+        >
+          {props.children?.(close)}
+        </Popup>
+      )}
     </>
   );
 }
@@ -50,11 +72,13 @@ function Popup({
   label,
   items,
   close,
+  children,
 }: {
   anchor: HTMLElement;
   label: string;
   items: MenuItems;
   close: () => void;
+  children: ComponentChildren;
 }) {
   const ref = useRef<HTMLDivElement>(null);
   const [isSheet] = useState(screen.isPhone.peek());
@@ -98,6 +122,7 @@ function Popup({
     >
       {isSheet && <div class="menu-scrim" onClick={close} />}
       {items.map((item) => item && (item === 'separator' ? <hr /> : <Item item={item} close={close} />))}
+      {children}
     </div>
   );
 }
