@@ -1,9 +1,11 @@
-// Builds webmail into the directory that the first argument names: index.html, and assets with a hash in their names.
+// Builds webmail into the directory that the first argument names: index.html, the service worker, the app's icons, and assets
+// with a hash in their names.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { icons } from './icons.js';
 import { pdfAssetLicences, writePdfAssets } from './pdf-assets.js';
 
 /** The first load, with gzip: the page, the styles, the code that shows the inbox, and the largest catalogue. */
@@ -40,21 +42,25 @@ const wholeFirstLoad = {
   },
 };
 
+const bundling = {
+  absWorkingDir: process.cwd(),
+  bundle: true,
+  minify: true,
+  target: ['chrome114', 'firefox128', 'safari17'],
+  legalComments: 'none',
+  write: false,
+};
+
 const { outputFiles, metafile } = await build({
+  ...bundling,
   entryPoints: [MAIN, 'src/icon.svg'],
   plugins: [wholeFirstLoad],
-  absWorkingDir: process.cwd(),
   outdir: assets,
   entryNames: '[name]-[hash]',
   loader: { '.svg': 'copy' },
-  bundle: true,
   splitting: true,
-  minify: true,
   format: 'esm',
-  target: ['chrome114', 'firefox128', 'safari17'],
-  legalComments: 'none',
   metafile: true,
-  write: false,
 }).catch(() => process.exit(1));
 
 /** The licence of each library in the bundle. */
@@ -113,9 +119,13 @@ const [firstLoad] = entries((entry) => CATALOGUE.test(entry))
   .sort((a, b) => bytesOf(b) - bytesOf(a));
 const compressedBytes = index.length + bytesOf(firstLoad);
 writeFileSync(join(directory, 'licences.txt'), [...licences(), ...pdfAssetLicences()].join('\n'));
-// A running node reads these files, so the page is replaced in one step, before the old assets go.
-writeFileSync(join(directory, 'index.html.new'), index);
-renameSync(join(directory, 'index.html.new'), join(directory, 'index.html'));
+const worker = await build({ ...bundling, entryPoints: ['src/offline/worker/main.ts'] }).catch(() => process.exit(1));
+// A running node reads these files, so each is replaced in one step, before the old assets go.
+const fixedNames = { ...icons(), 'service-worker.js': worker.outputFiles[0].contents, 'index.html': index };
+for (const [name, contents] of Object.entries(fixedNames)) {
+  writeFileSync(join(directory, `${name}.new`), contents);
+  renameSync(join(directory, `${name}.new`), join(directory, name));
+}
 for (const name of readdirSync(assets)) {
   if (![...names, ...pdfNames].includes(name.replace(/\.(gz|br)$/, '')))
     rmSync(join(assets, name), { recursive: true });
