@@ -8,6 +8,8 @@ export type Route =
   | { view: 'mail'; accountId?: Id; mailboxId?: Id; threadId?: Id }
   | { view: 'search'; accountId?: Id; query: string; threadId?: Id }
   | { view: 'scheduled' }
+  /** The window of the draft with `draftKey`, or else a new message. */
+  | { view: 'compose'; draftKey?: string; mailto?: string }
   | { view: 'contacts'; cardId?: Id }
   | { view: 'settings'; tab?: string };
 
@@ -24,6 +26,8 @@ export function parsePath(path: string): Route {
         : { view, accountId, mailboxId: rest === 'inbox' ? undefined : rest, threadId: second };
     case 'search':
       return { view, accountId, query: rest?.replace(/^q=/, '') ?? '', threadId: second };
+    case 'compose':
+      return first === 'draft' ? { view, draftKey: second } : { view, mailto: decode(path.slice('/compose/'.length)) };
     case 'contacts':
       return { view, cardId: first };
     case 'settings':
@@ -55,6 +59,8 @@ export function pathOf(target: Route): string {
       return `/search/${account}q=${encodeURIComponent(target.query)}${join(target.threadId)}`;
     case 'scheduled':
       return join('mail', 'scheduled');
+    case 'compose':
+      return target.draftKey ? join('compose', 'draft', target.draftKey) : join('compose', target.mailto);
     case 'contacts':
       return join('contacts', target.cardId);
     case 'settings':

@@ -9,6 +9,7 @@ import { text } from '../text';
 import { fullDate } from '../text/format';
 import { run, showToast } from '../ui/toast';
 import type { Content } from './content';
+import { loadScheduled } from './scheduled-mail';
 import { cancel, moveToDrafts, refusalsOf, type SendOrder, type Submission } from './submission';
 
 /** Opens a submitted email as a draft. With `onlyTo`, the others have got it, and the draft is a copy for these. */
@@ -35,16 +36,23 @@ export function afterSend(
   markOriginal(content, true);
   const channel = `send ${submission?.id ?? ''}`;
   if (submission?.undoStatus !== 'pending') {
-    const dismiss = showToast(messages.sent, { channel });
+    const dismiss = showToast(messages.sent, { channel, isFinal: true });
     if (submission) watchForRefusal(submission, reopen, dismiss);
     return;
   }
   const undo = () => cancel(submission.id).then(() => reopen(submission.emailId));
   if (order.sendAt) {
+    // Its mark must not wait for push.
+    run(loadScheduled());
     // The server reports a refusal by mail.
-    showToast(text.compose.later.scheduled(fullDate(order.sendAt)), { channel, undo });
+    showToast(text.compose.later.scheduled(fullDate(order.sendAt)), {
+      channel,
+      undo,
+      undoUntilMs: Date.parse(order.sendAt),
+    });
   } else {
-    const dismiss = showToast(messages.sent, { channel, undo, durationMs: order.undoSeconds * 1000 });
+    const durationMs = order.undoSeconds * 1000;
+    const dismiss = showToast(messages.sent, { channel, undo, durationMs, undoUntilMs: Date.now() + durationMs });
     watchForRefusal(submission, reopen, dismiss);
   }
 }

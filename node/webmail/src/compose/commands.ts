@@ -1,12 +1,16 @@
 // What the buttons of a composer do.
 import { connection } from '../jmap/connection';
 import { accountId, MAIL, session } from '../jmap/session';
+import { isOwnDevice } from '../own-device';
 import { preferences } from '../preferences';
 import { text } from '../text';
 import { byteSize } from '../text/format';
 import { confirm } from '../ui/dialog';
 import { showToast } from '../ui/toast';
+import { mentionsAttachment } from './attachment-words';
 import { hasFormatting, isBlank, withIdentity, withOtherFormat } from './body';
+import { clean, serialize } from './clean-html';
+import { htmlToText } from './clean-html';
 import {
   addressesIn,
   newAttachment,
@@ -14,18 +18,30 @@ import {
   recipientProblem,
   usedAttachments,
   type Attachment,
+  type Content,
 } from './content';
+import { replaceDataPictures } from './data-pictures';
 import type { Draft } from './draft';
-import { identities } from './identities';
+import { identities, identityById } from './identities';
+import { ownBody } from './own-body';
 import { utcDate } from './send-times';
 
 const messages = text.compose;
 const askedAboutSubject = new WeakSet<Draft>();
 
-const identityById = (id: string) => identities().value.find((identity) => identity.id === id);
-
 function isDraftBlank({ content }: Draft): boolean {
   return isBlank(content.value, identityById(content.value.identityId));
+}
+
+/** Whether the user's own words announce an attachment that is not there. A picture among them counts as one. */
+function lacksAttachment(content: Content): boolean {
+  if (content.attachments.some(({ isInline }) => !isInline)) return false;
+  const body = ownBody(content, identityById(content.identityId));
+  if (content.isRich && body.includes('<img')) return false;
+  const isInherited =
+    (content.references.length > 0 || content.original) && /^\s*\p{L}{1,4}\s*:/u.test(content.subject);
+  const lines = (content.isRich ? htmlToText(body) : body).split('\n').filter((line) => !line.startsWith('>'));
+  return mentionsAttachment([isInherited ? '' : content.subject, ...lines].join('\n'));
 }
 
 export async function send(draft: Draft, sendAt?: Date): Promise<void> {
@@ -39,6 +55,9 @@ export async function send(draft: Draft, sendAt?: Date): Promise<void> {
     askedAboutSubject.add(draft);
     if (!(await confirm(messages.sending.noSubject, messages.sending.noSubjectQuestion))) return;
   }
+  const { noAttachment, noAttachmentQuestion } = messages.sending;
+  if (lacksAttachment(content) && !(await confirm(noAttachment, noAttachmentQuestion))) return;
+  if (!attachDataPictures(draft)) return;
   const undoSeconds = preferences.undoSendSeconds.value;
   draft.send({ orderedAtMs: Date.now(), undoSeconds, sendAt: sendAt && utcDate(sendAt) });
 }
@@ -48,7 +67,8 @@ export function close(draft: Draft): void {
     draft.discard(false);
     return;
   }
-  if (draft.isDirty.value && connection.value === 'offline') showToast(messages.saving.later);
+  if (draft.isDirty.value && connection.value === 'offline')
+    showToast(isOwnDevice.value ? messages.saving.later : messages.saving.laterInTab);
   draft.close();
 }
 
@@ -92,6 +112,19 @@ export function attach(draft: Draft, file: File, isInline = false): Attachment |
   draft.edit({ attachments: [...content.attachments, attachment] });
   draft.uploads.start(attachment.id, file);
   return attachment;
+}
+
+/** A signature's logo and quoted pictures become parts only now, so that opening a draft does not change it. Returns whether all fit. */
+function attachDataPictures(draft: Draft): boolean {
+  const { isRich, body } = draft.content.value;
+  if (!isRich || !/data:image/i.test(body)) return true;
+  const fragment = clean(body);
+  const isComplete = replaceDataPictures(fragment, (file) => {
+    const attachment = attach(draft, file, true);
+    return attachment && `cid:${attachment.id}`;
+  });
+  draft.edit({ body: serialize(fragment) });
+  return isComplete;
 }
 
 /** For a click that removes its button. With the focus outside the composer, the next keys would be commands. */

@@ -1,98 +1,150 @@
-// The panel in which one draft is written. It stays mounted while it is minimised, and so keeps its cursor.
-import { CircleAlert, Maximize2, Minimize2, Minus, Paperclip, Send, Trash2, Type, X } from 'lucide-preact';
-import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { connection } from '../jmap/connection';
+// The panel in which one draft is written. It stays mounted while it is minimised, and so keeps its cursor and its undo.
+import { ExternalLink, Maximize2, Minimize2, Minus, PictureInPicture2, X } from 'lucide-preact';
+import type { RefObject } from 'preact';
+import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 import { text } from '../text';
-import { Button, IconButton } from '../ui/button';
-import { keyName } from '../ui/shortcuts';
-import { run } from '../ui/toast';
-import { AttachmentList } from './attachment-list';
-import { attach, close, discard, keepFocus, send, switchFormat } from './commands';
+import { IconButton } from '../ui/button';
+import { isComposing } from '../ui/ime';
+import { screen } from '../ui/screen';
+import { useBackToClose } from '../ui/use-back';
+import { attach, close } from './commands';
+import { ComposerFooter, finish } from './composer-footer';
 import { recipientsOf } from './content';
-import { expanded } from './dock';
+import { cursorIn, setCursor } from './cursor';
 import type { Draft } from './draft';
 import { HeaderFields } from './header-fields';
+import { choicesOf, focusRequest, minimise, moveToDock, setLarge } from './placement';
+import { popOut } from './pop-out';
+import { reveal } from './reveal';
 import { RichEditor, type EditorHandle, type InlineImages } from './rich-editor';
-import { SendLater } from './send-later';
 import { useFiles } from './use-files';
+import { useVisibleArea } from './use-visible-area';
 
 const messages = text.compose;
 
+const BODY = 'textarea, .rich-editor';
+
+/** `whole` is all of a window. */
+type Place = 'inline' | 'docked' | 'whole';
+
 export function titleOf({ content }: Draft): string {
-  return content.value.subject.trim() || messages.newMessage;
+  const subject = content.value.subject.trim();
+  if (content.value.templateId) return messages.templates.editTitle(subject || text.mail.list.noSubject);
+  return subject || messages.newMessage;
 }
 
-export function Composer({ draft, isShown }: { draft: Draft; isShown: boolean }) {
+export function Composer({ draft, place, isShown = true }: { draft: Draft; place: Place; isShown?: boolean }) {
   const [panel, editor, titleId] = [useRef<HTMLDivElement>(null), useRef<EditorHandle>(null), useId()];
-  const [isLarge, setIsLarge] = useState(false);
   const { isDragOver, handlers } = useFiles(draft, editor);
   const { isRich, body } = draft.content.value;
+  const fillsPhone = isShown && place === 'docked' && screen.isPhone.value;
+  useBackToClose(() => close(draft), fillsPhone);
+  useVisibleArea(panel, fillsPhone);
   useLayoutEffect(() => {
     const textarea = panel.current?.querySelector('textarea');
     // The answer goes above the signature and the quotation.
     textarea?.setSelectionRange(0, 0);
   }, [isRich]);
-  useLayoutEffect(() => {
-    if (!isShown) return;
-    const hasRecipients = recipientsOf(draft.content.value).length > 0;
-    panel.current?.querySelector<HTMLElement>(hasRecipients ? 'textarea, .rich-editor' : '[name=to]')?.focus();
-  }, [isShown]);
+  const onFocusOut = useFocus(draft, panel, place, isShown);
 
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.defaultPrevented || event.isComposing) return;
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) run(send(draft));
+    if (event.defaultPrevented || isComposing(event)) return;
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) finish(draft);
     else if (event.key === 'Escape') close(draft);
     else return;
     event.preventDefault();
   };
+  const insert = (added: string) => {
+    const textarea = panel.current?.querySelector('textarea');
+    editor.current?.insertHtml(added);
+    if (!textarea) return;
+    textarea.focus();
+    textarea.setRangeText(added, textarea.selectionStart, textarea.selectionEnd, 'end');
+    draft.edit({ body: textarea.value });
+  };
   return (
     <div
       ref={panel}
-      class={isLarge ? 'composer large' : 'composer'}
-      role="dialog"
+      class={`composer ${place === 'docked' && choicesOf(draft).isLarge.value ? 'docked large' : place}`}
+      role={place === 'inline' ? 'region' : 'dialog'}
       aria-labelledby={titleId}
       hidden={!isShown}
       tabIndex={-1}
       data-no-shortcuts
       onKeyDown={onKeyDown}
+      onFocusOut={onFocusOut}
       {...handlers}
     >
       <div class="composer-title">
-        <h2 id={titleId} class="truncate">
+        <h2 id={titleId} class={place === 'inline' ? 'visually-hidden' : 'truncate'}>
           <bdi>{titleOf(draft)}</bdi>
         </h2>
-        <IconButton icon={Minus} label={messages.minimise} onClick={() => (expanded.value = undefined)} />
-        <IconButton
-          icon={isLarge ? Minimize2 : Maximize2}
-          label={messages.enlarge}
-          class="not-on-phone"
-          aria-pressed={isLarge}
-          onClick={() => setIsLarge(!isLarge)}
-        />
+        {place !== 'whole' && <PlaceButtons draft={draft} isInline={place === 'inline'} />}
         <IconButton icon={X} label={messages.close} shortcut="Escape" onClick={() => close(draft)} />
       </div>
-      <Notices draft={draft} />
-      <HeaderFields draft={draft} />
-      {isRich ? (
-        <RichEditor
-          label={messages.body}
-          html={body}
-          images={imagesOf(draft)}
-          handle={editor}
-          onChange={(html) => draft.edit({ body: html })}
-        />
-      ) : (
-        <textarea
-          aria-label={messages.body}
-          dir="auto"
-          value={body}
-          onInput={(event) => draft.edit({ body: event.currentTarget.value })}
-        />
-      )}
-      <AttachmentList draft={draft} />
-      <Actions draft={draft} />
+      <div class="composer-fields">
+        <HeaderFields draft={draft} />
+        {isRich ? (
+          <RichEditor
+            label={messages.body}
+            html={body}
+            images={imagesOf(draft)}
+            handle={editor}
+            onChange={(html) => draft.edit({ body: html })}
+          />
+        ) : (
+          <textarea
+            aria-label={messages.body}
+            dir="auto"
+            value={body}
+            onInput={(event) => draft.edit({ body: event.currentTarget.value })}
+          />
+        )}
+      </div>
+      <ComposerFooter draft={draft} onInsert={insert} />
       {isDragOver && <div class="composer-drop">{messages.attachments.drop}</div>}
     </div>
+  );
+}
+
+/** Takes the focus when that is requested. Returns the listener that notes the cursor, for the next place. */
+function useFocus(draft: Draft, panel: RefObject<HTMLElement | null>, place: Place, isShown: boolean) {
+  const isRequested = isShown && focusRequest.value === draft;
+  const choices = choicesOf(draft);
+  const hasHadFocus = useRef(false);
+  useLayoutEffect(() => {
+    if (!isRequested) return;
+    focusRequest.value = undefined;
+    const isAddressed = recipientsOf(draft.content.value).length > 0 || draft.content.value.templateId;
+    const target = panel.current?.querySelector<HTMLElement>(isAddressed || choices.cursor ? BODY : '[name=to]');
+    reveal(panel.current);
+    target?.focus({ preventScroll: place === 'inline' });
+    if (target && choices.cursor && !hasHadFocus.current) setCursor(target, choices.cursor);
+    hasHadFocus.current = true;
+  }, [isRequested]);
+  return ({ target }: Event) => {
+    if (target instanceof Element && target.matches(BODY)) choices.cursor = cursorIn(target) ?? choices.cursor;
+  };
+}
+
+function PlaceButtons({ draft, isInline }: { draft: Draft; isInline: boolean }) {
+  const isLarge = choicesOf(draft).isLarge.value;
+  return (
+    <>
+      {isInline ? (
+        <IconButton icon={PictureInPicture2} label={messages.dock} onClick={() => moveToDock(draft)} />
+      ) : (
+        <IconButton icon={Minus} label={messages.minimise} onClick={() => minimise(draft)} />
+      )}
+      <IconButton
+        icon={isLarge ? Minimize2 : Maximize2}
+        label={messages.enlarge}
+        class="not-on-phone"
+        aria-pressed={isLarge}
+        onClick={() => setLarge(draft, !isLarge)}
+      />
+      <IconButton icon={ExternalLink} label={messages.popOut} class="not-on-phone" onClick={() => popOut(draft)} />
+    </>
   );
 }
 
@@ -107,67 +159,4 @@ function imagesOf(draft: Draft): InlineImages {
       return attachment && `cid:${attachment.id}`;
     },
   };
-}
-
-function Notices({ draft }: { draft: Draft }) {
-  const [notice, failure] = [draft.notice.value, draft.failure.value];
-  return (
-    <div class="composer-notices" role="alert" onClickCapture={keepFocus}>
-      {notice && (
-        <p class="notice bad">
-          <CircleAlert aria-hidden />
-          <span class="user-text">{notice}</span>
-          <IconButton icon={X} label={text.common.close} onClick={() => (draft.notice.value = undefined)} />
-        </p>
-      )}
-      {failure && !notice && (
-        <p class="notice warning">
-          <CircleAlert aria-hidden />
-          <span class="user-text">{messages.saving.failed(failure)}</span>
-          <Button kind="quiet" onClick={() => void draft.advance()}>
-            {text.common.retry}
-          </Button>
-        </p>
-      )}
-    </div>
-  );
-}
-
-function Actions({ draft }: { draft: Draft }) {
-  const picker = useRef<HTMLInputElement>(null);
-  const attachPicked = (input: HTMLInputElement) => {
-    for (const file of input.files ?? []) attach(draft, file);
-    input.value = '';
-  };
-  return (
-    <div class="composer-actions">
-      <Button kind="primary" icon={Send} title={keyName('Ctrl+Enter')} onClick={() => run(send(draft))}>
-        {messages.sending.send}
-      </Button>
-      <SendLater onChoose={(time) => send(draft, time)} />
-      <IconButton icon={Paperclip} label={messages.attachments.add} onClick={() => picker.current?.click()} />
-      <input ref={picker} type="file" multiple hidden onChange={(event) => attachPicked(event.currentTarget)} />
-      <IconButton
-        icon={Type}
-        label={messages.format.richText}
-        aria-pressed={draft.content.value.isRich}
-        onClick={() => run(switchFormat(draft))}
-      />
-      <SaveState draft={draft} />
-      <IconButton icon={Trash2} label={messages.discard} onClick={() => discard(draft)} />
-    </div>
-  );
-}
-
-function SaveState({ draft }: { draft: Draft }) {
-  const { saving, saved, onlyHere, nowhere } = messages.saving;
-  const isStuck = draft.isDirty.value && (connection.value !== 'online' || draft.failure.value !== undefined);
-  const warning = isStuck && (draft.isStored.value ? onlyHere : nowhere);
-  // A screen reader announces only the warnings. The other states change at each pause.
-  return (
-    <span class="composer-state">
-      <span role="status">{warning}</span>
-      {!warning && !draft.isUntouched && (draft.isDirty.value || draft.uploads.isBusy ? saving : saved)}
-    </span>
-  );
 }

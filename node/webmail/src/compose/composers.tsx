@@ -1,53 +1,43 @@
-// The dock at the bottom of the page: the expanded composer, and a bar for each other draft.
-import { effect } from '@preact/signals';
+// The dock at the bottom of the page: the expanded composer, and a bar for each draft that is out of sight.
 import { CircleAlert, X } from 'lucide-preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { connection } from '../jmap/connection';
 import { onChange } from '../jmap/push';
-import { accountId } from '../jmap/session';
 import { mailAccount } from '../store/accounts';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { run } from '../ui/toast';
 import { close } from './commands';
 import { Composer, titleOf } from './composer';
-import { drafts, expanded, isUnfinished, opening } from './dock';
+import { drafts, opening } from './dock';
 import type { Draft } from './draft';
 import { loadIdentities } from './identities';
 import { LoadingComposer } from './loading-composer';
-import { readRecord } from './local-drafts';
 import { restoreDrafts } from './open';
-import { countScheduled } from './scheduled';
+import { choicesOf, fitsInline, inDock, inline, isOwnWindow, show } from './placement';
+import { serveWindows } from './pop-out';
+import { watchPage } from './watch-page';
 
 const messages = text.compose;
 
 /** For the lifetime of the page. */
-function watchPage(): void {
+function start(): void {
   run(loadIdentities());
-  run(countScheduled());
   onChange(['Identity'], () => run(loadIdentities()));
-  onChange(['EmailSubmission'], () => run(countScheduled()), accountId());
-  effect(() => {
-    if (connection.value !== 'online') return;
-    for (const draft of drafts.peek()) if (draft.failure.peek()) queueMicrotask(() => void draft.advance());
-  });
-  const flush = () => drafts.value.forEach((draft) => draft.flush());
-  addEventListener('pagehide', flush);
-  // A phone ends a page in the background without any event.
-  document.addEventListener('visibilitychange', flush);
-  addEventListener('beforeunload', (event) => {
-    flush();
-    if (drafts.value.some((draft) => isUnfinished(draft) && !isTextKept(draft))) event.preventDefault();
-  });
+  watchPage();
+  serveWindows();
 }
 
-/** Text comes back with the page. An upload does not, and a message would not leave until then. */
-function isTextKept({ key, phase, uploads }: Draft): boolean {
-  return ['editing', 'closing'].includes(phase.value.name) && readRecord(key) !== undefined && !uploads.isBusy;
+/** An answer in which nothing was written ends when it goes out of sight, unless the user has put it into the dock. */
+function isAbandoned(draft: Draft): boolean {
+  const isShown = draft === inDock.value || draft === inline.value;
+  return (
+    !isShown && draft.isUntouched && draft.content.peek().original !== undefined && !choicesOf(draft).isDocked.value
+  );
 }
 
 export function Composers() {
-  useLayoutEffect(watchPage, []);
+  useLayoutEffect(start, []);
   // Until the first response, the session may be that of the browser's previous user.
   const isAccountConfirmed = mailAccount().mailboxes.byId.value !== undefined;
   useLayoutEffect(() => {
@@ -57,46 +47,67 @@ export function Composers() {
   }, [isAccountConfirmed]);
   const inPhase = (...names: string[]) => drafts.value.filter(({ phase }) => names.includes(phase.value.name));
   const [editing, sending] = [inPhase('editing'), inPhase('queued', 'submitting')];
-  const shown = opening.value ? undefined : editing.find((draft) => draft === expanded.value);
+  useEffect(() => {
+    for (const draft of inPhase('editing').filter(isAbandoned)) draft.close();
+  });
+  const shown = inDock.value ?? inline.value;
   useFocusReturn(Boolean(shown ?? opening.value));
-  if (editing.length + sending.length === 0 && !opening.value) return null;
+  // An editor takes time to set up, which leaving a conversation must not cost.
+  const mounted = useRef(new WeakSet<Draft>()).current;
+  if (inDock.value) mounted.add(inDock.value);
+  if (inline.value) mounted.delete(inline.value);
+  const minimised = editing.filter((draft) => draft !== shown && !isAbandoned(draft));
+  const isLoading = opening.value !== undefined && !fitsInline(opening.value.original);
+  if (minimised.length + sending.length === 0 && !inDock.value && !isLoading) return null;
   return (
     <section class="composer-dock" aria-label={messages.openDrafts}>
       <ul class="composer-bars">
         {sending.map((draft) => (
           <SendingBar key={draft.key} draft={draft} />
         ))}
-        {editing.map((draft) => draft !== shown && <MinimisedBar key={draft.key} draft={draft} />)}
+        {minimised.map((draft) => (
+          <MinimisedBar key={draft.key} draft={draft} />
+        ))}
       </ul>
-      {editing.map((draft) => (
-        <Composer key={draft.key} draft={draft} isShown={draft === shown} />
-      ))}
-      {opening.value && <LoadingComposer />}
+      {editing
+        .filter((draft) => mounted.has(draft))
+        .map((draft) => (
+          <Composer
+            key={draft.key}
+            draft={draft}
+            place={isOwnWindow.value ? 'whole' : 'docked'}
+            isShown={draft === inDock.value}
+          />
+        ))}
+      {isLoading && <LoadingComposer />}
     </section>
   );
 }
 
-/** When no composer is expanded any more, the focus goes back to where it was before. */
-function useFocusReturn(isExpanded: boolean): void {
+/** When no composer is shown any more, the focus goes back to where it was before. */
+function useFocusReturn(isShown: boolean): void {
   const before = useRef<Element | null>(null);
   // This runs before the composer takes the focus.
-  if (isExpanded) before.current ??= document.activeElement;
+  if (isShown) before.current ??= document.activeElement;
   useLayoutEffect(() => {
-    if (isExpanded) return;
-    const focused = document.activeElement;
-    if (focused instanceof HTMLElement && focused.closest('.composer')) focused.blur();
-    if (document.activeElement === document.body && before.current instanceof HTMLElement) {
-      before.current.focus({ preventScroll: true });
-    }
+    if (isShown) return;
+    const target = before.current;
     before.current = null;
-  }, [isExpanded]);
+    // The conversation is rendered after the dock, and shows its buttons only then.
+    queueMicrotask(() => {
+      const focused = document.activeElement;
+      if (focused instanceof HTMLElement && focused.closest('.composer')) focused.blur();
+      if (document.activeElement === document.body && target instanceof HTMLElement)
+        target.focus({ preventScroll: true });
+    });
+  }, [isShown]);
 }
 
 function MinimisedBar({ draft }: { draft: Draft }) {
   return (
     <li>
       {(draft.notice.value ?? draft.failure.value) && <CircleAlert aria-hidden />}
-      <button type="button" class="truncate" aria-expanded={false} onClick={() => (expanded.value = draft)}>
+      <button type="button" class="truncate" aria-expanded={false} onClick={() => show(draft)}>
         <bdi>{titleOf(draft)}</bdi>
       </button>
       <IconButton icon={X} label={messages.close} onClick={() => close(draft)} />

@@ -35,7 +35,14 @@ export interface Content extends Record<Field, Address[]> {
   /** The email that gets a keyword when this one is sent. Records of older releases lack its account. */
   original?: { accountId?: Id; id: Id; keyword: '$answered' | '$forwarded' };
   attachments: Attachment[];
+  /** Whether it asks for a read receipt (RFC 8098 2.1). */
+  wantsReceipt?: boolean;
+  /** The template that it replaces. Such a draft is not sent. */
+  templateId?: Id;
 }
+
+/** The property of an email with the address for read receipts. */
+export const RECEIPT_TO = 'header:Disposition-Notification-To:asAddresses';
 
 export const NOTHING_TYPED = { to: '', cc: '', bcc: '' };
 

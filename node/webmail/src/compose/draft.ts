@@ -2,7 +2,7 @@
 //
 // | phase      | what happens                                        | next                                    |
 // |------------|-----------------------------------------------------|-----------------------------------------|
-// | editing    | edits are saved on the server after a pause         | closing, discarding, queued             |
+// | editing    | edits are saved on the server after a pause         | closing, discarding, queued; ended      |
 // | closing    | the last edits and uploads are saved                | ended; editing if that fails            |
 // | discarding | its versions leave Drafts                           | ended; editing by Undo                  |
 // | queued     | waits for uploads, and saves the version to be sent | submitting; editing by request or error |
@@ -12,7 +12,8 @@
 // Invariants
 // - It is in the user's own account, whatever its sender, so the end of a share does not take it away.
 // - From the first edit until `ended`, the browser has a record of the draft. A reopened page goes on from there,
-//   unless the record has expired.
+//   unless the record has expired. On a device that is not the user's own, the record ends with its tab.
+// - A draft that is handed over to another window has ended here, and goes on there with the same record.
 // - Only the tab with the draft's lock acts on the record, and it takes one step at a time.
 // - A version is destroyed only after the record names a newer one, and names the attachments by their blobs in that.
 // - If another client has sent, changed or deleted the draft, its versions stay, and the user is told before any sending.
@@ -20,6 +21,7 @@
 // - While the outcome of `submitting` is unknown, only the user can leave it, and is warned.
 // - Once it is submitted, the server is responsible. Undo and late refusals start a new draft from the copy in Sent.
 import { batch, signal, type Signal } from '@preact/signals';
+import { delay } from '../jmap/connection';
 import { ConnectionError } from '../jmap/errors';
 import type { Id } from '../jmap/types';
 import { coalesced } from '../store/coalesced';
@@ -35,6 +37,7 @@ import {
   MissingBlobs,
   removeDraft,
   VersionGone,
+  wasSent,
   type Versions,
 } from './versions';
 
@@ -45,6 +48,7 @@ const SAVE_PAUSE_MS = 2_000;
 const ATTACHMENT_BYTES_PER_PAUSE_MS = 1_000;
 /** Between rounds of attempts to submit. Meanwhile the user can take the message back. */
 const SUBMIT_PAUSE_MS = 30_000;
+const HAND_OVER_PAUSE_MS = 50;
 
 export interface DraftEvents {
   /** It is in `editing` again, and should be shown. */
@@ -67,11 +71,14 @@ export class Draft {
   readonly failure = signal<string | undefined>(undefined);
   readonly uploads = new Uploads((id, blobId) => this.finishUpload(id, blobId));
 
-  private versionKey: string;
+  /** Only the draft itself changes it. */
+  versionKey: string;
+
   private obsoleteIds: Id[];
   private wasDiscarded = false;
   private editCount = 0;
   private isRestored: boolean;
+  private isStepping = false;
   private lock: Promise<() => void>;
   private storeTimer?: ReturnType<typeof setTimeout>;
   private stepTimer?: ReturnType<typeof setTimeout>;
@@ -105,9 +112,22 @@ export class Draft {
     this.advanceAfter(SAVE_PAUSE_MS + bytes / ATTACHMENT_BYTES_PER_PAUSE_MS);
   }
 
-  /** Stores the edits of the last moments now. */
+  /** Stores the record now, with the edits of the last moments. */
   flush(): void {
-    if (this.storeTimer !== undefined) this.store();
+    if (!this.isUntouched) this.store();
+  }
+
+  /** Passes the record to `give` once no step and no upload runs. Resolves to whether that has taken it. */
+  async handOver(give: (record: DraftRecord) => boolean): Promise<boolean> {
+    const isEditing = () => this.phase.value.name === 'editing';
+    while (isEditing() && (this.isStepping || this.uploads.isBusy)) await delay(HAND_OVER_PAUSE_MS);
+    if (!isEditing()) return false;
+    // The other window may store it in the same place.
+    removeRecord(this.key);
+    const isTaken = give(this.record);
+    if (isTaken) this.release();
+    else this.flush();
+    return isTaken;
   }
 
   close(): void {
@@ -148,10 +168,13 @@ export class Draft {
   /** Does what the phase demands. It waits for as long as no node answers, and never fails. */
   readonly advance = coalesced(async () => {
     this.failure.value = undefined;
+    this.isStepping = true;
     try {
       await this.step();
     } catch (error) {
       this.handle(error);
+    } finally {
+      this.isStepping = false;
     }
   });
 
@@ -195,7 +218,10 @@ export class Draft {
   private async endIfOutdated(): Promise<void> {
     const id = this.savedId.value;
     const isGone = id !== undefined && !(await isStillDraft(id));
+    // The record may be a copy, which a duplicated tab has.
+    const isSent = id === undefined && this.phase.value.name === 'queued' && (await wasSent(this.versionKey));
     this.isRestored = false;
+    if (isSent) throw new VersionGone();
     if (isGone && this.phase.value.name === 'editing' && !this.isDirty.value) this.end();
   }
 
@@ -286,7 +312,11 @@ export class Draft {
     clearTimeout(this.storeTimer);
     this.storeTimer = undefined;
     if (this.phase.value.name === 'ended') return;
-    this.isStored.value = writeRecord({
+    this.isStored.value = writeRecord(this.record);
+  }
+
+  private get record(): DraftRecord {
+    return {
       key: this.key,
       versionKey: this.versionKey,
       phase: this.phase.value,
@@ -294,14 +324,18 @@ export class Draft {
       isDirty: this.isDirty.value,
       savedId: this.savedId.value,
       obsoleteIds: this.obsoleteIds,
-    });
+    };
   }
 
   private end(): void {
+    removeRecord(this.key);
+    this.release();
+  }
+
+  private release(): void {
     clearTimeout(this.stepTimer);
     this.events.onEnd(this);
     this.phase.value = { name: 'ended' };
-    removeRecord(this.key);
     this.uploads.releaseUrls();
     void this.lock.then((unlock) => unlock());
   }

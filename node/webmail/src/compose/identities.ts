@@ -32,6 +32,10 @@ export function identities(): Signal<Identity[]> {
   return (known ??= storedSignal<Identity[]>(accountKey('identities'), []));
 }
 
+export function identityById(id: Id): Identity | undefined {
+  return identities().value.find((identity) => identity.id === id);
+}
+
 export const loadIdentities = coalesced(async () => {
   const { list } = await call<GetResponse<Identity>>('Identity/get', { ids: null });
   const rank = ({ email, [OWNER]: owner }: Identity) => (owner ? 2 : isSameEmail(email, session().username) ? 0 : 1);

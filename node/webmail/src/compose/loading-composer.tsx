@@ -3,16 +3,24 @@ import { X } from 'lucide-preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
+import { screen } from '../ui/screen';
 import { LoadingState } from '../ui/states';
+import { useBackToClose } from '../ui/use-back';
 import { opening } from './dock';
+import { reveal } from './reveal';
 
-export function LoadingComposer() {
+export function LoadingComposer({ isInline = false }) {
   const panel = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => panel.current?.focus(), []);
+  const cancel = () => (opening.value = undefined);
+  useBackToClose(cancel, screen.isPhone.value);
+  useLayoutEffect(() => {
+    reveal(panel.current);
+    panel.current?.focus({ preventScroll: true });
+  }, []);
   return (
     <div
       ref={panel}
-      class="composer composer-loading"
+      class={`composer composer-loading ${isInline ? 'inline' : 'docked'}`}
       role="dialog"
       aria-label={text.common.loading}
       tabIndex={-1}
@@ -20,7 +28,7 @@ export function LoadingComposer() {
     >
       <div class="composer-title">
         <span class="spacer" />
-        <IconButton icon={X} label={text.common.cancel} onClick={() => (opening.value = undefined)} />
+        <IconButton icon={X} label={text.common.cancel} onClick={cancel} />
       </div>
       <LoadingState />
     </div>

@@ -10,11 +10,11 @@ import { run, showToast } from '../ui/toast';
 import { distinct, isSameEmail } from './addresses';
 import { afterSend, markOriginal, type Reopen } from './after-send';
 import { emptyContent, newBody } from './body';
-import { FIELDS, type Content } from './content';
-import { addDraft, drafts, dropDraft, expanded, opening } from './dock';
+import { FIELDS, recipientsOf, type Content } from './content';
+import { addDraft, drafts, dropDraft, isAmong, opening, type EmailName } from './dock';
 import { Draft, type DraftEvents } from './draft';
 import { identitiesFor, requireIdentities, requireIdentitiesOf } from './identities';
-import { allRecords, isPending, lockRecord, readRecord, recordKeys } from './local-drafts';
+import { allRecords, isPending, lockRecord, readRecord, recordKeys, type DraftRecord } from './local-drafts';
 import { parseMailto, type Mailto } from './mailto';
 import {
   draftContent,
@@ -25,42 +25,53 @@ import {
   type Original,
   type ReplyKind,
 } from './original';
-import { folderId, isDraft, messageIdOf } from './versions';
+import { isStatedElsewhere } from './other-tabs';
+import { inDock, inline, isOwnWindow, show, showAnswer } from './placement';
+import { findAnswer, folderId, isDraft, messageIdOf } from './versions';
+import { tellOpener } from './window-notes';
 
 /** A page that is being reloaded releases its locks within this time. */
-const LOCK_WAIT_MS = 2_000;
+export const LOCK_WAIT_MS = 2_000;
 
 const events: DraftEvents = {
   onReturn: present,
   onEnd: (draft) => {
-    if (draft.phase.value.name === 'closing') showToast(text.compose.saving.inDrafts);
+    const [phase, content, savedId] = [draft.phase.value, draft.content.value, draft.savedId.value];
+    if (phase.name === 'closing' && !tellOpener({ kind: 'kept' })) showToast(text.compose.saving.inDrafts);
+    if (phase.name === 'discarding' && phase.keepsInTrash) tellOpener({ kind: 'discarded', content, savedId });
     dropDraft(draft);
   },
-  onSubmitted: (content, order, submission) => afterSend(content, order, submission, reopenSubmitted),
+  onSubmitted: (content, order, submission) => {
+    if (!tellOpener({ kind: 'submitted', content, order, submission }))
+      afterSend(content, order, submission, reopenSubmitted);
+  },
 };
 
-/** Expands a draft, unless that would take the keyboard from somebody who is typing in another one. */
+/** Shows a draft, unless that would take the keyboard from somebody who is typing in another one. */
 function present(draft: Draft): void {
+  const shown = inDock.value ?? inline.value;
+  const isTyping = shown && shown !== draft && document.activeElement?.closest('.composer');
   addDraft(draft);
-  const isTyping = expanded.value !== draft && document.activeElement?.closest('.composer:not(.composer-loading)');
-  if (!isTyping) expanded.value = draft;
+  if (!isTyping) show(draft);
   else if (draft.notice.value) showToast(draft.notice.value);
 }
 
-function newDraft(content: Content, savedId?: Id): Draft {
+export function newDraft(content: Content, savedId?: Id): Draft {
   const [key, phase] = [crypto.randomUUID(), { name: 'editing' } as const];
   return new Draft({ key, versionKey: key, phase, content, isDirty: false, savedId, obsoleteIds: [] }, events);
 }
 
 /** Shows an empty composer meanwhile, so that the first keys are not taken for commands. */
-async function open<T>(load: () => Promise<T>, makeDraft: (loaded: T) => Draft | Promise<Draft | undefined>) {
-  const request = (opening.value = {});
+export async function open<T>(
+  load: () => Promise<T>,
+  makeDraft: (loaded: T) => Draft | undefined | Promise<Draft | undefined>,
+  original?: EmailName,
+): Promise<void> {
+  const request = (opening.value = { original });
   try {
     const loaded = await load();
     const draft = opening.value === request ? await makeDraft(loaded) : undefined;
-    if (!draft) return;
-    addDraft(draft);
-    expanded.value = draft;
+    if (draft) (original ? showAnswer : show)(draft);
   } finally {
     if (opening.value === request) opening.value = undefined;
   }
@@ -92,18 +103,57 @@ export function composeMailto(url: string): void {
   openNew(parseMailto(url));
 }
 
+/** The drafts of this tab that answer an email. */
+function answersTo({ accountId = '', id }: EmailName): Draft[] {
+  return drafts.value.filter(
+    ({ content: { value: content } }) =>
+      content.original?.keyword === '$answered' && isAmong(content.original, accountId, [{ id }]),
+  );
+}
+
+/** A reply continues an answer to the same message that the user has begun, here or in Drafts. */
 export function reply(original: Original, kind: ReplyKind): void {
   const account = mailAccount(original.accountId);
+  const name = 'emailId' in original ? { accountId: account.id, id: original.emailId } : undefined;
+  const answers = name && (kind === 'reply' || kind === 'replyAll') ? answersTo(name) : undefined;
+  const begun = answers?.findLast(({ phase, isUntouched }) => !isUntouched && /editing|closing/.test(phase.value.name));
+  if (begun && editable(begun)) showAnswer(begun);
+  if (begun && kind === 'reply') return;
   const load = async () => {
     const [message, all] = await Promise.all([readMessage(original), requireIdentitiesOf(account)]);
-    return withOwnBlobs(account, replyContent(account, message, kind, all, preferences.writesRichText.value));
+    const contentOf = (wanted: ReplyKind) =>
+      replyContent(account, message, wanted, all, preferences.writesRichText.value);
+    return { messageId: message.messageId?.[0], contentOf };
   };
-  run(
-    open(load, (content) => {
+  if (begun) {
+    run(load().then(({ contentOf }) => widenToAll(begun, contentOf)));
+    return;
+  }
+  // Drafts still has the versions of one that is being sent or discarded.
+  const mayBeSaved = answers?.every(({ isUntouched }) => isUntouched);
+  const loadWithSaved = async () => {
+    const { messageId, contentOf } = await load();
+    const savedId = mayBeSaved && messageId ? await findAnswer(messageId) : undefined;
+    if (savedId) return { contentOf, saved: await readDraft(savedId) };
+    return { contentOf, content: await withOwnBlobs(account, contentOf(kind)) };
+  };
+  const makeDraft = async ({ contentOf, saved, content }: Awaited<ReturnType<typeof loadWithSaved>>) => {
+    if (content) {
       if (!account.maySend) showToast(text.sharing.repliesAsSelf(account.name));
       return newDraft(content);
-    }),
-  );
+    }
+    const draft = await draftOf({ ...saved, content: { ...saved.content, original: contentOf(kind).original } });
+    if (draft && kind === 'replyAll') widenToAll(draft, contentOf);
+    return draft;
+  };
+  run(open(loadWithSaved, makeDraft, name));
+}
+
+/** Turns a reply into a reply to all. Recipients that the user has changed stay as they are. */
+function widenToAll(draft: Draft, contentOf: (kind: ReplyKind) => Content): void {
+  const [current, plain] = [recipientsOf(draft.content.value), recipientsOf(contentOf('reply'))];
+  const { cc } = contentOf('replyAll');
+  if (cc.length > 0 && current.length === plain.length && distinct(current, plain).length === 0) draft.edit({ cc });
 }
 
 async function readDraft(emailId: Id) {
@@ -116,7 +166,7 @@ async function readDraft(emailId: Id) {
     message,
     own.find(({ id }) => id === content.identityId),
   );
-  return { message, hasOther, content: { ...content, original } };
+  return { emailId, message, hasOther, content: { ...content, original } };
 }
 
 /** Opens a draft of a shared account in the user's own. It leaves the shared one if it may, so that it is sent only once. */
@@ -128,31 +178,25 @@ export async function takeDraft(account: MailAccount, email: EmailState): Promis
 
 export function openDraft(emailId: Id): void {
   const here = drafts.value.find(({ savedId }) => savedId.value === emailId);
-  if (here) {
-    if (editable(here)) expanded.value = here;
-    return;
+  if (!here) run(open(() => readDraft(emailId), draftOf));
+  else if (editable(here)) show(here);
+}
+
+/** The draft that an email is a version of. `undefined`, and the user is told, if it cannot be edited here. */
+async function draftOf({ emailId, message, content }: Awaited<ReturnType<typeof readDraft>>) {
+  // A version whose creation was not confirmed is known only by its Message-ID.
+  const messageId = message.messageId?.[0] ?? emailId;
+  const key = allRecords().find(
+    (record) => record.savedId === emailId || (isPending(record) && messageId === messageIdOf(record.versionKey)),
+  )?.key;
+  if (key === undefined && !(await isStatedElsewhere(emailId, messageId))) {
+    const place = { keywords: message.keywords ?? {}, mailboxIds: message.mailboxIds ?? {} };
+    return newDraft(content, isDraft(place) ? emailId : undefined);
   }
-  run(
-    open(
-      () => readDraft(emailId),
-      async ({ message, content }) => {
-        // A version whose creation was not confirmed is known only by its Message-ID.
-        const key = allRecords().find(
-          (record) =>
-            record.savedId === emailId ||
-            (isPending(record) && message.messageId?.[0] === messageIdOf(record.versionKey)),
-        )?.key;
-        if (key === undefined)
-          return newDraft(
-            content,
-            isDraft({ keywords: message.keywords ?? {}, mailboxIds: message.mailboxIds ?? {} }) ? emailId : undefined,
-          );
-        const draft = drafts.value.find((other) => other.key === key) ?? (await restore(key));
-        if (!draft) showToast(text.compose.openElsewhere);
-        return draft && editable(draft) ? draft : undefined;
-      },
-    ),
-  );
+  const draft =
+    key === undefined ? undefined : (drafts.value.find((other) => other.key === key) ?? (await restore(key)));
+  if (!draft) showToast(text.compose.openElsewhere);
+  return draft && editable(draft) ? draft : undefined;
 }
 
 /** Takes back a draft that is being closed. Says so if it is being sent. */
@@ -175,8 +219,15 @@ export const reopenSubmitted: Reopen = async (emailId, { notice, onlyTo } = {}) 
   (here ?? newDraft(content, onlyTo ? undefined : emailId)).resume(notice);
 };
 
-/** Goes on with the drafts that a closed tab has left. */
+/** For a scheduled email that is deleted instead of sent. */
+export async function unmarkOriginalOf(emailId: Id): Promise<void> {
+  const { content, hasOther } = await readDraft(emailId);
+  if (!hasOther) markOriginal(content, false);
+}
+
+/** Goes on with the drafts that an earlier page has left. */
 export function restoreDrafts(): void {
+  if (isOwnWindow.value) return;
   const left = recordKeys().filter((key) => !drafts.value.some((draft) => draft.key === key));
   for (const key of left) run(restore(key));
 }
@@ -184,9 +235,13 @@ export function restoreDrafts(): void {
 async function restore(key: string): Promise<Draft | undefined> {
   const unlock = await lockRecord(key, AbortSignal.timeout(LOCK_WAIT_MS)).catch(() => undefined);
   // The tab that had the lock may have finished the draft.
-  const record = unlock && readRecord(key);
+  return unlock && goOnWith(readRecord(key), unlock);
+}
+
+/** `unlock` releases the lock of the record. */
+export function goOnWith(record: DraftRecord | undefined, unlock: () => void): Draft | undefined {
   if (!record) {
-    unlock?.();
+    unlock();
     return undefined;
   }
   const draft = new Draft(record, events, unlock);

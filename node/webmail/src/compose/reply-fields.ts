@@ -8,9 +8,10 @@ export type Header = Record<'from' | 'replyTo' | 'to' | 'cc' | 'bcc', Address[] 
 /** The first and the latest are enough to place a message in its thread. */
 const REFERENCES_MAX = 20;
 
-/** The first of `own` that is among `addresses`. */
+/** The first of `own` that is among `addresses`, also with a tag as in `ann+shop@`. */
 export function ownAmong<T extends { email: string }>(own: T[], addresses: Address[]): T | undefined {
-  return addresses.flatMap(({ email }) => own.filter((other) => isSameEmail(other.email, email)))[0];
+  const forms = addresses.flatMap(({ email }) => [email, email.replace(/^([^+@]+)\+[^@]*@/, '$1@')]);
+  return forms.flatMap((email) => own.filter((other) => isSameEmail(other.email, email)))[0];
 }
 
 /** The identity that wrote the original, or else the one that it was sent to. */
@@ -28,12 +29,13 @@ export function replyRecipients(
 ): { to: Address[]; cc: Address[] } {
   const [from, to, cc] = [header.from ?? [], header.to ?? [], header.cc ?? []];
   const authors = header.replyTo?.length ? header.replyTo : from;
+  const withoutOwn = (addresses: Address[]) => distinct(addresses).filter((address) => !ownAmong(own, [address]));
   // A reply to one's own message goes where that went. A web form may send as the user, with a visitor in Reply-To.
-  const isOwn = ownAmong(own, from) !== undefined && distinct(to, own).length > 0;
+  const isOwn = ownAmong(own, from) !== undefined && withoutOwn(to).length > 0;
   const first = isOwn ? to : authors;
-  const others = distinct(first, own);
+  const others = withoutOwn(first);
   const main = others.length > 0 ? others : distinct(first);
-  return { to: main, cc: toAll ? distinct([...to, ...cc], [...own, ...main]) : [] };
+  return { to: main, cc: toAll ? distinct(withoutOwn([...to, ...cc]), main) : [] };
 }
 
 export function replySubject(subject: string | null): string {

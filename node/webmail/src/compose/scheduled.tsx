@@ -1,8 +1,7 @@
-// The messages that wait on the server for their time.
+// The view of the messages that wait on the server for their time, and the ways to cancel one.
 import { Clock } from 'lucide-preact';
-import { Batch, getAll } from '../jmap/request';
-import type { Address, GetResponse, Id, QueryResponse } from '../jmap/types';
-import { coalesced } from '../store/coalesced';
+import { getAll } from '../jmap/request';
+import type { Address, Id } from '../jmap/types';
 import { text } from '../text';
 import { displayName, fullDate } from '../text/format';
 import { formatList } from '../text/locale';
@@ -12,39 +11,15 @@ import { DrawerButton } from '../ui/drawer';
 import { EmptyState, ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { useLoad } from '../ui/use-load';
-import { reopenSubmitted } from './open';
-import { scheduledCount } from './scheduled-count';
-import { cancel, isHeld, type Submission } from './submission';
-
-/** A shorter delay is there for undoing. */
-const UNDO_SECONDS_MAX = 120;
+import { reopenSubmitted, unmarkOriginalOf } from './open';
+import { isHeld, loadScheduled, readScheduled } from './scheduled-mail';
+import { cancel, type Submission } from './submission';
 
 const messages = text.compose.later;
 
 interface Entry {
   submission: Submission;
   email?: { id: Id; subject: string | null; preview: string; to: Address[] | null };
-}
-
-export const countScheduled = coalesced(async () => {
-  scheduledCount.value = (await readScheduled()).length;
-});
-
-function isUndoDelay({ envelope }: Submission): boolean {
-  return Number(envelope.mailFrom.parameters?.HOLDFOR ?? Infinity) <= UNDO_SECONDS_MAX;
-}
-
-async function readScheduled(): Promise<Submission[]> {
-  const batch = new Batch();
-  const query = batch.add<QueryResponse>('EmailSubmission/query', {
-    filter: { undoStatus: 'pending' },
-  });
-  const submissions = batch.add<GetResponse<Submission>>('EmailSubmission/get', { '#ids': query.ref('/ids') });
-  await batch.send();
-  return submissions
-    .result()
-    .list.filter((submission) => isHeld(submission) || !isUndoDelay(submission))
-    .sort((a, b) => a.sendAt.localeCompare(b.sendAt));
 }
 
 async function readEntries(): Promise<Entry[]> {
@@ -55,9 +30,25 @@ async function readEntries(): Promise<Entry[]> {
 }
 
 async function cancelEntry({ submission, email }: Entry): Promise<void> {
-  if (!email && !(await confirm(messages.cancel, messages.cancelQuestion))) return;
-  await cancel(submission.id);
-  if (email) await reopenSubmitted(email.id);
+  if (email) await cancelAndEdit(submission);
+  else if (await confirm(messages.cancel, messages.cancelQuestion)) await cancel(submission.id);
+}
+
+export async function cancelAndEdit({ id, emailId }: Submission): Promise<void> {
+  await cancel(id);
+  await Promise.all([reopenSubmitted(emailId), loadScheduled()]);
+}
+
+/** Resolves to whether the user has agreed, and all are cancelled. They become drafts, so none looks sent after an Undo. */
+export async function cancelForDeletion(submissions: Submission[]): Promise<boolean> {
+  if (!(await confirm(messages.cancelAndDelete, messages.deleteQuestion(submissions.length)))) return false;
+  for (const { id, emailId } of submissions) {
+    await cancel(id, { staysInPlace: true });
+    // The mark is not worth stopping the deletion for.
+    await unmarkOriginalOf(emailId).catch(() => undefined);
+  }
+  await loadScheduled();
+  return true;
 }
 
 export function ScheduledView() {

@@ -108,11 +108,11 @@ export function reasonOf(error: unknown): string {
     : description;
 }
 
-/** Stops a submission, and moves its email back to Drafts. */
-export async function cancel(id: Id): Promise<void> {
+/** Stops a submission, and makes its email a draft again. Unless it `staysInPlace`, that moves to Drafts. */
+export async function cancel(id: Id, { staysInPlace = false } = {}): Promise<void> {
   const { notUpdated } = await call<SetResponse>('EmailSubmission/set', {
     update: { [id]: { undoStatus: 'canceled' } },
-    onSuccessUpdateEmail: { [id]: await toDrafts() },
+    onSuccessUpdateEmail: { [id]: staysInPlace ? { 'keywords/$draft': true } : await toDrafts() },
   });
   const refusal = notUpdated?.[id];
   if (refusal?.type === 'cannotUnsend') throw new UserError(text.compose.sending.tooLate);
@@ -126,12 +126,6 @@ export async function moveToDrafts(emailId: Id): Promise<void> {
 
 async function toDrafts(): Promise<Patch> {
   return { mailboxIds: { [await folderId('drafts')]: true }, 'keywords/$draft': true };
-}
-
-/** Whether the server keeps a scheduled message back: after a new password, or by an administrator's decision. */
-export function isHeld({ undoStatus, deliveryStatus }: Submission): boolean {
-  const statuses = Object.values(deliveryStatus ?? {});
-  return undoStatus === 'pending' && statuses.some(({ smtpReply }) => smtpReply.startsWith('450 '));
 }
 
 /** The server's reply for each recipient that it has refused. `undefined` while it has not decided. */

@@ -9,7 +9,7 @@ import { session } from '../jmap/session';
 import type { GetResponse, Id, IdSet, QueryResponse, Role, SetResponse } from '../jmap/types';
 import { mailAccount } from '../store/accounts';
 import { forMessage, htmlToText } from './clean-html';
-import { addressesIn, FIELDS, usedAttachments, type Attachment, type Content } from './content';
+import { addressesIn, FIELDS, RECEIPT_TO, usedAttachments, type Attachment, type Content } from './content';
 
 export interface Version {
   id: Id;
@@ -24,6 +24,7 @@ export interface EmailPlace {
 }
 
 export const PLACE_PROPERTIES = ['keywords', 'mailboxIds'];
+const ANSWERS_MAX = 20;
 
 /** An upload has expired, or the email that held an attachment was deleted. */
 export class MissingBlobs extends Error {
@@ -96,7 +97,7 @@ async function attemptCreation(versions: Versions, content: Content, draftsId: I
   };
 }
 
-function emailOf(content: Content, attachments: Attachment[]) {
+export function emailOf(content: Content, attachments: Attachment[]) {
   const { from, replyTo, subject, inReplyTo, references, isRich } = content;
   // The server refuses a request with half a surrogate pair.
   const wellFormed = (value: string) => value.replace(/\p{Surrogate}/gu, '\ufffd');
@@ -108,6 +109,7 @@ function emailOf(content: Content, attachments: Attachment[]) {
     subject: wellFormed(subject),
     inReplyTo,
     references,
+    ...(content.wantsReceipt && { [RECEIPT_TO]: [from] }),
     textBody: [{ partId: 'text' }],
     ...(isRich && { htmlBody: [{ partId: 'html' }] }),
     bodyValues: isRich
@@ -170,6 +172,31 @@ async function changeVersions(args: Record<string, unknown>): Promise<void> {
 /** False once somebody has sent or deleted it. */
 export function isDraft(email: EmailPlace | undefined): boolean {
   return Boolean(email?.keywords.$draft && !email.mailboxIds[mailAccount().mailboxes.byRole('trash')?.id ?? '']);
+}
+
+/** Whether a message with the Message-ID of these versions is in Sent. */
+export async function wasSent(key: string): Promise<boolean> {
+  const filter = { inMailbox: await folderId('sent'), notKeyword: '$draft', header: ['Message-ID', key] };
+  return (await call<QueryResponse>('Email/query', { filter, limit: 1 })).ids.length > 0;
+}
+
+/** The newest draft in Drafts that answers the message with this Message-ID. */
+export async function findAnswer(messageId: string): Promise<Id | undefined> {
+  const [draftsId, batch] = [mailAccount().mailboxes.byRole('drafts')?.id, new Batch()];
+  if (!draftsId) return undefined;
+  const found = batch.add<QueryResponse>('Email/query', {
+    filter: { inMailbox: draftsId, hasKeyword: '$draft', header: ['In-Reply-To', messageId] },
+    sort: [{ property: 'receivedAt', isAscending: false }],
+    limit: ANSWERS_MAX,
+  });
+  const answers = batch.add<GetResponse<{ id: Id; inReplyTo: string[] | null }>>('Email/get', {
+    '#ids': found.ref('/ids'),
+    properties: ['inReplyTo'],
+  });
+  await batch.send();
+  // The filter also finds a part of a longer id.
+  const exact = answers.result().list.filter(({ inReplyTo }) => inReplyTo?.includes(messageId));
+  return found.result().ids.find((id) => exact.some((answer) => answer.id === id));
 }
 
 export async function isStillDraft(id: Id): Promise<boolean> {

@@ -1,4 +1,5 @@
 // What the user can do with conversations. All but deleting permanently can be undone.
+import { isInTrash, mayDelete } from '../compose';
 import { JmapError } from '../jmap/errors';
 import type { Id, Mailbox, Role } from '../jmap/types';
 import { allAccounts, fullName, mailAccount, type MailAccount } from '../store/accounts';
@@ -79,7 +80,13 @@ export async function move(state: ListState, target: Mailbox, rows = state.targe
 async function file(state: ListState, target: Mailbox, rows: Row[], kind: 'move' | 'copy'): Promise<void> {
   const { account, scope } = state;
   if (rows.length === 0) return;
-  if (target.accountId !== account.id) return fileInOtherAccount(state, target, rows, kind);
+  const isLeaving = target.accountId !== account.id;
+  if (kind === 'move' && (isLeaving || (isInTrash(account, target.id) && target.id !== scope.mailboxId))) {
+    const removals = () =>
+      plan(account, rows, (emails, row) => moveChanges(emails, row.emailId, isLeaving ? '' : target.id, scope));
+    if (!(await mayDelete(account, removals))) return;
+  }
+  if (isLeaving) return fileInOtherAccount(state, target, rows, kind);
   if (target.id === scope.mailboxId) {
     showToast(messages.alreadyThere(mailboxName(target)));
     return;
@@ -129,7 +136,7 @@ async function fileInOtherAccount(state: ListState, target: Mailbox, rows: Row[]
   if (kind === 'move') state.removeRows(rows, write);
   state.clearSelection();
   // It takes the place of an earlier Undo, which the user would take for that of this action.
-  const dismiss = showToast(messages.copying, { durationMs: Infinity });
+  const dismiss = showToast(messages.copying, { durationMs: Infinity, isFinal: true });
   const transferred = await write.finally(dismiss).catch((error: unknown) => {
     const isFull = error instanceof JmapError && error.type === 'overQuota' && !to.isOwn;
     throw isFull ? new UserError(messages.full(to.name)) : error;
@@ -142,6 +149,7 @@ async function fileInOtherAccount(state: ListState, target: Mailbox, rows: Row[]
   const name = to.isOwn ? text.sharing.ownFolder(mailboxName(target)) : fullName(target);
   showToast((kind === 'move' ? state.texts.moved : state.texts.copied)(rows.length, name), {
     undo: canUndo ? undo : undefined,
+    isFinal: !canUndo,
   });
 }
 
@@ -165,12 +173,15 @@ export async function remove(state: ListState, rows = state.targets): Promise<vo
   if (!mailboxId || account.mailboxes.roleOf(mailboxId) !== 'trash') return moveToRole(state, 'trash', rows);
   if (rows.length === 0 || !may(state, 'mayRemoveItems', rows)) return;
   if (!(await confirm(messages.destroy, state.texts.destroyQuestion(rows.length)))) return;
-  const write = change(account, rows, (emails) =>
-    emails.map((email) => ({ email, mailboxIds: { [mailboxId]: false } })),
-  );
+  const removals: ChangesOf = (emails) =>
+    emails
+      .filter((email) => email.mailboxIds[mailboxId])
+      .map((email) => ({ email, mailboxIds: { [mailboxId]: false } }));
+  if (!(await mayDelete(account, () => plan(account, rows, removals)))) return;
+  const write = change(account, rows, removals);
   state.removeRows(rows, write);
   state.clearSelection();
-  showToast(messages.destroyed((await write).length));
+  showToast(messages.destroyed((await write).length), { isFinal: true });
 }
 
 /** `newest` changes only the message that stands for each conversation. Without `offersUndo`, only the key undoes it. */

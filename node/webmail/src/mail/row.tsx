@@ -1,7 +1,9 @@
 // One conversation in the list.
 import { Check, Flag, Paperclip, Reply } from 'lucide-preact';
+import { ScheduledMark } from '../compose';
 import { session } from '../jmap/session';
 import type { Address } from '../jmap/types';
+import { dropRows, Marks } from '../organize';
 import type { MailAccount } from '../store/accounts';
 import type { CachedEmail } from '../store/emails';
 import { labelsOf } from '../store/labels';
@@ -12,7 +14,7 @@ import { formatList, formatNumber } from '../text/locale';
 import { Avatar } from '../ui/avatar';
 import { screen } from '../ui/screen';
 import { run } from '../ui/toast';
-import { move, setFlagged } from './actions';
+import { setFlagged } from './actions';
 import { endDrag, startDrag } from './drag';
 import { LabelChip } from './labels';
 import type { ListState } from './list-state';
@@ -72,7 +74,7 @@ export function ThreadRow({ state, index, top, shift, hasCursor, isOpen }: RowPr
   const onDragStart = (event: DragEvent) => {
     const rows = isSelected ? state.targets : [row];
     startDrag(event, rows.length > 1 ? state.texts.total(rows.length) : subject, (target) =>
-      run(move(state, target, rows)),
+      run(dropRows(state, rows, target)),
     );
   };
   const classes = ['row', isUnread && 'unread', isFlagged && 'flagged', hasCursor && 'cursor', shift !== 0 && 'swiped'];
@@ -116,6 +118,8 @@ export function ThreadRow({ state, index, top, shift, hasCursor, isOpen }: RowPr
       <span class="row-line">
         <bdi class="row-subject truncate">{subject}</bdi>
         <span class="spacer" />
+        <Marks account={state.account} threadId={row.threadId} />
+        <ScheduledMark account={state.account} emails={emails} />
         {labelsOf(emails)
           .slice(0, LABELS_MAX)
           .map((label) => (

@@ -2,7 +2,7 @@
 import { ChevronsUpDown, Forward, Printer, Reply, ReplyAll } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { reply } from '../compose';
+import { InlineComposer, reply, withoutOpenDrafts } from '../compose';
 import { getAll } from '../jmap/request';
 import type { Id } from '../jmap/types';
 import type { MailAccount } from '../store/accounts';
@@ -34,7 +34,8 @@ export function Conversation(props: {
   labels: ComponentChildren;
   onJunk: () => Promise<void>;
 }) {
-  const { account, emails } = props;
+  const { account } = props;
+  const emails = withoutOpenDrafts(account.id, props.emails);
   const { items, isExpanded, setExpanded, show } = useFolding(emails);
   const listed = items.flatMap((item) => ('email' in item ? [item.email] : []));
   const collapsed = listed.filter(({ id }) => !isExpanded(id));
@@ -98,6 +99,7 @@ export function Conversation(props: {
             </button>
           ),
         )}
+        <InlineComposer accountId={account.id} emails={received} />
         {received.length > 0 && (
           <div class="conversation-answers">
             <Button icon={Reply} onClick={() => answer('reply')}>

@@ -115,7 +115,11 @@ function ExpandedMessage(props: {
 
   if (!message) return error === undefined ? <LoadingState /> : <ErrorState error={error} onRetry={reload} />;
   const isDraft = Boolean(email.keywords.$draft);
-  const isTemplate = account.isOwn && route.value.view === 'mail' && isTemplates(account.mailboxes.get(route.value.mailboxId)) && email.mailboxIds[route.value.mailboxId ?? ''];
+  const isTemplate =
+    account.isOwn &&
+    route.value.view === 'mail' &&
+    isTemplates(account.mailboxes.get(route.value.mailboxId)) &&
+    email.mailboxIds[route.value.mailboxId ?? ''];
   const isJunk = Object.keys(email.mailboxIds).some((id) => account.mailboxes.roleOf(id) === 'junk');
   return (
     <>

@@ -140,6 +140,7 @@ function Finder({ collection, excluded, change }: { collection: Collection; excl
           ref={input}
           value={typed}
           dir="auto"
+          data-unsaved
           aria-label={messages.find}
           placeholder={messages.find}
           autocomplete="off"

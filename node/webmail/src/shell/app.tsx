@@ -2,7 +2,7 @@
 import { CircleAlert, LogIn, SquarePen, WifiOff } from 'lucide-preact';
 import { useEffect, useErrorBoundary, useLayoutEffect } from 'preact/hooks';
 import { signInUrl } from '../account';
-import { compose, Composers, ScheduledView } from '../compose';
+import { compose, Composers, ComposeView, ScheduledView } from '../compose';
 import { ContactsView } from '../contacts';
 import { connection } from '../jmap/connection';
 import { pickFolder } from '../mail/folder-picker';
@@ -33,7 +33,7 @@ import './shell.css';
 export function App() {
   useRegionKeys();
   useShortcuts({
-    c: () => compose(),
+    c: route.value.view === 'compose' ? undefined : () => compose(),
     g: () => run(goToFolder()),
     z: undoLatest,
     'Ctrl+z': undoLatest,
@@ -44,8 +44,8 @@ export function App() {
   return (
     <div class={density.value === 'compact' ? 'app is-compact' : 'app'}>
       <Title />
-      {!isDrawerOpen.value && <SkipLinks />}
-      <Sidebar />
+      {!isDrawerOpen.value && current.view !== 'compose' && <SkipLinks />}
+      {current.view !== 'compose' && <Sidebar />}
       {isDrawerOpen.value && <Scrim />}
       <main tabIndex={-1} inert={isDrawerOpen.value}>
         <ConnectionBanner />
@@ -85,6 +85,8 @@ function View() {
       return <MailView route={current} />;
     case 'scheduled':
       return <ScheduledView />;
+    case 'compose':
+      return <ComposeView mailto={current.mailto} draftKey={current.draftKey} />;
     case 'contacts':
       return <ContactsView cardId={current.cardId} />;
     case 'settings':
@@ -95,7 +97,12 @@ function View() {
 /** It names no subject, since titles end up in the browser's history. */
 function Title() {
   const [current, unread] = [route.value, mailAccount().mailboxes.byRole('inbox')?.unreadEmails];
-  const others = { scheduled: text.mail.scheduled, contacts: text.common.contacts, settings: text.common.settings };
+  const others = {
+    compose: text.mail.write,
+    scheduled: text.mail.scheduled,
+    contacts: text.common.contacts,
+    settings: text.common.settings,
+  };
   const name = current.view === 'mail' || current.view === 'search' ? listTitle(current) : others[current.view];
   const title = `${unread ? `(${unread}) ` : ''}${name} – ${site.name}`;
   useEffect(() => {

@@ -1,5 +1,6 @@
 // What the user can do with a folder.
 import { CornerLeftUp, FolderInput, FolderPlus, MailOpen, Pencil, Trash2, Users } from 'lucide-preact';
+import { isInTrash, mayDeleteFolder } from '../compose';
 import type { Id, Mailbox } from '../jmap/types';
 import { changeWithProgress, offerUndo } from '../mail/actions';
 import { pickFolder } from '../mail/folder-picker';
@@ -85,13 +86,16 @@ async function moveFolder(mailbox: Mailbox): Promise<void> {
     other !== undefined && (other.id === id || isBelow(account.mailboxes.get(other.parentId)));
   const canBeParent = (other: Mailbox) => other.myRights.mayCreateChild && other.id !== parentId && !isBelow(other);
   const parent = await pickFolder(messages.move, [account], canBeParent);
-  if (parent) await changePath(mailbox, { parentId: parent.id });
+  if (!parent) return;
+  if (isInTrash(account, parent.id) && !(await mayDeleteFolder(account, id, { includesChildren: true }))) return;
+  await changePath(mailbox, { parentId: parent.id });
 }
 
 async function deleteFolder({ mailbox, hasChildren }: Folder): Promise<void> {
   const account = mailAccount(mailbox.accountId);
   if (hasChildren) throw new UserError(messages.hasChildren);
   if (!(await confirm(messages.delete, messages.deleteQuestion(fullName(mailbox), mailbox.totalEmails)))) return;
+  if (!(await mayDeleteFolder(account, mailbox.id))) return;
   await account.mailboxes.destroy(mailbox.id, mailbox.totalEmails > 0);
   const current = route.value;
   if (current.view === 'mail' && current.accountId === account.routeId && current.mailboxId === mailbox.id)
@@ -113,9 +117,10 @@ async function empty(mailbox: Mailbox): Promise<void> {
   const account = mailAccount(mailbox.accountId);
   const emails = await readResults(account, { filter: { inMailbox: mailbox.id } });
   if (!(await confirm(messages.empty, messages.emptyQuestion(fullName(mailbox), emails.length)))) return;
+  if (!(await mayDeleteFolder(account, mailbox.id))) return;
   await changeWithProgress(
     account,
     emails.map((email) => ({ email, mailboxIds: { [mailbox.id]: false } })),
   );
-  showToast(text.mail.actions.destroyed(emails.length));
+  showToast(text.mail.actions.destroyed(emails.length), { isFinal: true });
 }

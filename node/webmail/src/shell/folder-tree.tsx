@@ -1,12 +1,12 @@
 // The folders in the sidebar: the user's own, and a section for each account that is shared with them.
 import { ChevronRight, Clock, Plus } from 'lucide-preact';
 import { Fragment } from 'preact';
-import { useEffect, useId, useMemo } from 'preact/hooks';
+import { useEffect, useId } from 'preact/hooks';
 import { scheduledCount } from '../compose';
-import { accountKey, session } from '../jmap/session';
+import { session } from '../jmap/session';
 import type { Id } from '../jmap/types';
 import { route } from '../router';
-import { storedSignal } from '../storage';
+import { accountPreference, isListOf, isRecord, isString } from '../store/account-preferences';
 import { mailAccount, openAccounts, sharedAccounts, type MailAccount } from '../store/accounts';
 import { roleOf, type Folder } from '../store/mailboxes';
 import { text } from '../text';
@@ -20,19 +20,24 @@ import { SidebarItem } from './sidebar-item';
 /** An account that shares only an address book has no section. Only loading it tells, so a few are loaded at once. */
 const PARTLY_SHARED_LOADED_MAX = 8;
 
-/** A set of ids that the browser keeps. */
-function useStoredIds(name: string) {
-  const ids = useMemo(() => storedSignal<Id[]>(accountKey(name), []), [name]);
-  const has = (id: Id) => ids.value.includes(id);
+const isIdSets = (value: unknown): value is Record<string, Id[]> =>
+  isRecord(value) && Object.values(value).every(isListOf(isString));
+/** Which folders are collapsed, and which shared accounts are opened. */
+const idSets = accountPreference<Record<string, Id[]>>('folder-tree', {}, isIdSets, { isCached: true });
+
+/** A set of ids that follows the user to each tab and device. */
+function storedIds(name: string) {
+  const has = (id: Id) => idSets.value[name]?.includes(id) ?? false;
   const set = (id: Id, isMember: boolean) => {
-    if (has(id) !== isMember) ids.value = isMember ? [...ids.value, id] : ids.value.filter((other) => other !== id);
+    const changed = (ids: Id[] = []) => [...ids.filter((other) => other !== id), ...(isMember ? [id] : [])];
+    if (has(id) !== isMember) run(idSets.update((sets) => ({ ...sets, [name]: changed(sets[name]) })));
   };
   return { has, set };
 }
 
 /** The folders that are not below a collapsed one, and the function that renders one. */
 function useFolders(account: MailAccount) {
-  const collapsed = useStoredIds(account.isOwn ? 'collapsed' : `collapsed ${account.id}`);
+  const collapsed = storedIds(account.isOwn ? 'collapsed' : `collapsed ${account.id}`);
   let hiddenBelow = Infinity;
   const shown = account.mailboxes.folders.value.filter(({ mailbox, depth }) => {
     if (depth > hiddenBelow) return false;
@@ -84,7 +89,7 @@ export function OwnFolders() {
 }
 
 export function SharedFolders() {
-  const [accounts, opened] = [sharedAccounts(), useStoredIds('opened accounts')];
+  const [accounts, opened] = [sharedAccounts(), storedIds('opened accounts')];
   const routeId = 'accountId' in route.value ? route.value.accountId : undefined;
   useEffect(() => {
     if (routeId && accounts.some(({ id }) => id === routeId)) opened.set(routeId, true);

@@ -17,7 +17,7 @@ export interface Folder {
   path: string;
 }
 
-const ROLES: Role[] = ['inbox', 'drafts', 'sent', 'archive', 'junk', 'trash'];
+const ROLES: Role[] = ['inbox', 'snoozed', 'drafts', 'sent', 'archive', 'junk', 'trash'];
 
 export class Mailboxes {
   /** `undefined` until they are loaded. */
@@ -112,6 +112,13 @@ export class Mailboxes {
   }
 }
 
+/** The folder of templates has no role. Thunderbird and others know it by this name. */
+export const TEMPLATES = 'Templates';
+
+export function isTemplates(mailbox: Mailbox | undefined): boolean {
+  return mailbox?.parentId === null && mailbox.name.toLowerCase() === TEMPLATES.toLowerCase();
+}
+
 export function roleOf(mailbox: Mailbox | undefined): Role | undefined {
   return ROLES.find((known) => known === mailbox?.role);
 }
@@ -119,7 +126,7 @@ export function roleOf(mailbox: Mailbox | undefined): Role | undefined {
 /** A folder with a role has the name of that in the user's language. */
 export function mailboxName(mailbox: Mailbox): string {
   const role = roleOf(mailbox);
-  return role ? text.mail.roles[role] : mailbox.name;
+  return role ? text.mail.roles[role] : isTemplates(mailbox) ? text.compose.templates.title : mailbox.name;
 }
 
 function treeOf(mailboxes: Mailbox[]): Folder[] {

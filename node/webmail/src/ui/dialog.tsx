@@ -5,6 +5,7 @@ import { Fragment, type ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 import { text } from '../text';
 import { Button, IconButton } from './button';
+import { isComposing } from './ime';
 import { useBackToClose } from './use-back';
 
 const dialogs = signal<{ key: number; content: ComponentChildren }[]>([]);
@@ -35,9 +36,9 @@ export function Dialogs() {
   return dialogs.value.map(({ key, content }) => <Fragment key={key}>{content}</Fragment>);
 }
 
-/** What the forms in a dialog hold. A control outside a form acts at once, so it has nothing to lose. */
+/** What the forms in a dialog hold. A control outside a form acts at once, unless it is marked with `data-unsaved`. */
 function formValues(dialog: HTMLDialogElement | null): string {
-  const fields = dialog?.querySelectorAll<HTMLInputElement>('form :is(input, select, textarea)') ?? [];
+  const fields = dialog?.querySelectorAll<HTMLInputElement>('form :is(input, select, textarea), [data-unsaved]') ?? [];
   return JSON.stringify(Array.from(fields, ({ value, checked }) => [value, checked]));
 }
 
@@ -64,7 +65,7 @@ export function Dialog(props: { title: string; isWide?: boolean; onClose: () => 
   useBackToClose(() => void dismiss());
   // The `cancel` event would not do: a page cannot prevent it twice in a row.
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key !== 'Escape' || event.isComposing) return;
+    if (event.key !== 'Escape' || event.defaultPrevented || isComposing(event)) return;
     event.preventDefault();
     void dismiss();
   };

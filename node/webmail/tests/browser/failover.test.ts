@@ -8,6 +8,7 @@ import {
   composer,
   field,
   localDrafts,
+  markOwnDevice,
   onlyOne,
   saved,
   setUndoSeconds,
@@ -44,6 +45,8 @@ describe('failover', () => {
   };
   const begin = async (subject: string, body: string, undoSeconds = 0) => {
     const page = await site.signIn(1);
+    // Elsewhere, a draft that the server lacks ends with its tab.
+    await markOwnDevice(page);
     await setUndoSeconds(page, undoSeconds);
     await write(page, recipient().address, subject, body);
     return page;

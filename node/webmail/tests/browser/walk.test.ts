@@ -40,7 +40,7 @@ describe('a walk through webmail', () => {
     await page.getByRole('button', { name: 'Sign out' }).click();
     await page.getByLabel('Your password').waitFor();
     await inspect(page, 'walk-sign-in');
-    assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
+    assert.deepEqual(await page.evaluate(() => [localStorage, sessionStorage].flatMap(Object.keys)), []);
     assert.deepEqual(
       (await received()).map(({ preview }) => preview.slice(0, 13)),
       ['Noon is fine.'],

@@ -1,7 +1,7 @@
 // Works a composer as a user would, and reads what the server has afterwards.
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import type { Address, IdSet } from '../../src/jmap/types';
+import type { Address, IdSet, Session } from '../../src/jmap/types';
 import type { Account } from './mail';
 import { waitUntil } from './wait';
 
@@ -76,6 +76,17 @@ export async function waitForCount(account: Account, folder: string, subject: st
 
 export function localDrafts(page: Page): Promise<string[]> {
   return page.evaluate(() =>
-    Object.entries<string>(localStorage).flatMap(([key, value]) => (key.includes(' draft ') ? value : [])),
+    [localStorage, sessionStorage]
+      .flatMap((storage) => Object.entries<string>(storage))
+      .flatMap(([key, value]) => (key.includes(' draft ') ? value : [])),
   );
+}
+
+/** Marks the browser as the user's own, so that drafts outlast their tab. It reloads the page. */
+export async function markOwnDevice(page: Page): Promise<void> {
+  await page.evaluate(() => {
+    const { username, primaryAccounts } = JSON.parse(sessionStorage.getItem('session') ?? '') as Session;
+    localStorage.setItem(`${username} own device`, JSON.stringify(primaryAccounts['urn:ietf:params:jmap:mail']));
+  });
+  await page.reload();
 }

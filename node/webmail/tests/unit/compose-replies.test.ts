@@ -36,6 +36,15 @@ test("a reply to one's own message goes to its recipients", () => {
   assert.deepEqual(recipients({ from: 'me@x.org', to: 'me@x.org' }, true), ['me@x.org', '']);
 });
 
+test("an address of one's own with a tag is one's own", () => {
+  const lists = { from: 'a+x@y.org', to: 'Me+shop@x.org, b+me@x.org', cc: 'info+a+b@x.org, me+shop@y.org' };
+  assert.deepEqual(recipients(lists, true), ['a+x@y.org', 'b+me@x.org me+shop@y.org']);
+  assert.deepEqual(recipients({ from: 'me+shop@x.org', to: 'a@y.org' }, false), ['a@y.org', '']);
+  const tagged = [...own, { email: 'info+shop@x.org' }];
+  assert.equal(fields.replyIdentity(header({ from: 'a@y.org', to: 'info+shop@x.org' }), tagged), tagged[2]);
+  assert.equal(fields.replyIdentity(header({ from: 'a@y.org', to: 'info+news@x.org' }), tagged), tagged[1]);
+});
+
 test('a reply to a web form that sends as the user goes to the visitor', () => {
   assert.deepEqual(recipients({ from: 'info@x.org', replyTo: 'v@y.org', to: 'me@x.org' }, false), ['v@y.org', '']);
 });

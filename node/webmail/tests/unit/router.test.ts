@@ -15,6 +15,9 @@ test('every route comes back from its URL', () => {
     { view: 'search', query: '..' },
     { view: 'search', query: 'q=a/b?c#d %', threadId: 'T1' },
     { view: 'scheduled' },
+    { view: 'compose' },
+    { view: 'compose', draftKey: 'a-1' },
+    { view: 'compose', mailto: 'mailto:a@x.org?subject=a%20b/c&body=50%25' },
     { view: 'contacts', cardId: 'C1' },
     { view: 'settings', tab: 'filters' },
   ];
