@@ -1,4 +1,5 @@
 // What the buttons of a composer do.
+import { utcDate } from '../date-values';
 import { connection } from '../jmap/connection';
 import { accountId, MAIL, session } from '../jmap/session';
 import { isOwnDevice } from '../own-device';
@@ -24,7 +25,6 @@ import { replaceDataPictures } from './data-pictures';
 import type { Draft } from './draft';
 import { identities, identityById } from './identities';
 import { ownBody } from './own-body';
-import { utcDate } from './send-times';
 
 const messages = text.compose;
 const askedAboutSubject = new WeakSet<Draft>();

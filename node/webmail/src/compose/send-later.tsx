@@ -1,6 +1,7 @@
 // The menu that schedules a message, and its dialog for any date and time.
 import { CalendarClock, Clock } from 'lucide-preact';
 import { useState } from 'preact/hooks';
+import { localInputValue } from '../date-values';
 import { accountId, session, SUBMISSION } from '../jmap/session';
 import { text } from '../text';
 import { fullDate, timeOfDay } from '../text/format';
@@ -8,7 +9,7 @@ import { Button } from '../ui/button';
 import { openDialog } from '../ui/dialog';
 import { Menu } from '../ui/menu';
 import { run } from '../ui/toast';
-import { localInputValue, presetTimes } from './send-times';
+import { presetTimes } from './send-times';
 
 const messages = text.compose.later;
 

@@ -58,7 +58,7 @@ export interface SetResponse<T = { id: Id }> {
   notDestroyed?: Record<Id, SetError> | null;
 }
 
-export type Role = 'inbox' | 'drafts' | 'sent' | 'archive' | 'junk' | 'trash';
+export type Role = 'inbox' | 'snoozed' | 'drafts' | 'sent' | 'archive' | 'junk' | 'trash';
 
 export type MailboxRight =
   | 'mayReadItems'

@@ -13,12 +13,12 @@ import {
   Trash2,
   type LucideIcon,
 } from 'lucide-preact';
+import { act, muteCommands, snoozeCommands } from '../organize';
 import { sharedAccounts } from '../store/accounts';
 import { text } from '../text';
 import { CommandBar, type Command } from '../ui/command-bar';
 import { run } from '../ui/toast';
 import { areAllFlagged, fileInChosenFolder, hasUnread, moveToRole, remove, setFlagged, setRead } from './actions';
-import { editLabels } from './labels';
 import type { ListState } from './list-state';
 import { may, mayMoveTo } from './rights';
 
@@ -50,6 +50,7 @@ export function commandsOf(state: ListState): Command[] {
   return [
     mayMoveTo(state, 'archive') && command(messages.archive, Archive, 'e', () => moveToRole(state, 'archive')),
     mayRemove && command(role === 'trash' ? messages.destroy : messages.delete, Trash2, '#', () => remove(state)),
+    ...snoozeCommands(state),
     role === 'junk'
       ? mayMoveTo(state, 'inbox') && command(messages.notJunk, Inbox, '!', () => moveToRole(state, 'inbox'))
       : mayMoveTo(state, 'junk') && command(messages.junk, OctagonAlert, '!', () => moveToRole(state, 'junk')),
@@ -62,7 +63,8 @@ export function commandsOf(state: ListState): Command[] {
       command(isFlagged ? messages.unflag : messages.flag, isFlagged ? FlagOff : Flag, 's', () =>
         setFlagged(state, !isFlagged),
       ),
-    mayMark && command(messages.editLabels, Tag, 'l', () => editLabels(state)),
+    mayMark && { label: messages.editLabels, icon: Tag, shortcut: 'l', onSelect: () => act(state, 'pickLabels') },
+    ...muteCommands(state),
     sharedAccounts().length > 0 && command(messages.copy, Copy, 'y', () => fileInChosenFolder(state, 'copy')),
   ].filter((offered) => offered !== false);
 }

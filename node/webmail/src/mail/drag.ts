@@ -1,11 +1,14 @@
-// Carries conversations from the list to a folder in the sidebar.
+// Carries conversations from the list to a folder or a label in the sidebar.
+import { useState } from 'preact/hooks';
 import type { Mailbox } from '../jmap/types';
 
 const MEDIA_TYPE = 'application/x-holdfast-conversations';
 
-let drop: ((target: Mailbox) => void) | undefined;
+export type DropTarget = Mailbox | { label: string };
 
-export function startDrag({ dataTransfer }: DragEvent, caption: string, onDrop: (target: Mailbox) => void): void {
+let drop: ((target: DropTarget) => void) | undefined;
+
+export function startDrag({ dataTransfer }: DragEvent, caption: string, onDrop: (target: DropTarget) => void): void {
   if (!dataTransfer) return;
   drop = onDrop;
   dataTransfer.setData(MEDIA_TYPE, 'conversations');
@@ -25,11 +28,23 @@ export function endDrag(): void {
 }
 
 /** False for files, and for conversations from another tab. */
-export function isOwnDrag({ dataTransfer }: DragEvent): boolean {
+function isOwnDrag({ dataTransfer }: DragEvent): boolean {
   return Boolean(drop && dataTransfer?.types.includes(MEDIA_TYPE));
 }
 
-export function dropOn(target: Mailbox): void {
-  drop?.(target);
-  endDrag();
+/** Gives the listeners for an element that stands for `target`. Without one, the element takes no drops. */
+export function useDropTarget(target: DropTarget | undefined) {
+  const [isOver, setOver] = useState(false);
+  const onDragOver = (event: DragEvent) => {
+    if (!target || !isOwnDrag(event)) return;
+    event.preventDefault();
+    setOver(true);
+  };
+  const onDrop = (event: DragEvent) => {
+    event.preventDefault();
+    setOver(false);
+    if (target) drop?.(target);
+    endDrag();
+  };
+  return { isOver, listeners: { onDragEnter: onDragOver, onDragOver, onDragLeave: () => setOver(false), onDrop } };
 }

@@ -2,9 +2,10 @@
 import { Inbox, ListFilter, SearchX, Users, X } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
 import { prefetchComposer } from '../compose';
+import { prefetchOrganize } from '../organize';
 import { navigate } from '../router';
 import { fullName, mailAccount } from '../store/accounts';
-import { forgetLabel, labelName } from '../store/labels';
+import { labelIn, labelName, noteUnusedLabel } from '../store/labels';
 import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
@@ -22,12 +23,10 @@ import { showsUnreadOnly, sortOrder, SORTS, type ListRoute } from './source';
 const messages = text.mail.list;
 
 export const FLAGGED_QUERY = 'is:flagged';
-export const labelQuery = (label: string) => `label:${label}`;
-const labelIn = (query: string) => /^label:(\S+)$/.exec(query)?.[1];
 
 export function listTitle(route: ListRoute, name = fullName): string {
   if (route.view === 'search') {
-    const label = labelIn(route.query);
+    const label = labelIn(route.query, route.accountId);
     return route.query === FLAGGED_QUERY ? text.mail.flagged : label ? labelName(label) : text.mail.search.title;
   }
   const { mailboxes } = mailAccount(route.accountId);
@@ -39,7 +38,9 @@ export function listTitle(route: ListRoute, name = fullName): string {
 export function ListPane({ state, route }: { state: ListState; route: ListRoute }) {
   const [total, error, unreadable] = [state.list.total.value, state.list.error.value, state.list.unreadable.value];
   useEffect(() => {
-    if (total !== undefined) prefetchComposer();
+    if (total === undefined) return;
+    prefetchComposer();
+    prefetchOrganize();
   }, [total]);
   return (
     <>
@@ -128,9 +129,10 @@ function Heading({ state, route }: { state: ListState; route: ListRoute }) {
 
 function EmptyList({ state, route }: { state: ListState; route: ListRoute }) {
   const { mailboxId, includesDiscarded } = state.source;
-  const unusedLabel = route.view === 'search' && !showsUnreadOnly.value ? labelIn(route.query) : undefined;
+  const unusedLabel =
+    route.view === 'search' && !showsUnreadOnly.value ? labelIn(route.query, route.accountId) : undefined;
   useEffect(() => {
-    if (unusedLabel) forgetLabel(unusedLabel, state.account.id);
+    if (unusedLabel) noteUnusedLabel(unusedLabel, state.account.id);
   }, [unusedLabel]);
   if (showsUnreadOnly.value) return <EmptyState icon={Inbox} title={messages.noUnread} />;
   if (route.view === 'search') {

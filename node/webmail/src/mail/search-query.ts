@@ -64,7 +64,7 @@ function operatorFilter(name: string, value: string, findFolder: (name: string) 
     case 'in':
       return { inMailbox: findFolder(lower) ?? refuse(messages.unknownFolder(value)) };
     case 'label':
-      return { hasKeyword: keywordOf(value) ?? refuse(text.mail.actions.badLabel) };
+      return { hasKeyword: keywordOf(value) };
     case 'before':
     case 'after':
       return { [name]: parseDay(value) ?? refuse(messages.badDate(value)) };

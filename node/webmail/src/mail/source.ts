@@ -6,6 +6,7 @@ import { storedSignal } from '../storage';
 import { mailAccount } from '../store/accounts';
 import type { EmailQuery } from '../store/email-reads';
 import type { Mailboxes } from '../store/mailboxes';
+import { knowsSnooze } from '../store/snooze';
 import { fold } from '../text/fold';
 import { showsConversations } from './layout';
 import type { Scope } from './scope';
@@ -40,7 +41,12 @@ export function sourceOf(route: ListRoute): Source | undefined {
   if (route.view === 'mail') {
     const mailboxId = route.mailboxId ?? mailboxes.defaultId;
     return mailboxId
-      ? { accountId, query: queryOf([{ inMailbox: mailboxId }]), mailboxId, includesDiscarded: false }
+      ? {
+          accountId,
+          query: withSnoozeOrder(queryOf([{ inMailbox: mailboxId }]), mailboxId, mailboxes),
+          mailboxId,
+          includesDiscarded: false,
+        }
       : undefined;
   }
   if (!mailboxes.byId.value) return undefined;
@@ -75,6 +81,14 @@ function queryOf(filters: Filter[]): EmailQuery {
     sort: sort.property === 'receivedAt' ? [sort] : [sort, SORTS.newest],
     collapseThreads: showsConversations.value,
   };
+}
+
+/** Mail that has woken stands where it would if it had arrived then. In Snoozed, what returns next comes first. */
+function withSnoozeOrder(query: EmailQuery, mailboxId: Id, mailboxes: Mailboxes): EmailQuery {
+  const [sort] = query.sort ?? [];
+  if (sort?.property !== 'receivedAt' || !knowsSnooze()) return query;
+  const isAscending = sort.isAscending !== (mailboxes.roleOf(mailboxId) === 'snoozed');
+  return { ...query, sort: [{ property: 'snoozedUntil', mailboxId, isAscending }] };
 }
 
 function findFolder(mailboxes: Mailboxes, name: string): Id | undefined {

@@ -3,6 +3,7 @@ import { ArrowLeft, ChevronDown, ChevronUp, MailOpen, MailX } from 'lucide-preac
 import { useEffect, useLayoutEffect } from 'preact/hooks';
 import type { Id } from '../jmap/types';
 import { Conversation } from '../message';
+import { Marks } from '../organize';
 import { readThread } from '../store/email-reads';
 import type { CachedEmail } from '../store/emails';
 import { labelsOf } from '../store/labels';
@@ -97,7 +98,14 @@ function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
   }, [fittingId]);
   if (fittingId) return <LoadingState />;
   if (emails.length > 0) {
-    const labels = labelsOf(emails).map((label) => <LabelChip key={label} label={label} />);
+    const labels = (
+      <>
+        <Marks account={account} threadId={threadId} />
+        {labelsOf(emails).map((label) => (
+          <LabelChip key={label} label={label} />
+        ))}
+      </>
+    );
     const onJunk = () => {
       // A selection would take the place of the open conversation.
       state.clearSelection();

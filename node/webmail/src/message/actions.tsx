@@ -1,5 +1,17 @@
 // The reply button and the menu of one message.
-import { Ban, Code, Download, Ellipsis, Forward, Funnel, Paperclip, Printer, Reply, ReplyAll, UserPlus } from 'lucide-preact';
+import {
+  Ban,
+  Code,
+  Download,
+  Ellipsis,
+  Forward,
+  Funnel,
+  Paperclip,
+  Printer,
+  Reply,
+  ReplyAll,
+  UserPlus,
+} from 'lucide-preact';
 import { blockSender } from '../account';
 import { reply, type Original } from '../compose';
 import { showOrAddContact } from '../contacts';

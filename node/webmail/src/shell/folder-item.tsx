@@ -1,8 +1,7 @@
 // One folder in the sidebar: a link, its unread count, its menu, and a target for dragged conversations.
 import { computed } from '@preact/signals';
 import { ChevronRight, Ellipsis, Users } from 'lucide-preact';
-import { useState } from 'preact/hooks';
-import { dropOn, isOwnDrag } from '../mail/drag';
+import { useDropTarget } from '../mail/drag';
 import { FolderIcon } from '../mail/folder-icon';
 import { route } from '../router';
 import { mailAccount } from '../store/accounts';
@@ -29,30 +28,14 @@ export function FolderItem({
   onToggle: () => void;
 }) {
   const { mailbox, depth, hasChildren } = folder;
-  const [isDropTarget, setDropTarget] = useState(false);
   const [name, role] = [mailboxName(mailbox), roleOf(mailbox)];
   const isCurrent = currentKey.value === `${mailbox.accountId} ${mailbox.id}`;
   const [accountId, menu] = [mailAccount(mailbox.accountId).routeId, folderMenu(folder)];
-  const count = role === 'drafts' ? mailbox.totalEmails : role === 'trash' ? 0 : mailbox.unreadEmails;
-  const onDragOver = (event: DragEvent) => {
-    if (!isOwnDrag(event) || isCurrent || !mailbox.myRights.mayAddItems) return;
-    event.preventDefault();
-    setDropTarget(true);
-  };
-  const onDrop = (event: DragEvent) => {
-    event.preventDefault();
-    setDropTarget(false);
-    dropOn(mailbox);
-  };
+  const countsAll = role === 'drafts' || role === 'snoozed';
+  const count = countsAll ? mailbox.totalEmails : role === 'trash' ? 0 : mailbox.unreadEmails;
+  const { isOver, listeners } = useDropTarget(!isCurrent && mailbox.myRights.mayAddItems ? mailbox : undefined);
   return (
-    <li
-      class={isDropTarget ? 'folder drop-target' : 'folder'}
-      style={{ '--depth': depth }}
-      onDragEnter={onDragOver}
-      onDragOver={onDragOver}
-      onDragLeave={() => setDropTarget(false)}
-      onDrop={onDrop}
-    >
+    <li class={isOver ? 'folder drop-target' : 'folder'} style={{ '--depth': depth }} {...listeners}>
       <Link
         to={{ view: 'mail', accountId, mailboxId: role === 'inbox' ? undefined : mailbox.id }}
         isCurrent={isCurrent}
@@ -64,9 +47,9 @@ export function FolderItem({
           <Users class="shared-mark" role="img" aria-hidden={false} aria-label={text.sharing.isShared} />
         )}
         {count > 0 && (
-          <span class={role === 'drafts' || role === 'junk' ? 'count' : 'count unread'}>
+          <span class={countsAll || role === 'junk' ? 'count' : 'count unread'}>
             {formatNumber(count)}
-            {role !== 'drafts' && <span class="visually-hidden"> {text.mail.unread}</span>}
+            {!countsAll && <span class="visually-hidden"> {text.mail.unread}</span>}
           </span>
         )}
       </Link>

@@ -36,6 +36,9 @@ export const SHORTCUT_GROUPS: { title: string; keys: [key: string, meaning: stri
     keys: [
       ['e', actions.archive],
       ['#', actions.delete],
+      ['b', text.organize.snooze.title],
+      ['B', text.organize.snooze.end],
+      ['M', text.organize.mute.toggle],
       ['!', actions.junk],
       ['m', actions.move],
       ['y', shortcuts.copy],

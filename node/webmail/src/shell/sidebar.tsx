@@ -1,17 +1,14 @@
 // The sidebar: folders, labels, the other views, and the account.
-import { BookUser, Flag, LogOut, Settings, SquarePen, TreePalm } from 'lucide-preact';
+import { BookUser, LogOut, Settings, SquarePen, TreePalm } from 'lucide-preact';
 import { signOut } from '../account';
 import { compose, saveDrafts } from '../compose';
 import { call } from '../jmap/request';
 import { accountId, CONTACTS, session } from '../jmap/session';
 import type { GetResponse } from '../jmap/types';
-import { FLAGGED_QUERY, labelQuery } from '../mail/list-pane';
 import { mailAccount } from '../store/accounts';
-import { knownLabels, labelName } from '../store/labels';
 import { useQuota } from '../store/quota';
 import { text } from '../text';
 import { byteSize } from '../text/format';
-import { hueOf } from '../ui/avatar';
 import { Button, IconButton, Link } from '../ui/button';
 import { confirm } from '../ui/dialog';
 import { isDrawerOpen } from '../ui/drawer';
@@ -20,6 +17,7 @@ import { Splitter } from '../ui/splitter';
 import { run } from '../ui/toast';
 import { useLoad } from '../ui/use-load';
 import { OwnFolders, SharedFolders } from './folder-tree';
+import { LabelList } from './label-list';
 import { SidebarItem } from './sidebar-item';
 import { site } from './site';
 
@@ -48,7 +46,7 @@ export function Sidebar() {
       <div class="scroller">
         <OwnFolders />
         {hasFolders() && <SharedFolders />}
-        <Labels />
+        {hasFolders() && <LabelList />}
       </div>
       <ul class="views">
         {hasFolders() && <Vacation />}
@@ -73,32 +71,6 @@ export function Sidebar() {
 
 async function saveAndSignOut(): Promise<void> {
   if ((await saveDrafts()) || (await confirm(text.common.signOut, text.common.signOutQuestion))) await signOut();
-}
-
-function Labels() {
-  if (!hasFolders()) return null;
-  return (
-    <>
-      <div class="section-title" id="labels-title">
-        {text.mail.labels}
-      </div>
-      <ul aria-labelledby="labels-title">
-        <SidebarItem
-          to={{ view: 'search', query: FLAGGED_QUERY }}
-          icon={<Flag aria-hidden />}
-          name={text.mail.flagged}
-        />
-        {knownLabels().value.map((label) => (
-          <SidebarItem
-            key={label}
-            to={{ view: 'search', query: labelQuery(label) }}
-            icon={<span class="lucide label-dot" style={{ '--hue': hueOf(label) }} />}
-            name={labelName(label)}
-          />
-        ))}
-      </ul>
-    </>
-  );
 }
 
 function Vacation() {

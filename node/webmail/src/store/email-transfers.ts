@@ -5,7 +5,7 @@ import { JmapError } from '../jmap/errors';
 import { call, chunks } from '../jmap/request';
 import type { Id, IdSet, Mailbox, SetError, SetResponse } from '../jmap/types';
 import { mailAccount, type MailAccount } from './accounts';
-import { changeEmails, pendingWrites, stateAfter, type EmailChange } from './email-writes';
+import { changeEmails, pendingWrites, stateAfter, type FullChange } from './email-writes';
 import type { EmailState } from './emails';
 
 /** The server copies whole messages, so few of them fit into the time for one request. */
@@ -75,7 +75,7 @@ function setOf(ids: Id[]): IdSet {
   return Object.fromEntries(ids.map((id) => [id, true]));
 }
 
-function removalOf({ email, leftIds }: Transfer): Required<EmailChange> {
+function removalOf({ email, leftIds }: Transfer): FullChange {
   return { email, mailboxIds: Object.fromEntries(leftIds.map((id) => [id, false])), keywords: {} };
 }
 

@@ -8,7 +8,8 @@ import { call, chunks } from '../jmap/request';
 import { coreLimit } from '../jmap/session';
 import type { GetResponse, Id, IdSet, Patch, SetResponse } from '../jmap/types';
 import type { MailAccount } from './accounts';
-import { STATE_PROPERTIES, type EmailState } from './emails';
+import { STATE_PROPERTIES, type EmailState, type Snooze } from './emails';
+import { pendingSnooze } from './snooze';
 
 /** For each name, whether the email is to have it. */
 type Members = Record<string, boolean>;
@@ -18,7 +19,11 @@ export interface EmailChange {
   email: EmailState;
   mailboxIds?: Members;
   keywords?: Members;
+  /** For an email that is in Snoozed after the change. */
+  snoozed?: Snooze;
 }
+
+export type FullChange = EmailChange & { mailboxIds: Members; keywords: Members };
 
 export const pendingWrites = signal(0);
 
@@ -28,7 +33,7 @@ export async function changeEmails(
   changes: EmailChange[],
   onProgress?: (done: number, all: number) => void,
 ): Promise<EmailChange[]> {
-  const effective = changes.flatMap(withoutNoOps);
+  const effective = changes.flatMap((change) => withoutNoOps(withoutWokenMark(account, change)));
   if (effective.length === 0) return [];
   const answered = account.emails.changeLocally(effective.map(stateAfter));
   pendingWrites.value++;
@@ -51,7 +56,13 @@ export async function changeEmails(
       announce((type) => type === 'Email');
       throw error;
     });
-  return effective.map(inverse);
+  return effective.map((change) => inverse(change, account.mailboxes.byRole('snoozed')?.id));
+}
+
+/** The server sets `$new` when snoozed mail returns, and leaves it to clients to clear it. */
+function withoutWokenMark(account: MailAccount, change: EmailChange): EmailChange {
+  const isCleared = change.keywords?.$seen && change.email.keywords.$new && account.may('maySetKeywords', change.email);
+  return isCleared ? { ...change, keywords: { ...change.keywords, $new: false } } : change;
 }
 
 /** Sets or clears a keyword, also of emails that are not in the cache. */
@@ -68,40 +79,65 @@ export async function setKeyword(account: MailAccount, ids: Id[], keyword: strin
   );
 }
 
-export function withoutNoOps({ email, mailboxIds = {}, keywords = {} }: EmailChange): Required<EmailChange>[] {
+export function withoutNoOps({ email, mailboxIds = {}, keywords = {}, snoozed }: EmailChange): FullChange[] {
   const differing = (members: Members, set: IdSet) =>
     Object.fromEntries(Object.entries(members).filter(([name, isSet]) => isSet !== Object.hasOwn(set, name)));
   const change = {
     email,
     mailboxIds: differing(mailboxIds, email.mailboxIds),
     keywords: differing(keywords, email.keywords),
+    ...(snoozed && { snoozed }),
   };
-  return Object.keys({ ...change.mailboxIds, ...change.keywords }).length > 0 ? [change] : [];
+  return snoozed || Object.keys({ ...change.mailboxIds, ...change.keywords }).length > 0 ? [change] : [];
 }
 
-export function stateAfter({ email, mailboxIds, keywords }: Required<EmailChange>): EmailState {
+export function stateAfter({ email, mailboxIds, keywords, snoozed }: FullChange): EmailState {
   const apply = (set: IdSet, members: Members) =>
     Object.fromEntries(Object.entries({ ...set, ...members }).filter(([, isSet]) => isSet)) as IdSet;
-  return { ...email, mailboxIds: apply(email.mailboxIds, mailboxIds), keywords: apply(email.keywords, keywords) };
+  return {
+    ...email,
+    mailboxIds: apply(email.mailboxIds, mailboxIds),
+    keywords: apply(email.keywords, keywords),
+    ...(snoozed && { snoozed }),
+  };
 }
 
-export function inverse(change: Required<EmailChange>): Required<EmailChange> {
+/** An email that returns to the folder `snoozedId` needs its time again, or it would stay there. */
+export function inverse(change: FullChange, snoozedId?: Id): FullChange {
   const flip = (members: Members) => Object.fromEntries(Object.entries(members).map(([name, isSet]) => [name, !isSet]));
-  return { email: stateAfter(change), mailboxIds: flip(change.mailboxIds), keywords: flip(change.keywords) };
+  const isChanged = change.snoozed !== undefined || change.mailboxIds[snoozedId ?? ''] === false;
+  const snoozed = isChanged ? pendingSnooze(change.email, snoozedId) : undefined;
+  return {
+    email: stateAfter(change),
+    mailboxIds: flip(change.mailboxIds),
+    keywords: flip(change.keywords),
+    ...(snoozed && { snoozed }),
+  };
 }
 
-export function patchOf(change: Required<EmailChange>): Patch {
+/** Puts changes that undo others on top of the `current` states. An email that has moved on since is not moved back. */
+export function stillValid(changes: EmailChange[], current: EmailState[]): EmailChange[] {
+  const byId = new Map(current.map((email) => [email.id, email]));
+  return changes.flatMap((change) => {
+    const email = byId.get(change.email.id);
+    const isMove = change.snoozed !== undefined || Object.keys(change.mailboxIds ?? {}).length > 0;
+    const hasLeft = Object.keys(change.email.mailboxIds).some((id) => !email?.mailboxIds[id]);
+    return email && !(isMove && hasLeft) ? [{ ...change, email }] : [];
+  });
+}
+
+export function patchOf(change: FullChange): Patch {
   const entries = (['mailboxIds', 'keywords'] as const).flatMap((property) =>
     Object.entries(change[property]).map(([name, isSet]): [string, true | null] => [
       `${property}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`,
       isSet || null,
     ]),
   );
-  return Object.fromEntries(entries);
+  return { ...Object.fromEntries(entries), ...(change.snoozed && { snoozed: change.snoozed }) };
 }
 
-async function send(accountId: Id, changes: Required<EmailChange>[]): Promise<void> {
-  const isLeaving = (change: Required<EmailChange>) =>
+async function send(accountId: Id, changes: FullChange[]): Promise<void> {
+  const isLeaving = (change: FullChange) =>
     Object.keys(change.mailboxIds).length > 0 && Object.keys(stateAfter(change).mailboxIds).length === 0;
   if (!changes.some(isLeaving)) return set(accountId, changes, []);
   // Another client may have taken an email out of Trash since it was cached, so the server's state decides.
@@ -127,12 +163,7 @@ async function send(accountId: Id, changes: Required<EmailChange>[]): Promise<vo
   }
 }
 
-async function set(
-  accountId: Id,
-  updated: Required<EmailChange>[],
-  destroyed: EmailChange[],
-  ifInState?: string,
-): Promise<void> {
+async function set(accountId: Id, updated: FullChange[], destroyed: EmailChange[], ifInState?: string): Promise<void> {
   const update = Object.fromEntries(updated.map((change) => [change.email.id, patchOf(change)]));
   const destroy = destroyed.map(({ email }) => email.id);
   const { notUpdated, notDestroyed } = await call<SetResponse>('Email/set', { accountId, update, destroy, ifInState });

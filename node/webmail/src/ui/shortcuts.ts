@@ -28,9 +28,9 @@ export function useShortcuts(shortcuts: Shortcuts, isOn = () => true): void {
 /** How the user's language writes a key such as `Ctrl+Enter`. */
 export function keyName(key: string): string {
   const names: Partial<Record<string, string>> = text.common.keys;
-  return key.replace(/\w{2,}|(?<=\+)[a-z]$/g, (part) =>
-    part.length === 1 ? part.toUpperCase() : (names[part] ?? part),
-  );
+  return key
+    .replace(/^[A-Z]$/, 'Shift+$&')
+    .replace(/\w{2,}|(?<=\+)[a-z]$/g, (part) => (part.length === 1 ? part.toUpperCase() : (names[part] ?? part)));
 }
 
 /** The listener for `keydown`, in the page and in the frames of messages. */

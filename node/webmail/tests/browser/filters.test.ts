@@ -85,7 +85,7 @@ describe('filter rules', () => {
     await inspect(page, 'filters-list');
 
     const list = { 'List-Id': 'The news <news.example.org>' };
-    assert.deepEqual(await deliverTo(account, 'News', 'An offer', list), ['$seen', 'to_read']);
+    assert.deepEqual(await deliverTo(account, 'News', 'An offer', list), ['$seen', 'to=20read']);
     await waitUntil('the copy is forwarded', async () => (await site.account(5).emailsIn('Inbox')).length === 1);
     assert.deepEqual(await deliverTo(account, 'Inbox', 'Hello'), []);
     await deliverTo(account, 'Junk', 'Weekly spam', { From: 'spam@example.net' });

@@ -55,7 +55,7 @@ describe('the list', () => {
     await row(page, 'Second').click();
     await page.keyboard.press('s');
     await page.keyboard.press('l');
-    await page.getByLabel('New label').fill('To read');
+    await page.getByLabel('Find or create a label').fill('To read');
     await page.keyboard.press('Enter');
     await row(page, 'Second').getByText('to read').waitFor();
     await inspect(page, 'list-labels');
@@ -66,7 +66,7 @@ describe('the list', () => {
     assert.deepEqual((await account.emailsIn<{ keywords: object }>('Archive', ['keywords']))[0]?.keywords, {
       $flagged: true,
       $seen: true,
-      to_read: true,
+      'to=20read': true,
     });
     await page.keyboard.press('z');
     await holds(account, 'Inbox', 3);

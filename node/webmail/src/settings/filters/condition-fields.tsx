@@ -1,14 +1,24 @@
 // The conditions in the editor of a rule.
 import { Plus, X } from 'lucide-preact';
 import { text } from '../../text';
+import { withoutBidiControls } from '../../text/format';
 import { Button, IconButton } from '../../ui/button';
 import { Select } from '../../ui/select';
 import { newCondition, OPERATORS, type Condition, type Field, type Operator, type Rule } from './rule';
+import { conditionText } from './summary';
 
 const messages = text.settings.filters;
 
-export function ConditionFields({ rule, change }: { rule: Rule; change: (part: Partial<Rule>) => void }) {
+/** `suggestions` are conditions that hold for the message from which the rule is made. */
+export function ConditionFields(props: {
+  rule: Rule;
+  suggestions: Condition[];
+  change: (part: Partial<Rule>) => void;
+}) {
+  const { rule, suggestions, change } = props;
   const { conditions } = rule;
+  const unused = suggestions.filter(({ field }) => conditions.every((condition) => condition.field !== field));
+  const add = (condition: Condition) => change({ conditions: [...conditions, condition] });
   const replace = (index: number, ...others: Condition[]) =>
     change({ conditions: conditions.flatMap((condition, position) => (position === index ? others : condition)) });
   return (
@@ -25,23 +35,50 @@ export function ConditionFields({ rule, change }: { rule: Rule; change: (part: P
       )}
       {conditions.map((condition, index) => (
         <div key={index} class="settings-condition">
-          <ConditionRow condition={condition} number={index + 1} onChange={(changed) => replace(index, changed)} />
+          <ConditionRow
+            condition={condition}
+            number={index + 1}
+            suggestions={suggestions}
+            onChange={(changed) => replace(index, changed)}
+          />
           <IconButton icon={X} label={messages.removeCondition(index + 1)} onClick={() => replace(index)} />
         </div>
       ))}
-      <Button kind="quiet" icon={Plus} onClick={() => change({ conditions: [...conditions, newCondition()] })}>
+      {unused.map((condition) => (
+        <Button
+          key={condition.field}
+          kind="quiet"
+          class="settings-suggestion"
+          icon={Plus}
+          onClick={({ currentTarget }) => {
+            // This button disappears.
+            (currentTarget.parentElement?.lastElementChild as HTMLElement | null)?.focus();
+            add(condition);
+          }}
+        >
+          <span class="truncate">{withoutBidiControls(conditionText(condition))}</span>
+        </Button>
+      ))}
+      <Button kind="quiet" icon={Plus} onClick={() => add(newCondition())}>
         {messages.addCondition}
       </Button>
     </fieldset>
   );
 }
 
-function ConditionRow(props: { condition: Condition; number: number; onChange: (condition: Condition) => void }) {
-  const { condition, onChange } = props;
+function ConditionRow(props: {
+  condition: Condition;
+  number: number;
+  suggestions: Condition[];
+  onChange: (condition: Condition) => void;
+}) {
+  const { condition, suggestions, onChange } = props;
   const label = (part: keyof typeof messages.parts) => messages.part(messages.parts[part], props.number);
   const setField = (field: Field) => {
     const operator = OPERATORS[field].find((other) => other === condition.operator) ?? OPERATORS[field][0];
-    onChange({ ...condition, field, operator });
+    const isTyped = condition.value !== '' && suggestions.every(({ value }) => value !== condition.value);
+    const suggestion = isTyped ? undefined : suggestions.find((other) => other.field === field);
+    onChange(suggestion ?? { ...condition, field, operator });
   };
   const input = (part: 'header' | 'value', placeholder?: string) => (
     <input

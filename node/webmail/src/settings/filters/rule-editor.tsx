@@ -1,27 +1,49 @@
 // The dialog that creates or edits a rule.
 import { useId, useRef, useState } from 'preact/hooks';
-import { keywordOf, knownLabels, labelName, rememberLabels } from '../../store/labels';
 import { mailAccount } from '../../store/accounts';
+import { LABEL_NAME_CHARACTERS_MAX, normalName } from '../../store/label-keywords';
+import { keywordFor, knownLabels, labelName, nameLabel } from '../../store/labels';
 import { text } from '../../text';
 import { UserError } from '../../text/error';
 import { openDialog } from '../../ui/dialog';
 import { DialogForm } from '../../ui/dialog-form';
+import { run } from '../../ui/toast';
+import { applyToExistingMail } from './apply-dialog';
 import { ConditionFields } from './condition-fields';
 import { targetsOf, withCurrentFolder } from './folders';
-import { newRule, problemOf, type Rule } from './rule';
+import { newRule, problemOf, type Condition, type Rule } from './rule';
 import { changeRules } from './store';
 
 const messages = text.settings.filters;
 
-export async function editRule(original?: Rule): Promise<void> {
+/** How the editor starts a new rule. */
+interface Start {
+  rule: Rule;
+  suggestions: Condition[];
+  onSaved?: () => void;
+}
+
+export async function editRule(original?: Rule, start: Start = { rule: newRule(), suggestions: [] }): Promise<void> {
   const title = original ? messages.edit : messages.create;
-  await openDialog(title, (close) => <RuleEditor original={original} close={() => close()} />, { isWide: true });
+  const saved = await openDialog<Saved>(
+    title,
+    (close) => <RuleEditor original={original} start={start} close={close} />,
+    { isWide: true },
+  );
+  if (saved) start.onSaved?.();
+  if (saved?.applies) await applyToExistingMail(saved.rule);
+}
+
+interface Saved {
+  rule: Rule;
+  /** Whether the user wants it applied to existing mail. */
+  applies: boolean;
 }
 
 /** In the form, `label` is the name that the user sees. */
-function fromForm(form: Rule): Rule {
-  const name = form.label?.trim();
-  const label = name ? (knownLabels().value.find((known) => labelName(known) === name) ?? newKeyword(name)) : undefined;
+function fromForm(form: Rule, formerLabel: string | undefined): Rule {
+  const name = normalName(form.label ?? '');
+  const label = formerLabel && labelName(formerLabel) === name ? formerLabel : name ? keywordFor(name) : undefined;
   const conditions = form.conditions.map(({ field, header, operator, value }) => ({
     field,
     header: field === 'header' ? header?.trim() : undefined,
@@ -34,16 +56,10 @@ function fromForm(form: Rule): Rule {
   return rule;
 }
 
-function newKeyword(name: string): string {
-  const keyword = keywordOf(name);
-  if (!keyword || keyword.startsWith('$')) throw new UserError(text.mail.actions.badLabel);
-  return keyword;
-}
-
-function RuleEditor({ original, close }: { original?: Rule; close: () => void }) {
+function RuleEditor({ original, start, close }: { original?: Rule; start: Start; close: (saved?: Saved) => void }) {
+  const [applies, setApplies] = useState(false);
   const [form, setForm] = useState((): Rule => {
-    if (!original) return newRule();
-    rememberLabels(original.label ? [original.label] : []);
+    if (!original) return start.rule;
     return {
       ...withCurrentFolder(original, targetsOf(mailAccount().mailboxes.folders.value)),
       label: original.label && labelName(original.label),
@@ -53,7 +69,7 @@ function RuleEditor({ original, close }: { original?: Rule; close: () => void })
   /** The JSON of the stored rule that the user knows of, and so may replace. */
   const seen = useRef<string | undefined>(original && JSON.stringify(original));
   const save = async () => {
-    const rule = fromForm(form);
+    const rule = fromForm(form, original?.label);
     await changeRules((rules) => {
       const stored = rules.find(({ id }) => id === rule.id);
       const json = stored && JSON.stringify(stored);
@@ -63,11 +79,11 @@ function RuleEditor({ original, close }: { original?: Rule; close: () => void })
       }
       return stored ? rules.map((other) => (other === stored ? rule : other)) : [...rules, rule];
     });
-    rememberLabels(rule.label ? [rule.label] : []);
-    close();
+    if (rule.label) run(nameLabel(rule.label, normalName(form.label ?? '')));
+    close({ rule, applies });
   };
   return (
-    <DialogForm class="settings-rule" onSubmit={save} onCancel={close}>
+    <DialogForm class="settings-rule" onSubmit={save} onCancel={() => close()}>
       <label class="field">
         {messages.name}
         <input
@@ -80,8 +96,12 @@ function RuleEditor({ original, close }: { original?: Rule; close: () => void })
           onInput={(event) => change({ name: event.currentTarget.value })}
         />
       </label>
-      <ConditionFields rule={form} change={change} />
+      <ConditionFields rule={form} suggestions={start.suggestions} change={change} />
       <ActionFields rule={form} change={change} />
+      <label class="check settings-checks settings-also">
+        <input type="checkbox" checked={applies} onChange={(event) => setApplies(event.currentTarget.checked)} />
+        {text.organize.rules.alsoApply}
+      </label>
     </DialogForm>
   );
 }
@@ -103,6 +123,8 @@ function ActionFields({ rule, change }: { rule: Rule; change: (part: Partial<Rul
     <input
       value={rule[name] ?? ''}
       list={name === 'label' ? labelsId : undefined}
+      dir={name === 'label' ? 'auto' : 'ltr'}
+      maxLength={name === 'label' ? LABEL_NAME_CHARACTERS_MAX : undefined}
       inputMode={name === 'label' ? undefined : 'email'}
       autocomplete="off"
       autocapitalize="none"
@@ -145,7 +167,10 @@ function FolderSelect({ moveTo, onChange }: { moveTo: Rule['moveTo']; onChange: 
     { name: messages.stay, value: undefined },
     { name: messages.trash, value: 'trash' },
     ...targets
-      .filter(({ id, folder }) => folder.mailbox.role !== 'trash' || (typeof moveTo === 'object' && moveTo.id === id))
+      .filter(
+        ({ id, folder }) =>
+          !['trash', 'snoozed'].includes(folder.mailbox.role ?? '') || (typeof moveTo === 'object' && moveTo.id === id),
+      )
       .map(({ id, path, folder }) => ({ name: folder.path, value: { id, path } })),
   ];
   const isChosen = ({ value }: { value: Rule['moveTo'] }) => JSON.stringify(value) === JSON.stringify(moveTo);

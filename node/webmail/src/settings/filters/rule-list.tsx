@@ -1,11 +1,13 @@
 // The rules in their order. Each change is saved at once.
-import { ArrowDown, ArrowUp, Ellipsis, Pencil, Trash2 } from 'lucide-preact';
+import { ArrowDown, ArrowUp, Ellipsis, Pencil, Play, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { mailAccount } from '../../store/accounts';
 import { text } from '../../text';
 import { Button } from '../../ui/button';
 import { Menu } from '../../ui/menu';
 import { run, showError, showToast } from '../../ui/toast';
+import { changesMail } from './apply';
+import { applyToExistingMail } from './apply-dialog';
 import { findTarget, targetsOf } from './folders';
 import type { FolderReference, Rule } from './rule';
 import { editRule } from './rule-editor';
@@ -31,6 +33,11 @@ export function RuleList({ rules }: { rules: Rule[] }) {
             label={messages.menuOf(rule.name)}
             items={[
               { label: messages.edit, icon: Pencil, onSelect: () => run(editRule(rule)) },
+              changesMail(rule) && {
+                label: text.organize.rules.apply,
+                icon: Play,
+                onSelect: () => run(applyToExistingMail(rule)),
+              },
               index > 0 && { label: messages.moveUp, icon: ArrowUp, onSelect: () => run(place(rule, index - 1)) },
               index < rules.length - 1 && {
                 label: messages.moveDown,

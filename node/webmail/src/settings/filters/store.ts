@@ -7,7 +7,7 @@ import { text } from '../../text';
 import { UserError } from '../../text/error';
 import { targetsOf, withCurrentFolder } from './folders';
 import type { Rule, RuleSet } from './rule';
-import { changeScripts, loadSource, putScript, type Script, type Scripts } from './scripts';
+import { changeScripts, loadScripts, loadSource, putScript, type Script, type Scripts } from './scripts';
 import { includesRules, readScript, SCRIPT_NAME, writeScript } from './sieve';
 
 const messages = text.settings.filters;
@@ -40,6 +40,12 @@ export async function readFilters({ list: scripts }: Scripts): Promise<Filters> 
     isRunning,
     other: isRunning ? undefined : active,
   };
+}
+
+export async function rulesWithLabel(keyword: string): Promise<string[]> {
+  const { ownState, ruleSet } = await readFilters(await loadScripts());
+  // The rules in the comments of an edited script say nothing about what it does.
+  return ownState === 'generated' ? ruleSet.rules.filter(({ label }) => label === keyword).map(({ name }) => name) : [];
 }
 
 /** The first rules are switched on. Later the user may have switched them off, which only `switchesOn` changes. */

@@ -7,7 +7,7 @@ import type { Condition, Rule } from './rule';
 
 const { summary, fields, operators, everyMessage } = text.settings.filters;
 
-function conditionText({ field, header = '', operator, value }: Condition): string {
+export function conditionText({ field, header = '', operator, value }: Condition): string {
   if (field === 'size') return summary.size(operators[operator], byteSize(Number(value) * 1000));
   return summary.condition(field === 'header' ? header : fields[field], operators[operator], value);
 }

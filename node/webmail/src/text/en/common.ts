@@ -17,7 +17,6 @@ export const common = {
   save: 'Save',
   saving: 'Saving…',
   undo: 'Undo',
-  undone: 'Undone',
   more: 'More',
   retry: 'Try again',
   loading: 'Loading…',

@@ -4,7 +4,15 @@ import { plural } from './plural';
 
 export const mail = {
   write: 'Write',
-  roles: { inbox: 'Inbox', drafts: 'Drafts', sent: 'Sent', archive: 'Archive', junk: 'Junk', trash: 'Trash' },
+  roles: {
+    inbox: 'Inbox',
+    snoozed: 'Snoozed',
+    drafts: 'Drafts',
+    sent: 'Sent',
+    archive: 'Archive',
+    junk: 'Junk',
+    trash: 'Trash',
+  },
   flagged: 'Flagged',
   scheduled: 'Scheduled',
   folders: 'Folders',
@@ -112,9 +120,6 @@ export const mail = {
     flag: 'Flag',
     unflag: 'Remove the flag',
     editLabels: 'Labels',
-    newLabel: 'New label',
-    addLabel: 'Add',
-    badLabel: 'A label can have the letters a to z, digits, spaces and hyphens.',
     next: 'Next conversation',
     previous: 'Previous conversation',
     moved: (count: number, folder: string) =>
