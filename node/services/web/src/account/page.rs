@@ -189,7 +189,10 @@ impl Owner {
             }
         }
         if self.is_signed_out {
-            return ([SESSION_COOKIE.clear()], self.state.sign_in_page("", notice)).into_response();
+            // This page has no script that could remove what webmail keeps in the browser.
+            let erases = self.state.is_webmail && matches!(fields.action, Action::SignOut | Action::EndSession);
+            let site_data = erases.then_some([("clear-site-data", "\"cache\", \"storage\"")]);
+            return ([SESSION_COOKIE.clear()], site_data, self.state.sign_in_page("", notice)).into_response();
         }
         let is_search = matches!(fields.action, Action::FindDeleted | Action::Undelete) && self.duty().is_none();
         let found = match is_search {

@@ -67,7 +67,7 @@ impl Owner {
             .map(|notice| notice.text.plain(self.state.language))
             .unwrap_or_default();
         let cookie = self.is_signed_out.then(|| [SESSION_COOKIE.clear()]);
-        // The cache has attachments and inline images.
+        // The cache may have attachments and inline images from an older release.
         let cache = self.is_signed_out.then_some([("clear-site-data", "\"cache\"")]);
         (status, cookie, cache, text).into_response()
     }

@@ -90,8 +90,11 @@ pub(super) async fn download(State(service): State<Arc<Service>>, path: ParsedPa
     let mut response = file(&media_type, if name.is_empty() { &blob } else { &name }, body);
     let headers = response.headers_mut();
     headers.extend(size.map(|size| (header::CONTENT_LENGTH, HeaderValue::from(size))));
-    let immutable = HeaderValue::from_static("private, immutable, max-age=31536000");
-    headers.insert(header::CACHE_CONTROL, immutable);
+    // A web session can end while no page is open, and then nothing would remove the file from the browser's cache.
+    if caller.cookie.is_none() {
+        let immutable = HeaderValue::from_static("private, immutable, max-age=31536000");
+        headers.insert(header::CACHE_CONTROL, immutable);
+    }
     // Without it, the browser's cache would give the file to a page that has no credentials, or for another use.
     let vary = HeaderValue::from_static("Authorization, Cookie, Sec-Fetch-Dest");
     headers.insert(header::VARY, vary);

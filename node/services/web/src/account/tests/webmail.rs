@@ -75,3 +75,18 @@ async fn script_needs_the_header_and_our_origin_and_has_few_actions() {
     assert_response(&act(own, "same-origin", "action=sign-out").await, 200, "signed out");
     assert_response(&act(own, "same-origin", block).await, 401, "Sign in");
 }
+
+#[tokio::test]
+async fn signing_out_on_the_account_page_erases_what_webmail_keeps_in_the_browser() {
+    let node = node_at_sign_in_level(1).await;
+    let (cookie, _) = sign_in(&node.services, "").await;
+    let request = Request::get("/account").header("cookie", &cookie);
+    let page = send_to_webmail(&node.services, request, "").await;
+    assert!(!page.headers().contains_key("clear-site-data"));
+    let (_, html) = status_and_text(page).await;
+    let token = between(&html, "name=\"token\" value=\"", '"');
+    let form = format!("token={token}&action=sign-out");
+    let request = Request::post("/account").header("cookie", &cookie);
+    let response = send_to_webmail(&node.services, request, &form).await;
+    assert_eq!(response.headers()["clear-site-data"], "\"cache\", \"storage\"");
+}

@@ -296,6 +296,7 @@ async fn s6_2_download_cannot_become_a_script_a_worker_or_a_manifest() {
         let answer = site.get(request).await;
         assert_eq!(answer.body, "alert(1)");
         assert_eq!(answer.header("content-type"), expected);
+        assert_eq!(answer.header("cache-control"), "no-store");
         assert_eq!(answer.header("x-content-type-options"), "nosniff");
         assert!(answer.header("content-security-policy").ends_with("; sandbox"));
     }
