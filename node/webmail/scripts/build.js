@@ -1,5 +1,6 @@
 // Builds webmail into the directory that the first argument names: index.html, the service worker, the app's icons, and assets
 // with a hash in their names.
+import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -102,11 +103,15 @@ function writeAsset(path, contents) {
 }
 for (const { path, contents } of files) writeAsset(path, contents);
 const pdfNames = writePdfAssets(assets, writeAsset);
+// What a device stores in order to start without a connection. It has no attachments, and so needs no PDF viewer.
+const appFiles = JSON.stringify(names.filter((name) => !name.includes('pdf')).sort());
+const appList = `files-${createHash('sha256').update(appFiles).digest('hex').slice(0, 12)}.json`;
+writeAsset(join(assets, appList), appFiles);
 const bytesOf = (some) => some.reduce((sum, name) => sum + sizes.get(name), 0);
 
 const named = names.filter((name) => /^(main|icon)-/.test(name));
 const code = withImports(entries((entry) => entry === MAIN || entry === START));
-const urlOf = (_, extension) => `/assets/${named.find((name) => name.endsWith(`.${extension}`))}`;
+const urlOf = (_, extension) => `/assets/${[...named, appList].find((name) => name.endsWith(`.${extension}`))}`;
 // Without a preload, the browser would learn of each import a round trip later.
 const preloads = code
   .filter((name) => !named.includes(name))
@@ -127,7 +132,7 @@ for (const [name, contents] of Object.entries(fixedNames)) {
   renameSync(join(directory, `${name}.new`), join(directory, name));
 }
 for (const name of readdirSync(assets)) {
-  if (![...names, ...pdfNames].includes(name.replace(/\.(gz|br)$/, '')))
+  if (![...names, ...pdfNames, appList].includes(name.replace(/\.(gz|br)$/, '')))
     rmSync(join(assets, name), { recursive: true });
 }
 

@@ -2,12 +2,14 @@
 //
 // Invariant: nothing that this file imports reads `text`.
 import { openSession } from './jmap/session';
+import { awaitInstallOffer } from './offline/installation';
 import { reloadOnce } from './reload';
 import { loadPageLanguage } from './text/page-language';
 
 const opening = openSession();
 // `start` reports the failure.
 opening.catch(() => undefined);
+awaitInstallOffer();
 
 loadPageLanguage()
   .then(() => import('./start'))

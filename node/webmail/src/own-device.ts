@@ -3,10 +3,12 @@
 // Invariants
 // - Without the mark, all values of the account end with their tab (`storage.ts`).
 // - Without the mark, only drafts outlast the sign-in: for a day, and until somebody else signs in in their tab.
+// - With the mark, so do changes of emails that the server lacks, and the mark itself.
 // - Signing out removes all values of the account in all tabs, and the mark.
 import { computed, effect, signal } from '@preact/signals';
 import { connection } from './jmap/connection';
 import { accountId, accountKey, forgetSession, hasSession, session, storeSession } from './jmap/session';
+import { currentRegistration, eraseStores } from './offline/stores';
 import {
   freezeStorage,
   isStorageFrozen,
@@ -23,6 +25,8 @@ export const ENDED_SIGN_IN_MS_MAX = 24 * 60 * 60 * 1000;
 /** A timer stands still while the device sleeps, so the clock is read again and again. */
 const CLOCK_INTERVAL_MS = 60_000;
 const DRAFT_KEY = / draft [\da-f-]+$/;
+/** Those of `offline/unsent-changes.ts`. */
+const CHANGES_KEY = / changes \d+ [\da-f-]+$/;
 
 /** Tells the other tabs that an address has signed out. */
 let channel: BroadcastChannel | undefined;
@@ -64,10 +68,21 @@ export async function eraseAccountData(): Promise<void> {
 }
 
 /** Every store of the browser that has data of an account is erased here. It never fails. */
-function eraseInThisTab(): Promise<unknown> {
+async function eraseInThisTab(): Promise<void> {
   freezeStorage();
   removeValues();
-  return Promise.resolve();
+  await eraseStores(await currentRegistration());
+}
+
+/** After the server has said that the sign-in has ended, it removes all but the user's unsent work. It never fails. */
+export async function eraseEndedSignIn(): Promise<void> {
+  if (hasSession()) removeValues((key) => isDraftKey(key) || CHANGES_KEY.test(key) || key === markKey());
+  await eraseStores(await currentRegistration());
+}
+
+/** False once the sign-in has ended. Nothing may then create a cache or a service worker. */
+export function mayStore(): boolean {
+  return !isStorageFrozen() && connection.peek() !== 'signedOut';
 }
 
 async function eraseAndLeave(): Promise<void> {
@@ -106,8 +121,9 @@ export function watchDevice(): void {
     if (persisted && isStorageFrozen()) location.reload();
   });
   effect(() => {
-    if (connection.value !== 'signedOut' || isOwnDevice.value) return;
-    removeValues(isDraftKey);
+    if (connection.value !== 'signedOut') return;
+    void eraseEndedSignIn();
+    if (isOwnDevice.value) return;
     const endedAtMs = Date.now();
     const timer = setInterval(() => {
       if (Date.now() - endedAtMs > ENDED_SIGN_IN_MS_MAX) void eraseAndLeave();

@@ -9,10 +9,11 @@ import { signInUrl } from './account';
 import { removeOutdatedRecords } from './compose';
 import { connection } from './jmap/connection';
 import { announce, listenForChanges, onChange } from './jmap/push';
-import { Batch } from './jmap/request';
+import { Batch, unansweredChanges } from './jmap/request';
 import { accountId, forgetSession, session } from './jmap/session';
 import { preloadList } from './mail/mail-view';
-import { removeLeftovers, watchDevice } from './own-device';
+import { followDevice, prepareOffline } from './offline';
+import { eraseEndedSignIn, removeLeftovers, watchDevice } from './own-device';
 import { followHistory, route } from './router';
 import { App } from './shell/app';
 import { followPreferences, requestPreferences } from './store/account-preferences';
@@ -31,7 +32,8 @@ function leaveIfRefused(): void {
   const state = connection.value;
   if (hasAnswered || state === 'online' || state === 'offline') return;
   forgetSession();
-  location.replace(state === 'restricted' ? '/account' : signInUrl());
+  if (state === 'restricted') location.replace('/account');
+  else void eraseEndedSignIn().then(() => location.replace(signInUrl()));
 }
 
 /** With the shares, rights and identities change, although no object does. */
@@ -55,6 +57,7 @@ async function show(root: Element, opening: Promise<void>): Promise<void> {
   render(<Starting />, root);
   await opening;
   watchDevice();
+  prepareOffline();
   preloadList(route.value);
   const { mailboxes } = mailAccount();
   const firstBatch = new Batch();
@@ -63,7 +66,7 @@ async function show(root: Element, opening: Promise<void>): Promise<void> {
   render(<App />, root);
   addEventListener('keydown', handleShortcut);
   addEventListener('beforeunload', (event) => {
-    if (pendingWrites.value > 0 && connection.value === 'offline') event.preventDefault();
+    if (pendingWrites.value + unansweredChanges > 0 && connection.value === 'offline') event.preventDefault();
   });
   await firstFolders;
   hasAnswered = true;
@@ -71,6 +74,7 @@ async function show(root: Element, opening: Promise<void>): Promise<void> {
   onChange(['Mailbox'], () => run(mailboxes.load()), accountId());
   followShares();
   followPreferences();
+  followDevice();
   await listenForChanges();
 }
 

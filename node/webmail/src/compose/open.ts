@@ -1,5 +1,7 @@
 // The ways in which a draft is opened: new, as a reply, from the server, or from the browser's storage.
+import { OR_COPY } from '../jmap/request';
 import type { Address, Id } from '../jmap/types';
+import { isReadingCopy } from '../offline/state';
 import { preferences } from '../preferences';
 import { route } from '../router';
 import { mailAccount, type MailAccount } from '../store/accounts';
@@ -120,7 +122,7 @@ export function reply(original: Original, kind: ReplyKind): void {
   if (begun && editable(begun)) showAnswer(begun);
   if (begun && kind === 'reply') return;
   const load = async () => {
-    const [message, all] = await Promise.all([readMessage(original), requireIdentitiesOf(account)]);
+    const [message, all] = await Promise.all([readMessage(original, OR_COPY), requireIdentitiesOf(account)]);
     const contentOf = (wanted: ReplyKind) =>
       replyContent(account, message, wanted, all, preferences.writesRichText.value);
     return { messageId: message.messageId?.[0], contentOf };
@@ -133,7 +135,7 @@ export function reply(original: Original, kind: ReplyKind): void {
   const mayBeSaved = answers?.every(({ isUntouched }) => isUntouched);
   const loadWithSaved = async () => {
     const { messageId, contentOf } = await load();
-    const savedId = mayBeSaved && messageId ? await findAnswer(messageId) : undefined;
+    const savedId = mayBeSaved && messageId && !isReadingCopy.peek() ? await findAnswer(messageId) : undefined;
     if (savedId) return { contentOf, saved: await readDraft(savedId) };
     return { contentOf, content: await withOwnBlobs(account, contentOf(kind)) };
   };

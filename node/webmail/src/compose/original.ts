@@ -2,7 +2,7 @@
 import { copyBlobs } from '../jmap/blobs';
 import { contentIdOf } from '../jmap/image-urls';
 import { JmapError } from '../jmap/errors';
-import { Batch, call, getAll } from '../jmap/request';
+import { Batch, call, getAll, type SendOptions } from '../jmap/request';
 import type { Address, GetResponse, Id, IdSet, QueryResponse } from '../jmap/types';
 import { mailAccount, type MailAccount } from '../store/accounts';
 import type { Thread } from '../store/emails';
@@ -59,10 +59,10 @@ const READ_ARGUMENTS = {
   sanitizeHtml: true,
 };
 
-export async function readMessage(original: Original): Promise<Message> {
+export async function readMessage(original: Original, options?: SendOptions): Promise<Message> {
   const args = { accountId: original.accountId, ...READ_ARGUMENTS };
   if ('emailId' in original) {
-    const { list } = await call<GetResponse<Message>>('Email/get', { ids: [original.emailId], ...args });
+    const { list } = await call<GetResponse<Message>>('Email/get', { ids: [original.emailId], ...args }, options);
     if (!list[0]) throw new JmapError('notFound');
     return list[0];
   }

@@ -5,10 +5,12 @@ import { accountId, coreLimit, refreshSession, session } from './session';
 import type { GetResponse, Id } from './types';
 
 type Arguments = Record<string, unknown>;
-type Invocation = [name: string, arguments: Arguments, callId: string];
+export type Invocation = [name: string, arguments: Arguments, callId: string];
 
 /** Errors after which the same call may succeed, as during the failover of a group. */
 const TEMPORARY_ERRORS = ['serverUnavailable', 'serverPartialFail'];
+
+export const OR_COPY: SendOptions = { allowsCopy: true };
 
 const NO_RESPONSE: Invocation = ['error', { type: 'serverFail' }, ''];
 
@@ -19,6 +21,24 @@ export interface SendOptions {
   signal?: AbortSignal;
   /** Whether a call that fails for now leaves the others valid, as those for other accounts are. */
   allowsPartial?: boolean;
+  /** Whether the device's copy of recent mail may answer while the server does not. Only for reads of what is to be shown. */
+  allowsCopy?: boolean;
+}
+
+/** Gives the responses to `calls`: those of `ask`, which sends them until its signal ends that, or others. */
+export type Fallback = (
+  calls: Invocation[],
+  ask: (signal?: AbortSignal) => Promise<Invocation[]>,
+  signal?: AbortSignal,
+) => Promise<Invocation[]>;
+
+let fallback: Fallback | undefined;
+/** The requests under way that change something else than emails and drafts, which keep track of their own. */
+export let unansweredChanges = 0;
+
+/** It gets the requests with `allowsCopy`. */
+export function setFallback(chosen: Fallback): void {
+  fallback = chosen;
 }
 
 export interface Call<T> {
@@ -48,11 +68,19 @@ export class Batch {
     };
   }
 
-  send({ retry = true, signal, allowsPartial = false }: SendOptions = {}): Promise<void> {
-    return retry ? withRetries(() => this.attempt(allowsPartial), signal) : this.attempt(allowsPartial);
+  async send({ retry = true, signal, allowsPartial = false, allowsCopy = false }: SendOptions = {}): Promise<void> {
+    const ask = (until?: AbortSignal) =>
+      retry ? withRetries(() => this.attempt(allowsPartial), until) : this.attempt(allowsPartial);
+    const changes = Number(this.calls.some(([name]) => /^(?!Email).*\/set$/.test(name)));
+    unansweredChanges += changes;
+    try {
+      this.responses = await (allowsCopy && fallback ? fallback(this.calls, ask, signal) : ask(signal));
+    } finally {
+      unansweredChanges -= changes;
+    }
   }
 
-  private async attempt(allowsPartial: boolean): Promise<void> {
+  private async attempt(allowsPartial: boolean): Promise<Invocation[]> {
     const body = JSON.stringify({ using: Object.keys(session().capabilities), methodCalls: this.calls });
     let text;
     try {
@@ -65,9 +93,9 @@ export class Batch {
     }
     const response = JSON.parse(text) as { methodResponses: Invocation[]; sessionState: string };
     if (response.sessionState !== session().state) await refreshSession();
-    this.responses = response.methodResponses;
     const isTemporary = ([name, { type }]: Invocation) => name === 'error' && TEMPORARY_ERRORS.includes(String(type));
-    if (!allowsPartial && this.responses.some(isTemporary)) throw new ConnectionError();
+    if (!allowsPartial && response.methodResponses.some(isTemporary)) throw new ConnectionError();
+    return response.methodResponses;
   }
 }
 
@@ -103,10 +131,10 @@ export async function askEach<T>(
 }
 
 /** A `/get` for any number of ids. Objects that are gone are left out. */
-export async function getAll<T>(type: string, ids: Id[], args: Arguments = {}): Promise<T[]> {
+export async function getAll<T>(type: string, ids: Id[], args: Arguments = {}, options?: SendOptions): Promise<T[]> {
   const lists = [];
   for (const chunk of chunks(ids, coreLimit('maxObjectsInGet'))) {
-    lists.push((await call<GetResponse<T>>(`${type}/get`, { ...args, ids: chunk })).list);
+    lists.push((await call<GetResponse<T>>(`${type}/get`, { ...args, ids: chunk }, options)).list);
   }
   return lists.flat();
 }

@@ -1,11 +1,12 @@
 // What the user can do with conversations. All but deleting permanently can be undone.
 import { isInTrash, mayDelete } from '../compose';
 import { JmapError } from '../jmap/errors';
+import { OR_COPY } from '../jmap/request';
 import type { Id, Mailbox, Role } from '../jmap/types';
 import { allAccounts, fullName, mailAccount, type MailAccount } from '../store/accounts';
 import { readStates, readThreadStates, type Row } from '../store/email-reads';
 import { transferEmails, undoTransfer } from '../store/email-transfers';
-import { changeEmails, stillValid, type EmailChange } from '../store/email-writes';
+import { changeEmails, stillValid, writesVisible, type EmailChange } from '../store/email-writes';
 import type { EmailState } from '../store/emails';
 import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
@@ -45,12 +46,13 @@ export async function offerUndo(account: MailAccount, message: string, write: Pr
 /** Takes the result of a write. Minutes may have passed since, so it reads the emails again. */
 export async function undoChanges(account: MailAccount, changes: EmailChange[]): Promise<void> {
   if (changes.length === 0) return;
-  await account.writeQueue;
+  await writesVisible(account);
   const valid = stillValid(
     changes,
     await readStates(
       account,
       changes.map(({ email }) => email.id),
+      OR_COPY,
     ),
   );
   if (valid.length === 0) throw new UserError(text.organize.undo.changedMeanwhile);

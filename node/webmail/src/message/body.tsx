@@ -1,6 +1,7 @@
 // All that is below the header of a message: its text, its invitation, its files, and the messages that are attached.
 import { FileKey, ImageOff, Scissors } from 'lucide-preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { isReadingCopy } from '../offline/state';
 import { text } from '../text';
 import { withoutBidiControls } from '../text/format';
 import { isolate } from '../text/locale';
@@ -44,7 +45,7 @@ export function MessageBody({ message }: { message: Message }) {
   const open = (part: Part) => (opensAsMessage(part) ? toggle(part) : view(allFiles, part));
   return (
     <div class={hasFixedWidth(message) ? 'message-body has-fixed-width' : 'message-body'}>
-      {contents.hasRemoteImages && !isRemote && <HiddenImages message={message} />}
+      {contents.hasRemoteImages && !isRemote && !isReadingCopy.value && <HiddenImages message={message} />}
       {protection && (
         <p class="notice message-notice is-quiet">
           <FileKey aria-hidden />
@@ -84,6 +85,9 @@ export function MessageBody({ message }: { message: Message }) {
         </p>
       )}
       {contents.files.length > 0 && <Attachments files={contents.files} opened={opened} onOpen={open} />}
+      {contents.files.length > 0 && isReadingCopy.value && (
+        <p class="faint message-remark">{text.offline.filesNotStored}</p>
+      )}
       {contents.winmail && <p class="faint message-remark">{text.message.attachment.winmail[contents.winmail]}</p>}
       {allFiles.length > 1 && !contents.isUnpacking && <DownloadAll files={allFiles} subject={message.subject} />}
       {opened.map((part) => (

@@ -1,5 +1,5 @@
 // A message as the reader needs it, and the requests that read one (RFC 8621 4.2, 4.9).
-import { getAll, call, type SendOptions } from '../jmap/request';
+import { getAll, call, OR_COPY, type SendOptions } from '../jmap/request';
 import type { Address, GetResponse, Id } from '../jmap/types';
 import { text } from '../text';
 import { UserError } from '../text/error';
@@ -23,6 +23,8 @@ export interface Part {
   [PART_SUBJECT]?: string;
   /** The bytes of a file that the client has unpacked. `blobId` then names the part that contains it. */
   content?: Blob;
+  /** A picture from the device's copy of recent mail, as a data URL. */
+  storedUrl?: string;
 }
 
 export interface BodyValue {
@@ -65,7 +67,7 @@ const FIRST_BODY_BYTES_MAX = 256_000;
 /** More text would block the browser for a long time. */
 const WHOLE_BODY_BYTES_MAX = 8_000_000;
 
-const ARGUMENTS = {
+export const MESSAGE_ARGUMENTS = {
   properties: [
     ...ADDRESS_FIELDS,
     ...['id', 'blobId', 'size', 'subject', 'sentAt', 'receivedAt', 'htmlBody', 'attachments', 'bodyValues'],
@@ -89,7 +91,8 @@ function inAccount(accountId: Id, message: Message): Message {
 
 /** Long bodies are truncated. Emails that are gone or damaged are left out. */
 export async function readMessages(accountId: Id, ids: Id[], options?: SendOptions): Promise<Message[]> {
-  const { list } = await call<GetResponse<Message>>('Email/get', { ...ARGUMENTS, accountId, ids }, options);
+  const args = { ...MESSAGE_ARGUMENTS, accountId, ids };
+  const { list } = await call<GetResponse<Message>>('Email/get', args, { ...OR_COPY, ...options });
   return list.map((message) => inAccount(accountId, message));
 }
 
@@ -97,7 +100,7 @@ export async function parseMessage(
   { accountId, blobId }: Pick<Part, 'accountId' | 'blobId'>,
   maxBodyValueBytes = FIRST_BODY_BYTES_MAX,
 ): Promise<Message> {
-  const args = { ...ARGUMENTS, accountId, blobIds: [blobId], maxBodyValueBytes };
+  const args = { ...MESSAGE_ARGUMENTS, accountId, blobIds: [blobId], maxBodyValueBytes };
   const { parsed } = await call<{ parsed: Record<Id, Message> | null }>('Email/parse', args);
   return inAccount(accountId, required(parsed?.[blobId]));
 }
@@ -107,7 +110,7 @@ export async function readWhole(message: Message): Promise<Message> {
   const { id, accountId, bodyValues } = message;
   if (!Object.values(bodyValues).some(({ isTruncated }) => isTruncated)) return message;
   if (id === null) return parseMessage(message, WHOLE_BODY_BYTES_MAX);
-  const args = { ...ARGUMENTS, accountId, maxBodyValueBytes: WHOLE_BODY_BYTES_MAX };
+  const args = { ...MESSAGE_ARGUMENTS, accountId, maxBodyValueBytes: WHOLE_BODY_BYTES_MAX };
   return inAccount(accountId, required((await getAll<Message>('Email', [id], args))[0]));
 }
 

@@ -37,11 +37,16 @@ function inventedName(part: Part): string {
   return /^(text|message)\//.test(part.type) ? `${unnamed}.txt` : unnamed;
 }
 
-/** It is a download. Only a raster image keeps its type, so that nothing else can be rendered. */
-export function partUrl(part: Part): string {
+/** Only a raster image keeps its type, so that nothing else can be rendered. */
+export function servedType(part: Part): string {
   const likely = { type: likelyType(part) };
-  const type = isRaster(likely) ? likely.type : 'application/octet-stream';
-  if (!part.content) return downloadUrl(part.blobId, fileName(part), type, part.accountId);
+  return isRaster(likely) ? likely.type : 'application/octet-stream';
+}
+
+/** It is a download. */
+export function partUrl(part: Part): string {
+  const type = servedType(part);
+  if (!part.content) return part.storedUrl ?? downloadUrl(part.blobId, fileName(part), type, part.accountId);
   let url = localUrls.get(part);
   if (!url) {
     url = URL.createObjectURL(new Blob([part.content], { type }));

@@ -2,6 +2,7 @@
 //
 // Invariant: a sender's images load unasked only in mail that the sender's domain confirms, and never in Junk.
 import { signal } from '@preact/signals';
+import { isReadingCopy } from '../offline/state';
 import { accountPreference, isListOf, isString } from '../store/account-preferences';
 import { mailAccount } from '../store/accounts';
 import { SENDER_CHECK, type Message } from './message';
@@ -19,6 +20,8 @@ const allowedInPage = signal<ReadonlySet<string>>(new Set());
 const keyOf = ({ accountId, blobId }: Message) => `${accountId} ${blobId}`;
 
 export function showsRemoteImages(message: Message): boolean {
+  // The frame for them comes from the node.
+  if (isReadingCopy.value) return false;
   if (allowedInPage.value.has(keyOf(message)) || imageMessages.value.includes(keyOf(message))) return true;
   const sender = trustableSender(message);
   return sender !== undefined && imageSenders.value.includes(sender);

@@ -1,6 +1,7 @@
 // Gives components messages from a cache. Only the account that was used last has one, so memory stays bounded.
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Id } from '../jmap/types';
+import { isReadingCopy, until } from '../offline/state';
 import type { Loaded } from '../ui/use-load';
 import { MessageCache } from './cache';
 import { readMessages, required, type Message } from './message';
@@ -14,7 +15,10 @@ export function messageCache(accountId: Id): MessageCache {
 }
 
 export async function loadMessage(accountId: Id, id: Id): Promise<Message> {
-  return required(await messageCache(accountId).load(id));
+  const message = await messageCache(accountId).load(id);
+  if (message ?? !isReadingCopy.peek()) return required(message);
+  await until(() => !isReadingCopy.value);
+  return loadMessage(accountId, id);
 }
 
 /** Unlike with `useLoad`, a cached message is there at the first render. The ids must not change. */

@@ -1,6 +1,7 @@
 // The tab with the general settings. Each area has a section of its own.
 import type { ComponentType } from 'preact';
 import { ReadingSection } from '../message/settings';
+import { DeviceSection } from '../offline/settings';
 import { preferences } from '../preferences';
 import { arePreferencesOnServer } from '../store/account-preferences';
 import { chooseLanguage, chosenLanguage } from '../store/language';
@@ -17,6 +18,7 @@ const UNDO_SECONDS = [0, 5, 10, 20, 30];
 const SECTIONS: ComponentType[] = [
   // In the order in which they are shown.
   LanguageOption,
+  DeviceSection,
   LayoutSection,
   ReadingSection,
   WritingSection,

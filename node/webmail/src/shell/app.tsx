@@ -9,6 +9,8 @@ import { pickFolder } from '../mail/folder-picker';
 import { density } from '../mail/layout';
 import { listTitle } from '../mail/list-pane';
 import { MailView } from '../mail/mail-view';
+import { OfflineText } from '../offline';
+import { isReadingCopy } from '../offline/state';
 import { isOwnDevice } from '../own-device';
 import { navigate, pathOf, route } from '../router';
 import { SettingsView } from '../settings';
@@ -135,10 +137,10 @@ function Scrim() {
 function ConnectionBanner() {
   return (
     <div role="alert">
-      {connection.value === 'offline' && (
+      {(connection.value === 'offline' || isReadingCopy.value) && (
         <p class="notice warning banner">
           <WifiOff aria-hidden />
-          <span>{text.common.offline}</span>
+          <OfflineText />
         </p>
       )}
       {connection.value === 'restricted' && (

@@ -1,6 +1,6 @@
 // The requests that read rows, threads and whole results.
 import { JmapError } from '../jmap/errors';
-import { Batch, call, getAll, type Call } from '../jmap/request';
+import { Batch, call, getAll, OR_COPY, type Call, type SendOptions } from '../jmap/request';
 import { coreLimit } from '../jmap/session';
 import type { GetResponse, Id, QueryResponse } from '../jmap/types';
 import type { MailAccount } from './accounts';
@@ -53,7 +53,7 @@ export async function readPage(
       ? undefined
       : batch.add<GetResponse<Thread>>('Thread/get', { '#ids': heads.ref('/list/*/threadId') });
   const members = threads && addMembers(account, batch, threads, isRefresh ? STATE_PROPERTIES : MEMBER_PROPERTIES);
-  await batch.send({ signal });
+  await batch.send({ ...OR_COPY, signal });
   const { queryState, position, total = 0, ids, 'holdfast.invalid:unreadable': unreadable = 0 } = found.result();
   const emails = [...(members ? await members() : []), ...heads.result().list];
   if (isRefresh) emails.push(...(await readMissing(account, ids, emails)));
@@ -102,8 +102,8 @@ async function readMissing(account: MailAccount, headIds: Id[], emails: CachedEm
   const heads = new Set(headIds.filter((id) => account.emails.get(id)?.receivedAt === undefined));
   const members = emails.filter(({ id }) => !account.emails.get(id) && !heads.has(id)).map(({ id }) => id);
   const lists = await Promise.all([
-    getAll<CachedEmail>('Email', [...heads], { accountId: account.id, properties: SUMMARY_PROPERTIES }),
-    getAll<CachedEmail>('Email', members, { accountId: account.id, properties: MEMBER_PROPERTIES }),
+    getAll<CachedEmail>('Email', [...heads], { accountId: account.id, properties: SUMMARY_PROPERTIES }, OR_COPY),
+    getAll<CachedEmail>('Email', members, { accountId: account.id, properties: MEMBER_PROPERTIES }, OR_COPY),
   ]);
   return lists.flat();
 }
@@ -113,16 +113,21 @@ export async function readThread(account: MailAccount, id: Id): Promise<void> {
   const [batch, sentAt] = [new Batch(account.id), performance.now()];
   const emailId = singleEmailId(id);
   if (emailId) {
-    const emails = await getAll<CachedEmail>('Email', [emailId], {
-      accountId: account.id,
-      properties: withSnoozed(SUMMARY_PROPERTIES),
-    });
+    const emails = await getAll<CachedEmail>(
+      'Email',
+      [emailId],
+      {
+        accountId: account.id,
+        properties: withSnoozed(SUMMARY_PROPERTIES),
+      },
+      OR_COPY,
+    );
     account.emails.storeResponse(sentAt, emails, [{ id, emailIds: emails.map((email) => email.id) }]);
     return;
   }
   const threads = batch.add<GetResponse<Thread>>('Thread/get', { ids: [id] });
   const members = addMembers(account, batch, threads, MEMBER_PROPERTIES);
-  await batch.send();
+  await batch.send(OR_COPY);
   account.emails.storeResponse(sentAt, await members(), [threads.result().list[0] ?? { id, emailIds: [] }]);
 }
 
@@ -176,6 +181,6 @@ export async function readThreadStates(account: MailAccount, threadIds: Id[]): P
 }
 
 /** They bypass the cache. */
-export function readStates(account: MailAccount, ids: Id[]): Promise<EmailState[]> {
-  return getAll('Email', ids, { accountId: account.id, properties: withSnoozed(STATE_PROPERTIES) });
+export function readStates(account: MailAccount, ids: Id[], options?: SendOptions): Promise<EmailState[]> {
+  return getAll('Email', ids, { accountId: account.id, properties: withSnoozed(STATE_PROPERTIES) }, options);
 }

@@ -7,7 +7,10 @@ import { announce } from '../jmap/push';
 import { call, chunks } from '../jmap/request';
 import { coreLimit } from '../jmap/session';
 import type { GetResponse, Id, IdSet, Patch, SetResponse } from '../jmap/types';
+import { isReadingCopy, until } from '../offline/state';
+import { sentOrKept, takeLeftChanges } from '../offline/unsent-changes';
 import type { MailAccount } from './accounts';
+import { readStates } from './email-reads';
 import { STATE_PROPERTIES, type EmailState, type Snooze } from './emails';
 import { pendingSnooze } from './snooze';
 
@@ -27,7 +30,7 @@ export type FullChange = EmailChange & { mailboxIds: Members; keywords: Members 
 
 export const pendingWrites = signal(0);
 
-/** Returns the changes that undo these. */
+/** Returns the changes that undo these. While the tab reads the device's copy, it does not wait for the server. */
 export async function changeEmails(
   account: MailAccount,
   changes: EmailChange[],
@@ -46,17 +49,28 @@ export async function changeEmails(
     }
   });
   account.writeQueue = sending.catch(() => undefined);
-  await sending
-    .finally(() => {
-      answered();
-      pendingWrites.value--;
-    })
-    .catch((error: unknown) => {
-      // Push says nothing about a change that was refused, so the screen would go on showing it.
-      announce((type) => type === 'Email');
-      throw error;
-    });
+  const sent = sending.finally(answered).catch((error: unknown) => {
+    // Push says nothing about a change that was refused, so the screen would go on showing it.
+    announce((type) => type === 'Email');
+    throw error;
+  });
+  await (account.isOwn ? sentOrKept(effective, sent) : sent).finally(() => pendingWrites.value--);
   return effective.map((change) => inverse(change, account.mailboxes.byRole('snoozed')?.id));
+}
+
+/** Resolves once a read would see all changes so far. */
+export function writesVisible(account: MailAccount): Promise<unknown> {
+  return until(() => account.isOwn && isReadingCopy.value, account.writeQueue);
+}
+
+/** Sends the changes that closed tabs have left in the user's own account, before any later ones. */
+export function sendLeftChanges(account: MailAccount): void {
+  const sendValid = async (changes: FullChange[]) => {
+    const ids = changes.map(({ email }) => email.id);
+    const valid = stillValid(changes, await readStates(account, ids)).flatMap(withoutNoOps);
+    for (const chunk of chunks(valid, coreLimit('maxObjectsInSet'))) await send(account.id, chunk);
+  };
+  account.writeQueue = account.writeQueue.then(() => takeLeftChanges(sendValid)).catch(console.error);
 }
 
 /** The server sets `$new` when snoozed mail returns, and leaves it to clients to clear it. */

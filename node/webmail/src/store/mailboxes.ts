@@ -47,7 +47,7 @@ export class Mailboxes {
     let list;
     try {
       // A shared account that is down must not look like the loss of the connection.
-      await batch.send({ retry: this.isOwn });
+      await batch.send({ retry: this.isOwn, allowsCopy: this.isOwn });
       list = request.result().list;
     } catch (error) {
       throw (this.error.value = error);

@@ -1,6 +1,7 @@
 // What a view shows while it is loading, has failed, or is empty.
-import { CircleAlert, type LucideIcon } from 'lucide-preact';
+import { CircleAlert, CloudOff, type LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
+import { isReadingCopy } from '../offline/state';
 import { text } from '../text';
 import { describeError, ReloadNeeded } from '../text/error';
 import { Button } from './button';
@@ -23,8 +24,17 @@ export function EmptyState({
   );
 }
 
-/** It fades in late, so that a quick answer shows no spinner. */
+/** It fades in late, so that a quick answer shows no spinner. What the device's copy lacks waits for the server. */
 export function LoadingState() {
+  if (isReadingCopy.value) {
+    return (
+      <div class="state loading not-stored">
+        <CloudOff aria-hidden />
+        <p class="state-title">{text.offline.notStored}</p>
+        <p>{text.offline.notStoredHint}</p>
+      </div>
+    );
+  }
   return (
     <div class="state loading" role="status">
       <span class="spinner" />

@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Page } from 'playwright-core';
+import { SANDBOX } from '../../src/message/frame';
 import { attachment, pdf, withParts } from '../support/files';
 import { HOSTILE_HTML } from '../support/hostile-html';
 import { message } from '../support/mail';
+import { cachedContent, keepMailOffline, OFFLINE_BANNER, setReachable } from '../support/offline';
 import { inspect, row, useSite } from '../support/site';
 import { waitUntil } from '../support/wait';
 import { changeJmap, Leaks, ordinaryPage, sanitizedBodies, SCRIPT_MARK, showUnprotected } from '../support/walls';
@@ -173,6 +175,34 @@ describe('the walls around HTML mail', () => {
     await page.keyboard.press('ArrowRight');
     await viewer.getByText('<script>').waitFor();
     assert.equal(page.context().pages().length, 1);
+    assert.deepEqual(await leaks.collect(), []);
+  });
+
+  it('the service worker answers only for the page, whose policy and frame hold offline', async (test) => {
+    const attempts = ['scripts', 'handlers', 'hints', 'frames', 'media'].map((name) => HOSTILE_HTML[name]);
+    await site.account(3).deliver(html('Stored', `<p>Stored text</p>${attempts.join('')}`));
+    const page = await ordinaryPage(test, site, 3);
+    await changeJmap(page, { skipsSanitizer: true });
+    const [leaks, answered] = [new Leaks(site, page), new Set<string>()];
+    page.on('response', (response) => {
+      if (response.fromServiceWorker()) answered.add(response.url().replace(/(\/assets\/).*/, '$1'));
+    });
+    await keepMailOffline(page);
+    await page.goto(`${site.url}/account`);
+    const policy = (await page.goto(site.url))?.headers()['content-security-policy'];
+    assert.match(policy ?? '', /^default-src 'none'/);
+
+    test.after(() => setReachable(site, true));
+    setReachable(site, false);
+    assert.equal((await page.reload())?.headers()['content-security-policy'], policy);
+    await page.getByText(OFFLINE_BANNER).waitFor();
+    await row(page, 'Stored').click();
+    await frameOf(page).getByText('Stored text').waitFor();
+    assert.ok((await frameOf(page).locator('script').count()) > 0, 'the sanitiser was off');
+    assert.equal(await page.locator('.message iframe').getAttribute('sandbox'), SANDBOX);
+    await assert.rejects(page.addScriptTag({ content: `console.log('${SCRIPT_MARK}')` }), /Content Security Policy/);
+    assert.deepEqual([...answered].sort(), [`${site.url}/`, `${site.url}/assets/`]);
+    for (const { url } of await cachedContent(page)) assert.equal(new URL(url).origin, site.url);
     assert.deepEqual(await leaks.collect(), []);
   });
 

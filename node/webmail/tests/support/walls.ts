@@ -81,7 +81,8 @@ export class Leaks {
       const { protocol, hostname, pathname } = new URL(request.url());
       if (!protocol.startsWith('http') || hostname === END_HOST || /csp/i.test(request.failure()?.errorText ?? ''))
         return;
-      const isFromMessage = request.frame().parentFrame() !== null && !pathname.startsWith('/jmap/download/');
+      const isFromFrame = !request.serviceWorker() && request.frame().parentFrame() !== null;
+      const isFromMessage = isFromFrame && !pathname.startsWith('/jmap/download/');
       if (!hostname.endsWith('.localhost') || isFromMessage) this.add(`request ${request.url()}`);
     };
     const context = page.context();

@@ -1,0 +1,4 @@
+// What `copying.ts` loads.
+export { storeApp } from './app-files';
+export { answerFromCopy, copyTime } from './copy';
+export { copyStatus, keepCopy } from './copy-sync';
