@@ -1,4 +1,5 @@
 // What follows a submission: the mark on the original, the offer to undo, and a refusal that comes late.
+import { unhideRecipients } from '../contacts/written-to';
 import { onChange } from '../jmap/push';
 import { getAll } from '../jmap/request';
 import type { Id } from '../jmap/types';
@@ -34,6 +35,7 @@ export function afterSend(
   reopen: Reopen,
 ): void {
   markOriginal(content, true);
+  run(unhideRecipients([...content.to, ...content.cc, ...content.bcc]));
   const channel = `send ${submission?.id ?? ''}`;
   if (submission?.undoStatus !== 'pending') {
     const dismiss = showToast(messages.sent, { channel, isFinal: true });

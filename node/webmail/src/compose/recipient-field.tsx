@@ -1,32 +1,40 @@
 // To, Cc or Bcc: chips, and a combobox that completes addresses (WAI-ARIA).
-import { CircleAlert, X } from 'lucide-preact';
+import { CircleAlert, Users, X } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
-import { suggestAddresses } from '../contacts/suggest';
+import { reportLeftOut } from '../contacts/group-store';
+import type { Suggestion } from '../contacts/ranking';
+import { suggestRecipients } from '../contacts/suggest';
+import { hideRecipient, isHidden, prepareWrittenTo, unhideRecipients } from '../contacts/written-to';
 import type { Address } from '../jmap/types';
 import { text } from '../text';
 import { displayName, withoutBidiControls } from '../text/format';
+import { isolate } from '../text/locale';
 import { arrowStep } from '../ui/direction';
+import { keyOf } from '../ui/keys';
+import { keyName } from '../ui/shortcuts';
+import { run, showToast } from '../ui/toast';
 import { distinct, formatAddress, isValidEmail, parseAddresses } from './addresses';
 import { addressesIn, type Field } from './content';
 import type { Draft } from './draft';
 
 const SUGGESTIONS_MAX = 6;
 const SUGGEST_PAUSE_MS = 80;
+/** As in the lists of browsers. */
+const HIDE_KEY = 'Shift+Delete';
 
 const messages = text.compose.recipients;
 
 /** The suggestions, and the text that they are for. They stay while those for newer text are loading. */
-function useSuggestions(typed: string): { query: string; addresses: Address[] } {
-  const [found, setFound] = useState({ query: '', addresses: [] as Address[] });
+function useSuggestions(typed: string): { query: string; suggestions: Suggestion[] } {
+  const [found, setFound] = useState({ query: '', suggestions: [] as Suggestion[] });
+  useEffect(prepareWrittenTo, []);
   useEffect(() => {
     const request = new AbortController();
-    const show = (addresses: Address[]) => {
-      if (!request.signal.aborted) setFound({ query: typed, addresses });
-    };
-    // An address can be typed without suggestions, so their failure is no error.
-    const load = () => void suggestAddresses(typed, request.signal).then(show, () => show([]));
-    const timer = typed ? setTimeout(load, SUGGEST_PAUSE_MS) : undefined;
+    const show = (suggestions: Suggestion[]) => setFound({ query: typed, suggestions });
+    const timer = typed
+      ? setTimeout(() => suggestRecipients(typed, request.signal, show), SUGGEST_PAUSE_MS)
+      : undefined;
     if (!typed) show([]);
     return () => {
       clearTimeout(timer);
@@ -34,6 +42,28 @@ function useSuggestions(typed: string): { query: string; addresses: Address[] } 
     };
   }, [typed]);
   return found;
+}
+
+/** What tells a suggestion from the others, also after they are loaded again. */
+function identityOf(suggestion: Suggestion): string {
+  return 'address' in suggestion ? suggestion.address.email : JSON.stringify(suggestion.group);
+}
+
+function isOffered(suggestion: Suggestion, chips: Address[]): boolean {
+  if ('group' in suggestion) return true;
+  return distinct([suggestion.address], chips).length > 0 && !(suggestion.isCollected && isHidden(suggestion.address));
+}
+
+/** The address, if it can be taken out of the suggestions. A contact is changed in its address book instead. */
+function collectedAddress(suggestion: Suggestion | undefined): Address | undefined {
+  return suggestion && 'address' in suggestion && suggestion.isCollected ? suggestion.address : undefined;
+}
+
+function hide(address: Address): void {
+  const task = hideRecipient(address);
+  const message = text.contacts.suggestions.hidden(isolate(withoutBidiControls(address.email)));
+  showToast(message, { task, undo: () => unhideRecipients([address]) });
+  run(task);
 }
 
 export function RecipientField({
@@ -48,12 +78,13 @@ export function RecipientField({
   const [id, input] = [useId(), useRef<HTMLInputElement>(null)];
   const [chips, typed] = [draft.content.value[field], draft.content.value.typed[field]];
   const [isOpen, setIsOpen] = useState(false);
-  const [chosen, setChosen] = useState<Address>();
+  const [chosen, setChosen] = useState<string>();
   const found = useSuggestions(isOpen ? typed.trim() : '');
-  const options = isOpen && typed.trim() ? distinct(found.addresses, chips).slice(0, SUGGESTIONS_MAX) : [];
+  const offered = isOpen && typed.trim() ? found.suggestions.filter((suggestion) => isOffered(suggestion, chips)) : [];
+  const options = offered.slice(0, SUGGESTIONS_MAX);
   // Enter must not replace a complete address, nor take a suggestion for older text.
   const offersFirst = found.query === typed.trim() && !parseAddresses(typed).some(({ email }) => isValidEmail(email));
-  const active = options.find(({ email }) => email === chosen?.email) ?? (offersFirst ? options[0] : undefined);
+  const active = options.find((option) => identityOf(option) === chosen) ?? (offersFirst ? options[0] : undefined);
 
   const set = (addresses: Address[], rest: string) => {
     draft.edit({ [field]: distinct(addresses), typed: { ...draft.content.value.typed, [field]: rest } });
@@ -61,7 +92,10 @@ export function RecipientField({
   };
   const current = () => draft.content.value[field];
   const commit = (value: string) => set([...current(), ...parseAddresses(value)], '');
-  const accept = ({ name, email }: Address) => set([...current(), { name, email }], '');
+  const accept = (suggestion: Suggestion) => {
+    set([...current(), ...('group' in suggestion ? suggestion.group.addresses : [suggestion.address])], '');
+    if ('group' in suggestion) reportLeftOut(suggestion.group);
+  };
   const remove = (address: Address, rest = '') => {
     set(distinct(addressesIn(draft.content.value, field), [address]), rest);
     input.current?.focus();
@@ -84,10 +118,14 @@ export function RecipientField({
   const onKeyDown = (event: KeyboardEvent) => {
     const [value, last] = [input.current?.value ?? '', current().at(-1)];
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    const collected = collectedAddress(active);
     if (event.isComposing || event.ctrlKey || event.metaKey) return;
     if (step && options.length > 0) {
-      setChosen(options.at((active ? options.indexOf(active) + step : Math.min(step, 0)) % options.length));
+      const next = options.at((active ? options.indexOf(active) + step : Math.min(step, 0)) % options.length);
+      setChosen(next && identityOf(next));
     } else if (active && (event.key === 'Enter' || (event.key === 'Tab' && !event.shiftKey))) accept(active);
+    // With a selection, this key cuts it.
+    else if (collected && keyOf(event) === HIDE_KEY && input.current?.selectionStart === value.length) hide(collected);
     else if (event.key === 'Enter' && value) commit(value);
     else if (event.key === 'Escape' && options.length > 0) setIsOpen(false);
     else if (event.key === 'Backspace' && !value && last && !event.repeat) remove(last, formatAddress(last));
@@ -184,9 +222,9 @@ function Chip({ address, onEdit, onRemove }: { address: Address; onEdit: () => v
 
 function Suggestions(props: {
   id: string;
-  options: Address[];
-  active?: Address;
-  onAccept: (address: Address) => void;
+  options: Suggestion[];
+  active?: Suggestion;
+  onAccept: (suggestion: Suggestion) => void;
 }) {
   return (
     <ul
@@ -198,18 +236,59 @@ function Suggestions(props: {
       // The focus stays in the field.
       onMouseDown={(event) => event.preventDefault()}
     >
-      {props.options.map((address, index) => (
+      {props.options.map((option, index) => (
         <li
-          key={address.email}
+          key={identityOf(option)}
           id={`${props.id}-${index}`}
-          class="truncate"
           role="option"
-          aria-selected={address === props.active}
-          onClick={() => props.onAccept(address)}
+          aria-selected={option === props.active}
+          aria-description={collectedAddress(option) && text.contacts.suggestions.hideByKey(keyName(HIDE_KEY))}
+          onClick={() => props.onAccept(option)}
         >
-          <bdi>{displayName(address)}</bdi> {address.name && <bdi class="faint">{address.email}</bdi>}
+          <SuggestionLabel suggestion={option} />
         </li>
       ))}
     </ul>
+  );
+}
+
+function SuggestionLabel({ suggestion }: { suggestion: Suggestion }) {
+  if ('group' in suggestion) {
+    const { name, addresses, leftOut } = suggestion.group;
+    return (
+      <>
+        <span class="truncate">
+          <bdi>{withoutBidiControls(name)}</bdi>{' '}
+          <span class="faint">{text.contacts.suggestions.group(addresses.length + leftOut.length)}</span>
+        </span>
+        <span>
+          <Users aria-hidden />
+        </span>
+      </>
+    );
+  }
+  const { address, isCollected } = suggestion;
+  const [name, email] = [displayName(address), withoutBidiControls(address.email)];
+  const onHide = (event: MouseEvent) => {
+    event.stopPropagation();
+    hide(address);
+  };
+  // An option cannot contain controls. The keyboard has `HIDE_KEY`.
+  return (
+    <>
+      <span class="truncate">
+        <bdi>{name}</bdi> {name !== email && <bdi class="faint">{email}</bdi>}
+      </span>
+      {isCollected && (
+        <span
+          class="recipient-hide"
+          title={`${text.contacts.suggestions.hide} (${keyName(HIDE_KEY)})`}
+          aria-hidden
+          onClick={onHide}
+        >
+          <X />
+        </span>
+      )}
+    </>
   );
 }

@@ -22,10 +22,14 @@ import {
   type Labelled,
 } from './card';
 import { CardAvatar, CardSummary } from './card-list';
+import { isGroup } from './group';
+import { referenceTo } from './store';
 
 const { fields, ...messages } = text.contacts;
 
-export function CardDetails({ account, card, members }: { account: Id; card: Card; members: Card[] }) {
+/** `groups` are those that have the card as a member. */
+export function CardDetails(props: { account: Id; card: Card; members: Card[]; groups: Card[] }) {
+  const { account, card, members, groups } = props;
   const title = titleOf(card);
   const roles = [
     ...valuesOf(card.titles).map(({ name }) => name),
@@ -33,13 +37,14 @@ export function CardDetails({ account, card, members }: { account: Id; card: Car
   ].filter((role) => role && role !== title);
   const birthdays = valuesOf(card.anniversaries).filter(({ kind }) => kind === 'birth');
   const written = (value: string) => <bdi>{value}</bdi>;
+  const linkTo = ({ id }: Card) => ({ view: 'contacts', cardId: referenceTo(account, id) }) as const;
   return (
     <div class="scroller contacts-card" tabIndex={0}>
       <header>
         <Photo account={account} card={card} />
         <div class="user-text">
           <h2>{written(title || messages.unnamed)}</h2>
-          <p class="faint">{written(card.kind === 'group' ? messages.group : roles.join(' · '))}</p>
+          <p class="faint">{written(isGroup(card) ? messages.group : roles.join(' · '))}</p>
         </div>
       </header>
       <dl>
@@ -60,14 +65,21 @@ export function CardDetails({ account, card, members }: { account: Id; card: Car
           values={[card.keywords && written(formatList(Object.keys(card.keywords), 'plain'))]}
         />
         <Field
+          name={messages.groups.title}
+          values={groups.map((group) => (
+            <Link to={linkTo(group)}>{written(titleOf(group) || messages.unnamed)}</Link>
+          ))}
+        />
+        <Field
           name={messages.members}
           values={members.map((member) => (
-            <Link to={{ view: 'contacts', cardId: member.id }} class="contacts-member">
+            <Link to={linkTo(member)} class="contacts-member">
               <CardSummary card={member} />
             </Link>
           ))}
         />
       </dl>
+      {isGroup(card) && members.length === 0 && <p class="faint">{messages.groups.empty}</p>}
       {card['holdfast.invalid:origins']?.map(({ source, file, importedAt }) => (
         <p class="contacts-origin faint user-text">
           {withoutBidiControls(messages.origin(source, file, fullDate(importedAt)))}

@@ -7,6 +7,7 @@ import { Avatar } from '../ui/avatar';
 import { Link } from '../ui/button';
 import { useShortcuts } from '../ui/shortcuts';
 import { byPreference, titleOf, type Card } from './card';
+import { isGroup } from './group';
 import { referenceTo } from './store';
 
 export function CardList({ account, cards, openReference }: { account: Id; cards: Card[]; openReference?: string }) {
@@ -52,7 +53,7 @@ export function CardAvatar({ card }: { card: Card }) {
 export function CardSummary({ card }: { card: Card }) {
   const title = titleOf(card);
   const contact = byPreference(card.emails)[0]?.address ?? byPreference(card.phones)[0]?.number;
-  const detail = card.kind === 'group' ? text.contacts.group : contact;
+  const detail = isGroup(card) ? text.contacts.group : contact;
   return (
     <>
       <CardAvatar card={card} />

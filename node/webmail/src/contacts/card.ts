@@ -55,7 +55,7 @@ export interface Card {
 export type Kind = '' | 'work' | 'private' | 'mobile';
 
 /** The properties that a row of the list, or a suggestion, needs. */
-export const SUMMARY = ['kind', 'name', 'nicknames', 'organizations', 'emails', 'phones', 'keywords'];
+export const SUMMARY = ['uid', 'kind', 'name', 'nicknames', 'organizations', 'emails', 'phones', 'keywords'];
 
 const NAME_ORDER = ['title', 'given', 'given2', 'surname', 'surname2', 'generation', 'credential'];
 const ADDRESS_LINES = [

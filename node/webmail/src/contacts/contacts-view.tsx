@@ -5,11 +5,21 @@ import { text } from '../text';
 import { DrawerButton } from '../ui/drawer';
 import { Splitter } from '../ui/splitter';
 import { EmptyState } from '../ui/states';
+import { useLoad } from '../ui/use-load';
 import { usePaneFocus } from '../ui/use-pane-focus';
 import { CardPane } from './card-pane';
+import { loadGroups } from './group-store';
 import { ListPane } from './list-pane';
-import { hasContacts } from './store';
+import { hasContacts, parseReference, people } from './store';
 import './contacts.css';
+
+/** The server reads all cards to find the groups, so these are kept while the user goes from card to card. */
+function OpenCard({ reference }: { reference: string }) {
+  const { account } = parseReference(reference);
+  const load = async () => (account === people()?.id ? [] : loadGroups(account));
+  const groups = useLoad(load, account, ['ContactCard'], account).value;
+  return <CardPane key={reference} reference={reference} groups={groups ?? []} />;
+}
 
 export function ContactsView({ cardId }: { cardId?: Id }) {
   const panes = usePaneFocus(cardId !== undefined);
@@ -31,11 +41,7 @@ export function ContactsView({ cardId }: { cardId?: Id }) {
         <Splitter of="listWidth" />
       </div>
       <section class="pane" aria-label={text.contacts.detail} tabIndex={-1}>
-        {cardId ? (
-          <CardPane key={cardId} reference={cardId} />
-        ) : (
-          <EmptyState icon={BookUser} title={text.contacts.noneOpen} />
-        )}
+        {cardId ? <OpenCard reference={cardId} /> : <EmptyState icon={BookUser} title={text.contacts.noneOpen} />}
       </section>
     </div>
   );

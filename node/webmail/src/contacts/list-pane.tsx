@@ -1,5 +1,18 @@
 // The pane with the search field, the choice of the address book, and one page of cards.
-import { BookUser, ChevronLeft, ChevronRight, Search, SearchX, Upload, UserPlus, Users, X } from 'lucide-preact';
+import {
+  BookUser,
+  ChevronLeft,
+  ChevronRight,
+  Download,
+  Ellipsis,
+  Plus,
+  Search,
+  SearchX,
+  Upload,
+  UserPlus,
+  Users,
+  X,
+} from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { accountId, session } from '../jmap/session';
 import { navigate } from '../router';
@@ -7,12 +20,15 @@ import { share } from '../sharing';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { DrawerButton } from '../ui/drawer';
+import { Menu, type MenuItems } from '../ui/menu';
 import { useShortcuts } from '../ui/shortcuts';
 import { EmptyState, ErrorState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { useLoad } from '../ui/use-load';
 import { CardList } from './card-list';
 import { createContact } from './editor';
+import { exportCards, mayExport } from './export';
+import { newGroup } from './group-editor';
 import { importContacts } from './import-dialog';
 import {
   loadBooks,
@@ -21,46 +37,57 @@ import {
   PAGE_SIZE,
   parseReference,
   people,
+  SEARCH_DELAY_MS,
   type Book,
   type CardPage,
+  type CardQuery,
   type Place,
 } from './store';
 
 const messages = text.contacts;
-/** The server reads all cards for a search, so one is not started for every key. */
-const SEARCH_DELAY_MS = 200;
 
 export function ListPane({ openReference }: { openReference?: string }) {
-  const [query, setQuery] = useState(() => {
+  const [query, setQuery] = useState<CardQuery>(() => {
     const place: Place = { account: openReference === undefined ? accountId() : parseReference(openReference).account };
-    return { place, search: '', position: 0 };
+    return { place, search: '', isOnlyGroups: false, position: 0 };
   });
-  const { place, search, position } = query;
-  const change = (part: Partial<typeof query>) => setQuery((old) => ({ ...old, position: 0, ...part }));
+  const { place, isOnlyGroups } = query;
+  const change = (part: Partial<CardQuery>) => setQuery((old) => ({ ...old, position: 0, ...part }));
   const options = usePlaces();
   const { book } = options.list.find((option) => isSamePlace(option, place)) ?? {};
   const target = place.account === accountId() || book?.myRights.mayWrite ? place : { account: accountId() };
-  const load = async () => ({ ...(await loadPage(place, search, position)), query });
+  const load = async () => ({ ...(await loadPage(query)), query });
   const { value, error, reload } = useLoad(load, JSON.stringify(query), ['ContactCard'], place.account);
   // The last page stays while the next is loading, so the list does not flash as the user types.
   const last = useRef(value);
   const page = (last.current = value ?? last.current);
 
-  const create = async () => {
-    const cardId = await createContact(target);
+  const create = async (openEditor: (place: Place) => Promise<string | undefined>) => {
+    const cardId = await openEditor(target);
     if (cardId && target !== place) change({ place: target });
     if (cardId) navigate({ view: 'contacts', cardId });
   };
   // The server imports only into the user's own books.
   const startImport = () => run(importContacts(place.account === accountId() ? place.bookId : undefined));
+  const menu: MenuItems = [
+    { label: messages.groups.create, icon: Plus, onSelect: () => run(create(newGroup)) },
+    { label: messages.groups.only, isChecked: isOnlyGroups, onSelect: () => change({ isOnlyGroups: !isOnlyGroups }) },
+    mayExport(place.account) && {
+      label: place.bookId ? messages.export.book : messages.export.all,
+      icon: Download,
+      onSelect: () =>
+        run(exportCards(place.account, { addressBookId: place.bookId }, (place.bookId && book?.name) ?? '')),
+    },
+  ];
   return (
     <>
       <h1 class="visually-hidden">{text.common.contacts}</h1>
       <div class="bar">
         <DrawerButton />
         <SearchField onSearch={(typed) => change({ search: typed })} />
-        <IconButton icon={UserPlus} label={messages.create} onClick={() => run(create())} />
+        <IconButton icon={UserPlus} label={messages.create} onClick={() => run(create(createContact))} />
         <IconButton icon={Upload} label={messages.import.title} onClick={startImport} />
+        <Menu icon={Ellipsis} label={messages.more} items={menu} />
       </div>
       <div class="contacts-heading">
         <PlaceSelect options={options} place={place} onChange={(other) => change({ place: other })} />
@@ -72,7 +99,9 @@ export function ListPane({ openReference }: { openReference?: string }) {
           />
         )}
         <span class="spacer" />
-        {page && <Pager page={page} onMove={(other) => change({ position: other })} />}
+        {page && (
+          <Pager page={page} isOfGroups={page.query.isOnlyGroups} onMove={(other) => change({ position: other })} />
+        )}
       </div>
       {error ? (
         <ErrorState error={error} onRetry={reload} />
@@ -85,6 +114,12 @@ export function ListPane({ openReference }: { openReference?: string }) {
           cards={page.cards}
           openReference={openReference}
         />
+      ) : page.query.isOnlyGroups && !page.query.search ? (
+        <EmptyState icon={Users} title={messages.groups.none}>
+          <Button icon={Plus} onClick={() => run(create(newGroup))}>
+            {messages.groups.create}
+          </Button>
+        </EmptyState>
       ) : page.query.search || page.query.place.account !== accountId() ? (
         <NoMatch place={place} onChange={(other) => change({ place: other })} />
       ) : (
@@ -180,12 +215,14 @@ function PlaceSelect(props: { options: ReturnType<typeof usePlaces>; place: Plac
   );
 }
 
-function Pager({ page: { position, total }, onMove }: { page: CardPage; onMove: (position: number) => void }) {
+function Pager(props: { page: CardPage; isOfGroups: boolean; onMove: (position: number) => void }) {
+  const [{ position, total }, { onMove }] = [props.page, props];
+  const count = props.isOfGroups ? messages.groups.total : messages.total;
   const end = Math.min(position + PAGE_SIZE, total);
   return (
     <>
       <span class="contacts-count" role="status">
-        {total > PAGE_SIZE ? messages.range(position + 1, end, total) : messages.total(total)}
+        {total > PAGE_SIZE ? messages.range(position + 1, end, total) : count(total)}
       </span>
       {total > PAGE_SIZE && (
         <>

@@ -1,7 +1,7 @@
 // Reads and changes address books and their cards (RFC 9610).
 import { checked, JmapError } from '../jmap/errors';
 import { announce } from '../jmap/push';
-import { askEach, Batch, call, chunks, type Call, type SendOptions } from '../jmap/request';
+import { askEach, Batch, call, type Call, type SendOptions } from '../jmap/request';
 import { accountId, CONTACTS, MAIL, session, sharedAccountIds } from '../jmap/session';
 import type { GetResponse, Id, Patch, QueryResponse, SetResponse } from '../jmap/types';
 import { compareText } from '../text/locale';
@@ -22,6 +22,13 @@ export interface Place {
   bookId?: Id;
 }
 
+export interface CardQuery {
+  place: Place;
+  search: string;
+  isOnlyGroups: boolean;
+  position: number;
+}
+
 export interface CardPage {
   cards: Card[];
   position: number;
@@ -29,8 +36,8 @@ export interface CardPage {
 }
 
 export const PAGE_SIZE = 250;
-/** The server takes 256 conditions in a filter, and each member needs two. */
-const MEMBERS_PER_QUERY = 100;
+/** The server reads all cards for a search, so one is not started for every key. */
+export const SEARCH_DELAY_MS = 200;
 const SEARCH_WORDS_MAX = 16;
 
 export function hasContacts(): boolean {
@@ -99,11 +106,16 @@ export function addQuery(
   return { query, get: batch.add('ContactCard/get', { accountId: account, '#ids': query.ref('/ids'), properties }) };
 }
 
-export async function loadPage({ account, bookId }: Place, search: string, position: number): Promise<CardPage> {
+export async function loadPage(wanted: CardQuery): Promise<CardPage> {
+  const [{ account, bookId }, { search, isOnlyGroups, position }] = [wanted.place, wanted];
   const words = wordsOf(search).map(quoted).join(' ');
   const batch = new Batch();
   const { query, get } = addQuery(batch, account, {
-    filter: { ...(bookId && { inAddressBook: bookId }), ...(words && { text: words }) },
+    filter: {
+      ...(bookId && { inAddressBook: bookId }),
+      ...(words && { text: words }),
+      ...(isOnlyGroups && { kind: 'group' }),
+    },
     sort: [{ property: 'name/given' }, { property: 'name/surname' }],
     position,
     limit: PAGE_SIZE,
@@ -113,12 +125,12 @@ export async function loadPage({ account, bookId }: Place, search: string, posit
   const { total = 0 } = query.result();
   // The cards of the last page may have been deleted.
   if (position > 0 && position >= total)
-    return loadPage({ account, bookId }, search, Math.max(Math.ceil(total / PAGE_SIZE) - 1, 0) * PAGE_SIZE);
+    return loadPage({ ...wanted, position: Math.max(Math.ceil(total / PAGE_SIZE) - 1, 0) * PAGE_SIZE });
   return { cards: sortedByTitle(get.result().list), position, total };
 }
 
 /** The server sorts by the parts of a name, which not every card has. */
-function sortedByTitle(cards: Card[]): Card[] {
+export function sortedByTitle(cards: Card[]): Card[] {
   return cards
     .map((card) => ({ card, title: titleOf(card) }))
     .sort((a, b) => compareText(a.title, b.title))
@@ -129,19 +141,11 @@ export async function loadCard(account: Id, id: Id): Promise<Card | undefined> {
   return (await call<GetResponse<Card>>('ContactCard/get', { accountId: account, ids: [id] })).list[0];
 }
 
-/** Members that are in no book of the group's account are left out. */
-export async function loadMembers(account: Id, group: Card, { retry = true } = {}): Promise<Card[]> {
-  const uids = new Set(Object.keys(group.members ?? {}).map((member) => member.replace(/^urn:uuid:/i, '')));
-  const cards = [];
-  for (const chunk of chunks([...uids], MEMBERS_PER_QUERY)) {
-    // Clients differ in whether the uid of a card has the prefix.
-    const conditions = chunk.flatMap((uid) => [{ uid }, { uid: `urn:uuid:${uid}` }]);
-    const batch = new Batch();
-    const { get } = addQuery(batch, account, { filter: { operator: 'OR', conditions } });
-    await batch.send({ retry });
-    cards.push(...get.result().list);
-  }
-  return sortedByTitle(cards);
+export async function findCards(account: Id, search: string, limit: number): Promise<Card[]> {
+  const batch = new Batch();
+  const { get } = addQuery(batch, account, { filter: { text: wordsOf(search).map(quoted).join(' ') }, limit });
+  await batch.send();
+  return sortedByTitle(get.result().list);
 }
 
 export async function findByAddress(address: string): Promise<Card | undefined> {
@@ -158,7 +162,7 @@ export function announceCards(): void {
 }
 
 /** A card whose uid the account already has is not created again, so a request can be repeated. */
-async function createOnce(method: string, card: Patch, args: Patch = {}): Promise<{ id: Id; isNew: boolean }> {
+export async function createOnce(method: string, card: Patch, args: Patch = {}): Promise<{ id: Id; isNew: boolean }> {
   const response = await call<SetResponse>(method, { ...args, create: { card } });
   const { existingId } = (response.notCreated?.card ?? {}) as { existingId?: Id | null };
   const id = existingId ?? checked(response).created?.card?.id ?? '';
@@ -176,6 +180,10 @@ export async function updateCard(account: Id, id: Id, before: Draft, after: Draf
   const current = await loadCard(account, id);
   if (!current) throw new JmapError('notFound');
   const patch = { ...patchOf(current, before, after), ...(bookId && { addressBookIds: { [bookId]: true } }) };
+  await patchCard(account, id, patch);
+}
+
+export async function patchCard(account: Id, id: Id, patch: Patch): Promise<void> {
   if (Object.keys(patch).length === 0) return;
   checked(await call<SetResponse>('ContactCard/set', { accountId: account, update: { [id]: patch } }));
   announceCards();

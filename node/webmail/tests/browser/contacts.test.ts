@@ -167,8 +167,9 @@ describe('contacts', () => {
 
     await button(page, 'p000@example.org').click();
     await page.getByRole('combobox', { name: 'To', exact: true }).pressSequentially('choi');
-    await page.getByRole('option', { name: 'p259@example.org' }).waitFor();
-    await page.getByRole('option', { name: 'p001@example.org' }).waitFor();
+    await page.getByRole('option', { name: 'Choir Group with 2 members' }).click();
+    for (const address of ['p001@example.org', 'p259@example.org'])
+      await page.locator('.recipient').getByText(address).waitFor();
   });
 
   it("finds one of the site's people, and copies her once", async () => {

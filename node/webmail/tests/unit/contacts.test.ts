@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addressesOf, dateText, postalText, titleOf, type Card } from '../../src/contacts/card';
 import { draftFor, draftOf, newKey, problemOf, type Draft } from '../../src/contacts/draft';
+import { groupOf, labelsOf, membersPatch } from '../../src/contacts/group';
 import { patchOf } from '../../src/contacts/patch';
-import { rankAddresses } from '../../src/contacts/ranking';
+import { rankSuggestions, type Candidates } from '../../src/contacts/ranking';
 
 const ann: Card = {
   id: 'ann',
@@ -170,6 +171,11 @@ test('only what the user has typed is checked', () => {
 
 const person = (full: string, address: string): Card => ({ id: '', name: { full }, emails: { e: { address } } });
 
+function suggested(typed: string, candidates: Partial<Candidates>): (string | null)[] {
+  const all = rankSuggestions(typed.split(' '), { cards: [], groups: [], written: [], ...candidates });
+  return all.map((suggestion) => ('group' in suggestion ? suggestion.group : suggestion.address).name);
+}
+
 test('suggestions that begin with the text come first, and each address comes once', () => {
   const cards = [
     person('Joanne Park', 'park@example.org'),
@@ -177,14 +183,13 @@ test('suggestions that begin with the text come first, and each address comes on
     person('Ann', 'lee@example.org'),
     person('Ann Lee', 'LEE@example.org'),
     person('Eve', 'eve@example.org'),
-  ].map((card) => ({ card }));
-  const names = (...words: string[]) => rankAddresses(words, cards).map(({ name }) => name);
-  assert.deepEqual(names('ANN'), ['Ann', 'Bo Annan', 'Joanne Park']);
-  assert.deepEqual(names('park', 'jo'), ['Joanne Park']);
+  ];
+  assert.deepEqual(suggested('ANN', { cards }), ['Ann', 'Bo Annan', 'Joanne Park']);
+  assert.deepEqual(suggested('park jo', { cards }), ['Joanne Park']);
 });
 
 test('completion ignores accents, and keeps distinct letters apart', () => {
-  const matches = (typed: string, name: string) => rankAddresses([typed], [{ card: person(name, '1@2') }]).length > 0;
+  const matches = (typed: string, name: string) => suggested(typed, { cards: [person(name, '1@2')] }).length > 0;
   for (const [plain, accented] of [
     ['jerome', 'Jérôme'],
     ['zurich', 'Zu\u0308rich'],
@@ -208,10 +213,64 @@ test('completion ignores accents, and keeps distinct letters apart', () => {
     assert.ok(!matches(one, other) && !matches(other, one), other);
 });
 
-test('a group stands for the preferred address of each member', () => {
-  const group = { card: { id: '', name: { full: 'Choir' } }, members: [ann, person('Bo', 'bo@example.org')] };
+test('those written to come first, under the name of their card, and only the others can be removed', () => {
+  const cards = [person('Ann Abel', 'abel@example.org'), person('Bo Annan', 'bo@example.org')];
+  const written = [
+    { name: 'Annette', email: 'net@example.org' },
+    { name: 'annan, b.', email: 'BO@example.org' },
+    { name: 'Joanne', email: 'jo@example.org' },
+  ];
+  assert.deepEqual(suggested('ann', { cards, written }), ['Annette', 'Bo Annan', 'Ann Abel', 'Joanne']);
+  const all = rankSuggestions(['ann'], { cards, written, groups: [] });
   assert.deepEqual(
-    rankAddresses(['cho'], [group]).map(({ email }) => email),
+    all.map((suggestion) => 'isCollected' in suggestion && suggestion.isCollected),
+    [true, false, false, true],
+  );
+});
+
+test('the whole name of a group or a list means all of it', () => {
+  const list = { ...person('Board', 'a@example.org'), keywords: { 'distribution list': true as const } };
+  const candidates = {
+    cards: [list],
+    groups: [groupOf('Board', [list])],
+    written: [{ name: 'Board Secretary', email: 'secretary@example.org' }],
+  };
+  assert.deepEqual(suggested('boa', candidates), ['Board Secretary', 'Board']);
+  assert.deepEqual(suggested('board', candidates), ['Board', 'Board Secretary']);
+});
+
+test('a group has the preferred address of each member once, and names those without one', () => {
+  const [nested, offline] = [{ id: '', kind: 'group' }, person('Cy', 'none')];
+  const { addresses, leftOut } = groupOf('Choir', [ann, person('Bo', 'bo@example.org'), ann, nested, offline]);
+  assert.deepEqual(
+    addresses.map(({ email }) => email),
     ['ann@example.org', 'bo@example.org'],
   );
+  assert.deepEqual(leftOut, ['Cy']);
+});
+
+test('labels that an import adds by itself are no groups', () => {
+  const names = ['myContacts', 'starred', 'from Google', 'from school', 'Lab'];
+  const card: Card = {
+    id: '',
+    keywords: Object.fromEntries(names.map((name) => [name, true])),
+    'holdfast.invalid:origins': [{ source: 'Google', file: 'a.csv', importedAt: '' }],
+  };
+  assert.deepEqual(labelsOf(card), ['from school', 'Lab']);
+});
+
+test('a change of members keeps the others, and the form of their uids', () => {
+  const card = (uid: string) => ({ id: uid, uid });
+  const group = (...uids: string[]): Card => ({ id: '', members: Object.fromEntries(uids.map((uid) => [uid, true])) });
+  assert.deepEqual(membersPatch(group('a', 'gone'), [card('urn:uuid:b'), card('c/~')], [card('urn:uuid:a')]), {
+    'members/b': true,
+    'members/c~1~0': true,
+    'members/a': null,
+  });
+  assert.deepEqual(membersPatch(group('urn:uuid:a'), [card('a'), card('urn:uuid:b')], []), {
+    'members/urn:uuid:b': true,
+  });
+  assert.deepEqual(membersPatch({ id: '' }, [card('a')], []), { members: { a: true } });
+  assert.deepEqual(membersPatch(group('a'), [], [card('a')]), { members: null });
+  assert.deepEqual(membersPatch(group('a'), [card('a')], [card('b')]), {});
 });

@@ -41,6 +41,51 @@ export const contacts = {
   members: 'Members',
   origin: (source: string, file: string, date: string) => `Imported from ${source} (${file}), ${date}`,
 
+  more: 'Groups and export',
+
+  groups: {
+    title: 'Groups',
+    create: 'New group',
+    edit: 'Edit group',
+    only: 'Show only groups',
+    none: 'No groups yet',
+    total: (count: number) => plural(count, (n) => ({ one: `${n} group`, other: `${n} groups` })),
+    name: 'Name of the group',
+    noName: 'Enter a name for the group.',
+    members: (count: number) => plural(count, (n) => ({ one: `${n} member`, other: `${n} members` })),
+    empty: 'This group has no members yet.',
+    addMember: 'Add a member',
+    noOtherMatch: 'No other contact matches.',
+    choose: 'Groups of this contact',
+    added: (group: string) => `Added to “${group}”`,
+    removed: (group: string) => `Removed from “${group}”`,
+    delete: 'Delete group',
+    deleteQuestion: (name: string) => `Delete the group “${name}”? Its members stay in your contacts.`,
+    deleteSharedQuestion: (name: string) =>
+      `Delete the group “${name}” for all who use this address book? Its members stay in the book.`,
+    deleted: 'Group deleted',
+    leftOut: (count: number, names: string) =>
+      plural(count, (n) => ({
+        one: `${n} member has no email address and was left out: ${names}`,
+        other: `${n} members have no email address and were left out: ${names}`,
+      })),
+  },
+  /** In the list that completes a recipient. */
+  suggestions: {
+    group: (count: number) =>
+      plural(count, (n) => ({ one: `Group with ${n} member`, other: `Group with ${n} members` })),
+    hide: 'Do not suggest this address again',
+    hideByKey: (key: string) => `${key} removes this suggestion.`,
+    hidden: (address: string) => `${address} is not suggested until you write to it again`,
+  },
+  export: {
+    all: 'Export all contacts (.vcf)',
+    book: 'Export this address book (.vcf)',
+    group: 'Export the group with its members (.vcf)',
+    card: 'Export this contact (.vcf)',
+    nothing: 'There are no contacts to export.',
+  },
+
   fields: {
     given: 'First name',
     surname: 'Last name',
