@@ -2,8 +2,10 @@
 import { Inbox, ListFilter, SearchX, Users, X } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
 import { prefetchComposer } from '../compose';
+import { isReadingCopy } from '../offline/state';
 import { prefetchOrganize } from '../organize';
 import { navigate } from '../router';
+import { findSaved, SaveSearchButton, searching } from '../search';
 import { fullName, mailAccount } from '../store/accounts';
 import { labelIn, labelName, noteUnusedLabel } from '../store/labels';
 import { mailboxName } from '../store/mailboxes';
@@ -27,12 +29,18 @@ export const FLAGGED_QUERY = 'is:flagged';
 export function listTitle(route: ListRoute, name = fullName): string {
   if (route.view === 'search') {
     const label = labelIn(route.query, route.accountId);
-    return route.query === FLAGGED_QUERY ? text.mail.flagged : label ? labelName(label) : text.mail.search.title;
+    const name = route.query === FLAGGED_QUERY ? text.mail.flagged : label && labelName(label);
+    return findSaved(route)?.name ?? name ?? text.search.title;
   }
   const { mailboxes } = mailAccount(route.accountId);
   const mailbox = mailboxes.get(route.mailboxId ?? mailboxes.defaultId);
   if (mailbox) return name(mailbox);
   return (route.mailboxId ?? route.accountId) ? text.common.mail : text.mail.roles.inbox;
+}
+
+/** The user's own labels are there without being saved. */
+function isInSidebar({ query, accountId }: { query: string; accountId?: string }): boolean {
+  return !accountId && (query === FLAGGED_QUERY || labelIn(query) !== undefined);
 }
 
 export function ListPane({ state, route }: { state: ListState; route: ListRoute }) {
@@ -41,6 +49,7 @@ export function ListPane({ state, route }: { state: ListState; route: ListRoute 
     if (total === undefined) return;
     prefetchComposer();
     prefetchOrganize();
+    searching.prefetch();
   }, [total]);
   return (
     <>
@@ -52,9 +61,10 @@ export function ListPane({ state, route }: { state: ListState; route: ListRoute 
           {isReadOnly(state) && <span class="chip plain">{text.sharing.readOnly}</span>}
         </p>
       )}
+      {isReadingCopy.value && total !== undefined && <p class="list-notice faint">{text.offline.onlyRecent}</p>}
       {unreadable > 0 && (
         <p class="list-notice" role="status">
-          {text.mail.search.unreadable(unreadable)}
+          {text.search.unreadable(unreadable)}
         </p>
       )}
       {error !== undefined ? (
@@ -119,6 +129,7 @@ function Heading({ state, route }: { state: ListState; route: ListRoute }) {
         <>
           <span class="spacer" />
           {showsUnreadOnly.value && <span class="chip plain">{messages.unreadOnly}</span>}
+          {route.view === 'search' && !isInSidebar(route) && <SaveSearchButton search={route} />}
           <Menu icon={ListFilter} label={messages.view} items={viewItems} />
           <LayoutMenu />
         </>
@@ -138,8 +149,8 @@ function EmptyList({ state, route }: { state: ListState; route: ListRoute }) {
   if (route.view === 'search') {
     const widen = () => navigate({ view: 'search', accountId: route.accountId, query: `${route.query} in:anywhere` });
     return (
-      <EmptyState icon={SearchX} title={text.mail.search.nothing}>
-        {!includesDiscarded && !mailboxId && <Button onClick={widen}>{text.mail.search.includeAll}</Button>}
+      <EmptyState icon={SearchX} title={text.search.nothing}>
+        {!includesDiscarded && !mailboxId && <Button onClick={widen}>{text.search.includeAll}</Button>}
       </EmptyState>
     );
   }

@@ -2,6 +2,7 @@
 import { Lock } from 'lucide-preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { Route } from '../router';
+import { ListError, LoadingSearch, SearchBox } from '../search';
 import { mailAccount, type MailAccount } from '../store/accounts';
 import { text } from '../text';
 import { Link } from '../ui/button';
@@ -10,7 +11,7 @@ import { focusRegion, isFocusLost } from '../ui/regions';
 import { screen } from '../ui/screen';
 import { useShortcuts } from '../ui/shortcuts';
 import { Splitter } from '../ui/splitter';
-import { EmptyState, ErrorState, LoadingState } from '../ui/states';
+import { EmptyState, LoadingState } from '../ui/states';
 import { run } from '../ui/toast';
 import { useBackToClose } from '../ui/use-back';
 import { commandsOf } from './action-bar';
@@ -19,7 +20,6 @@ import { currentReadingPane } from './layout';
 import { ListPane } from './list-pane';
 import { ListState } from './list-state';
 import { read, useReadingFocus } from './reading-focus';
-import { SearchBox } from './search-box';
 import { sourceOf, type ListRoute, type Source } from './source';
 import { ThreadPane } from './thread-pane';
 import './list.css';
@@ -54,11 +54,14 @@ export function MailView({ route }: { route: ListRoute }) {
   const account = mailAccount(route.accountId);
   const denial = denialOf(account, route);
   useLayoutEffect(() => void account.open(), [account]);
+  const query = route.view === 'search' ? route.query : undefined;
+  // A search for the last two days must not become another one with every second.
+  const now = useMemo(() => new Date(), [query]);
   let source: Source | undefined;
   let error = account.isOwn ? undefined : account.mailboxes.error.value;
   try {
     // Rights decide what a shared list offers, so it waits for its folders.
-    source = denial || !(account.isOwn || account.mailboxes.byId.value) ? undefined : sourceOf(route);
+    source = denial || !(account.isOwn || account.mailboxes.byId.value) ? undefined : sourceOf(route, now);
   } catch (refusal) {
     error = refusal;
   }
@@ -74,7 +77,7 @@ export function MailView({ route }: { route: ListRoute }) {
       <div class="pane list-pane" tabIndex={-1}>
         <div class="bar">
           <DrawerButton />
-          <SearchBox account={account} query={route.view === 'search' ? route.query : undefined} />
+          <SearchBox account={account} query={query} />
         </div>
         {state ? (
           <ListPane key={key} state={state} route={route} />
@@ -85,10 +88,13 @@ export function MailView({ route }: { route: ListRoute }) {
             </Link>
           </EmptyState>
         ) : error ? (
-          <ErrorState
+          <ListError
             error={error}
+            accountId={route.accountId}
             onRetry={account.mailboxes.byId.value ? undefined : () => run(account.mailboxes.load())}
           />
+        ) : query !== undefined ? (
+          <LoadingSearch />
         ) : (
           <LoadingState />
         )}

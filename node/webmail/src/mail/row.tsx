@@ -4,6 +4,7 @@ import { ScheduledMark } from '../compose';
 import { session } from '../jmap/session';
 import type { Address } from '../jmap/types';
 import { dropRows, Marks } from '../organize';
+import { Highlighted, Preview } from '../search';
 import type { MailAccount } from '../store/accounts';
 import type { CachedEmail } from '../store/emails';
 import { labelsOf } from '../store/labels';
@@ -116,7 +117,9 @@ export function ThreadRow({ state, index, top, shift, hasCursor, isOpen }: RowPr
         </time>
       </span>
       <span class="row-line">
-        <bdi class="row-subject truncate">{subject}</bdi>
+        <bdi class="row-subject truncate">
+          <Highlighted value={subject} terms={state.source.terms?.subject} />
+        </bdi>
         <span class="spacer" />
         <Marks account={state.account} threadId={row.threadId} />
         <ScheduledMark account={state.account} emails={emails} />
@@ -128,7 +131,7 @@ export function ThreadRow({ state, index, top, shift, hasCursor, isOpen }: RowPr
         {folder && <span class="chip plain truncate">{mailboxName(folder)}</span>}
       </span>
       <span class="row-line">
-        <bdi class="row-preview truncate">{head?.preview}</bdi>
+        <bdi class="row-preview truncate">{head && <Preview source={state.source} email={head} />}</bdi>
         <span class="spacer" />
         {(mayFlag || isFlagged) && (
           <span

@@ -2,15 +2,14 @@
 import { signal } from '@preact/signals';
 import type { Id, Role } from '../jmap/types';
 import type { Route } from '../router';
+import { searching, type Filter, type Terms } from '../search';
 import { storedSignal } from '../storage';
 import { mailAccount } from '../store/accounts';
 import type { EmailQuery } from '../store/email-reads';
 import type { Mailboxes } from '../store/mailboxes';
 import { knowsSnooze } from '../store/snooze';
-import { fold } from '../text/fold';
 import { showsConversations } from './layout';
 import type { Scope } from './scope';
-import { ANYWHERE, parseSearch, type Filter } from './search-query';
 
 export type ListRoute = Extract<Route, { view: 'mail' | 'search' }>;
 
@@ -31,13 +30,16 @@ export interface Source {
   /** `undefined` for a search in several folders. */
   mailboxId?: Id;
   includesDiscarded: boolean;
+  /** What to highlight, if it is a search for single messages. */
+  terms?: Terms;
 }
 
 const idsOf = (mailboxes: Mailboxes, ...roles: Role[]) => roles.flatMap((role) => mailboxes.byRole(role)?.id ?? []);
 
-/** `undefined` until the folders that it needs are loaded. Throws if a search is not valid. */
-export function sourceOf(route: ListRoute): Source | undefined {
-  const { id: accountId, mailboxes } = mailAccount(route.accountId);
+/** `undefined` until what it needs is loaded. Throws if a search is not valid. Its relative dates count from `now`. */
+export function sourceOf(route: ListRoute, now = new Date()): Source | undefined {
+  const account = mailAccount(route.accountId);
+  const { id: accountId, mailboxes } = account;
   if (route.view === 'mail') {
     const mailboxId = route.mailboxId ?? mailboxes.defaultId;
     return mailboxId
@@ -49,15 +51,17 @@ export function sourceOf(route: ListRoute): Source | undefined {
         }
       : undefined;
   }
-  if (!mailboxes.byId.value) return undefined;
-  const { conditions, place } = parseSearch(route.query, (name) => findFolder(mailboxes, name));
-  const elsewhere = place ? [] : [{ inMailboxOtherThan: idsOf(mailboxes, 'junk', 'trash') }];
-  const includesDiscarded = place === ANYWHERE;
+  const module = searching.loaded.value;
+  if (!module || !mailboxes.byId.value) return undefined;
+  const { filter, mailboxId, places, terms } = module.searchIn(account, route.query, now);
+  const discarded = idsOf(mailboxes, 'junk', 'trash');
+  const leftOut = places.includes(module.ANYWHERE) ? [] : discarded.filter((id) => !places.includes(id));
   return {
     accountId,
-    query: queryOf([...conditions, ...elsewhere]),
-    mailboxId: includesDiscarded ? undefined : place,
-    includesDiscarded,
+    query: queryOf(mailboxId || leftOut.length === 0 ? [filter] : [filter, { inMailboxOtherThan: leftOut }]),
+    mailboxId,
+    includesDiscarded: !mailboxId && (leftOut.length < discarded.length || places.includes(module.ANYWHERE)),
+    terms,
   };
 }
 
@@ -89,14 +93,4 @@ function withSnoozeOrder(query: EmailQuery, mailboxId: Id, mailboxes: Mailboxes)
   if (sort?.property !== 'receivedAt' || !knowsSnooze()) return query;
   const isAscending = sort.isAscending !== (mailboxes.roleOf(mailboxId) === 'snoozed');
   return { ...query, sort: [{ property: 'snoozedUntil', mailboxId, isAscending }] };
-}
-
-function findFolder(mailboxes: Mailboxes, name: string): Id | undefined {
-  const all = mailboxes.folders.value;
-  const folder =
-    all.find(({ path }) => path.toLowerCase() === name) ??
-    all.find(({ mailbox }) => mailbox.name.toLowerCase() === name || mailbox.role === name) ??
-    all.find(({ path }) => fold(path) === fold(name)) ??
-    all.find(({ mailbox }) => fold(mailbox.name) === fold(name));
-  return folder?.mailbox.id;
 }

@@ -4,6 +4,7 @@ import { useEffect, useLayoutEffect } from 'preact/hooks';
 import type { Id } from '../jmap/types';
 import { Conversation } from '../message';
 import { Marks } from '../organize';
+import { SearchTerms, useHits } from '../search';
 import { readThread } from '../store/email-reads';
 import type { CachedEmail } from '../store/emails';
 import { labelsOf } from '../store/labels';
@@ -68,7 +69,11 @@ export function ThreadPane({ state }: { state: ListState }) {
           onClick={() => state.step(1)}
         />
       </Toolbar>
-      <OpenThread key={`${state.account.id} ${threadId}`} state={state} threadId={threadId} />
+      <OpenThread
+        key={JSON.stringify([state.account.id, threadId, state.source.terms && state.source.query.filter])}
+        state={state}
+        threadId={threadId}
+      />
     </>
   );
 }
@@ -90,6 +95,7 @@ function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
     account.id,
   );
   const emails = state.emailsOf(threadId);
+  const hits = useHits(state.source, emails, state.rowAt(state.list.indexOf(threadId))?.emailId);
   // A link, or the time before a change of the setting, may name a conversation in a list of messages, or the reverse.
   const fittingId =
     (singleEmailId(threadId) === undefined) === state.isThreaded ? undefined : counterpart(state, emails);
@@ -111,7 +117,11 @@ function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
       state.clearSelection();
       return moveToRole(state, 'junk');
     };
-    return <Conversation account={account} emails={emails} labels={labels} onJunk={onJunk} />;
+    return (
+      <SearchTerms.Provider value={state.source.terms}>
+        <Conversation account={account} emails={emails} labels={labels} hits={hits} onJunk={onJunk} />
+      </SearchTerms.Provider>
+    );
   }
   if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
   return isListed || account.emails.threadEmails(threadId) ? (

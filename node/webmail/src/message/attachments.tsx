@@ -1,7 +1,8 @@
 // The files of a message. They open in the viewer, in place if they are messages, and are downloads otherwise.
 import { CalendarDays, Download, File, FileText, Mail } from 'lucide-preact';
-import { useState } from 'preact/hooks';
+import { useContext, useState } from 'preact/hooks';
 import { lazyModule } from '../lazy-module';
+import { Highlighted, SearchTerms } from '../search';
 import { text } from '../text';
 import { byteSize } from '../text/format';
 import { Button } from '../ui/button';
@@ -59,7 +60,7 @@ export function Attachments(props: { files: Part[]; opened: Part[]; onOpen: (par
 
 function FileLabel({ part }: { part: Part }) {
   const [isBroken, setBroken] = useState(false);
-  const name = fileName(part);
+  const [name, terms] = [fileName(part), useContext(SearchTerms)];
   // The name is cut at its end, so the extension is repeated below it.
   const kind = /\.([a-z\d]{1,12})$/i.exec(name)?.[1]?.toUpperCase() ?? part.type;
   const viewKind = viewKindOf(part);
@@ -80,7 +81,7 @@ function FileLabel({ part }: { part: Part }) {
         )}
       </span>
       <bdi class="truncate" title={name}>
-        {name}
+        <Highlighted value={name} terms={terms?.fileName} />
       </bdi>
       <span class="message-file-facts truncate">{`${kind} · ${byteSize(part.size)}`}</span>
     </>

@@ -1,10 +1,11 @@
 // A conversation: its subject, its messages, and the buttons and keys that answer it.
 import { ChevronsUpDown, Forward, Printer, Reply, ReplyAll } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { InlineComposer, reply, withoutOpenDrafts } from '../compose';
-import { getAll } from '../jmap/request';
+import { getAll, OR_COPY } from '../jmap/request';
 import type { Id } from '../jmap/types';
+import { Highlighted, scrollToHit, SearchTerms, type Hits } from '../search';
 import type { MailAccount } from '../store/accounts';
 import { SUMMARY_PROPERTIES, type CachedEmail } from '../store/emails';
 import { text } from '../text';
@@ -12,7 +13,7 @@ import { withoutBidiControls } from '../text/format';
 import { Button, IconButton } from '../ui/button';
 import { useShortcuts } from '../ui/shortcuts';
 import { run } from '../ui/toast';
-import { fold, initiallyExpanded, initiallyShown, isUnread } from './folding';
+import { EXPANDED_UNREAD_MAX, fold, initiallyExpanded, initiallyShown, isUnread } from './folding';
 import { MessageCard } from './message-card';
 import { useMessageKeys } from './message-keys';
 import { printMessages } from './print';
@@ -32,15 +33,18 @@ export function Conversation(props: {
   account: MailAccount;
   emails: CachedEmail[];
   labels: ComponentChildren;
+  /** In a search. */
+  hits?: Hits;
   onJunk: () => Promise<void>;
 }) {
   const { account } = props;
   const emails = withoutOpenDrafts(account.id, props.emails);
-  const { items, isExpanded, setExpanded, show } = useFolding(emails);
+  const { items, isExpanded, setExpanded, show } = useFolding(emails, props.hits?.ids ?? []);
+  const terms = useContext(SearchTerms);
   const listed = items.flatMap((item) => ('email' in item ? [item.email] : []));
   const collapsed = listed.filter(({ id }) => !isExpanded(id));
   useSummaries(account, listed);
-  const scroller = useScrollTo(emails.find(isUnread)?.id);
+  const scroller = useScrollTo(emails.find(isUnread)?.id, initiallyExpanded(emails)[0], props.hits);
   useMessageKeys(scroller, emails, { isExpanded, setExpanded });
 
   const received = emails.filter(({ keywords }) => !keywords.$draft);
@@ -65,7 +69,7 @@ export function Conversation(props: {
         <div class="conversation-title">
           <div>
             <h2 class="user-text" dir="auto">
-              {subjectOf(emails)}
+              <Highlighted value={subjectOf(emails)} terms={terms?.subject} />
             </h2>
             {props.labels}
           </div>
@@ -126,10 +130,11 @@ function subjectOf(emails: CachedEmail[]): string {
   return (index > 0 ? subject.replace(/^re: */i, '') : subject) || text.mail.list.noSubject;
 }
 
-function useFolding(emails: CachedEmail[]) {
+function useFolding(emails: CachedEmail[], hitIds: Id[]) {
   // Each message gets its state when it first appears, so marking it as read does not collapse it.
-  const [{ known, shown, expanded }] = useState(() => ({
+  const [{ known, knownHits, shown, expanded }] = useState(() => ({
     known: new Set<Id>(),
+    knownHits: new Set<Id>(),
     shown: new Set<Id>(),
     expanded: new Set<Id>(),
   }));
@@ -138,6 +143,10 @@ function useFolding(emails: CachedEmail[]) {
   for (const { id } of added) known.add(id);
   for (const id of initiallyShown(added)) shown.add(id);
   for (const id of initiallyExpanded(added)) expanded.add(id);
+  for (const id of hitIds.filter((other) => !knownHits.has(other))) {
+    if (knownHits.add(id).size <= EXPANDED_UNREAD_MAX) expanded.add(id);
+    shown.add(id);
+  }
 
   const show = (chosen: CachedEmail[]) => {
     for (const { id } of chosen) shown.add(id);
@@ -156,22 +165,28 @@ function useSummaries(account: MailAccount, emails: CachedEmail[]): void {
   useEffect(() => {
     if (ids.length === 0) return;
     const sentAt = performance.now();
-    const reading = getAll<CachedEmail>('Email', ids, { accountId: account.id, properties: SUMMARY_PROPERTIES });
+    const reading = getAll<CachedEmail>('Email', ids, { accountId: account.id, properties: SUMMARY_PROPERTIES }, OR_COPY);
     run(reading.then((summaries) => account.emails.storeResponse(sentAt, summaries, [])));
   }, [ids.join()]);
 }
 
-/** Keeps the message that `id` names at first at the top while bodies load, until the user scrolls or clicks. */
-function useScrollTo(id: Id | undefined) {
+/** Keeps the message that `id` names at first at the top while bodies load, until the user scrolls or clicks. A hit comes first. */
+function useScrollTo(id: Id | undefined, expandedId: Id | undefined, hits: Hits | undefined) {
   const ref = useRef<HTMLDivElement>(null);
+  useLayoutEffect(
+    () => (hits?.isComplete ? scrollToHit(ref.current, hits.ids[0] ?? id) : undefined),
+    [hits?.isComplete],
+  );
   useLayoutEffect(() => {
     const scroller = ref.current;
-    const target = id && scroller?.querySelector<HTMLElement>(`[data-email="${CSS.escape(id)}"]`);
-    if (!scroller?.firstElementChild || !target) return;
+    // Without unread mail, it scrolls only if the pane is too low to show the start of the expanded message.
+    const [targetId, share] = id ? [id, 1 / 3] : [expandedId, 2 / 3];
+    const target = targetId && scroller?.querySelector<HTMLElement>(`[data-email="${CSS.escape(targetId)}"]`);
+    if (hits || !scroller?.firstElementChild || !target) return;
     let position = 0;
     const observer = new ResizeObserver(() => {
-      // A message in the upper third is in view, and so is the subject.
-      if (scroller.scrollTop !== position || target.offsetTop < scroller.clientHeight / 3) {
+      // A message near the top is in view, and so is the subject.
+      if (scroller.scrollTop !== position || target.offsetTop < share * scroller.clientHeight) {
         observer.disconnect();
         return;
       }

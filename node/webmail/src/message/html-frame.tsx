@@ -1,6 +1,7 @@
 // Shows the HTML of a message in its frame, which is as high as its content.
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { composeMailto } from '../compose';
+import { highlightIn, SearchTerms } from '../search';
 import { text } from '../text';
 import { Button } from '../ui/button';
 import { handleShortcut } from '../ui/shortcuts';
@@ -14,7 +15,8 @@ const THEME_COLORS = ['--text', '--link', '--faint'];
 const FRAME_CSS = `${CONTENT_CSS}
 html { overflow: auto hidden !important; scrollbar-width: thin; text-size-adjust: 100% }
 html, body { height: auto !important; min-height: 0 !important }
-body { display: flow-root !important; overflow: visible !important }`;
+body { display: flow-root !important; overflow: visible !important }
+mark.holdfast-hit { all: unset !important; border-radius: 2px !important; color: #1b1f24 !important; background: #ffe27a !important }`;
 const THEME_CSS = 'html { color-scheme: light dark; color: var(--text) }';
 
 /** Its props must not change: give it a new key. */
@@ -23,6 +25,7 @@ export function HtmlFrame({ html, options }: { html: string; options: HtmlOption
     const prepared = prepareHtml(html, options);
     return [prepared, hasOwnColors(prepared)];
   }, []);
+  const terms = useContext(SearchTerms);
   const [hasFailed, setFailed] = useState(false);
   const stop = useRef<() => void>(undefined);
   useLayoutEffect(() => () => stop.current?.(), []);
@@ -34,6 +37,7 @@ export function HtmlFrame({ html, options }: { html: string; options: HtmlOption
     setFailed(!inner && frame.contentDocument?.URL !== 'about:blank');
     if (!inner) return;
     inner.body = inner.importNode(body, true);
+    highlightIn(inner.body, terms);
     inner.addEventListener('keydown', handleShortcut);
     inner.addEventListener('click', (event) => followLink(event, inner));
     const stops = [isPaper ? undefined : followTheme(frame, inner), followSize(frame, inner)];

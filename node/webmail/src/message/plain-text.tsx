@@ -1,7 +1,8 @@
 // Shows plain text, with its links and quotes.
 import type { ComponentChildren } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useContext, useMemo } from 'preact/hooks';
 import { composeMailto } from '../compose';
+import { highlightIn, SearchTerms } from '../search';
 import { text } from '../text';
 import type { Span } from './links';
 import type { Part } from './message';
@@ -9,10 +10,16 @@ import { plainBlocks, type Block } from './plain-blocks';
 
 export function PlainText(props: { value: string; part?: Part; foldsQuotes?: boolean; foldsHistory?: boolean }) {
   const { value, part, foldsQuotes, foldsHistory } = props;
+  const terms = useContext(SearchTerms);
   // Preact skips an element that is the same object as before.
   return useMemo(() => {
     const blocks = plainBlocks(value, part?.['header:Content-Type'] ?? null, foldsHistory);
-    return <div class="message-text">{blocks.map((block) => renderBlock(block, foldsQuotes))}</div>;
+    // Highlighting changes the element, so another text gets a new one.
+    return (
+      <div key={value} ref={(element) => highlightIn(element, terms)} class="message-text">
+        {blocks.map((block) => renderBlock(block, foldsQuotes))}
+      </div>
+    );
   }, [value]);
 }
 

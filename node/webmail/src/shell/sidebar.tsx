@@ -5,6 +5,7 @@ import { compose, saveDrafts } from '../compose';
 import { call } from '../jmap/request';
 import { accountId, CONTACTS, session } from '../jmap/session';
 import type { GetResponse } from '../jmap/types';
+import { SavedSearches } from '../search';
 import { mailAccount } from '../store/accounts';
 import { useQuota } from '../store/quota';
 import { text } from '../text';
@@ -47,6 +48,7 @@ export function Sidebar() {
         <OwnFolders />
         {hasFolders() && <SharedFolders />}
         {hasFolders() && <LabelList />}
+        {hasFolders() && <SavedSearches />}
       </div>
       <ul class="views">
         {hasFolders() && <Vacation />}

@@ -108,8 +108,8 @@ describe('the list', () => {
       0,
     );
     await inspect(page, 'list-search');
-    await search('before:tomorrow');
-    await page.getByText('“tomorrow” is not a date').waitFor();
+    await search('before:soon');
+    await page.getByText('“soon” is not a date').waitFor();
     await inspect(page, 'list-search-error');
     await search('from:nobody-at-all');
     await page.getByText('Nothing found').waitFor();

@@ -1,5 +1,5 @@
 // Texts of the folders, the list of conversations and its actions.
-import { formatList, formatNumber } from '../locale';
+import { formatNumber } from '../locale';
 import { plural } from './plural';
 
 export const mail = {
@@ -51,21 +51,6 @@ export const mail = {
     filter: 'Type to find a folder',
     noMatch: 'No folder matches.',
     missing: 'This folder no longer exists',
-  },
-  search: {
-    label: 'Search all folders',
-    placeholder: 'Search',
-    clear: 'End the search',
-    title: 'Search results',
-    hint: 'Try from:, to:, subject:, in:, label:, has:attachment, is:unread, is:flagged, before: or after:.',
-    nothing: 'Nothing found',
-    unreadable: (count: number) =>
-      `Damaged messages that could not be searched: ${formatNumber(count)}. Tell your administrator.`,
-    includeAll: 'Also search Junk and Trash',
-    unknownFolder: (name: string) => `There is no folder “${name}”.`,
-    unknownValue: (operator: string, values: string[]) => `After ${operator}: write ${formatList(values, 'or')}.`,
-    badDate: (value: string) => `“${value}” is not a date. Write it as in 2026-03-31.`,
-    badSize: (value: string) => `“${value}” is not a size. Write it as in 500k or 5M.`,
   },
   list: {
     label: 'Conversations',
