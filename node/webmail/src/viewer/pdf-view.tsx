@@ -84,10 +84,6 @@ function Pages({ pdf, zoom }: { pdf: PDFDocumentProxy; zoom: number }) {
   );
   const widthMax = Math.max((available?.width ?? 0) - MARGIN_PX, 1);
   useKeptPlace(ref, zoom * Math.min(widthMax, (firstSize ?? A4).width * SCALE_MAX));
-  useEffect(() => {
-    // The form for the password may have had the focus.
-    if (document.activeElement === document.body) scrollerOf(ref.current)?.focus();
-  }, []);
   const goTo = (number: number) => ref.current?.children[number - 1]?.scrollIntoView({ block: 'start' });
   return (
     <>

@@ -10,7 +10,7 @@ import { ErrorState, LoadingState } from '../ui/states';
 import { useLoad } from '../ui/use-load';
 import { useUnmountSignal } from '../ui/use-unmount-signal';
 import { chunksOf } from './text-chunks';
-import { CannotShow, scrollerOf, useKeptPlace, type ViewProps } from './view';
+import { CannotShow, useKeptPlace, type ViewProps } from './view';
 
 const messages = text.message.viewer;
 const FIRST_BYTES_MAX = 1_000_000;
@@ -38,8 +38,6 @@ export function TextView({ part, zoom }: ViewProps) {
   useKeptPlace(ref, zoom);
   if (!bytes) return error === undefined ? <LoadingState /> : <ErrorState error={error} onRetry={reload} />;
   const showAll = () => {
-    // The button that was pressed disappears.
-    scrollerOf(ref.current)?.focus();
     setBytesMax(WHOLE_BYTES_MAX);
     reload();
   };

@@ -4,6 +4,7 @@
 import { ChevronLeft, ChevronRight, Download, X, ZoomIn, ZoomOut } from 'lucide-preact';
 import { render } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { composeMailto } from '../compose';
 import { lazyModule } from '../lazy-module';
 import { viewKindOf } from '../message/file-types';
 import type { Part } from '../message/message';
@@ -63,23 +64,36 @@ function Viewer({ parts, start, onClose }: { parts: Part[]; start: number; onClo
   const zoomBy = (steps: number) =>
     setState((old) => ({ ...old, zoom: steps === 0 ? 1 : (ZOOMS[ZOOMS.indexOf(old.zoom) + steps] ?? old.zoom) }));
   const onKeyDown = (event: KeyboardEvent) => {
+    // The focus was on something that is gone, such as a link of a page that has left the window.
+    if (event.target === document.body) content.current?.focus();
     const isTyping = (event.target as Element).matches('input, select');
     const isPlain = !isTyping && !event.ctrlKey && !event.metaKey && !event.altKey;
     const [step, zoomSteps] = [arrowStep(event.key), { '+': 1, '=': 1, '-': -1, '0': 0 }[event.key]];
-    const isScrolling = event.target === content.current && scrollsSideways(content.current);
+    const isScrolling = document.activeElement === content.current && scrollsSideways(content.current);
     if (event.key === 'Escape') onClose();
     else if (isPlain && step && !event.shiftKey && !isScrolling) go(step);
     else if (isPlain && zoomSteps !== undefined) zoomBy(zoomSteps);
     else return;
     event.preventDefault();
   };
+  useLayoutEffect(() => {
+    addEventListener('keydown', onKeyDown, { capture: true });
+    return () => removeEventListener('keydown', onKeyDown, { capture: true });
+  }, []);
   const swipe = useSwipe(go);
+  const followMailto = (event: MouseEvent) => {
+    const href = (event.target as Element).closest('a')?.href;
+    if (!href?.startsWith('mailto:')) return;
+    event.preventDefault();
+    onClose();
+    composeMailto(href);
+  };
 
   const part = parts[index];
   if (!part) return null;
   const [name, View] = [fileName(part), VIEWS[viewKindOf(part) ?? 'text']];
   return (
-    <dialog ref={dialog} class="viewer" aria-labelledby={titleId} onKeyDown={onKeyDown} onClose={onClose}>
+    <dialog ref={dialog} class="viewer" aria-labelledby={titleId} onClose={onClose}>
       <div class="viewer-bar">
         <div class="viewer-title" aria-live="polite">
           <h2 id={titleId} class="truncate" title={name}>
@@ -108,7 +122,15 @@ function Viewer({ parts, start, onClose }: { parts: Part[]; start: number; onClo
           <IconButton icon={X} label={text.common.close} onClick={onClose} />
         </div>
       </div>
-      <div ref={content} class="viewer-content" role="group" aria-label={messages.content} tabIndex={0} {...swipe}>
+      <div
+        ref={content}
+        class="viewer-content"
+        role="group"
+        aria-label={messages.content}
+        tabIndex={0}
+        onClick={followMailto}
+        {...swipe}
+      >
         <View key={index} part={part} zoom={zoom} />
       </div>
     </dialog>

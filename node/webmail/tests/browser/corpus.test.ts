@@ -2,71 +2,26 @@
 //
 // `CORPUS` names a directory with .eml files, at any depth. `CORPUS_MAX` takes an evenly spread sample of them.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { QueryResponse, Session, SetResponse } from '../../src/jmap/types';
-import type { BodyValue } from '../../src/message/message';
+import type { QueryResponse, SetResponse } from '../../src/jmap/types';
+import { BATCH_MESSAGES, CORPUS, filesIn, importFiles, type Sample } from '../support/corpus';
 import type { Account } from '../support/mail';
 import { row, useSite } from '../support/site';
 import { TIMEOUT_MS } from '../support/wait';
-import { changeJmap, Leaks, ordinaryPage, sanitizedBodies, showUnprotected } from '../support/walls';
-
-const CORPUS = process.env.CORPUS;
-const BATCH_MESSAGES = 50;
-
-interface Sample {
-  file: string;
-  values: BodyValue[];
-}
-
-function filesIn(directory: string): string[] {
-  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(directory, entry.name);
-    return entry.isDirectory() ? filesIn(path) : path.endsWith('.eml') ? [path] : [];
-  });
-}
+import { changeJmap, Leaks, ordinaryPage, showUnprotected } from '../support/walls';
 
 function spread(files: string[], count: number): string[] {
   const step = Math.max(files.length / count, 1);
   return files.filter((_, index) => Math.floor(index / step) !== Math.floor((index - 1) / step));
 }
 
-/** Imports the files byte for byte, and returns them by the ids of their emails. */
-async function importFiles(account: Account, files: string[]): Promise<Map<string, Sample>> {
-  const session = JSON.parse(await account.http('/.well-known/jmap')) as Session;
-  const uploadPath = `/jmap/upload/${Object.values(session.primaryAccounts)[0] ?? ''}/`;
-  const mailboxIds = { [(await account.folder('Inbox'))?.id ?? '']: true };
-  const samples = new Map<string, Sample>();
-  for (let start = 0; start < files.length; start += BATCH_MESSAGES) {
-    const [batch, emails] = [files.slice(start, start + BATCH_MESSAGES), {} as Record<string, unknown>];
-    for (const [index, file] of batch.entries()) {
-      // The import refuses what does not begin with a header field. Delivery would put one before it.
-      const bytes = readFileSync(file);
-      const trace = /^(From |[!-9;-~]+:)/.test(bytes.toString('latin1', 0, 999)) ? '' : 'Return-Path: <>\r\n';
-      const uploaded = await account.http(uploadPath, Buffer.concat([Buffer.from(trace), bytes]), 'message/rfc822');
-      const { blobId } = JSON.parse(uploaded) as { blobId: string };
-      emails[`m${index}`] = { blobId, mailboxIds, keywords: { $seen: true } };
-    }
-    const { created, notCreated } = await account.call<SetResponse>('Email/import', { emails });
-    assert.deepEqual(notCreated ?? {}, {}, `in the batch from ${batch[0] ?? ''}`);
-    const ids = batch.map((_, index) => created?.[`m${index}`]?.id ?? '');
-    for (const { id, bodyValues } of await sanitizedBodies(account, [...new Set(ids)])) {
-      samples.set(id, { file: batch[ids.indexOf(id)] ?? '', values: Object.values(bodyValues) });
-    }
-    assert.deepEqual(
-      batch.filter((_, index) => !samples.has(ids[index] ?? '')),
-      [],
-    );
-  }
-  return samples;
-}
-
 /** The first word of each part of the body. */
 function wordsOf({ values }: Sample): string[] {
   return values.flatMap(({ value, isHtml }) => {
-    const text = isHtml ? value.replace(/^<style>[^<]*|<[^>]*>|&\w+;/g, ' ') : value;
+    const text = isHtml
+      ? value.replace(/^<style>[^<]*|<[^>]*>|&\w+;/g, ' ')
+      : value.replace(/^begin \d{3,4} [^]*/m, '');
     return /\p{L}{3,40}/u.exec(text)?.[0] ?? [];
   });
 }

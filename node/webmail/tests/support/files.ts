@@ -67,7 +67,7 @@ export function pdf(
 function encryption(password: string): string {
   const zeros = (bytes: number) => '00'.repeat(bytes);
   const hash = createHash('sha256').update(password).update(Buffer.alloc(8)).digest('hex');
-  return `/ID [<00> <00>] /Encrypt << /Filter /Standard /V 5 /R 5 /Length 256 /P -4 /StmF /Identity /StrF /Identity
+  return `/ID [<00> <00>] /Encrypt << /Filter /Standard /V 5 /R 5 /Length 256 /P -4 /CF << >> /StmF /Identity /StrF /Identity
     /U <${hash}${zeros(16)}> /O <${zeros(48)}> /UE <${zeros(32)}> /OE <${zeros(32)}> /Perms <${zeros(16)}> >>`;
 }
 
