@@ -35,7 +35,7 @@ export function snoozeCommands(state: ListState): Command[] {
   if (state.account.mailboxes.roleOf(state.source.mailboxId) !== 'snoozed') return [snooze];
   return [
     { label: end, icon: AlarmClockOff, shortcut: 'B', onSelect: () => act(state, 'unsnooze') },
-    { ...snooze, label: changeTime, shortLabel: title },
+    { ...snooze, label: changeTime },
   ];
 }
 

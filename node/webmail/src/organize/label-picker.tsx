@@ -19,6 +19,7 @@ import {
 import { text } from '../text';
 import { fold } from '../text/fold';
 import { openDialog } from '../ui/dialog';
+import { isComposing } from '../ui/ime';
 import { run } from '../ui/toast';
 import { moveFocusByArrows } from './list-keys';
 
@@ -64,7 +65,7 @@ function LabelPicker({ state, rows, close }: { state: ListState; rows: Row[]; cl
     input.current?.focus();
   };
   const onEnter = (event: KeyboardEvent) => {
-    if (event.key !== 'Enter' || event.isComposing) return;
+    if (event.key !== 'Enter' || isComposing(event)) return;
     event.preventDefault();
     const name = normalName(input.current?.value ?? '');
     const [first] = matching(name, account.id);

@@ -108,15 +108,17 @@ export function labelColor(keyword: string): LabelColor | undefined {
 
 const isSameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase();
 
-/** The known label with this name in any letter case, or else one that another client has created under this name. */
+/** The known label with this name, in any letter case. */
 export function findLabel(name: string, account?: Id): string | undefined {
-  const known = knownLabels(account).value;
-  const encoded = [encodeLabel(name), formerKeyword(name)];
-  return (
-    labelsIn(account).named.value.get(name) ??
-    known.find((keyword) => isSameName(labelName(keyword), name)) ??
-    known.find((keyword) => encoded.includes(keyword) && !settings.value.get(keyword)?.name)
-  );
+  const { named, known } = labelsIn(account);
+  return named.value.get(name) ?? known.value.find((keyword) => isSameName(labelName(keyword), name));
+}
+
+/** Also finds a label that another client has created under this name, if its keyword does not show that name. */
+function findAnyLabel(name: string, account?: Id): string | undefined {
+  const isUnnamed = (keyword: string) =>
+    knownLabels(account).value.includes(keyword) && !settings.value.get(keyword)?.name;
+  return findLabel(name, account) ?? [encodeLabel(name), formerKeyword(name)].find(isUnnamed);
 }
 
 /** The keyword that `label:` stands for in a search. It also takes a keyword, and a name without its accents. */
@@ -124,7 +126,7 @@ export function keywordOf(typed: string, account?: Id): string {
   const [name, known] = [normalName(typed), hasSession() ? knownLabels(account).value : []];
   const literal = isKeyword(name) ? name.toLowerCase() : undefined;
   return (
-    (known.length > 0 ? findLabel(name, account) : undefined) ??
+    (known.length > 0 ? findAnyLabel(name, account) : undefined) ??
     known.find((keyword) => keyword === literal) ??
     known.find((keyword) => fold(labelName(keyword)) === fold(name)) ??
     literal ??
@@ -149,7 +151,7 @@ export function labelIn(query: string, account?: Id): string | undefined {
 /** The label with this name, or else the keyword for a new one. `name` is normal. */
 export function keywordFor(name: string, account?: Id): string {
   const existing =
-    findLabel(name, account) ?? [...settings.value.keys()].find((other) => isSameName(labelName(other), name));
+    findAnyLabel(name, account) ?? [...settings.value.keys()].find((other) => isSameName(labelName(other), name));
   if (existing) return existing;
   // A label that was renamed still has the keyword of its first name.
   const isFree = (keyword: string) => !settings.value.get(keyword)?.name;

@@ -59,7 +59,8 @@ function addStep(message: string, { undo, undoUntilMs, isFinal, channel, task }:
 
 function show(toast: Toast): () => void {
   const { durationMs = TOAST_DURATION_MS, task = Promise.resolve() } = toast;
-  toasts.value = [...toasts.value.filter(({ channel }) => channel !== toast.channel), toast];
+  const isReplaced = (other: Toast) => other.channel === toast.channel || (other.isAboutUndo && toast.step);
+  toasts.value = [...toasts.value.filter((other) => !isReplaced(other)), toast];
   task.then(
     () => Number.isFinite(durationMs) && setTimeout(() => dismiss(toast), durationMs),
     () => dismiss(toast),
@@ -114,12 +115,13 @@ function dismiss(toast: Toast): void {
 function UndoButton({ toast }: { toast: Toast }) {
   const step = toast.isAboutUndo ? steps.latest(Date.now()) : toast.step;
   if (!step || !canUndo(step, Date.now())) return null;
+  const onClick = ({ detail }: MouseEvent) => {
+    if (!toast.isAboutUndo) undo(step);
+    // The second half of a double click on Undo lands here.
+    else if (detail !== 2) undoLatest();
+  };
   return (
-    <Button
-      kind="quiet"
-      title={toast.isAboutUndo ? step.message : undefined}
-      onClick={() => (toast.isAboutUndo ? undoLatest() : undo(step))}
-    >
+    <Button kind="quiet" title={toast.isAboutUndo ? step.message : undefined} onClick={onClick}>
       {toast.isAboutUndo ? text.organize.undo.more : text.common.undo}
     </Button>
   );

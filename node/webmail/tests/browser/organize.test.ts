@@ -74,21 +74,20 @@ describe('keeping order', () => {
     await page.keyboard.press('e');
     await page.keyboard.press('e');
     await holds(account, 'Inbox', []);
+    const mailboxIds = { [(await account.folder('Junk'))?.id ?? '']: true };
+    await account.call('Email/set', {
+      update: { [(await emailOf(account, 'Archive', 'Third'))?.id ?? '']: { mailboxIds } },
+    });
     await toast(page, 'moved to Archive').getByRole('button', { name: 'Close' }).click();
     await page.keyboard.press('z');
     await page.keyboard.press('z');
     await holds(account, 'Inbox', ['First', 'Second']);
     await toast(page, 'Undone: Conversation moved to Archive').waitFor();
-    await inspect(page, 'organize-undo');
-
-    const mailboxIds = { [(await account.folder('Junk'))?.id ?? '']: true };
-    await account.call('Email/set', {
-      update: { [(await emailOf(account, 'Archive', 'Third'))?.id ?? '']: { mailboxIds } },
-    });
     await button(page, 'Undo more').click();
     await toast(page, 'has been moved or deleted meanwhile').waitFor();
     await page.keyboard.press('z');
     await toast(page, 'Undone: Flag set').waitFor();
+    await inspect(page, 'organize-undo');
     await hasKeywords(account, 'Junk', 'Third', ['$seen']);
     await page.keyboard.press('z');
     await toast(page, 'nothing to undo').waitFor();
@@ -108,10 +107,13 @@ describe('keeping order', () => {
       await page.keyboard.press('Enter');
       await dialog(page).getByRole('checkbox', { name, checked: true }).waitFor();
     }
+    await page.getByLabel('Find or create a label').fill('重要');
+    await page.keyboard.press('Enter');
+    await link(page, '&kc2jgq-').waitFor({ state: 'detached' });
     await page.keyboard.type('BÜ');
     await inspect(page, 'organize-label-picker');
     await page.keyboard.press('Escape');
-    const keywords = ['$seen', '$label1', 'b=c3=bcro', 'to=20read=20later', '=d8=b9=d9=85=d9=84'];
+    const keywords = ['$seen', '$label1', '&kc2jgq-', 'b=c3=bcro', 'to=20read=20later', '=d8=b9=d9=85=d9=84'];
     await hasKeywords(account, 'Inbox', 'Plan', keywords);
     await row(page, 'Tagged').dragTo(link(page, 'Büro'));
     await hasKeywords(account, 'Inbox', 'Tagged', ['&kc2jgq-', 'b=c3=bcro']);
@@ -274,7 +276,7 @@ describe('keeping order', () => {
     await holds(account, 'Choir', ['Rehearsal', 'Concert']);
     await hasKeywords(account, 'Choir', 'Rehearsal', ['=c3=9cbung']);
     await toast(page, 'applied to 2 messages').getByRole('button', { name: 'Undo' }).click();
-    await holds(account, 'Inbox', ['Rehearsal', 'Concert', 'Private']);
+    await holds(account, 'Choir', []);
     await hasKeywords(account, 'Inbox', 'Rehearsal', []);
 
     await choose(page, 'Actions for Übung', 'Delete label');

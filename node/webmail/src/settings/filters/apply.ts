@@ -76,7 +76,7 @@ export function changeByRule(email: EmailState, rule: Rule, folderIds: Id[], tar
   const keywords = [rule.marksRead && '$seen', rule.flags && '$flagged', rule.label?.toLowerCase()];
   const change = {
     email,
-    keywords: Object.fromEntries(keywords.flatMap((keyword) => (keyword ? [[keyword, true]] : []))),
+    keywords: Object.fromEntries(keywords.flatMap((keyword) => keyword || []).map((keyword) => [keyword, true])),
     mailboxIds: targetId ? { ...Object.fromEntries(sources.map((id) => [id, false])), [targetId]: true } : {},
   };
   return sources.length > 0 ? [change] : [];
