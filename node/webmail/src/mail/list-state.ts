@@ -161,10 +161,13 @@ export class ListState {
       ([index, row]) => index < this.cursorIndex && threadIds.has(row.threadId),
     );
     const index = this.cursorIndex - above.length;
+    const cursorId = this.rowAt(this.cursorIndex)?.threadId ?? this.cursor.value.threadId;
+    const isOpen = threadIds.has(this.openThreadId ?? '');
     this.list.remove(threadIds, write);
-    this.moveCursor(index);
-    if (threadIds.has(this.openThreadId ?? '')) {
+    // Moving the cursor scrolls to it, and after a swipe or a drag it may be far away.
+    if (isOpen || threadIds.has(cursorId ?? '') || (above.length > 0 && !this.cursor.value.threadId))
+      this.moveCursor(index);
+    if (isOpen)
       this.showThread(currentReadingPane() === 'off' || rows.length > 1 ? undefined : this.cursor.value.threadId);
-    }
   }
 }

@@ -16,7 +16,7 @@ import {
 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { IdentitySettings } from '../compose';
-import { navigate } from '../router';
+import { navigateUp } from '../router';
 import { AccessOverview, hasSharing } from '../sharing/on-demand';
 import { text } from '../text';
 import { IconButton, Link } from '../ui/button';
@@ -70,7 +70,7 @@ export function SettingsView(props: { tab?: string }) {
       {shown && (
         <section key={shown.tab} class="pane" aria-label={names[shown.tab]} tabIndex={-1}>
           <div class="bar phone-only">
-            <IconButton icon={ArrowLeft} label={text.common.back} onClick={() => navigate({ view: 'settings' })} />
+            <IconButton icon={ArrowLeft} label={text.common.back} onClick={() => navigateUp({ view: 'settings' })} />
             <h1>{text.common.settings}</h1>
           </div>
           {shown.page ? (

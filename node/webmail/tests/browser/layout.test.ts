@@ -196,7 +196,8 @@ describe('the layout', () => {
     await page.frameLocator('.thread-pane iframe').getByText('Line 3.').click();
     for (const key of ['Space', 'PageDown', 'ArrowDown']) await scrolls(key, 1);
     // The key of u on a Russian keyboard.
-    await page.frameLocator('.thread-pane iframe').locator('body').dispatchEvent('keydown', { key: 'г', code: 'KeyU' });
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send('Input.dispatchKeyEvent', { type: 'keyDown', key: 'г', code: 'KeyU' });
     await hasFocus(page, '.rows');
 
     await row(page, 'Chain').click();
@@ -250,6 +251,12 @@ describe('the layout', () => {
     const page = await site.signIn(1, { ...PHONE, viewport: { width: 390, height: 844 } });
     await row(page, 'Three nights').waitFor();
     await inspect(page, 'layout-phone');
+    // A swipe far below the cursor leaves the list where it is.
+    await row(page, 'A walk around').scrollIntoViewIfNeeded();
+    await touch(row(page, 'A walk around'), -140);
+    await row(page, 'A walk around').waitFor({ state: 'detached' });
+    assert.ok((await page.locator('.rows').evaluate(({ scrollTop }) => scrollTop)) > 0);
+    await page.locator('.toast').getByRole('button', { name: 'Close' }).tap();
     await button(page, 'Show folders').tap();
     await page.getByRole('link', { name: 'Sent' }).tap();
     await page.waitForURL(/mail/);
@@ -279,7 +286,7 @@ describe('the layout', () => {
     await historySettled(page);
 
     await button(page, 'Move to a folder').tap();
-    await page.getByRole('dialog').getByRole('option', { name: 'Archive' }).tap();
+    await page.getByRole('dialog').getByRole('option', { name: 'Archive', exact: true }).tap();
     await waitUntil('the address is that of the list', () => path(page) === '/');
     await page.goBack();
     assert.match(path(page), /^\/account|^blank$/);

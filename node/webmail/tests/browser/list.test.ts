@@ -78,7 +78,7 @@ describe('the list', () => {
     await holds(account, '<i>Plans', 1);
     await row(page, 'Third').click();
     await page.keyboard.press('m');
-    await page.getByRole('combobox').fill('tra');
+    await page.getByRole('dialog').getByRole('combobox').fill('tra');
     await inspect(page, 'list-move');
     await page.keyboard.press('Enter');
     await folder(page, 'Trash').click();
