@@ -119,6 +119,8 @@ describe('sharing', () => {
     await site.cluster.run('shared', 'revoke', address, own.address);
     await page.getByText('You no longer have access to this mailbox').waitFor();
     await section(page, address).waitFor({ state: 'detached' });
+    // Its place was below the conversation, which is gone.
+    await button(page, 'Fwd: Question').click();
     await field(page, 'From').locator('option:disabled').waitFor({ state: 'attached' });
     await button(page, 'Send').click();
     await composer(page).getByText(`You may no longer send as ${address}`).waitFor();
@@ -137,6 +139,7 @@ describe('sharing', () => {
     await page.getByRole('button', { name: 'Actions for Inbox' }).focus();
     await page.keyboard.press('Enter');
     await page.getByRole('menuitem', { name: 'Share' }).press('Enter');
+    await page.getByRole('dialog').locator('input:focus').waitFor();
     await page.keyboard.type('user');
     await page.getByRole('button', { name: /Share with users/ }).click();
     await grant(page, 'users').waitFor();

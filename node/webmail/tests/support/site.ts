@@ -114,6 +114,10 @@ export function useSite(options: ClusterOptions = {}): Site {
 
 /** Checks what the page shows with axe, and saves a picture of it if that is asked for. */
 export async function inspect(page: Page, name: string, fullPage = false): Promise<void> {
+  // In a drawer that is still moving, axe would compare the text with the page behind it.
+  await page.evaluate(() => {
+    for (const animation of document.getAnimations()) if (animation instanceof CSSTransition) animation.finish();
+  });
   await savePicture(page, name, fullPage);
   const findings = await axeFindings(page, ['target-size']);
   assert.deepEqual(findings, [], `axe in ${name}:\n${findings.join('\n')}`);
