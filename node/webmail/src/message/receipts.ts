@@ -6,6 +6,8 @@ export const MDN = 'urn:ietf:params:jmap:mdn';
 /** The request is answered, also if the answer was to send nothing (RFC 3503). */
 export const ANSWERED = '$mdnsent';
 
+/** The node sends to no more. */
+const ADDRESSES_MAX = 8;
 const OUTCOMES = ['displayed', 'deleted', 'dispatched', 'processed', 'denied', 'failed'] as const;
 
 export interface ReceiptRequest {
@@ -23,9 +25,10 @@ type Fields = Pick<
 export function receiptRequestOf(message: Fields): ReceiptRequest | undefined {
   const wanted = message['header:Disposition-Notification-To:asAddresses'] ?? [];
   const addresses = [...new Set(wanted.map(({ email }) => email.toLowerCase()))].filter((one) => one.includes('@'));
+  if (addresses.length === 0 || addresses.length > ADDRESSES_MAX) return undefined;
   // No option is supported (2.2), and a receipt never gets a receipt.
   const hasOption = /=\s*required\b/i.test(message['header:Disposition-Notification-Options'] ?? '');
-  if (addresses.length === 0 || hasOption || message.attachments.some(isReceipt)) return undefined;
+  if (hasOption || message.attachments.some(isReceipt)) return undefined;
   // The node has added the first of these fields. Imported mail may have none.
   const sender = message['header:Return-Path:all'][0]?.replace(/[<>\s]/g, '') ?? message.from?.[0]?.email ?? '';
   return { addresses, goesElsewhere: addresses.some((address) => address !== sender.toLowerCase()) };

@@ -148,6 +148,7 @@ test('a request for a receipt says if it goes to somebody other than the envelop
   assert.equal(request(['ann@a.org', 'eve@b.org'])?.goesElsewhere, true);
   assert.equal(request(['ann@a.org'], { 'header:Return-Path:all': [' <>'] })?.goesElsewhere, true);
   assert.equal(request([]), undefined);
+  assert.equal(request(Array.from({ length: 9 }, (_, index) => `${index}@b.org`)), undefined);
   assert.equal(request(['ann@a.org'], { 'header:Disposition-Notification-Options': 'x=required,y' }), undefined);
   assert.equal(request(['ann@a.org'], { attachments: [part('message/disposition-notification')] }), undefined);
 });
