@@ -146,8 +146,10 @@ async fn s2_1_refused_mdn_sends_nothing_and_leaves_the_keyword_unset() {
     let (node, client) = start().await;
     let crowd = Vec::from_iter((0..=JMAP_MDN_RECIPIENTS_MAX).map(|number| format!("a{number}@far.example")));
     let automatic = json!({"disposition": disposition("mdn-sent-automatically")});
+    let two_fields = format!("{REMOTE}\nDisposition-Notification-To: {LOCAL}");
     for (addresses, mdn, expected) in [
         ("", json!({}), "notFound"),
+        (two_fields.as_str(), json!({}), "forbidden"),
         (crowd.join(", ").as_str(), json!({}), "forbidden"),
         (LOCAL, automatic, "forbidden"),
         ("nobody@demo.test", json!({}), "invalidRecipients"),

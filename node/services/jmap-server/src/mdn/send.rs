@@ -11,6 +11,7 @@ use delivery::MailReader;
 use jmap_email::{MdnRequest, NoMdn};
 use jmap_wire::limits::JMAP_SET_OBJECTS_MAX;
 use jmap_wire::{Arguments, MethodError, Object, SetArguments, SetError};
+use mail_message::FieldReader;
 use mail_message::limits::SUBMITTED_HEADER_BYTES_MAX;
 use mail_model::{EmailId, ReversePath};
 use mailstore::query::Details;
@@ -148,6 +149,10 @@ async fn read_request(call: &Call<'_>, details: &Details, properties: &Propertie
         NoMdn::IsMdn => SetError::new("forbidden", "the email is an MDN itself"),
         NoMdn::RequiresOption => SetError::new("forbidden", "the email requires an option that is not supported"),
     })?;
+    if may_have_second_request(&start) {
+        let description = "the email may have more than one Disposition-Notification-To";
+        return Err(SetError::new("forbidden", description).into());
+    }
     if request.recipients.len() > JMAP_MDN_RECIPIENTS_MAX {
         return Err(SetError::new("forbidden", "the email asks for an MDN to too many addresses").into());
     }
@@ -156,6 +161,14 @@ async fn read_request(call: &Call<'_>, details: &Details, properties: &Propertie
         return Err(SetError::new("forbidden", description).into());
     }
     Ok(request)
+}
+
+/// RFC 8098 2.1 allows one such field. Of several, a client shows the last (RFC 8621 4.1.3), so its user would agree to an MDN to
+/// other addresses than those of the first.
+fn may_have_second_request(start: &[u8]) -> bool {
+    let mut reader = FieldReader::new(&["Disposition-Notification-To"], usize::MAX);
+    let is_whole = reader.push(start) || start.len() < SUBMITTED_HEADER_BYTES_MAX;
+    !is_whole || reader.finish().len() > 1
 }
 
 fn check_size(call: &Call<'_>, bytes: u64) -> Result<(), SetError> {
