@@ -1,8 +1,10 @@
 // Unpacking `winmail.dat`, its RTF, and uuencode.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FILES_MAX, newBudget, TEXT_STEPS_MAX } from '../../src/message/unpack/budget';
+import { flatHtml } from '../../src/message/unpack/flat-html';
 import { textOfCompressedRtf, textOfRtf } from '../../src/message/unpack/rtf';
-import { readTnef, TNEF_DEPTH_MAX, TNEF_FILES_MAX, type Tnef } from '../../src/message/unpack/tnef';
+import { readTnef, TNEF_DEPTH_MAX, type Tnef } from '../../src/message/unpack/tnef';
 import { takeUuencoded } from '../../src/message/unpack/uuencode';
 import { PNG, TAG, uint32, uuencode, winmail } from '../support/files';
 
@@ -46,8 +48,8 @@ test('a winmail.dat that is cut, too large or no mail is incomplete, and gives w
   const cut = readTnef(SAMPLE.subarray(0, SAMPLE.indexOf('two') + 1));
   assert.deepEqual([filesOf(cut), cut?.isComplete], [['Größe 日本.txt=one'], false]);
   assert.equal(readTnef(winmail({ messageClass: 'IPM.TaskRequest' }))?.isComplete, false);
-  const many = readTnef(winmail({ files: Array.from({ length: TNEF_FILES_MAX + 1 }, () => ({ content: PNG })) }));
-  assert.deepEqual([many?.files.length, many?.isComplete], [TNEF_FILES_MAX, false]);
+  const many = readTnef(winmail({ files: Array.from({ length: FILES_MAX + 1 }, () => ({ content: PNG })) }));
+  assert.deepEqual([many?.files.length, many?.isComplete], [FILES_MAX, false]);
   let nested = winmail({});
   for (let level = 0; level < 50; level++) nested = winmail({ files: [embedded(nested)] });
   const depthOf = (tnef?: Tnef): number => (tnef ? 1 + depthOf(tnef.messages[0]) : -1);
@@ -82,6 +84,36 @@ test('what only resembles uuencode stays text, and takes linear time', () => {
   const texts = ['begin 644 units\nof work\nend', block.replace('end', 'AND'), block.replace(/^/gm, '>')];
   for (const text of [...texts, 'begin 644 a\nM\n'.repeat(100_000)])
     assert.deepEqual(takeUuencoded(text), { text: text.trimEnd(), files: [] });
+});
+
+test('the parts of a message share one budget of files and decoded bytes', () => {
+  const [budget, block] = [{ ...newBudget(), files: 4, decodedBytes: 100 }, 'begin 644 a\n_\nend'];
+  const { text, files } = takeUuencoded(`${block}\n${block}`, budget);
+  assert.deepEqual([text, files], [block, [{ name: 'a', bytes: new Uint8Array(63) }]]);
+  assert.equal(readTnef(SAMPLE, budget)?.isComplete, true);
+  assert.deepEqual(
+    [readTnef(SAMPLE, budget)?.isComplete, takeUuencoded(uuencode('a', Buffer.of(1)), budget).files],
+    [false, []],
+  );
+});
+
+test('RTF ends with the budget, of which a picture takes little', () => {
+  const budget = { ...newBudget(), textSteps: 1_000 };
+  assert.equal(textOfRtf(Buffer.from(`{\\pict ${'01'.repeat(100_000)}}after`), budget), 'after');
+  assert.ok(budget.textSteps > 900);
+  assert.ok(textOfRtf(Buffer.from(`\\ansicpg7 ${'a\\~'.repeat(1_000)}`), budget).length < 100);
+  assert.equal(textOfCompressedRtf(compressed('{\\rtf1 Hi}'), budget), '');
+});
+
+test('the HTML in winmail.dat reaches the browser flat, without attributes, and within the budget', () => {
+  const flat = (html: string) => flatHtml(html, newBudget()).replaceAll('</a><p style="margin:0">', '|');
+  const head = '<!DOCTYPE html><style>p>b{}</style><!-- <p> --><SCRIPT>a<b</script>';
+  assert.equal(flat(`${head}<b a=">" b c>1 < 2<o:p></o:p><BR/>&amp;<ul><li>x</ul>`), '" b c>1 &lt; 2<br>&amp;||- x|');
+  assert.equal(flat("<a id=x href='https://a.org/\"x'>a<p onclick=f()>"), '<a href="https://a.org/">a</a><p>');
+  for (const piece of ['<div>', '<b x=1>', '<!--', '<style', '<a href', 'text']) {
+    const html = flatHtml(piece.repeat(600_000), newBudget());
+    assert.ok(html.length <= TEXT_STEPS_MAX && html.split('<p').length <= 20_000 && !html.includes('<b'), piece);
+  }
 });
 
 test('no changed input makes a reader fail, or gives more than is proportional to it', () => {

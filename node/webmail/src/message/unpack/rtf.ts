@@ -1,13 +1,19 @@
 // Takes the text out of Outlook's compressed RTF ([MS-OXRTFCP]), in linear time. No I/O.
 import { decompressRTF } from '@kenjiuno/decompressrtf';
+import { newBudget, type Budget } from './budget';
 import { decodeCodePage, DEFAULT_CODE_PAGE } from './code-pages';
 
 /** Decompression can multiply it by 8. What follows is not read. */
 const COMPRESSED_BYTES_MAX = 2_000_000;
 const HEADER_BYTES = 16;
+const COMPRESSED_BYTES_PER_STEP = 2;
+/** Each run of bytes needs a decoder, and the browser is slow to refuse an unknown one. */
+const STEPS_PER_RUN = 40;
 
 /** A control word with its number, an escaped byte, a control symbol, or any other character. */
 const TOKEN = /\\([a-z]{1,32})(-?\d{1,10})? ?|\\'([\da-f]{2})|\\([^])|([^])/iy;
+/** Above all the data of a picture. */
+const HIDDEN_TEXT = /[^\\{}]*/y;
 /** The groups without visible text, apart from those that begin with `\*`. */
 const HIDDEN_GROUP = /^(\*|fonttbl|colortbl|stylesheet|info|pict|object|header[lrf]?|footer[lrf]?|fldinst)$/;
 const CHARACTERS = new Map(
@@ -62,26 +68,27 @@ interface Group {
   fallbacks: number;
 }
 
-/** Empty if the stream is damaged. */
-export function textOfCompressedRtf(compressed: Uint8Array): string {
-  if (compressed.length < HEADER_BYTES) return '';
+/** Empty if the stream is damaged. It ends where the budget does. */
+export function textOfCompressedRtf(compressed: Uint8Array, budget = newBudget()): string {
+  if (compressed.length < HEADER_BYTES || budget.textSteps < 0) return '';
   const bytes = Uint8Array.from(compressed.subarray(0, COMPRESSED_BYTES_MAX));
+  budget.textSteps -= bytes.length / COMPRESSED_BYTES_PER_STEP;
   // The library reads as far as this field says, even beyond the end.
   const view = new DataView(bytes.buffer);
   view.setUint32(0, Math.min(view.getUint32(0, true), bytes.length - 4), true);
   try {
-    return textOfRtf(Uint8Array.from(decompressRTF([...bytes])));
+    return textOfRtf(Uint8Array.from(decompressRTF([...bytes])), budget);
   } catch {
     return '';
   }
 }
 
-export function textOfRtf(rtf: Uint8Array): string {
+export function textOfRtf(rtf: Uint8Array, budget = newBudget()): string {
   // One character for each byte. Bytes above 127 are taken from `rtf` itself.
   const source = new TextDecoder('windows-1252').decode(rtf);
-  const [output, outer] = [new Output(), [] as Group[]];
+  const [output, outer] = [new Output(budget), [] as Group[]];
   let group: Group = { isHidden: false, isInvisible: false, font: 0, fallbacks: 1 };
-  for (let at = 0; at < source.length;) {
+  for (let at = 0; at < source.length && budget.textSteps-- >= 0;) {
     TOKEN.lastIndex = at;
     const [token = ' ', word, digits, hex, symbol, character] = TOKEN.exec(source) ?? [];
     at += token.length;
@@ -90,10 +97,16 @@ export function textOfRtf(rtf: Uint8Array): string {
     else if (character === '}') group = outer.pop() ?? group;
     else if (control === 'bin') at += Math.max(Number(digits ?? 0), 0);
     else if (control && !'\\{}'.includes(control)) group = applyControl(control, Number(digits ?? 1), group, output);
+    else if (group.isHidden) at = endOfHiddenText(source, at);
     else if (character !== '\r' && character !== '\n')
       output.addByte(hex ? parseInt(hex, 16) : (rtf[at - 1] ?? 0), group);
   }
   return output.text().replaceAll('\0', '').trim();
+}
+
+function endOfHiddenText(source: string, at: number): number {
+  HIDDEN_TEXT.lastIndex = at;
+  return at + (HIDDEN_TEXT.exec(source)?.[0].length ?? 0);
 }
 
 function applyControl(control: string, number: number, group: Group, output: Output): Group {
@@ -117,6 +130,8 @@ class Output {
   private run = { codePage: DEFAULT_CODE_PAGE, bytes: [] as number[] };
   private bytesToSkip = 0;
 
+  constructor(private readonly budget: Budget) {}
+
   addByte(byte: number, { isHidden, isInvisible, font }: Group): void {
     if (isHidden || isInvisible || this.bytesToSkip-- > 0) return;
     const codePage = this.fontCodePages.get(font) ?? this.codePage;
@@ -139,6 +154,8 @@ class Output {
 
   private endRun(): void {
     const { bytes, codePage } = this.run;
-    if (bytes.length > 0) this.decoded += decodeCodePage(Uint8Array.from(bytes.splice(0)), codePage);
+    if (bytes.length === 0) return;
+    this.budget.textSteps -= STEPS_PER_RUN;
+    this.decoded += decodeCodePage(Uint8Array.from(bytes.splice(0)), codePage);
   }
 }

@@ -2,10 +2,10 @@
 //
 // npm's `node-tnef` cannot be used: it replaces `String.prototype.replaceAll`, allocates whatever length a file claims, and
 // knows only the short names of files.
+import { newBudget, type Budget } from './budget';
 import { decodeCodePage, DEFAULT_CODE_PAGE } from './code-pages';
 import { textOfCompressedRtf } from './rtf';
 
-export const TNEF_FILES_MAX = 1_000;
 /** Of messages within messages. */
 export const TNEF_DEPTH_MAX = 8;
 
@@ -114,11 +114,11 @@ function numberOf(bytes: Uint8Array): number {
 }
 
 /** `undefined` if `bytes` are not TNEF. Of a damaged stream, it returns what comes before the damage. */
-export function readTnef(bytes: Uint8Array): Tnef | undefined {
-  return readMessage(bytes, 0, { files: TNEF_FILES_MAX });
+export function readTnef(bytes: Uint8Array, budget = newBudget()): Tnef | undefined {
+  return readMessage(bytes, 0, budget);
 }
 
-function readMessage(bytes: Uint8Array, depth: number, budget: { files: number }): Tnef | undefined {
+function readMessage(bytes: Uint8Array, depth: number, budget: Budget): Tnef | undefined {
   if (numberOf(bytes) !== SIGNATURE) return undefined;
   const { message, attachments, isComplete } = readItems(bytes, budget);
   const codePage = numberOf(message.attributes.get(ATTRIBUTE.codePage)?.bytes ?? Uint8Array.of()) || DEFAULT_CODE_PAGE;
@@ -129,7 +129,7 @@ function readMessage(bytes: Uint8Array, depth: number, budget: { files: number }
     subject: firstText(message.properties.get(PROPERTY.subject), message.attributes.get(ATTRIBUTE.subject)),
     files: [],
     messages: [],
-    body: () => bodyOf(message, codePage),
+    body: () => bodyOf(message, codePage, budget),
     isComplete: isComplete && /^$|^IPM\.(Microsoft Mail\.)?Note/i.test(messageClass),
   };
   for (const { attributes, properties } of attachments) {
@@ -149,7 +149,7 @@ function readMessage(bytes: Uint8Array, depth: number, budget: { files: number }
 }
 
 /** Checksums are not compared. Some senders write wrong ones, and a changed file is still better than none. */
-function readItems(bytes: Uint8Array, budget: { files: number }) {
+function readItems(bytes: Uint8Array, budget: Budget) {
   const newItem = (): Item => ({ attributes: new Map(), properties: new Map() });
   const [reader, message, attachments] = [new Reader(bytes), newItem(), [] as Item[]];
   let areListsRead = true;
@@ -207,10 +207,10 @@ function textOf(value: Value | undefined, codePage: number): string {
   return value ? decodeCodePage(value.bytes, value.type === TYPE.unicode ? UTF_16 : codePage).replaceAll('\0', '') : '';
 }
 
-function bodyOf({ attributes, properties }: Item, codePage: number): ReturnType<Tnef['body']> {
+function bodyOf({ attributes, properties }: Item, codePage: number, budget: Budget): ReturnType<Tnef['body']> {
   const text = textOf(properties.get(PROPERTY.body) ?? attributes.get(ATTRIBUTE.body), codePage).trim();
   if (text) return { text };
   const [html, htmlCodePage] = [properties.get(PROPERTY.html), properties.get(PROPERTY.htmlCodePage)];
   if (html) return { html: textOf(html, htmlCodePage ? numberOf(htmlCodePage.bytes) : codePage) };
-  return { text: textOfCompressedRtf(properties.get(PROPERTY.rtf)?.bytes ?? Uint8Array.of()) };
+  return { text: textOfCompressedRtf(properties.get(PROPERTY.rtf)?.bytes ?? Uint8Array.of(), budget) };
 }
