@@ -42,6 +42,18 @@ export function looksSame(first: Color, second: Color): boolean {
   return contrast(first, second) < 1.1 && ([0, 1, 2] as const).every((it) => Math.abs(first[it] - second[it]) < 32);
 }
 
+/** Whether a computed `background-image` cannot be told from the color below it, as a gradient from white to white. */
+export function leavesColor(image: string, below: Color): boolean {
+  if (image === 'none') return true;
+  const stops = image.includes('url(') ? null : withRgbColors(image).match(/rgba?\([^)]*\)/g);
+  return stops?.every((stop) => looksSame(blend(parseColor(stop), below, 1), below)) ?? false;
+}
+
+/** A background on which text in `color` can be read. Black and white text both can on this gray. */
+export function otherBackground(color: Color): string {
+  return contrast(color, [118, 118, 118, 1]) < 2 ? 'rgb(255, 255, 255)' : 'rgb(118, 118, 118)';
+}
+
 function luminance([red, green, blue]: Color): number {
   const linear = (value: number) => (value <= 10 ? value / 3295 : ((value / 255 + 0.055) / 1.055) ** 2.4);
   return 0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue);

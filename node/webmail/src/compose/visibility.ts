@@ -1,5 +1,5 @@
 // Finds the part of a laid out document that a reader sees. It judges by boxes and colors, whichever CSS has caused them.
-import { blend, contrast, looksSame, parseColor, WHITE, type Color } from './colors';
+import { blend, contrast, leavesColor, looksSame, otherBackground, parseColor, WHITE, type Color } from './colors';
 import { addSheet, FRAME_WIDTH_PX, MSO_HIDE, type Rendering } from './measuring-frame';
 
 export interface Shown {
@@ -21,6 +21,8 @@ interface Context {
   opacity: number;
   /** `undefined` on an image. */
   background: Color | undefined;
+  /** The box of that image, with the color that it has in the editor, which loads no backgrounds. */
+  picture?: { color: Color; overrides: Shown['overrides'] };
   /** Only then is something beyond the edge of the page meant to be out of sight. */
   isShifted: boolean;
   /** It may lie on another element than its ancestors. */
@@ -82,6 +84,10 @@ class Survey {
     const clip = style.position === 'absolute' ? outer.outerClip : outer.clip;
     const isHidden = isFaded(style, context) || isThin(clip) || (context.isShifted && isOffPage(box));
     const shown: Shown = { element, style, children: [], overrides: {} };
+    if (style.backgroundImage.includes('url(')) {
+      const color = blend(parseColor(style.backgroundColor), outer.background ?? outer.picture?.color ?? WHITE, 1);
+      context.picture = { color, overrides: shown.overrides };
+    }
     const isImage = element.localName === 'img';
     const found = { hasVisible: isImage && !isHidden && overlaps(box, clip), hasHidden: isImage };
     for (const node of element.childNodes) {
@@ -121,8 +127,13 @@ class Survey {
 
   /** Text that is read only thanks to another box gets a new color, because the copy has no positioning. */
   private canBeRead({ element, style, overrides }: Shown, lines: Box[], context: Context): boolean {
-    const { background, isOverlay } = context;
-    if (!isCamouflaged(style, context)) return true;
+    const { background, isOverlay, picture } = context;
+    if (!isCamouflaged(style, context)) {
+      // The recipient may see it on the image, so the user must see it without.
+      if (!background && picture && isCamouflaged(style, { ...context, background: picture.color }))
+        picture.overrides['background-color'] = otherBackground(picture.color);
+      return true;
+    }
     const isOnOtherBox = () =>
       this.paintedBoxes().some((it) => !it.element.contains(element) && lines.some((line) => overlaps(line, it.box)));
     if (!this.revealsText && style.backgroundClip !== 'text' && !(isOverlay && isOnOtherBox())) return false;
@@ -192,11 +203,13 @@ function contextOf(style: CSSStyleDeclaration, box: Box, outer: Context): Contex
   // What floats out of an empty box is not on its background.
   const color = parseColor(isThin(box) ? 'rgba(0, 0, 0, 0)' : style.backgroundColor);
   const below = color[3] === 1 ? (outer.background ?? WHITE) : outer.background;
+  const fill = below && blend(color, below, opacity);
   return {
     clip,
     outerClip: isPositioned ? clip : outer.outerClip,
     opacity,
-    background: style.backgroundImage === 'none' ? below && blend(color, below, opacity) : undefined,
+    background: fill && leavesColor(style.backgroundImage, fill) ? fill : undefined,
+    picture: /^none$|url\(/.test(style.backgroundImage) ? outer.picture : undefined,
     isShifted: outer.isShifted || isPositioned || isPulled,
     isOverlay: outer.isOverlay || isAbsolute || isPulled,
   };
