@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 interface LockFile {
-  packages: Record<string, { dev?: boolean; os?: string[]; license?: string; resolved?: string }>;
+  packages: Record<string, { dev?: boolean; os?: string[]; version?: string; license?: string; resolved?: string }>;
 }
 
 const packages = Object.entries((JSON.parse(readFileSync('package-lock.json', 'utf8')) as LockFile).packages);
@@ -24,6 +24,12 @@ test('no package is tied to a registry host', () => {
 test('no runtime package has native code', () => {
   const native = packages.filter(([, { dev, os }]) => os && !dev).map(([path]) => path);
   assert.deepEqual(native, []);
+});
+
+test('PDF.js is no release in which a file can run a script (CVE-2026-16633)', () => {
+  const version = new Map(packages).get('node_modules/pdfjs-dist')?.version ?? '';
+  const isBefore = (other: string) => version.localeCompare(other, 'en', { numeric: true }) < 0;
+  assert.ok(version !== '' && (isBefore('5.6.83') || !isBefore('6.2.108')), version);
 });
 
 test('each runtime package is under a permissive licence or MPL-2.0', () => {
