@@ -1,0 +1,153 @@
+// German for ../en/contacts.ts.
+import { formatNumber } from '../locale';
+import { plural } from './plural';
+
+export const contacts = {
+  search: 'Kontakte durchsuchen',
+  clearSearch: 'Suche löschen',
+  book: 'Adressbuch',
+  allBooks: 'Alle meine Kontakte',
+  list: 'Kontaktliste',
+  detail: 'Kontakt',
+  unnamed: '(kein Name)',
+  group: 'Gruppe',
+  total: (count: number) => plural(count, (n) => ({ one: `${n} Kontakt`, other: `${n} Kontakte` })),
+  range: (first: number, last: number, all: number) =>
+    `${formatNumber(first)}–${formatNumber(last)} von ${formatNumber(all)}`,
+  previousPage: 'Vorherige Seite',
+  nextPage: 'Nächste Seite',
+  empty: 'Noch keine Kontakte',
+  emptyAdvice: 'Fügen Sie einen hinzu oder importieren Sie das Adressbuch eines anderen Programms.',
+  noMatch: 'Kein passender Kontakt',
+  searchIn: (book: string) => `In ${book} suchen`,
+  noneOpen: 'Kein Kontakt geöffnet',
+  gone: 'Diesen Kontakt gibt es nicht mehr',
+  unavailable: 'Kontakte sind für Ihr Konto ausgeschaltet',
+
+  create: 'Neuer Kontakt',
+  edit: 'Bearbeiten',
+  editTitle: 'Kontakt bearbeiten',
+  delete: 'Kontakt löschen',
+  deleteQuestion: (name: string) => `„${name}“ auf allen Ihren Geräten aus den Kontakten löschen?`,
+  deleteSharedQuestion: (name: string) => `„${name}“ für alle löschen, die dieses Adressbuch nutzen?`,
+  deleted: 'Kontakt gelöscht',
+  saved: 'Kontakt gespeichert',
+  copy: 'Zu meinen Kontakten hinzufügen',
+  copied: 'Zu Ihren Kontakten hinzugefügt',
+  alreadyCopied: 'Diese Person ist bereits in Ihren Kontakten',
+  write: 'Schreiben',
+  writeToAll: 'Allen schreiben',
+  mailFrom: (address: string) => `E-Mails von ${address} suchen`,
+  members: 'Mitglieder',
+  origin: (source: string, file: string, date: string) => `Importiert aus ${source} (${file}), ${date}`,
+
+  more: 'Gruppen und Export',
+
+  groups: {
+    title: 'Gruppen',
+    create: 'Neue Gruppe',
+    edit: 'Gruppe bearbeiten',
+    only: 'Nur Gruppen anzeigen',
+    none: 'Noch keine Gruppen',
+    total: (count: number) => plural(count, (n) => ({ one: `${n} Gruppe`, other: `${n} Gruppen` })),
+    name: 'Name der Gruppe',
+    noName: 'Geben Sie einen Namen für die Gruppe ein.',
+    members: (count: number) => plural(count, (n) => ({ one: `${n} Mitglied`, other: `${n} Mitglieder` })),
+    empty: 'Diese Gruppe hat noch keine Mitglieder.',
+    addMember: 'Mitglied hinzufügen',
+    noOtherMatch: 'Kein weiterer Kontakt passt.',
+    choose: 'Gruppen dieses Kontakts',
+    added: (group: string) => `Zu „${group}“ hinzugefügt`,
+    removed: (group: string) => `Aus „${group}“ entfernt`,
+    delete: 'Gruppe löschen',
+    deleteQuestion: (name: string) => `Die Gruppe „${name}“ löschen? Die Mitglieder bleiben in Ihren Kontakten.`,
+    deleteSharedQuestion: (name: string) =>
+      `Die Gruppe „${name}“ für alle löschen, die dieses Adressbuch nutzen? Die Mitglieder bleiben im Adressbuch.`,
+    deleted: 'Gruppe gelöscht',
+    leftOut: (count: number, names: string) =>
+      plural(count, (n) => ({
+        one: `${n} Mitglied hat keine E-Mail-Adresse und wurde ausgelassen: ${names}`,
+        other: `${n} Mitglieder haben keine E-Mail-Adresse und wurden ausgelassen: ${names}`,
+      })),
+  },
+  suggestions: {
+    group: (count: number) =>
+      plural(count, (n) => ({ one: `Gruppe mit ${n} Mitglied`, other: `Gruppe mit ${n} Mitgliedern` })),
+    hide: 'Diese Adresse nicht mehr vorschlagen',
+    hideByKey: (key: string) => `${key} entfernt diesen Vorschlag.`,
+    hidden: (address: string) => `${address} wird erst wieder vorgeschlagen, wenn Sie an diese Adresse schreiben`,
+  },
+  export: {
+    all: 'Alle Kontakte exportieren (.vcf)',
+    book: 'Dieses Adressbuch exportieren (.vcf)',
+    group: 'Gruppe mit Mitgliedern exportieren (.vcf)',
+    card: 'Diesen Kontakt exportieren (.vcf)',
+    nothing: 'Es gibt keine Kontakte zum Exportieren.',
+  },
+
+  fields: {
+    given: 'Vorname',
+    surname: 'Nachname',
+    full: 'Anzeigename',
+    nickname: 'Spitzname',
+    organization: 'Organisation',
+    title: 'Position',
+    emails: 'E-Mail',
+    phones: 'Telefon',
+    addresses: 'Anschrift',
+    birthday: 'Geburtstag',
+    note: 'Notiz',
+    links: 'Website',
+    keywords: 'Kategorien',
+    name: 'Straße',
+    postcode: 'Postleitzahl',
+    locality: 'Ort',
+    region: 'Bundesland oder Region',
+    country: 'Land',
+    day: 'Tag',
+    month: 'Monat',
+    year: 'Jahr',
+  },
+  kinds: { '': 'Sonstige', work: 'Arbeit', private: 'Privat', mobile: 'Mobil' },
+  add: { emails: 'E-Mail-Adresse hinzufügen', phones: 'Telefonnummer hinzufügen', addresses: 'Anschrift hinzufügen' },
+  numbered: (field: string, number: number) => `${field} ${formatNumber(number)}`,
+  kindOf: (entry: string) => `Art von ${entry}`,
+  remove: (entry: string) => `${entry} entfernen`,
+  isEmpty: 'Geben Sie einen Namen, eine E-Mail-Adresse oder eine Telefonnummer ein.',
+  badAddress: (address: string) => `„${address}“ ist keine E-Mail-Adresse.`,
+  badBirthday: 'Der Geburtstag ist kein gültiges Datum. Nötig sind Tag und Monat oder ein Jahr.',
+
+  import: {
+    title: 'Kontakte importieren',
+    advice:
+      'Wählen Sie eine vCard-, CSV- oder LDIF-Datei. Ein Eintrag, dessen E-Mail-Adresse Sie schon haben, wird mit dem vorhandenen Kontakt zusammengeführt.',
+    file: 'Datei',
+    dateOrder: 'Ein Geburtstag wie 03/04/1970',
+    dateOrders: { '': 'kommt in die Notiz', dmy: 'ist der 3. April', mdy: 'ist der 4. März' },
+    includeDeleted: 'Gelöschte Kontakte wiederherstellen',
+    chooseCharset: 'Die Datei gibt ihren Zeichensatz nicht an. Welche Variante wird richtig angezeigt?',
+    start: 'Importieren',
+    running: 'Wird importiert…',
+    created: (count: number) =>
+      plural(count, (n) => ({ one: `${n} Kontakt hinzugefügt`, other: `${n} Kontakte hinzugefügt` })),
+    merged: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} Eintrag mit vorhandenen Kontakten zusammengeführt`,
+        other: `${n} Einträge mit vorhandenen Kontakten zusammengeführt`,
+      })),
+    skipped: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} Eintrag ohne neue Angaben übersprungen`,
+        other: `${n} Einträge ohne neue Angaben übersprungen`,
+      })),
+    deleted: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} Eintrag ausgelassen, den Sie gelöscht hatten. Um ihn zurückzuholen, importieren Sie die Datei erneut mit „Gelöschte Kontakte wiederherstellen“.`,
+        other: `${n} Einträge ausgelassen, die Sie gelöscht hatten. Um sie zurückzuholen, importieren Sie die Datei erneut mit „Gelöschte Kontakte wiederherstellen“.`,
+      })),
+    problems: (count: number) => plural(count, (n) => ({ one: `${n} Problem`, other: `${n} Probleme` })),
+    line: (number: number) => `Zeile ${formatNumber(number)}: `,
+    moreProblems: (count: number) => plural(count, (n) => ({ one: `und ${n} weiteres`, other: `und ${n} weitere` })),
+    done: 'Fertig',
+  },
+};

@@ -1,0 +1,4 @@
+// Counts in German.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'one'>('de');
