@@ -1,0 +1,157 @@
+// French for ../en/contacts.ts.
+import { formatNumber } from '../locale';
+import { plural } from './plural';
+
+export const contacts = {
+  search: 'Rechercher des contacts',
+  clearSearch: 'Effacer la recherche',
+  book: 'Carnet d’adresses',
+  allBooks: 'Tous mes contacts',
+  list: 'Liste des contacts',
+  detail: 'Contact',
+  unnamed: '(sans nom)',
+  group: 'Groupe',
+  total: (count: number) => plural(count, (n) => ({ one: `${n} contact`, other: `${n} contacts` })),
+  range: (first: number, last: number, all: number) =>
+    `${formatNumber(first)}–${formatNumber(last)} sur ${formatNumber(all)}`,
+  previousPage: 'Page précédente',
+  nextPage: 'Page suivante',
+  empty: 'Aucun contact pour l’instant',
+  emptyAdvice: 'Ajoutez-en un ou importez le carnet d’adresses d’un autre logiciel.',
+  noMatch: 'Aucun contact ne correspond',
+  searchIn: (book: string) => `Rechercher dans ${book}`,
+  noneOpen: 'Aucun contact n’est ouvert',
+  gone: 'Ce contact n’existe plus',
+  unavailable: 'Les contacts sont désactivés pour votre compte',
+
+  create: 'Nouveau contact',
+  edit: 'Modifier',
+  editTitle: 'Modifier le contact',
+  delete: 'Supprimer le contact',
+  deleteQuestion: (name: string) => `Supprimer «\u00a0${name}\u00a0» de vos contacts, sur tous vos appareils\u00a0?`,
+  deleteSharedQuestion: (name: string) =>
+    `Supprimer «\u00a0${name}\u00a0» pour toutes les personnes qui utilisent ce carnet d’adresses\u00a0?`,
+  deleted: 'Contact supprimé',
+  saved: 'Contact enregistré',
+  copy: 'Ajouter à mes contacts',
+  copied: 'Ajouté à vos contacts',
+  alreadyCopied: 'Cette personne est déjà dans vos contacts',
+  write: 'Écrire',
+  writeToAll: 'Écrire à tous',
+  mailFrom: (address: string) => `Rechercher les messages de ${address}`,
+  members: 'Membres',
+  origin: (source: string, file: string, date: string) => `Importé depuis ${source} (${file}), ${date}`,
+
+  more: 'Groupes et exportation',
+
+  groups: {
+    title: 'Groupes',
+    create: 'Nouveau groupe',
+    edit: 'Modifier le groupe',
+    only: 'Afficher uniquement les groupes',
+    none: 'Aucun groupe pour l’instant',
+    total: (count: number) => plural(count, (n) => ({ one: `${n} groupe`, other: `${n} groupes` })),
+    name: 'Nom du groupe',
+    noName: 'Saisissez un nom pour le groupe.',
+    members: (count: number) => plural(count, (n) => ({ one: `${n} membre`, other: `${n} membres` })),
+    empty: 'Ce groupe n’a pas encore de membres.',
+    addMember: 'Ajouter un membre',
+    noOtherMatch: 'Aucun autre contact ne correspond.',
+    choose: 'Groupes de ce contact',
+    added: (group: string) => `Ajouté à «\u00a0${group}\u00a0»`,
+    removed: (group: string) => `Retiré de «\u00a0${group}\u00a0»`,
+    delete: 'Supprimer le groupe',
+    deleteQuestion: (name: string) =>
+      `Supprimer le groupe «\u00a0${name}\u00a0»\u00a0? Ses membres restent dans vos contacts.`,
+    deleteSharedQuestion: (name: string) =>
+      `Supprimer le groupe «\u00a0${name}\u00a0» pour toutes les personnes qui utilisent ce carnet d’adresses\u00a0? Ses membres restent dans le carnet.`,
+    deleted: 'Groupe supprimé',
+    leftOut: (count: number, names: string) =>
+      plural(count, (n) => ({
+        one: `${n} membre n’a pas d’adresse e-mail et a été omis\u00a0: ${names}`,
+        other: `${n} membres n’ont pas d’adresse e-mail et ont été omis\u00a0: ${names}`,
+      })),
+  },
+  suggestions: {
+    group: (count: number) => plural(count, (n) => ({ one: `Groupe de ${n} membre`, other: `Groupe de ${n} membres` })),
+    hide: 'Ne plus suggérer cette adresse',
+    hideByKey: (key: string) => `${key} retire cette suggestion.`,
+    hidden: (address: string) => `L’adresse ${address} ne sera plus suggérée jusqu’à ce que vous y écriviez de nouveau`,
+  },
+  export: {
+    all: 'Exporter tous les contacts (.vcf)',
+    book: 'Exporter ce carnet d’adresses (.vcf)',
+    group: 'Exporter le groupe et ses membres (.vcf)',
+    card: 'Exporter ce contact (.vcf)',
+    nothing: 'Il n’y a aucun contact à exporter.',
+  },
+
+  fields: {
+    given: 'Prénom',
+    surname: 'Nom',
+    full: 'Nom affiché',
+    nickname: 'Surnom',
+    organization: 'Organisation',
+    title: 'Fonction',
+    emails: 'E-mail',
+    phones: 'Téléphone',
+    addresses: 'Adresse postale',
+    birthday: 'Anniversaire',
+    note: 'Note',
+    links: 'Site web',
+    keywords: 'Catégories',
+    name: 'Rue',
+    postcode: 'Code postal',
+    locality: 'Ville',
+    region: 'État ou région',
+    country: 'Pays',
+    day: 'Jour',
+    month: 'Mois',
+    year: 'Année',
+  },
+  kinds: { '': 'Autre', work: 'Travail', private: 'Domicile', mobile: 'Portable' },
+  add: {
+    emails: 'Ajouter une adresse e-mail',
+    phones: 'Ajouter un numéro de téléphone',
+    addresses: 'Ajouter une adresse postale',
+  },
+  numbered: (field: string, number: number) => `${field} ${formatNumber(number)}`,
+  kindOf: (entry: string) => `Type pour ${entry}`,
+  remove: (entry: string) => `Retirer ${entry}`,
+  isEmpty: 'Saisissez un nom, une adresse e-mail ou un numéro de téléphone.',
+  badAddress: (address: string) => `«\u00a0${address}\u00a0» n’est pas une adresse e-mail.`,
+  badBirthday: 'La date d’anniversaire n’est pas valide. Il faut un jour et un mois, ou une année.',
+
+  import: {
+    title: 'Importer des contacts',
+    advice:
+      'Choisissez un fichier vCard, CSV ou LDIF. Une entrée dont vous avez déjà l’adresse e-mail est fusionnée avec le contact existant.',
+    file: 'Fichier',
+    dateOrder: 'Un anniversaire tel que 03/04/1970',
+    dateOrders: { '': 'est placé dans la note', dmy: 'est le 3 avril', mdy: 'est le 4 mars' },
+    includeDeleted: 'Restaurer les contacts supprimés',
+    chooseCharset: 'Le fichier n’indique pas son jeu de caractères. Quelle version s’affiche correctement\u00a0?',
+    start: 'Importer',
+    running: 'Importation…',
+    created: (count: number) => plural(count, (n) => ({ one: `${n} contact ajouté`, other: `${n} contacts ajoutés` })),
+    merged: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entrée fusionnée avec des contacts existants`,
+        other: `${n} entrées fusionnées avec des contacts existants`,
+      })),
+    skipped: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entrée ignorée, sans rien de nouveau`,
+        other: `${n} entrées ignorées, sans rien de nouveau`,
+      })),
+    deleted: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entrée omise, car vous l’aviez supprimée. Pour la récupérer, réimportez le fichier avec «\u00a0Restaurer les contacts supprimés\u00a0».`,
+        other: `${n} entrées omises, car vous les aviez supprimées. Pour les récupérer, réimportez le fichier avec «\u00a0Restaurer les contacts supprimés\u00a0».`,
+      })),
+    problems: (count: number) => plural(count, (n) => ({ one: `${n} problème`, other: `${n} problèmes` })),
+    line: (number: number) => `Ligne ${formatNumber(number)}\u00a0: `,
+    moreProblems: (count: number) => plural(count, (n) => ({ one: `et ${n} autre`, other: `et ${n} autres` })),
+    done: 'Terminé',
+  },
+};

@@ -1,0 +1,4 @@
+// Counts in French.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'one'>('fr');
