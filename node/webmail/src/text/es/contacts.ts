@@ -1,0 +1,157 @@
+// Spanish for ../en/contacts.ts.
+import { formatNumber } from '../locale';
+import { plural } from './plural';
+
+export const contacts = {
+  search: 'Buscar contactos',
+  clearSearch: 'Borrar la búsqueda',
+  book: 'Libreta de direcciones',
+  allBooks: 'Todos mis contactos',
+  list: 'Lista de contactos',
+  detail: 'Contacto',
+  unnamed: '(sin nombre)',
+  group: 'Grupo',
+  total: (count: number) => plural(count, (n) => ({ one: `${n} contacto`, other: `${n} contactos` })),
+  range: (first: number, last: number, all: number) =>
+    `${formatNumber(first)}–${formatNumber(last)} de ${formatNumber(all)}`,
+  previousPage: 'Página anterior',
+  nextPage: 'Página siguiente',
+  empty: 'Aún no hay contactos',
+  emptyAdvice: 'Añade uno o importa la libreta de direcciones de otro programa.',
+  noMatch: 'Ningún contacto coincide',
+  searchIn: (book: string) => `Buscar en ${book}`,
+  noneOpen: 'No hay ningún contacto abierto',
+  gone: 'Este contacto ya no existe',
+  unavailable: 'Los contactos están desactivados en tu cuenta',
+
+  create: 'Nuevo contacto',
+  edit: 'Editar',
+  editTitle: 'Editar contacto',
+  delete: 'Eliminar contacto',
+  deleteQuestion: (name: string) => `¿Eliminar a «${name}» de tus contactos en todos tus dispositivos?`,
+  deleteSharedQuestion: (name: string) => `¿Eliminar a «${name}» para todos los que usan esta libreta de direcciones?`,
+  deleted: 'Contacto eliminado',
+  saved: 'Contacto guardado',
+  copy: 'Añadir a mis contactos',
+  copied: 'Se añadió a tus contactos',
+  alreadyCopied: 'Esta persona ya está en tus contactos',
+  write: 'Escribir',
+  writeToAll: 'Escribir a todos',
+  mailFrom: (address: string) => `Buscar correo de ${address}`,
+  members: 'Miembros',
+  origin: (source: string, file: string, date: string) => `Importado de ${source} (${file}), ${date}`,
+
+  more: 'Grupos y exportación',
+
+  groups: {
+    title: 'Grupos',
+    create: 'Nuevo grupo',
+    edit: 'Editar grupo',
+    only: 'Mostrar solo grupos',
+    none: 'Aún no hay grupos',
+    total: (count: number) => plural(count, (n) => ({ one: `${n} grupo`, other: `${n} grupos` })),
+    name: 'Nombre del grupo',
+    noName: 'Escribe un nombre para el grupo.',
+    members: (count: number) => plural(count, (n) => ({ one: `${n} miembro`, other: `${n} miembros` })),
+    empty: 'Este grupo aún no tiene miembros.',
+    addMember: 'Añadir un miembro',
+    noOtherMatch: 'Ningún otro contacto coincide.',
+    choose: 'Grupos de este contacto',
+    added: (group: string) => `Se añadió a «${group}»`,
+    removed: (group: string) => `Se quitó de «${group}»`,
+    delete: 'Eliminar grupo',
+    deleteQuestion: (name: string) => `¿Eliminar el grupo «${name}»? Sus miembros seguirán en tus contactos.`,
+    deleteSharedQuestion: (name: string) =>
+      `¿Eliminar el grupo «${name}» para todos los que usan esta libreta de direcciones? Sus miembros seguirán en la libreta.`,
+    deleted: 'Grupo eliminado',
+    leftOut: (count: number, names: string) =>
+      plural(count, (n) => ({
+        one: `${n} miembro no tiene dirección de correo y se omitió: ${names}`,
+        other: `${n} miembros no tienen dirección de correo y se omitieron: ${names}`,
+      })),
+  },
+  suggestions: {
+    group: (count: number) =>
+      plural(count, (n) => ({ one: `Grupo con ${n} miembro`, other: `Grupo con ${n} miembros` })),
+    hide: 'No volver a sugerir esta dirección',
+    hideByKey: (key: string) => `${key} quita esta sugerencia.`,
+    hidden: (address: string) => `No se sugerirá ${address} hasta que vuelvas a escribirle`,
+  },
+  export: {
+    all: 'Exportar todos los contactos (.vcf)',
+    book: 'Exportar esta libreta de direcciones (.vcf)',
+    group: 'Exportar el grupo con sus miembros (.vcf)',
+    card: 'Exportar este contacto (.vcf)',
+    nothing: 'No hay contactos que exportar.',
+  },
+
+  fields: {
+    given: 'Nombre',
+    surname: 'Apellidos',
+    full: 'Nombre para mostrar',
+    nickname: 'Apodo',
+    organization: 'Organización',
+    title: 'Cargo',
+    emails: 'Correo',
+    phones: 'Teléfono',
+    addresses: 'Dirección postal',
+    birthday: 'Cumpleaños',
+    note: 'Nota',
+    links: 'Sitio web',
+    keywords: 'Categorías',
+    name: 'Calle',
+    postcode: 'Código postal',
+    locality: 'Ciudad',
+    region: 'Estado o provincia',
+    country: 'País',
+    day: 'Día',
+    month: 'Mes',
+    year: 'Año',
+  },
+  kinds: { '': 'Otro', work: 'Trabajo', private: 'Casa', mobile: 'Móvil' },
+  add: {
+    emails: 'Añadir una dirección de correo',
+    phones: 'Añadir un número de teléfono',
+    addresses: 'Añadir una dirección postal',
+  },
+  numbered: (field: string, number: number) => `${field} ${formatNumber(number)}`,
+  kindOf: (entry: string) => `Tipo de ${entry}`,
+  remove: (entry: string) => `Quitar ${entry}`,
+  isEmpty: 'Escribe un nombre, una dirección de correo o un número de teléfono.',
+  badAddress: (address: string) => `«${address}» no es una dirección de correo.`,
+  badBirthday: 'El cumpleaños no es una fecha válida. Hacen falta un día y un mes, o un año.',
+
+  import: {
+    title: 'Importar contactos',
+    advice:
+      'Elige un archivo vCard, CSV o LDIF. Si ya tienes la dirección de correo de una entrada, esta se combina con ese contacto.',
+    file: 'Archivo',
+    dateOrder: 'Un cumpleaños como 03/04/1970',
+    dateOrders: { '': 'va a la nota', dmy: 'es el 3 de abril', mdy: 'es el 4 de marzo' },
+    includeDeleted: 'Restaurar contactos eliminados',
+    chooseCharset: 'El archivo no indica su juego de caracteres. ¿Cuál de estas opciones se lee bien?',
+    start: 'Importar',
+    running: 'Importando…',
+    created: (count: number) =>
+      plural(count, (n) => ({ one: `${n} contacto añadido`, other: `${n} contactos añadidos` })),
+    merged: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entrada combinada con contactos existentes`,
+        other: `${n} entradas combinadas con contactos existentes`,
+      })),
+    skipped: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entrada omitida, sin datos nuevos`,
+        other: `${n} entradas omitidas, sin datos nuevos`,
+      })),
+    deleted: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} entrada omitida porque la habías eliminado. Para recuperarla, vuelve a importar el archivo con «Restaurar contactos eliminados».`,
+        other: `${n} entradas omitidas porque las habías eliminado. Para recuperarlas, vuelve a importar el archivo con «Restaurar contactos eliminados».`,
+      })),
+    problems: (count: number) => plural(count, (n) => ({ one: `${n} problema`, other: `${n} problemas` })),
+    line: (number: number) => `Línea ${formatNumber(number)}: `,
+    moreProblems: (count: number) => `y ${formatNumber(count)} más`,
+    done: 'Listo',
+  },
+};

@@ -1,0 +1,4 @@
+// Counts in Spanish.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'one'>('es');
