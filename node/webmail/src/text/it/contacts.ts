@@ -1,0 +1,157 @@
+// Italian for ../en/contacts.ts.
+import { formatNumber } from '../locale';
+import { plural } from './plural';
+
+export const contacts = {
+  search: 'Cerca nei contatti',
+  clearSearch: 'Cancella la ricerca',
+  book: 'Rubrica',
+  allBooks: 'Tutti i miei contatti',
+  list: 'Elenco dei contatti',
+  detail: 'Contatto',
+  unnamed: '(senza nome)',
+  group: 'Gruppo',
+  total: (count: number) => plural(count, (n) => ({ one: `${n} contatto`, other: `${n} contatti` })),
+  range: (first: number, last: number, all: number) =>
+    `${formatNumber(first)}–${formatNumber(last)} di ${formatNumber(all)}`,
+  previousPage: 'Pagina precedente',
+  nextPage: 'Pagina successiva',
+  empty: 'Non ci sono ancora contatti',
+  emptyAdvice: 'Aggiungine uno o importa la rubrica di un altro programma.',
+  noMatch: 'Nessun contatto corrisponde',
+  searchIn: (book: string) => `Cerca in ${book}`,
+  noneOpen: 'Nessun contatto aperto',
+  gone: 'Questo contatto non esiste più',
+  unavailable: 'I contatti sono disattivati per il tuo account',
+
+  create: 'Nuovo contatto',
+  edit: 'Modifica',
+  editTitle: 'Modifica contatto',
+  delete: 'Elimina contatto',
+  deleteQuestion: (name: string) => `Eliminare «${name}» dai contatti su tutti i tuoi dispositivi?`,
+  deleteSharedQuestion: (name: string) => `Eliminare «${name}» per tutti coloro che usano questa rubrica?`,
+  deleted: 'Contatto eliminato',
+  saved: 'Contatto salvato',
+  copy: 'Aggiungi ai miei contatti',
+  copied: 'Aggiunto ai tuoi contatti',
+  alreadyCopied: 'Questa persona è già nei tuoi contatti',
+  write: 'Scrivi',
+  writeToAll: 'Scrivi a tutti',
+  mailFrom: (address: string) => `Cerca la posta di ${address}`,
+  members: 'Membri',
+  origin: (source: string, file: string, date: string) => `Importato da ${source} (${file}), ${date}`,
+
+  more: 'Gruppi ed esportazione',
+
+  groups: {
+    title: 'Gruppi',
+    create: 'Nuovo gruppo',
+    edit: 'Modifica gruppo',
+    only: 'Mostra solo i gruppi',
+    none: 'Non ci sono ancora gruppi',
+    total: (count: number) => plural(count, (n) => ({ one: `${n} gruppo`, other: `${n} gruppi` })),
+    name: 'Nome del gruppo',
+    noName: 'Inserisci un nome per il gruppo.',
+    members: (count: number) => plural(count, (n) => ({ one: `${n} membro`, other: `${n} membri` })),
+    empty: 'Questo gruppo non ha ancora membri.',
+    addMember: 'Aggiungi un membro',
+    noOtherMatch: 'Nessun altro contatto corrisponde.',
+    choose: 'Gruppi di questo contatto',
+    added: (group: string) => `Aggiunto a «${group}»`,
+    removed: (group: string) => `Rimosso da «${group}»`,
+    delete: 'Elimina gruppo',
+    deleteQuestion: (name: string) => `Eliminare il gruppo «${name}»? I suoi membri restano nei tuoi contatti.`,
+    deleteSharedQuestion: (name: string) =>
+      `Eliminare il gruppo «${name}» per tutti coloro che usano questa rubrica? I suoi membri restano nella rubrica.`,
+    deleted: 'Gruppo eliminato',
+    leftOut: (count: number, names: string) =>
+      plural(count, (n) => ({
+        one: `${n} membro non ha un indirizzo email ed è stato escluso: ${names}`,
+        other: `${n} membri non hanno un indirizzo email e sono stati esclusi: ${names}`,
+      })),
+  },
+  suggestions: {
+    group: (count: number) =>
+      plural(count, (n) => ({ one: `Gruppo con ${n} membro`, other: `Gruppo con ${n} membri` })),
+    hide: 'Non suggerire più questo indirizzo',
+    hideByKey: (key: string) => `${key} rimuove questo suggerimento.`,
+    hidden: (address: string) => `${address} non verrà suggerito finché non scriverai di nuovo a questo indirizzo`,
+  },
+  export: {
+    all: 'Esporta tutti i contatti (.vcf)',
+    book: 'Esporta questa rubrica (.vcf)',
+    group: 'Esporta il gruppo con i suoi membri (.vcf)',
+    card: 'Esporta questo contatto (.vcf)',
+    nothing: 'Non ci sono contatti da esportare.',
+  },
+
+  fields: {
+    given: 'Nome',
+    surname: 'Cognome',
+    full: 'Nome visualizzato',
+    nickname: 'Soprannome',
+    organization: 'Organizzazione',
+    title: 'Qualifica',
+    emails: 'Email',
+    phones: 'Telefono',
+    addresses: 'Indirizzo postale',
+    birthday: 'Compleanno',
+    note: 'Nota',
+    links: 'Sito web',
+    keywords: 'Categorie',
+    name: 'Via',
+    postcode: 'CAP',
+    locality: 'Città',
+    region: 'Provincia o regione',
+    country: 'Paese',
+    day: 'Giorno',
+    month: 'Mese',
+    year: 'Anno',
+  },
+  kinds: { '': 'Altro', work: 'Lavoro', private: 'Casa', mobile: 'Cellulare' },
+  add: {
+    emails: 'Aggiungi un indirizzo email',
+    phones: 'Aggiungi un numero di telefono',
+    addresses: 'Aggiungi un indirizzo postale',
+  },
+  numbered: (field: string, number: number) => `${field} ${formatNumber(number)}`,
+  kindOf: (entry: string) => `Tipo di ${entry}`,
+  remove: (entry: string) => `Rimuovi ${entry}`,
+  isEmpty: 'Inserisci un nome, un indirizzo email o un numero di telefono.',
+  badAddress: (address: string) => `«${address}» non è un indirizzo email.`,
+  badBirthday: 'Il compleanno non è una data valida. Servono giorno e mese, oppure un anno.',
+
+  import: {
+    title: 'Importa contatti',
+    advice:
+      'Scegli un file vCard, CSV o LDIF. Una voce di cui hai già l’indirizzo email viene unita al contatto esistente.',
+    file: 'File',
+    dateOrder: 'Un compleanno come 03/04/1970',
+    dateOrders: { '': 'va nella nota', dmy: 'è il 3 aprile', mdy: 'è il 4 marzo' },
+    includeDeleted: 'Ripristina i contatti eliminati',
+    chooseCharset: 'Il file non indica il suo set di caratteri. Quale di queste versioni si legge correttamente?',
+    start: 'Importa',
+    running: 'Importazione…',
+    created: (count: number) =>
+      plural(count, (n) => ({ one: `${n} contatto aggiunto`, other: `${n} contatti aggiunti` })),
+    merged: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} voce unita a contatti esistenti`,
+        other: `${n} voci unite a contatti esistenti`,
+      })),
+    skipped: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} voce saltata, senza dati nuovi`,
+        other: `${n} voci saltate, senza dati nuovi`,
+      })),
+    deleted: (count: number) =>
+      plural(count, (n) => ({
+        one: `${n} voce esclusa perché l’avevi eliminata. Per recuperarla, importa di nuovo il file con «Ripristina i contatti eliminati».`,
+        other: `${n} voci escluse perché le avevi eliminate. Per recuperarle, importa di nuovo il file con «Ripristina i contatti eliminati».`,
+      })),
+    problems: (count: number) => plural(count, (n) => ({ one: `${n} problema`, other: `${n} problemi` })),
+    line: (number: number) => `Riga ${formatNumber(number)}: `,
+    moreProblems: (count: number) => plural(count, (n) => ({ one: 'e un altro', other: `e altri ${n}` })),
+    done: 'Fine',
+  },
+};

@@ -1,0 +1,4 @@
+// Counts in Italian.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'one'>('it');
