@@ -33,7 +33,7 @@ export const offline = {
   install: 'Als App installieren',
   installHint: 'Webmail erhält ein eigenes Fenster und ein Symbol mit der Zahl der ungelesenen Nachrichten.',
   banner: (time: string) =>
-    `Keine Verbindung zum Server. Sie sehen die neuesten E-Mails (Stand: ${time}). Was Sie ändern oder schreiben, wird gesendet, sobald die Verbindung wieder besteht.`,
+    `Keine Verbindung zum Server. Sie sehen die neuesten E-Mails (Stand: ${time}). Ihre Änderungen werden später gesendet.`,
   bannerHint:
     'Um E-Mails beim nächsten Mal offline zu lesen, geben Sie in den Einstellungen an, dass dies Ihr eigenes Gerät ist.',
   onlyRecent: 'Auf diesem Gerät sind nur die neuesten E-Mails gespeichert.',

@@ -33,7 +33,7 @@ export const offline = {
   install: 'Instalar como aplicación',
   installHint: 'El correo web tendrá su propia ventana y un icono con el número de mensajes sin leer.',
   banner: (time: string) =>
-    `Sin conexión con el servidor. Ves el correo reciente tal como estaba el ${time}. Lo que cambies o escribas se enviará cuando vuelva la conexión.`,
+    `Sin conexión con el servidor. Ves el correo reciente tal como estaba el ${time}. Tus cambios se enviarán más tarde.`,
   bannerHint: 'Para leer el correo sin conexión la próxima vez, marca este dispositivo como tuyo en la configuración.',
   onlyRecent: 'En este dispositivo solo se guarda el correo reciente.',
   notStored: 'Esto no está guardado en este dispositivo',

@@ -33,7 +33,7 @@ export const offline = {
   install: 'Installer comme application',
   installHint: 'Le webmail aura sa propre fenêtre et une icône indiquant le nombre de messages non lus.',
   banner: (time: string) =>
-    `Pas de connexion au serveur. Vous voyez le courrier récent en date du ${time}. Ce que vous modifiez ou écrivez sera envoyé au retour de la connexion.`,
+    `Pas de connexion au serveur. Vous voyez le courrier récent en date du ${time}. Vos modifications seront envoyées plus tard.`,
   bannerHint:
     'Pour lire votre courrier hors ligne la prochaine fois, indiquez dans les paramètres que cet appareil vous appartient.',
   onlyRecent: 'Seul le courrier récent est enregistré sur cet appareil.',

@@ -32,7 +32,7 @@ export const offline = {
   install: 'Installa come app',
   installHint: 'La webmail avrà una finestra propria e un’icona con il numero di messaggi non letti.',
   banner: (time: string) =>
-    `Nessuna connessione al server. Vedi la posta recente aggiornata a ${time}. Ciò che modifichi o scrivi verrà inviato quando tornerà la connessione.`,
+    `Nessuna connessione al server. Vedi la posta recente aggiornata a ${time}. Le tue modifiche verranno inviate più tardi.`,
   bannerHint: 'Per leggere la posta offline la prossima volta, indica nelle impostazioni che questo dispositivo è tuo.',
   onlyRecent: 'Su questo dispositivo è salvata solo la posta recente.',
   notStored: 'Questo contenuto non è salvato sul dispositivo',
