@@ -120,7 +120,7 @@ describe('sharing', () => {
     await page.getByText('You no longer have access to this mailbox').waitFor();
     await section(page, address).waitFor({ state: 'detached' });
     // Its place was below the conversation, which is gone.
-    await button(page, 'Fwd: Question').click();
+    await page.getByRole('button', { name: 'Fwd: Question', exact: true }).click();
     await field(page, 'From').locator('option:disabled').waitFor({ state: 'attached' });
     await button(page, 'Send').click();
     await composer(page).getByText(`You may no longer send as ${address}`).waitFor();
