@@ -79,6 +79,10 @@ export function useRowGestures<T>(gestures: Gestures<T>) {
       if (done && Math.abs(done.distance) >= SWIPE_MIN_PX) gestures.onSwipe(done);
     },
     onPointerCancel: cancel,
+    // Chromium would take a quick swipe for a fling, and the next tap, as on Undo, for stopping it.
+    onTouchMove: (event: TouchEvent) => {
+      if (press.current?.phase === 'swiping' && event.cancelable) event.preventDefault();
+    },
     // A gesture is no click, and opens no menu of the browser.
     onClickCapture: (event: MouseEvent) => {
       if (press.current) event.stopPropagation();

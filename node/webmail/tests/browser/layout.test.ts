@@ -285,7 +285,8 @@ describe('the layout', () => {
     await page.touchscreen.tap(20, 20);
     await historySettled(page);
 
-    await button(page, 'Move to a folder').tap();
+    await button(page, 'More').tap();
+    await page.getByRole('menuitem', { name: 'Move to a folder' }).tap();
     await page.getByRole('dialog').getByRole('option', { name: 'Archive', exact: true }).tap();
     await waitUntil('the address is that of the list', () => path(page) === '/');
     await page.goBack();
