@@ -96,7 +96,7 @@ function useFocusReturn(isShown: boolean): void {
     // The conversation is rendered after the dock, and shows its buttons only then.
     queueMicrotask(() => {
       const focused = document.activeElement;
-      if (focused instanceof HTMLElement && focused.closest('.composer')) focused.blur();
+      if (focused instanceof HTMLElement && focused.closest('.composer[hidden]')) focused.blur();
       if (document.activeElement === document.body && target instanceof HTMLElement)
         target.focus({ preventScroll: true });
     });

@@ -11,6 +11,7 @@ import { text } from '../text';
 import { displayName, withoutBidiControls } from '../text/format';
 import { isolate } from '../text/locale';
 import { arrowStep } from '../ui/direction';
+import { isComposing } from '../ui/ime';
 import { keyOf } from '../ui/keys';
 import { keyName } from '../ui/shortcuts';
 import { run, showToast } from '../ui/toast';
@@ -119,7 +120,7 @@ export function RecipientField({
     const [value, last] = [input.current?.value ?? '', current().at(-1)];
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     const collected = collectedAddress(active);
-    if (event.isComposing || event.ctrlKey || event.metaKey) return;
+    if (isComposing(event) || event.ctrlKey || event.metaKey) return;
     if (step && options.length > 0) {
       const next = options.at((active ? options.indexOf(active) + step : Math.min(step, 0)) % options.length);
       setChosen(next && identityOf(next));

@@ -79,8 +79,9 @@ describe('what the browser keeps', () => {
     await page.clock.install();
     await page.reload();
     await page.locator('.folder').first().waitFor();
+    await write(page, 'user1@demo.test', 'Left', 'Left');
     await page.context().clearCookies();
-    await write(page, 'user1@demo.test', 'Left', 'Left behind');
+    await page.keyboard.type(' behind');
     await page.getByText('sign in again in this tab within a day').waitFor();
     await page.clock.fastForward(25 * HOUR_MS);
     await page.getByLabel('Your password').waitFor();

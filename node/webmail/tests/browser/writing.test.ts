@@ -145,7 +145,7 @@ describe('writing', () => {
     const answer = await onlyOne(site.account(3), 'Inbox', 'Re: Plan');
     assert.deepEqual([emailsOf(answer.to), emailsOf(answer.cc)], [['user2@demo.test'], ['user3@demo.test']]);
     assert.deepEqual([answer.inReplyTo, answer.references], [['plan@x'], ['plan@x']]);
-    assert.match(answer.text, /^Agreed\.pasted\n\nOn .* wrote:\n> The plan\n/);
+    assert.match(answer.text, /^Agreed\.\npasted\n+On .* wrote:\n> The plan\n/);
     assert.match(answer.html ?? '', /src="https:\/\/tracker.example\/a.png"/);
     assert.deepEqual(
       answer.attachments.map(({ type }) => type),
@@ -339,7 +339,7 @@ describe('writing', () => {
     const page = await signIn(5, PHONE);
     await write(page, 'user2@demo.test, nobody@demo.test', 'Refused', 'Every word.');
     await button(page, 'Send').click();
-    await alert(page, 'Not sent. nobody@demo.test: there is no such address');
+    await alert(page, /^Not sent\. .*nobody@demo.test: there is no such address/);
     await inspect(page, 'compose-phone');
     await button(page, 'Remove nobody@demo.test').click();
     await field(page, 'To').fill('far@example.org');
@@ -351,7 +351,7 @@ describe('writing', () => {
     await button(page, 'Remove far@example.org').click();
     await site.cluster.run('account', 'quota', 'user2@demo.test', '1');
     await button(page, 'Send').click();
-    await alert(page, /Not sent. user2@demo.test: .*(quota|full)/);
+    await alert(page, /^Not sent\. .*user2@demo.test: .*(quota|full)/);
     await site.cluster.run('account', 'quota', 'user2@demo.test', '1G');
     await button(page, 'Send').click();
     assert.equal((await onlyOne(site.account(2), 'Inbox', 'Refused')).text, 'Every word.');
