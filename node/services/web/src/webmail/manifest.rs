@@ -9,7 +9,7 @@ pub(super) const MANIFEST: &str = "manifest.webmanifest";
 
 /// `--page` and `--link` of `tokens.css`, in the light theme. The page itself can set a theme colour for each scheme.
 const BACKGROUND_COLOR: &str = "#ffffff";
-const THEME_COLOR: &str = "#0a54b8";
+const THEME_COLOR: &str = "#12294d";
 
 /// The manifest of the site with this name.
 pub(super) fn manifest(name: &str) -> Value {
