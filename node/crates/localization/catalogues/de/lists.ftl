@@ -148,8 +148,8 @@ lists-search-title = Suche
 lists-search-label = Archiv durchsuchen
 lists-search = Suchen
 lists-search-help = { $count ->
-    [one] Findet den neuesten Beitrag, der alle Wörter im Betreff oder Text enthält. Setzen Sie eine Wortfolge in gerade Anführungszeichen.
-   *[other] Findet die neuesten { $count } Beiträge, die alle Wörter im Betreff oder Text enthalten. Setzen Sie eine Wortfolge in gerade Anführungszeichen.
+    [one] Findet den neuesten Beitrag, der alle Wörter im Betreff oder Text enthält. Setzen Sie eine Wortfolge in Anführungszeichen.
+   *[other] Findet die neuesten { $count } Beiträge, die alle Wörter im Betreff oder Text enthalten. Setzen Sie eine Wortfolge in Anführungszeichen.
 }
 lists-search-empty = Kein Beitrag enthält diese Wörter.
 lists-search-timeout = Die Suche hat zu lange gedauert. Versuchen Sie es in einer Minute erneut oder mit selteneren Wörtern.

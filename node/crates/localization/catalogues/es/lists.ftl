@@ -148,8 +148,8 @@ lists-search-title = Búsqueda
 lists-search-label = Buscar en el archivo
 lists-search = Buscar
 lists-search-help = { $count ->
-    [one] Encuentra el mensaje más reciente con todas las palabras en el asunto o el texto. Pon las frases entre comillas rectas.
-   *[other] Encuentra los { $count } mensajes más recientes con todas las palabras en el asunto o el texto. Pon las frases entre comillas rectas.
+    [one] Encuentra el mensaje más reciente con todas las palabras en el asunto o el texto. Pon las frases entre comillas.
+   *[other] Encuentra los { $count } mensajes más recientes con todas las palabras en el asunto o el texto. Pon las frases entre comillas.
 }
 lists-search-empty = Ningún mensaje contiene estas palabras.
 lists-search-timeout = La búsqueda tardó demasiado. Vuelve a intentarlo en un minuto o con palabras menos comunes.

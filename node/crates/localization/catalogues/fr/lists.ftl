@@ -148,8 +148,8 @@ lists-search-title = Recherche
 lists-search-label = Rechercher dans les archives
 lists-search = Rechercher
 lists-search-help = { $count ->
-    [one] Trouve le message le plus récent dont l’objet ou le texte contient tous les mots. Mettez une expression entre guillemets droits.
-   *[other] Trouve les { $count } messages les plus récents dont l’objet ou le texte contient tous les mots. Mettez une expression entre guillemets droits.
+    [one] Trouve le message le plus récent dont l’objet ou le texte contient tous les mots. Mettez une expression entre guillemets.
+   *[other] Trouve les { $count } messages les plus récents dont l’objet ou le texte contient tous les mots. Mettez une expression entre guillemets.
 }
 lists-search-empty = Aucun message ne contient ces mots.
 lists-search-timeout = La recherche a pris trop de temps. Réessayez dans une minute, ou avec des mots plus rares.

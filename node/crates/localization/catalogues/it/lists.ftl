@@ -148,8 +148,8 @@ lists-search-title = Ricerca
 lists-search-label = Cerca nell’archivio
 lists-search = Cerca
 lists-search-help = { $count ->
-    [one] Trova il messaggio più recente con tutte le parole nell’oggetto o nel testo. Metti le frasi tra virgolette alte doppie.
-   *[other] Trova i { $count } messaggi più recenti con tutte le parole nell’oggetto o nel testo. Metti le frasi tra virgolette alte doppie.
+    [one] Trova il messaggio più recente con tutte le parole nell’oggetto o nel testo. Metti le frasi tra virgolette.
+   *[other] Trova i { $count } messaggi più recenti con tutte le parole nell’oggetto o nel testo. Metti le frasi tra virgolette.
 }
 lists-search-empty = Nessun messaggio contiene queste parole.
 lists-search-timeout = La ricerca ha richiesto troppo tempo. Riprova tra un minuto o con parole meno comuni.
