@@ -7,7 +7,7 @@ use super::files::ICONS;
 /// Its name in the URL.
 pub(super) const MANIFEST: &str = "manifest.webmanifest";
 
-/// `--page` and `--link` of `tokens.css`, in the light theme. The page itself can set a theme colour for each scheme.
+/// `--page` of `tokens.css` and `--frame` of webmail's `shell.css`, in the light theme. The page sets a colour for each scheme.
 const BACKGROUND_COLOR: &str = "#ffffff";
 const THEME_COLOR: &str = "#12294d";
 
