@@ -13,4 +13,9 @@ function checked<Texts extends Catalogue>(
 
 export const CATALOGUES: Partial<Record<Language, Loader>> & { en: Loader } = {
   en: checked(() => import('./en')),
+  de: checked(() => import('./de')),
+  fr: checked(() => import('./fr')),
+  es: checked(() => import('./es')),
+  it: checked(() => import('./it')),
+  ar: checked(() => import('./ar')),
 };

@@ -1,0 +1,287 @@
+// The Arabic texts of `en/message.ts`.
+import { formatList, formatNumber, isolate } from '../locale';
+import { plural } from './plural';
+
+export const message = {
+  moreMessages: (count: number) =>
+    plural(count, (n) => ({
+      zero: `${n} رسالة أخرى`,
+      one: 'رسالة أخرى',
+      two: 'رسالتان أخريان',
+      few: `${n} رسائل أخرى`,
+      many: `${n} رسالة أخرى`,
+      other: `${n} رسالة أخرى`,
+    })),
+  expandAll: 'توسيع الكل',
+  printAll: 'طباعة المحادثة',
+  collapse: (date: string) => `${date}: طي هذه الرسالة`,
+  reply: 'رد',
+  replyAll: 'الرد على الكل',
+  forward: 'إعادة توجيه',
+  forwardAsAttachment: 'إعادة توجيه كمرفق',
+  editDraft: 'تعديل المسودة',
+  actions: 'إجراءات هذه الرسالة',
+  fixedWidth: 'خط ثابت العرض',
+  showSource: 'عرض المصدر',
+  source: 'المصدر',
+  sourceIsCut: (size: string) => `هذه أول ${size} فقط. نزّل الرسالة للحصول عليها كاملة.`,
+  download: 'تنزيل',
+  downloadMessage: 'تنزيل كملف eml',
+  print: 'طباعة',
+  addContact: 'إضافة إلى جهات الاتصال',
+  block: 'حظر المرسِل',
+  blocked: (address: string) => `ستُنقل الرسائل الجديدة من ${isolate(address)} إلى البريد المزعج`,
+  alreadyBlocked: (address: string) => `العنوان ${isolate(address)} محظور بالفعل`,
+  unblocked: (address: string) => `تم إلغاء حظر ${isolate(address)}`,
+  header: {
+    recipients: (names: string[], others: number) =>
+      names.length === 0
+        ? 'بلا مستلم'
+        : others > 0
+          ? plural(others, (n) => ({
+              zero: `إلى: ${formatList(names, 'plain')} و${n} مستلم آخر`,
+              one: `إلى: ${formatList(names, 'plain')} ومستلم آخر`,
+              two: `إلى: ${formatList(names, 'plain')} ومستلمان آخران`,
+              few: `إلى: ${formatList(names, 'plain')} و${n} مستلمين آخرين`,
+              many: `إلى: ${formatList(names, 'plain')} و${n} مستلمًا آخر`,
+              other: `إلى: ${formatList(names, 'plain')} و${n} مستلم آخر`,
+            }))
+          : `إلى: ${formatList(names, 'plain')}`,
+    writeTo: (address: string) => `مراسلة ${isolate(address)}`,
+    fields: { from: 'من', sender: 'أرسلها', replyTo: 'الرد إلى', to: 'إلى', cc: 'نسخة', bcc: 'نسخة مخفية' },
+    noAddress: '(بلا عنوان)',
+    date: 'التاريخ',
+    subject: 'الموضوع',
+    attachments: 'المرفقات',
+  },
+  sender: {
+    unconfirmed: 'مرسِل غير مؤكَّد',
+    unconfirmedMeaning: 'لم يؤكد نطاق المرسِل هذه الرسالة. غالبًا لا ضرر في ذلك، لكن ربما استخدم هذا العنوان أي شخص.',
+    failed: 'قد تكون هذه الرسالة مزوّرة.',
+    failedMeaning: 'لم تجتز الفحص الذي يطلبه نطاق المرسِل. توخَّ الحذر مع روابطها ومرفقاتها.',
+  },
+  unsubscribe: 'إلغاء الاشتراك',
+  unsubscribeAt: (target: string) => `إلغاء الاشتراك عبر ${isolate(target)}`,
+  unsubscribeQuestion: (address: string, content: string) =>
+    content
+      ? `هل تريد إرسال «${isolate(content)}» إلى ${isolate(address)}؟`
+      : `هل تريد إرسال رسالة فارغة إلى ${isolate(address)}؟`,
+  unsubscribeUnanswered: (host: string) => `لم يؤكد ${isolate(host)} الطلب. اختر «إلغاء الاشتراك» مرة أخرى لفتح صفحته.`,
+  unsubscribed: (address: string) => `تم إرسال طلب إلغاء الاشتراك إلى ${isolate(address)}`,
+  body: {
+    frame: 'نص الرسالة',
+    frameFailed: 'تعذّر تحميل الصور.',
+    empty: 'لا تحتوي هذه الرسالة على نص.',
+    unreadable: 'تعذّر على الخادم قراءة هذه الرسالة.',
+    quoted: 'النص المقتبس',
+    imagesBlocked: 'الصور الخارجية مخفية حفاظًا على خصوصيتك.',
+    showImages: 'عرض الصور',
+    alwaysShowImages: 'دائمًا لهذا المرسِل',
+    imagesAllowed: (address: string) => `ستُعرض الصور الواردة من ${address} من الآن فصاعدًا`,
+    isSimplified: 'لا يمكن عرض تنسيق هذه الرسالة بأمان، لذا يظهر نصها فقط.',
+    isCut: 'هذه الرسالة طويلة، ولا تظهر إلا بدايتها.',
+    isTooLong: 'هذه الرسالة أطول من أن تُعرض. نزّلها للحصول عليها كاملة.',
+    showAll: 'عرض الكل',
+  },
+  attachment: {
+    unnamed: 'مرفق',
+    unnamedMessage: 'رسالة مرفقة',
+    download: (name: string) => `تنزيل ${isolate(name)}`,
+    preview: (name: string) => `عرض ${isolate(name)}`,
+    downloadAll: 'تنزيل الكل',
+    downloading: (done: number, all: number) => `جارٍ تنزيل ${formatNumber(done)} من ${formatNumber(all)}…`,
+    winmail: {
+      hasNoFiles: 'لا يحتوي المرفق winmail.dat على ملفات، بل على تنسيق Outlook فقط.',
+      isIncomplete: 'تعذّر استخراج كل محتويات winmail.dat. يمكنك تنزيله وفتحه في Outlook.',
+    },
+  },
+  viewer: {
+    previous: 'الملف السابق',
+    next: 'الملف التالي',
+    position: (index: number, count: number) => `${formatNumber(index)} من ${formatNumber(count)}`,
+    zoomIn: 'تكبير',
+    zoomOut: 'تصغير',
+    resetZoom: (percent: string) => `التكبير ${percent}: إعادة الضبط`,
+    content: 'محتوى الملف',
+    cannotShow: 'لا يمكن عرض هذا الملف',
+    isDamaged: 'الملف تالف، أو لا يطابق محتواه اسمه. ما زال بإمكانك تنزيله.',
+    isTooLarge: 'الملف كبير جدًا. ما زال بإمكانك تنزيله.',
+    isEmpty: 'هذا الملف فارغ.',
+    isSource: 'حفاظًا على أمانك، تُعرض صفحة الويب بنصها المصدري.',
+    isCut: (size: string) => `هذه أول ${size} فقط.`,
+    charset: 'ترميز الأحرف',
+    page: (number: number, count: number) => `الصفحة ${formatNumber(number)} من ${formatNumber(count)}`,
+    goToPage: 'الانتقال إلى موضع آخر في هذا المستند',
+    pageFailed: 'لا يمكن عرض هذه الصفحة.',
+    hasMorePages: 'نزّل الملف لرؤية بقية صفحاته.',
+    needsPassword: 'هذا الملف محمي بكلمة مرور',
+    password: 'كلمة مرور الملف',
+    wrongPassword: 'كلمة المرور غير صحيحة.',
+    open: 'فتح',
+  },
+  protection: {
+    smimeSigned: 'تحمل هذه الرسالة توقيع S/MIME. لا يتحقق بريد الويب منه.',
+    smimeOpaque:
+      'هذه الرسالة موقّعة باستخدام S/MIME، ونصها داخل الملف المرفق. لا يستخرجه بريد الويب ولا يتحقق منه. افتح الرسالة في برنامج بريد يدعم S/MIME.',
+    smimeEncrypted:
+      'هذه الرسالة مشفّرة باستخدام S/MIME. لا يفك بريد الويب تشفيرها. افتحها في برنامج بريد يحتوي على مفتاحك.',
+    smimeUnknown:
+      'هذه الرسالة مشفّرة أو موقّعة باستخدام S/MIME، ونصها داخل الملف المرفق. لا يفك بريد الويب تشفيره ولا يتحقق منه. افتح الرسالة في برنامج بريد يحتوي على مفتاحك.',
+    pgpSigned: 'تحمل هذه الرسالة توقيع OpenPGP. لا يتحقق بريد الويب منه.',
+    pgpEncrypted:
+      'هذه الرسالة مشفّرة باستخدام OpenPGP. لا يفك بريد الويب تشفيرها. افتحها في برنامج بريد يحتوي على مفتاحك.',
+  },
+  receipt: {
+    request: (addresses: string) => `تطلب هذه الرسالة إرسال إيصال قراءة إلى ${addresses}.`,
+    goesElsewhere: 'وهذا ليس العنوان الذي أُرسلت منه الرسالة.',
+    send: 'إرسال الإيصال',
+    ignore: 'تجاهل',
+    sent: 'تم إرسال إيصال القراءة',
+    alreadyAnswered: 'سبق الرد على هذا الطلب',
+    title: 'إيصال قراءة',
+    outcomes: {
+      displayed: (address: string) => `عُرضت رسالتك إلى ${address}. وهذا لا يثبت أنها قُرئت.`,
+      deleted: (address: string) => `حُذفت رسالتك إلى ${address}، ربما دون أن تُقرأ.`,
+      dispatched: (address: string) => `طُبعت رسالتك إلى ${address} أو أُحيلت إلى جهة أخرى، ربما دون أن تُقرأ.`,
+      processed: (address: string) => `عولجت رسالتك إلى ${address}، ربما دون أن تُقرأ.`,
+      denied: (address: string) => `اختار ${address} عدم الإفصاح عما حدث لرسالتك.`,
+      failed: (address: string) => `تعذّر على برنامج البريد لدى ${address} الإبلاغ عما حدث لرسالتك.`,
+    },
+  },
+  settings: {
+    title: 'القراءة',
+    fixedWidth: 'عرض النص العادي بخط ثابت العرض',
+    fixedWidthHint: 'يحافظ على محاذاة الجداول والتصحيحات البرمجية. يمكنك تغييره لرسالة بعينها من قائمتها.',
+    imageSenders: 'المرسِلون الذين تُعرض صورهم دائمًا',
+    imageSendersHint: 'يسري هذا فقط على الرسائل التي يؤكدها نطاق المرسِل، ولا يسري أبدًا في البريد المزعج.',
+    noImageSenders: 'لا يوجد أحد بعد. لإضافة مرسِل، اختر «دائمًا لهذا المرسِل» أعلى رسالة صورها مخفية.',
+    removeImageSender: (address: string) => `إزالة ${isolate(address)}`,
+  },
+  invitation: {
+    kinds: {
+      invitation: 'دعوة',
+      cancellation: 'حدث ملغى',
+      reply: 'رد على دعوة',
+      event: 'حدث',
+    },
+    untitled: '(بلا عنوان)',
+    when: 'الموعد',
+    allDay: (days: string) => `${days}، طوال اليوم`,
+    inZone: (time: string, zone: string) => `${time} (المنطقة الزمنية ${isolate(zone)})`,
+    repeats: 'التكرار',
+    where: 'المكان',
+    organizer: 'المنظّم',
+    attendees: 'المدعوون',
+    description: 'الوصف',
+    others: (count: number) =>
+      plural(count, (n) => ({
+        zero: `و${n} شخص آخر`,
+        one: 'وشخص آخر',
+        two: 'وشخصان آخران',
+        few: `و${n} أشخاص آخرين`,
+        many: `و${n} شخصًا آخر`,
+        other: `و${n} شخص آخر`,
+      })),
+    otherEvents: (count: number) =>
+      plural(count, (n) => ({
+        zero: `يحتوي الملف على ${n} حدث آخر.`,
+        one: 'يحتوي الملف على حدث آخر.',
+        two: 'يحتوي الملف على حدثين آخرين.',
+        few: `يحتوي الملف على ${n} أحداث أخرى.`,
+        many: `يحتوي الملف على ${n} حدثًا آخر.`,
+        other: `يحتوي الملف على ${n} حدث آخر.`,
+      })),
+    unreadable: 'تعذّرت قراءة هذه الدعوة. ما زال بإمكانك تنزيلها.',
+    answers: { ACCEPTED: 'تم القبول', DECLINED: 'تم الرفض', TENTATIVE: 'ربما' },
+    every: {
+      SECONDLY: (count: number) =>
+        plural(count, (n) => ({
+          zero: `كل ${n} ثانية`,
+          one: 'كل ثانية',
+          two: 'كل ثانيتين',
+          few: `كل ${n} ثوانٍ`,
+          many: `كل ${n} ثانية`,
+          other: `كل ${n} ثانية`,
+        })),
+      MINUTELY: (count: number) =>
+        plural(count, (n) => ({
+          zero: `كل ${n} دقيقة`,
+          one: 'كل دقيقة',
+          two: 'كل دقيقتين',
+          few: `كل ${n} دقائق`,
+          many: `كل ${n} دقيقة`,
+          other: `كل ${n} دقيقة`,
+        })),
+      HOURLY: (count: number) =>
+        plural(count, (n) => ({
+          zero: `كل ${n} ساعة`,
+          one: 'كل ساعة',
+          two: 'كل ساعتين',
+          few: `كل ${n} ساعات`,
+          many: `كل ${n} ساعة`,
+          other: `كل ${n} ساعة`,
+        })),
+      DAILY: (count: number) =>
+        plural(count, (n) => ({
+          zero: `كل ${n} يوم`,
+          one: 'كل يوم',
+          two: 'كل يومين',
+          few: `كل ${n} أيام`,
+          many: `كل ${n} يومًا`,
+          other: `كل ${n} يوم`,
+        })),
+      WEEKLY: (count: number) =>
+        plural(count, (n) => ({
+          zero: `كل ${n} أسبوع`,
+          one: 'كل أسبوع',
+          two: 'كل أسبوعين',
+          few: `كل ${n} أسابيع`,
+          many: `كل ${n} أسبوعًا`,
+          other: `كل ${n} أسبوع`,
+        })),
+      MONTHLY: (count: number) =>
+        plural(count, (n) => ({
+          zero: `كل ${n} شهر`,
+          one: 'كل شهر',
+          two: 'كل شهرين',
+          few: `كل ${n} أشهر`,
+          many: `كل ${n} شهرًا`,
+          other: `كل ${n} شهر`,
+        })),
+      YEARLY: (count: number) =>
+        plural(count, (n) => ({
+          zero: `كل ${n} سنة`,
+          one: 'كل سنة',
+          two: 'كل سنتين',
+          few: `كل ${n} سنوات`,
+          many: `كل ${n} سنة`,
+          other: `كل ${n} سنة`,
+        })),
+    },
+    nth: {
+      first: (day: string) => `يوم ${day} الأول`,
+      second: (day: string) => `يوم ${day} الثاني`,
+      third: (day: string) => `يوم ${day} الثالث`,
+      fourth: (day: string) => `يوم ${day} الرابع`,
+      last: (day: string) => `يوم ${day} الأخير`,
+      fromStart: (position: number, day: string) => `يوم ${day} رقم ${formatNumber(position)}`,
+      fromEnd: (position: number, day: string) => `يوم ${day} رقم ${formatNumber(position)} من النهاية`,
+    },
+    monthDay: (day: number) =>
+      day === -1 ? 'اليوم الأخير' : day < 0 ? `اليوم ${formatNumber(-day)} من النهاية` : `اليوم ${formatNumber(day)}`,
+    on: (rule: string, days: string[]) => `${rule} في ${formatList(days, 'plain')}`,
+    in: (rule: string, months: string[]) => `${rule} خلال ${formatList(months, 'plain')}`,
+    times: (rule: string, count: number) =>
+      plural(count, (n) => ({
+        zero: `${rule}، ${n} مرة`,
+        one: `${rule}، مرة واحدة`,
+        two: `${rule}، مرتين`,
+        few: `${rule}، ${n} مرات`,
+        many: `${rule}، ${n} مرة`,
+        other: `${rule}، ${n} مرة`,
+      })),
+    until: (rule: string, date: string) => `${rule}، حتى ${date}`,
+    withExceptions: (rule: string) => `${rule}، مع استثناءات`,
+    irregular: 'في عدة تواريخ',
+  },
+};

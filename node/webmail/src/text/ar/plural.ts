@@ -1,0 +1,4 @@
+// Counts in Arabic.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'zero' | 'one' | 'two' | 'few' | 'many'>('ar');
