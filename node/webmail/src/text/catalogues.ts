@@ -17,5 +17,7 @@ export const CATALOGUES: Partial<Record<Language, Loader>> & { en: Loader } = {
   fr: checked(() => import('./fr')),
   es: checked(() => import('./es')),
   it: checked(() => import('./it')),
+  ja: checked(() => import('./ja')),
+  zh: checked(() => import('./zh')),
   ar: checked(() => import('./ar')),
 };

@@ -1,0 +1,57 @@
+// The Japanese texts of `en/layout.ts`.
+import { formatNumber } from '../locale';
+
+export const layout = {
+  title: 'レイアウト',
+  density: '表示間隔',
+  densities: { normal: '標準', compact: 'コンパクト' },
+  compact: 'コンパクト表示',
+  readingPane: '閲覧ペイン',
+  readingPanes: { beside: '一覧の横', below: '一覧の下', off: 'オフ' },
+  readingPaneHint: '幅の狭い画面では、常に一覧かメールのどちらか一方が表示されます。',
+  readingPaneChoices: {
+    beside: '閲覧ペインを一覧の横に表示',
+    below: '閲覧ペインを一覧の下に表示',
+    off: '閲覧ペインなし',
+  },
+  conversations: 'スレッドにまとめる',
+  conversationsHint: 'メールとその返信を1行にまとめて表示します。',
+  swipe: {
+    title: 'タッチスクリーン',
+    right: '行を右にスワイプ',
+    left: '行を左にスワイプ',
+    actions: {
+      archive: 'アーカイブ',
+      delete: '削除',
+      read: '既読・未読を切り替える',
+      flag: 'フラグを付ける',
+      none: '何もしない',
+    },
+  },
+  sizes: { sidebar: 'サイドバーの幅', listWidth: '一覧の幅', listHeight: '一覧の高さ' },
+  skip: { list: '一覧へスキップ', reading: '閲覧ペインへスキップ', content: 'コンテンツへスキップ' },
+  toolbars: { list: '一覧のツールバー', reading: '閲覧ペインのツールバー' },
+  short: { junk: '迷惑メール', move: '移動', copy: 'コピー', read: '既読', unread: '未読', flag: 'フラグ' },
+  shortcuts: {
+    group: '閲覧',
+    scrollDown: '下にスクロール',
+    scrollUp: '上にスクロール',
+    nextMessage: 'スレッド内の次のメール',
+    previousMessage: 'スレッド内の前のメール',
+    nextPane: '次のペイン',
+    previousPane: '前のペイン',
+  },
+  single: {
+    label: 'メール',
+    total: (count: number) => `${formatNumber(count)}件のメール`,
+    openThread: '開いているメール',
+    nothingOpen: 'メールが選択されていません',
+    threadGone: 'このメールはもうここにありません',
+    next: '次のメール',
+    previous: '前のメール',
+    destroyQuestion: (count: number) => `${formatNumber(count)}件のメールを完全に削除しますか？`,
+    moved: (count: number, folder: string) => `${formatNumber(count)}件のメールを「${folder}」に移動しました`,
+    copied: (count: number, folder: string) => `${formatNumber(count)}件のメールを「${folder}」にコピーしました`,
+    changed: (count: number) => `${formatNumber(count)}件のメールを変更しました`,
+  },
+};

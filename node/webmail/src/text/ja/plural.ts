@@ -1,0 +1,4 @@
+// Counts in Japanese.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor('ja');

@@ -1,0 +1,51 @@
+// The Chinese texts of `en/layout.ts`.
+import { formatNumber } from '../locale';
+
+export const layout = {
+  title: '布局',
+  density: '显示密度',
+  densities: { normal: '标准', compact: '紧凑' },
+  compact: '紧凑行距',
+  readingPane: '阅读窗格',
+  readingPanes: { beside: '列表旁边', below: '列表下方', off: '关闭' },
+  readingPaneHint: '在窄屏上，始终只显示列表或邮件中的一项。',
+  readingPaneChoices: {
+    beside: '阅读窗格在列表旁边',
+    below: '阅读窗格在列表下方',
+    off: '不显示阅读窗格',
+  },
+  conversations: '按会话分组',
+  conversationsHint: '将邮件及其回复显示为一行。',
+  swipe: {
+    title: '触摸屏',
+    right: '向右滑动一行',
+    left: '向左滑动一行',
+    actions: { archive: '归档', delete: '删除', read: '标为已读或未读', flag: '添加旗标', none: '无操作' },
+  },
+  sizes: { sidebar: '侧边栏宽度', listWidth: '列表宽度', listHeight: '列表高度' },
+  skip: { list: '跳到列表', reading: '跳到阅读窗格', content: '跳到内容' },
+  toolbars: { list: '列表工具栏', reading: '阅读窗格工具栏' },
+  short: { junk: '垃圾邮件', move: '移动', copy: '复制', read: '已读', unread: '未读', flag: '旗标' },
+  shortcuts: {
+    group: '阅读',
+    scrollDown: '向下滚动',
+    scrollUp: '向上滚动',
+    nextMessage: '会话中的下一封邮件',
+    previousMessage: '会话中的上一封邮件',
+    nextPane: '下一个窗格',
+    previousPane: '上一个窗格',
+  },
+  single: {
+    label: '邮件',
+    total: (count: number) => `${formatNumber(count)} 封邮件`,
+    openThread: '已打开的邮件',
+    nothingOpen: '未打开任何邮件',
+    threadGone: '此邮件已不在这里',
+    next: '下一封邮件',
+    previous: '上一封邮件',
+    destroyQuestion: (count: number) => `要永久删除这 ${formatNumber(count)} 封邮件吗？`,
+    moved: (count: number, folder: string) => `已将 ${formatNumber(count)} 封邮件移动到“${folder}”`,
+    copied: (count: number, folder: string) => `已将 ${formatNumber(count)} 封邮件复制到“${folder}”`,
+    changed: (count: number) => `已更改 ${formatNumber(count)} 封邮件`,
+  },
+};

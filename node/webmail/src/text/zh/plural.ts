@@ -1,0 +1,4 @@
+// Counts in Chinese.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor('zh');
