@@ -12,7 +12,7 @@ export const settings = {
     forwarding: 'إعادة التوجيه',
     senders: 'المرسِلون المحظورون',
     shared: 'المجلدات المشتركة',
-    sharing: 'من يمكنه الوصول',
+    sharing: 'من يملك حق الوصول',
     deleted: 'البريد المحذوف',
     storage: 'مساحة التخزين',
     security: 'الأمان',

@@ -37,7 +37,7 @@ export const sharing = {
         })),
   shareWith: 'مشاركة مع ',
   newAccess: 'صلاحية الوصول الممنوحة',
-  whoHasAccess: 'من يمكنه الوصول',
+  whoHasAccess: 'من يملك حق الوصول',
   nobody: 'لم تتم مشاركة هذا العنصر مع أحد.',
   accessOf: (name: string) => `صلاحية وصول ${isolate(name)}`,
   revoke: (name: string) => `إنهاء وصول ${isolate(name)}`,
@@ -81,6 +81,6 @@ export const sharing = {
       'أنت لا تشارك أي مجلد أو دفتر عناوين. اختر «مشاركة» من قائمة أحد المجلدات، أو بجانب دفتر عناوين في «جهات الاتصال».',
     wholeAccount: 'لتفويض حسابك بالكامل، أو لمعرفة ما تمت مشاركته معك، انتقل إلى',
     change: 'تغيير',
-    changeOf: (name: string) => `تغيير من يمكنه الوصول إلى ${isolate(name)}`,
+    changeOf: (name: string) => `تغيير من يملك حق الوصول إلى ${isolate(name)}`,
   },
 };
