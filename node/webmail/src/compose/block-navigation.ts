@@ -39,7 +39,7 @@ export function blockNavigation(editor: MailEditor) {
       }
     },
     onMouseDown: (event: MouseEvent) => {
-      const isOnScrollbar = event.offsetX > root.clientWidth || event.offsetY > root.clientHeight;
+      const isOnScrollbar = event.offsetX < 0 || event.offsetX > root.clientWidth || event.offsetY > root.clientHeight;
       if (event.target !== root || event.button !== 0 || event.shiftKey || isOnScrollbar) return;
       const isAbove = event.clientY < (blockAt(root, 'start')?.getBoundingClientRect().top ?? -Infinity);
       const isBelow = event.clientY > (blockAt(root, 'end')?.getBoundingClientRect().bottom ?? Infinity);

@@ -104,7 +104,7 @@ export function withOtherFormat(content: Content): Partial<Content> {
 
 /** Whether plain text would lose something. */
 export function hasFormatting({ isRich, body }: Content): boolean {
-  return isRich && clean(body).querySelector(':not(div, br, blockquote)') !== null;
+  return isRich && clean(body).querySelector(':not(div, br, blockquote), div[style]') !== null;
 }
 
 /** Whether it has nothing that a new draft would not have. */

@@ -7,6 +7,7 @@ import { closestIn, isAtEdge, isBlank, isBlock, wrapAllLines, wrapLines } from '
 export type TextStyle = 'color' | 'background-color' | 'font-family' | 'font-size';
 
 export const CELLS = 'td, th';
+const TABLE_PARTS = 'table, colgroup, col, thead, tbody, tfoot, tr';
 /** Each step is a copy of the document, and a quoted message can be large. */
 const UNDO = { documentSizeThreshold: 100_000, undoLimit: 100 };
 
@@ -73,6 +74,8 @@ export class MailEditor extends Squire {
   override insertHTML(html: string, isPaste?: boolean): this {
     const prepared = this.preparePaste(html);
     if (prepared) this.withinCell(this.getSelection(), () => super.insertHTML(prepared, isPaste));
+    // Squire takes each empty part of a table for a line.
+    for (const filler of this._root.querySelectorAll(`:is(${TABLE_PARTS}) > br`)) filler.remove();
     return this;
   }
 

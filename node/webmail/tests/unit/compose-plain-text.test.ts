@@ -32,6 +32,31 @@ test('quotations, lists and tables keep their structure', () => {
   assert.deepEqual(linesOf(node('PRE', ' a\n  b')), [' a', '  b']);
 });
 
+test('a paragraph without a margin below it is followed by no empty line', () => {
+  for (const style of [
+    'margin:0',
+    'margin:0 4px',
+    'margin:9px 0 0',
+    'margin:1px 2px 0 3px',
+    'color:red;margin-bottom:0',
+  ]) {
+    assert.deepEqual(linesOf(node(`P style=${style}`, 'a'), 'b'), ['a', 'b'], style);
+  }
+  assert.deepEqual(linesOf(node('P style=margin:0 0 8px', 'a'), node('P', 'b'), 'c'), ['a', '', 'b', '', 'c']);
+});
+
+test('cells of one line stay in their columns, and the cells of a layout follow each other', () => {
+  const cell = (...lines: string[]) => node('TD', ...lines.map((line) => node('P', line)));
+  const row = (...cells: TreeNode[]) => node('TR', '\n', ...cells);
+  assert.deepEqual(linesOf(row(cell('a'), cell(), cell('b')), row(cell(), cell('c'))), ['a\t\tb', 'c']);
+  assert.deepEqual(linesOf(row(cell('a', 'b'), cell('c'))), ['a', '', 'b', 'c']);
+  assert.deepEqual(linesOf('a', node('SPAN style=display:block', 'b'), 'c', node('DIV style=display:inline', 'd')), [
+    'a',
+    'b',
+    'cd',
+  ]);
+});
+
 test('a link shows its target once, and an image its description', () => {
   const links = [node('A href=https://x.org/', 'x.org'), ' ', node('A href=https://x.org/p', 'here')];
   assert.deepEqual(linesOf(...links, node('IMG alt=plan'), node('IMG')), ['x.org here <https://x.org/p>[plan]']);
