@@ -6,7 +6,6 @@ import { preferences } from '../preferences';
 import { arePreferencesOnServer } from '../store/account-preferences';
 import { chooseLanguage, chosenLanguage } from '../store/language';
 import { text } from '../text';
-import { CATALOGUES } from '../text/catalogues';
 import { LANGUAGE_NAMES, type Language } from '../text/locale';
 import { run } from '../ui/toast';
 import { LayoutSection, SwipeSection } from './layout';
@@ -39,7 +38,7 @@ export function GeneralSettings() {
 
 function LanguageOption() {
   const chosen = chosenLanguage();
-  const languages = (Object.keys(LANGUAGE_NAMES) as Language[]).filter((one) => one in CATALOGUES || one === chosen);
+  const languages = Object.keys(LANGUAGE_NAMES) as Language[];
   return (
     <SelectOption<Language | ''>
       label={messages.language}

@@ -1,6 +1,5 @@
 // The language that the account has chosen. The cookie is this browser's copy of it, which the next page starts with.
 import { effect } from '@preact/signals';
-import { CATALOGUES } from '../text/catalogues';
 import { language, languageOf, type Language } from '../text/locale';
 import { pickedLanguage, pickLanguage } from '../text/page-language';
 import { accountPreference, arePreferencesOnServer, isString, preferencesLoaded } from './account-preferences';
@@ -33,7 +32,7 @@ export async function followLanguage(): Promise<void> {
   });
   // The next page starts with the new cookie, so it does not reload again.
   const now = pickedLanguage();
-  if (now !== picked && now !== language && (!now || now in CATALOGUES)) location.reload();
+  if (now !== picked && now !== language) location.reload();
   else await recordBrowserLanguage();
 }
 

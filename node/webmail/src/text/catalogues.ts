@@ -1,4 +1,4 @@
-// The languages that webmail has a catalogue for. Each is one chunk, and only the one in use is loaded.
+// The catalogue of each language. Each is one chunk, and only the one in use is loaded.
 import type { Catalogue, Exact } from '.';
 import type { Language } from './locale';
 
@@ -11,12 +11,15 @@ function checked<Texts extends Catalogue>(
   return load;
 }
 
-export const CATALOGUES: Partial<Record<Language, Loader>> & { en: Loader } = {
+export const CATALOGUES: Record<Language, Loader> = {
   en: checked(() => import('./en')),
   de: checked(() => import('./de')),
   fr: checked(() => import('./fr')),
   es: checked(() => import('./es')),
   it: checked(() => import('./it')),
+  pt: checked(() => import('./pt')),
+  nl: checked(() => import('./nl')),
+  pl: checked(() => import('./pl')),
   ja: checked(() => import('./ja')),
   zh: checked(() => import('./zh')),
   ar: checked(() => import('./ar')),

@@ -19,8 +19,8 @@ export async function loadPageLanguage(): Promise<void> {
   // The node has looked at the cookie, the browser and the site. A stored page may be older than the cookie.
   const negotiated = document.querySelector<HTMLMetaElement>('meta[name=language]')?.content;
   const candidates = [pickedLanguage(), ...[negotiated, ...navigator.languages].map(languageOf)];
-  const language = candidates.find((candidate) => candidate && candidate in CATALOGUES) ?? 'en';
+  const language = candidates.find(Boolean) ?? 'en';
   setLocale(language, navigator.languages);
   Object.assign(document.documentElement, { lang: language, dir: language === 'ar' ? 'rtl' : 'ltr' });
-  setCatalogue((await (CATALOGUES[language] ?? CATALOGUES.en)()).catalogue);
+  setCatalogue((await CATALOGUES[language]()).catalogue);
 }

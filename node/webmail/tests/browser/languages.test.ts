@@ -28,9 +28,8 @@ describe('languages', () => {
     await page.locator('.folder').first().waitFor({ state: 'attached' });
     return page;
   };
-  const needs = (language: string) => ({ skip: !(language in CATALOGUES) && `there is no catalogue ${language}` });
 
-  it('keeps a chosen language until the browser decides again', needs('de'), async () => {
+  it('keeps a chosen language until the browser decides again', async () => {
     const page = await signIn(1, { locale: 'de-AT' });
     await hasLanguage(page, 'de');
     assert.deepEqual(await catalogues(page), ['de']);
@@ -43,7 +42,7 @@ describe('languages', () => {
     await hasLanguage(page, 'de');
   });
 
-  it("follows the account to another device and into the frames, and records the browser's", needs('de'), async () => {
+  it("follows the account to another device and into the frames, and records the browser's", async () => {
     const account = site.account(2);
     await account.call('Preference/set', { update: { language: { value: 'de' } } });
     const page = await signIn(2, { locale: 'en-GB' });
@@ -65,9 +64,8 @@ describe('languages', () => {
     ['de', 'de-DE', 3],
     ['ar', 'ar-EG', 4],
   ] as const) {
-    it(`shows each view in ${language}`, needs(language), async () => {
-      const text = (await CATALOGUES[language]?.())?.catalogue;
-      assert.ok(text);
+    it(`shows each view in ${language}`, async () => {
+      const text = (await CATALOGUES[language]()).catalogue;
       const wide = '<table width="1100" bgcolor="#dde"><tr><td>First cell<td align="right">Last cell</table>';
       await site
         .account(user)

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import ts from 'typescript';
 import { CATALOGUES } from '../../src/text/catalogues';
 import { catalogue as english } from '../../src/text/en';
-import { pluralFor, type Language } from '../../src/text/locale';
+import { LANGUAGE_NAMES, pluralFor, type Language } from '../../src/text/locale';
 import { SAME_IN_ALL, SAME_WORDS } from '../support/same-words';
 import { literalText, nodesOf, sourceFiles } from '../support/sources';
 
@@ -79,6 +79,12 @@ for (const [language, load] of Object.entries(CATALOGUES)) {
     assert.deepEqual(problemsOf((await load()).catalogue, english, language as Language), []);
   });
 }
+
+test('each of the eleven languages is offered and has a catalogue', () => {
+  const languages = ['ar', 'de', 'en', 'es', 'fr', 'it', 'ja', 'nl', 'pl', 'pt', 'zh'];
+  assert.deepEqual(Object.keys(LANGUAGE_NAMES).sort(), languages);
+  assert.deepEqual(Object.keys(CATALOGUES).sort(), languages);
+});
 
 test('each catalogue is registered, and has the plural rules of its language', () => {
   const files = sourceFiles(/^src\/text\/\w+\/plural\.ts$/);

@@ -1,0 +1,4 @@
+// Counts in Dutch.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'one'>('nl');

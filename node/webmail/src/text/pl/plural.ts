@@ -1,0 +1,4 @@
+// Counts in Polish.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'one' | 'few' | 'many'>('pl');

@@ -1,0 +1,175 @@
+// Polish for ../en/settings.ts.
+import { formatList, formatNumber } from '../locale';
+import { plural } from './plural';
+
+export const settings = {
+  sections: 'Sekcje ustawień',
+  tabs: {
+    general: 'Ogólne',
+    identities: 'Nazwy i podpisy',
+    filters: 'Reguły filtrowania',
+    vacation: 'Autoodpowiedź',
+    forwarding: 'Przekazywanie',
+    senders: 'Zablokowani nadawcy',
+    shared: 'Udostępnione foldery',
+    sharing: 'Kto ma dostęp',
+    deleted: 'Usunięta poczta',
+    storage: 'Miejsce',
+    security: 'Bezpieczeństwo',
+  },
+
+  general: {
+    scope: 'Zmiany działają od razu i na wszystkich Twoich urządzeniach, chyba że podano inaczej.',
+    scopeIsLocal: 'Zmiany działają od razu. Do czasu aktualizacji serwera dotyczą tylko tej przeglądarki.',
+    isLocal: 'Tylko ta przeglądarka',
+    language: 'Język',
+    languageHint: 'Dotyczy też strony konta i poczty, którą wysyła do Ciebie serwer.',
+    automatic: 'Jak w przeglądarce',
+    writing: 'Pisanie',
+    keyboard: 'Klawiatura',
+    richText: 'Pisz nowe wiadomości jako tekst sformatowany',
+    richTextHint: 'Z pogrubieniem, listami, linkami i obrazami. Możesz to przełączyć w każdej wiadomości.',
+    shortcuts: 'Używaj pojedynczych klawiszy jako skrótów',
+    shortcutsHint: 'Naciśnij ?, aby zobaczyć listę. Wyłącz je, jeśli używasz wprowadzania głosowego.',
+    undo: 'Czas na cofnięcie wysłania',
+    seconds: (count: number) =>
+      count === 0
+        ? 'Brak: wysyłaj od razu'
+        : plural(count, (n) => ({
+            one: `${n} sekunda`,
+            few: `${n} sekundy`,
+            many: `${n} sekund`,
+            other: `${n} sekundy`,
+          })),
+  },
+
+  storage: {
+    unlimited: 'Twoje konto nie ma limitu miejsca.',
+    advice: 'Poczta w Koszu i Spamie zajmuje miejsce, dopóki nie opróżnisz tych folderów. Kontakty też się liczą.',
+    findLarge: 'Znajdź duże wiadomości',
+    folder: 'Folder',
+    messages: 'Wiadomości',
+    unread: 'Nieprzeczytane',
+  },
+
+  filters: {
+    intro: 'Reguły sortują nową pocztę na serwerze, od pierwszej do ostatniej, także po wylogowaniu.',
+    none: 'Nie masz jeszcze reguł.',
+    create: 'Nowa reguła',
+    edit: 'Edytuj regułę',
+    delete: 'Usuń regułę',
+    deleted: 'Usunięto regułę',
+    moveUp: 'Przenieś wyżej',
+    moveDown: 'Przenieś niżej',
+    isOn: (rule: string) => `Używaj reguły ${rule}`,
+    menuOf: (name: string) => `Więcej opcji: ${name}`,
+
+    name: 'Nazwa',
+    conditions: 'Jeśli',
+    matching: 'Warunki, które muszą być spełnione',
+    matches: { all: 'spełnione są wszystkie warunki', any: 'spełniony jest dowolny warunek' },
+    everyMessage: 'Każda wiadomość',
+    addCondition: 'Dodaj warunek',
+    part: (part: string, number: number) => `${part} w warunku ${formatNumber(number)}`,
+    parts: { field: 'Pole', header: 'Nazwa nagłówka', operator: 'Porównanie', value: 'Wartość' },
+    removeCondition: (number: number) => `Usuń warunek ${formatNumber(number)}`,
+    fields: {
+      from: 'Od',
+      to: 'Do lub DW',
+      subject: 'Temat',
+      list: 'ID listy mailingowej',
+      header: 'Inny nagłówek',
+      body: 'Treść wiadomości',
+      size: 'Rozmiar',
+    },
+    operators: {
+      contains: 'zawiera',
+      is: 'to dokładnie',
+      lacks: 'nie zawiera',
+      over: 'jest większy niż',
+      under: 'jest mniejszy niż',
+    },
+    kilobytes: 'kB',
+    actions: 'Wtedy',
+    moveTo: 'Przenieś do',
+    stay: 'Nie przenoś',
+    trash: 'Kosz (usuń)',
+    missingFolder: (path: string) => `${path} (już nie istnieje)`,
+    markRead: 'Oznacz jako przeczytane',
+    flag: 'Oflaguj',
+    label: 'Dodaj etykietę',
+    forward: 'Przekaż kopię do',
+    stop: 'Pomiń kolejne reguły',
+    stopIsImplied: 'Pomiń kolejne reguły (zawsze po przeniesieniu)',
+    includeJunk: 'Stosuj też do spamu i zablokowanych nadawców',
+    noAction: 'Wybierz co najmniej jedno działanie reguły.',
+    badHeader: (name: string) => `„${name}” nie jest nazwą nagłówka, taką jak X-Priority.`,
+    badSize: (size: string) => `„${size}” nie jest rozmiarem. Wpisz całkowitą liczbę kilobajtów.`,
+    noValue: 'Wpisz wartość w każdym warunku albo go usuń.',
+    badAddress: (address: string) => `„${address}” nie jest adresem e-mail.`,
+    ruleChanged:
+      'W międzyczasie tę regułę zmieniono lub usunięto w innym miejscu. Zapisz ponownie, aby zachować swoją wersję.',
+    keepsChanging: 'Inny program ciągle zmienia Twoje filtry. Spróbuj ponownie.',
+
+    summary: {
+      condition: (field: string, operator: string, value: string) => `${field} ${operator} „${value}”`,
+      size: (operator: string, size: string) => `Rozmiar ${operator} ${size}`,
+      moveTo: (path: string) => `przenieś do folderu ${path}`,
+      trash: 'usuń',
+      markRead: 'oznacz jako przeczytane',
+      flag: 'oflaguj',
+      label: (label: string) => `dodaj etykietę ${label}`,
+      forward: (address: string) => `przekaż do ${address}`,
+      stop: 'pomiń kolejne reguły',
+      whole: (conditions: string, actions: string[]) => `${conditions}: ${formatList(actions, 'plain')}`,
+    },
+
+    folderIsGone: (path: string) => `Folder „${path}” już nie istnieje, więc ta poczta nie jest przenoszona.`,
+    folderIsRenamed: (from: string, to: string) =>
+      `Folder „${from}” nazywa się teraz „${to}”, więc ta poczta nie jest przenoszona.`,
+    follow: 'Użyj nowej nazwy',
+    otherIsActive: (name: string) => `Twój skrypt „${name}” jest aktywny. Nadal będzie działać, przed Twoimi regułami.`,
+    runsFirst: (name: string) =>
+      `Twój skrypt „${name}” działa jako pierwszy. Gdy zatrzyma przetwarzanie, te reguły nie zadziałają.`,
+    exclude: 'Przestań go uruchamiać',
+    excludeQuestion: (name: string) => `Skrypt „${name}” przestanie filtrować Twoją pocztę. Nie zostanie usunięty.`,
+    areOff: 'Te reguły są wyłączone.',
+    areReplaced: (name: string) =>
+      `Te reguły nie działają, ponieważ aktywny jest skrypt „${name}”. Jeśli je włączysz, będzie działać przed nimi.`,
+    switchOn: 'Włącz reguły',
+    wasEdited: (name: string) => `Skrypt „${name}” był edytowany jako tekst, więc edytor reguł go nie zmienia.`,
+    restore: 'Wróć do reguł',
+    restoreQuestion: (copy: string) =>
+      `Reguły będą działać tak jak przed edycją. Zmieniony tekst zostanie zachowany jako skrypt „${copy}”, który nie będzie uruchamiany.`,
+    isForeign: (name: string) => `Edytor reguł potrzebuje nazwy „${name}”, ale masz już skrypt o tej nazwie.`,
+    rename: 'Zmień nazwę skryptu',
+    copyName: (name: string, number: number) =>
+      number > 1 ? `${name} (edytowany ${formatNumber(number)})` : `${name} (edytowany)`,
+  },
+
+  scripts: {
+    title: 'Skrypty Sieve',
+    intro: 'Dla zaawansowanych: serwer uruchamia aktywny skrypt. Twoje reguły to skrypt „webmail”.',
+    create: 'Nowy skrypt',
+    show: 'Pokaż skrypt',
+    edit: 'Edytuj skrypt',
+    titleOf: (name: string) => `Skrypt „${name}”`,
+    name: 'Nazwa',
+    source: 'Skrypt',
+    active: 'aktywny',
+    included: 'działa przed regułami',
+    activate: 'Aktywuj',
+    activateQuestion: (name: string, old: string) =>
+      `Skrypt „${name}” będzie filtrować Twoją pocztę zamiast skryptu „${old}”.`,
+    deactivate: 'Dezaktywuj',
+    delete: 'Usuń skrypt',
+    deleteQuestion: (name: string) => `Usunąć trwale skrypt „${name}”?`,
+    generatedWarning:
+      'Ten skrypt tworzy edytor reguł. Jeśli zmienisz go tutaj, będzie można go edytować tylko jako tekst.',
+    invalid: (cause: string) => `Skrypt jest nieprawidłowy: ${cause}`,
+    notUtf8: 'Ten skrypt nie jest w UTF-8. Wpisz ponownie znaki wyświetlane jako \ufffd, a potem zapisz.',
+    nameIsTaken: 'Masz już skrypt o tej nazwie.',
+    changed:
+      'W międzyczasie ten skrypt zmieniono lub usunięto w innym miejscu. Zapisz ponownie, aby zachować swoją wersję.',
+  },
+};

@@ -1,0 +1,4 @@
+// Counts in Portuguese.
+import { pluralFor } from '../locale';
+
+export const plural = pluralFor<'one'>('pt');
