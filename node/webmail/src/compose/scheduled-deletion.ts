@@ -1,6 +1,7 @@
 // Asks before scheduled mail is deleted, and cancels its sending. The server would send it all the same.
 import { getAll } from '../jmap/request';
 import type { Id } from '../jmap/types';
+import { isReadingCopy } from '../offline/state';
 import type { MailAccount } from '../store/accounts';
 import type { EmailChange } from '../store/email-writes';
 import { STATE_PROPERTIES, type EmailState } from '../store/emails';
@@ -15,13 +16,18 @@ export function isInTrash(account: MailAccount, id: Id | null): boolean {
 
 /**
  * Resolves to whether changes may go ahead. They delete an email if they leave it in no folder of the account but the Trash.
- * `plan` gives them, and is called only while some mail is scheduled.
+ * `plan` gives them, and is called only while some mail may be scheduled.
  */
 export async function mayDelete(
   account: MailAccount,
   plan: () => EmailChange[] | Promise<EmailChange[]>,
 ): Promise<boolean> {
   if (!account.isOwn) return true;
+  if (!scheduled.value && isReadingCopy.peek()) {
+    // Scheduled mail is in Sent, so other mail need not wait for the server.
+    const [changes, sentId] = [await plan(), account.mailboxes.byRole('sent')?.id ?? ''];
+    if (changes.length > 0 && !changes.some(({ email }) => email.mailboxIds[sentId])) return true;
+  }
   if (!scheduled.value) await loadScheduled();
   if (!scheduled.value?.length) return true;
   const isKept = ([id, isMember]: [Id, boolean]) => isMember && account.mailboxes.get(id) && !isInTrash(account, id);

@@ -118,9 +118,12 @@ class Copy {
     // The index is in the order of arrival, newest first, and sorting keeps the order of equal ones.
     if (sort.at(-1)?.isAscending) found.reverse();
     for (const comparator of [...sort].reverse()) found.sort(comparisonOf(comparator));
-    const threads = new Set<Id>();
-    const rows = found.filter(({ threadId }) => !collapseThreads || (!threads.has(threadId) && threads.add(threadId)));
-    const ids = rows.map(({ id }) => id);
+    const rows = new Map<Id, Id>();
+    for (const { id, threadId } of found) {
+      const key = collapseThreads ? threadId : id;
+      if (!rows.has(key)) rows.set(key, id);
+    }
+    const ids = [...rows.values()];
     return { queryState: ids.join(), position, total: ids.length, ids: ids.slice(position, position + limit) };
   }
 

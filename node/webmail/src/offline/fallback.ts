@@ -2,7 +2,7 @@
 //
 // Invariants
 // - The tab begins to read from the copy only when a read of the user's own account has just failed.
-// - When it ends, the changes of meanwhile are sent first, and then all that is shown is read again.
+// - When it ends, the unsent changes go out first, and then all that is shown is read again.
 // - A read that the copy cannot answer waits for the server, like any other.
 import { connection, delay } from '../jmap/connection';
 import { ConnectionError } from '../jmap/errors';

@@ -1,17 +1,17 @@
 // Notifications, installation and reading offline: what the page starts, and what it shows of them.
 //
-// | the browser has                    | while                              | written by                | until                     |
-// |------------------------------------|------------------------------------|---------------------------|---------------------------|
-// | the service worker                 | the mark is set, or notifications  | `registration.ts`         | neither holds             |
-// | the page and its assets            | the device has the mark of its own | `app-files.ts`            | the mark is removed       |
-// | a copy of recent mail              | the device has the mark of its own | `copy-sync.ts`            | the same, or for 30 days  |
-// | changes that the server lacks      | the device has the mark of its own | `unsent-changes.ts`       | they are sent             |
-// | texts, and digests of known emails | notifications are on               | `worker/notifications.ts` | they are switched off     |
+// | the browser has                    | while                                   | written by                |
+// |------------------------------------|-----------------------------------------|---------------------------|
+// | the page and its assets            | the device is marked as the user's own  | `app-files.ts`            |
+// | a copy of recent mail              | the same, for 30 days after its update  | `copy-sync.ts`            |
+// | changes that the server lacks      | they are unsent, on such a device       | `unsent-changes.ts`       |
+// | texts, and digests of known emails | notifications are on                    | `worker/notifications.ts` |
+// | the service worker                 | it is marked, or notifications are on   | `registration.ts`         |
 //
-// | a tab reads from | it begins when                                          | changes of emails                      |
-// |------------------|---------------------------------------------------------|----------------------------------------|
-// | the server       | it starts, or has reached the server and sent all       | wait for the server                    |
-// | the copy         | the server does not answer for the user's own account   | are kept, and show as if they were sent |
+// | a tab reads from | from when                                             | changes of emails                       |
+// |------------------|-------------------------------------------------------|-----------------------------------------|
+// | the server       | it starts, or has reached the server and sent all     | wait for the server                     |
+// | the copy         | the server does not answer for the user's own account | are kept, and show as if they were sent |
 //
 // Invariants
 // - Signing out removes all of that. The end of a sign-in leaves only the unsent changes, for the next sign-in of that account.

@@ -10,8 +10,8 @@ const REPLY_TIMEOUT_MS = 60_000;
 export const supportsWorker = () => 'serviceWorker' in navigator;
 
 /** Runs one task at a time in all tabs, so that none removes a worker that another is about to use. */
-function inTurn<T>(task: () => Promise<T>): Promise<T> {
-  return navigator.locks.request('service worker', task) as Promise<T>;
+async function inTurn<T>(task: () => Promise<T>): Promise<T> {
+  return await navigator.locks.request('service worker', task);
 }
 
 /** Resolves to the reply to `request`, if there is one. */

@@ -170,12 +170,13 @@ export async function readThreadStates(account: MailAccount, threadIds: Id[]): P
     'Thread',
     missing.filter((id) => !singleEmailId(id)),
     { accountId: account.id },
+    OR_COPY,
   );
   const emailIds = [
     ...threads.flatMap((thread) => thread.emailIds),
     ...missing.flatMap((id) => singleEmailId(id) ?? []),
   ];
-  for (const email of await readStates(account, emailIds))
+  for (const email of await readStates(account, emailIds, OR_COPY))
     (states.get(singleThreadId(email.id)) ?? states.get(email.threadId))?.push(email);
   return states;
 }

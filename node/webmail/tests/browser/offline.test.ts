@@ -139,6 +139,20 @@ describe('reading offline', () => {
     await onlyOne(account, 'Inbox', 'Stays');
   });
 
+  it('starts on a network that never answers, and deletes mail there', async () => {
+    await site.account(1).deliver(message({ Subject: 'Tunnel' }));
+    let page = await site.signIn(1);
+    await keepMailOffline(page);
+    site.balancer.dropsResponses = true;
+    page = await reopen(page);
+    await row(page, 'Tunnel').click();
+    await page.locator('.conversation').getByRole('heading', { name: 'Tunnel' }).waitFor();
+    await page.keyboard.press('Delete');
+    await row(page, 'Tunnel').waitFor({ state: 'detached' });
+    setReachable(site, true);
+    await onlyOne(site.account(1), 'Trash', 'Tunnel');
+  });
+
   it("keeps nothing on somebody else's device, also not in the HTTP cache", async () => {
     await site.account(4).deliver(illustrated('Secret'));
     const page = await site.signIn(4);

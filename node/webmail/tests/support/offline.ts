@@ -6,7 +6,7 @@ import { waitUntil } from './wait';
 export const OFFLINE_BANNER = 'You see the recent mail as of';
 
 export function setReachable(site: Site, isReachable: boolean): void {
-  site.balancer.isDown = !isReachable;
+  Object.assign(site.balancer, { isDown: !isReachable, dropsResponses: false });
   site.balancer.cutConnections();
 }
 

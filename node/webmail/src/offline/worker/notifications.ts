@@ -2,7 +2,7 @@
 //
 // Invariants
 // - Notifications are on while the cache has the `Settings`. Those have no address, name, subject or id of the account.
-// - One task runs at a time (`main.ts`). There is at most one notification, which sums up all that it has not shown before.
+// - One task runs at a time (`main.ts`). There is at most one notification, which sums up the new mail until the user closes it.
 // - What arrives while a tab has the focus is never announced.
 import { VERIFICATION_TIMEOUT_MS } from '../limits';
 import type { NotificationTexts, OpenRequest } from '../protocol';
@@ -187,7 +187,6 @@ export async function openNotification(notification: Notification): Promise<void
   const path = (notification.data as Shown | null)?.path ?? '/';
   // A composer's own window stays with its draft.
   const tab = (await tabs()).find(({ url }) => !new URL(url).pathname.startsWith('/compose'));
-  if (!tab) return void (await scope.clients.openWindow(path));
-  tab.postMessage({ type: 'open', path } satisfies OpenRequest);
-  await tab.focus();
+  tab?.postMessage({ type: 'open', path } satisfies OpenRequest);
+  await (tab ? tab.focus() : scope.clients.openWindow(path));
 }

@@ -33,7 +33,7 @@ export const offline = {
   installHint: 'Webmail gets a window of its own, and an icon with the number of unread messages.',
   /** `time` is a date with a time of day. */
   banner: (time: string) =>
-    `No connection to the server. You see the recent mail as of ${time}. What you change or write is sent when the connection is back.`,
+    `No connection to the server. You see the recent mail as of ${time}. Your changes are sent later.`,
   bannerHint: 'To read mail offline next time, mark this device as your own in the settings.',
   onlyRecent: 'Only recent mail is stored on this device.',
   notStored: 'This is not stored on this device',
