@@ -9,11 +9,10 @@ import { IconButton } from '../ui/button';
 import { openDialog } from '../ui/dialog';
 import { DialogForm } from '../ui/dialog-form';
 import { useLoad } from '../ui/use-load';
-import { BookSelect } from './book-select';
 import { nameOf, titleOf, type Card } from './card';
 import { CardSummary } from './card-list';
 import { changeGroup, createGroup } from './group-store';
-import { findCards, loadWritableBooks, referenceTo, SEARCH_DELAY_MS, type Book, type Place } from './store';
+import { findCards, loadWritableBooks, referenceTo, SEARCH_DELAY_MS, type Place } from './store';
 
 const OFFERED_MAX = 5;
 /** Most of the matches may be members already. */
@@ -24,14 +23,12 @@ const messages = text.contacts.groups;
 interface Values {
   name: string;
   members: Card[];
-  bookId: Id;
 }
 
 interface EditorProps {
   account: Id;
   /** It cannot be its own member. */
   groupId?: Id;
-  books: Book[];
   initial: Values;
   save: (values: Values) => Promise<Id>;
 }
@@ -41,17 +38,17 @@ const without = (cards: Card[], others: Card[]) => {
   return cards.filter(({ id }) => !ids.has(id));
 };
 
-/** Resolves with the reference of the new group, unless the user cancels. */
-export async function newGroup({ account, bookId }: Place, members: Card[] = []): Promise<string | undefined> {
-  const books = await loadWritableBooks(account);
-  const initial = { name: '', members, bookId: bookId ?? books[0]?.id ?? '' };
-  const save = async (values: Values) =>
-    referenceTo(account, await createGroup(account, values.bookId, values.name, values.members));
-  return openEditor(messages.create, { account, books, initial, save });
+/** Resolves with the reference of the new group, unless the user cancels. Without `bookId`, it goes into the default book. */
+export function newGroup({ account, bookId }: Place, members: Card[] = []): Promise<string | undefined> {
+  const save = async (values: Values) => {
+    const book = bookId ?? (await loadWritableBooks(account))[0]?.id ?? '';
+    return referenceTo(account, await createGroup(account, book, values.name, values.members));
+  };
+  return openEditor(messages.create, { account, initial: { name: '', members }, save });
 }
 
 export async function editGroup(account: Id, group: Card, members: Card[]): Promise<void> {
-  const initial = { name: nameOf(group), members, bookId: '' };
+  const initial = { name: nameOf(group), members };
   const save = async (values: Values) => {
     await changeGroup(account, group.id, {
       name: values.name === initial.name ? undefined : values.name,
@@ -60,14 +57,14 @@ export async function editGroup(account: Id, group: Card, members: Card[]): Prom
     });
     return group.id;
   };
-  await openEditor(messages.edit, { account, groupId: group.id, books: [], initial, save });
+  await openEditor(messages.edit, { account, groupId: group.id, initial, save });
 }
 
 function openEditor(title: string, props: EditorProps): Promise<Id | undefined> {
   return openDialog<Id>(title, (close) => <Editor {...props} close={close} />);
 }
 
-function Editor({ account, groupId, books, initial, save, close }: EditorProps & { close: (id?: Id) => void }) {
+function Editor({ account, groupId, initial, save, close }: EditorProps & { close: (id?: Id) => void }) {
   const [values, setValues] = useState(initial);
   const [{ name, members }, search] = [values, useRef<HTMLInputElement>(null)];
   const change = (part: Partial<Values>) => setValues((old) => ({ ...old, ...part }));
@@ -92,7 +89,6 @@ function Editor({ account, groupId, books, initial, save, close }: EditorProps &
           onInput={(event) => change({ name: event.currentTarget.value })}
         />
       </label>
-      <BookSelect books={books} bookId={values.bookId} onChange={(bookId) => change({ bookId })} />
       <MemberSearch
         account={account}
         input={search}

@@ -114,6 +114,7 @@ describe('groups and completion', () => {
     await inspect(page, 'groups-editor');
     await dialog.getByRole('button', { name: 'Di Post' }).click();
     await button(page, 'Save').click();
+    await detail(page).getByRole('heading', { name: 'Choir' }).waitFor();
     await detail(page).getByRole('link', { name: 'Di Post' }).waitFor();
 
     await button(page, 'Edit').click();
