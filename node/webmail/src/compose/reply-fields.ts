@@ -1,5 +1,6 @@
 // Derives the header of a reply or a forward from that of the original (RFC 5322 3.6.3, 3.6.4). No I/O.
 import type { Address } from '../jmap/types';
+import { withoutPrefixes } from '../text/subject-prefixes';
 import { distinct, isSameEmail } from './addresses';
 
 export type Header = Record<'from' | 'replyTo' | 'to' | 'cc' | 'bcc', Address[] | null> &
@@ -39,11 +40,11 @@ export function replyRecipients(
 }
 
 export function replySubject(subject: string | null): string {
-  return `Re: ${(subject ?? '').replace(/^(\s*(re|aw|sv)(\[\d+\])?\s*:)+/i, '').trim()}`;
+  return `Re: ${withoutPrefixes(subject, 'reply')}`;
 }
 
 export function forwardSubject(subject: string | null): string {
-  return `Fwd: ${(subject ?? '').replace(/^(\s*fwd?\s*:)+/i, '').trim()}`;
+  return `Fwd: ${withoutPrefixes(subject, 'forward')}`;
 }
 
 export function referencesAfter({ messageId, inReplyTo, references }: Header): string[] {

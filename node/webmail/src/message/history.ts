@@ -1,6 +1,7 @@
 // Recognises the earlier messages that Outlook puts below a reply, which it does not mark as a quote. No I/O.
 //
 // A forward has the same form, so the subject decides. In doubt, nothing is folded.
+import { PREFIX_WORDS } from '../text/subject-prefixes';
 
 /** Outlook's words in English, German, French, Spanish, Italian, Portuguese, Dutch, Polish and further languages. */
 const WORDS = {
@@ -15,9 +16,6 @@ const WORDS = {
   original:
     'original|ursprünglich|origine|oorspronkelijk|oryginal|ursprunglig|oprindelig|opprinnelig|alkuperäi|původní|eredeti|' +
     'özgün|исходное|元の|原件|原始|원본|الأصلية|מקורית',
-  reply: 're|aw|r|res|rif|antw|odp|sv|vá|ynt|отв|ответ|απ|返信|回复|答复|回覆|회신|رد|תשובה',
-  // `VS` is a reply in Finnish, but a forward in Danish.
-  forward: 'fwd?|wg|tr|rv|i|enc|doorst|pd|vb|vs|vl|[iİ]lt|пересл|πρθ|転送|转发|轉寄|전달|إعادة توجيه|הועבר',
 };
 
 const fieldOf = (words: string) => new RegExp(`^\\*?(?:${words})\\s?[:：]`, 'i');
@@ -27,7 +25,7 @@ const FROM_START = new RegExp(`^(?:${WORDS.from})\\s?(?:[:：]|$)`, 'i');
 const ORIGINAL = new RegExp(WORDS.original, 'i');
 /** Mail filters and lists put tags before the prefix. */
 const prefixOf = (words: string) => new RegExp(`^(?:\\[[^\\]]*\\]:?\\s*)*(?:${words})(?:\\[\\d+\\])?\\s?[:：]`, 'i');
-const [REPLY, FORWARD] = [prefixOf(WORDS.reply), prefixOf(WORDS.forward)];
+const [REPLY, FORWARD] = [prefixOf(PREFIX_WORDS.reply), prefixOf(PREFIX_WORDS.forward)];
 
 /** Long lists of recipients take several lines. */
 export const HEADER_LINES_MAX = 30;

@@ -57,6 +57,9 @@ test('a reply is from the address that the message was sent to', () => {
 test('prefixes of subjects do not pile up', () => {
   assert.equal(fields.replySubject('RE: AW:Re[2]: Fwd: Plan'), 'Re: Fwd: Plan');
   assert.equal(fields.forwardSubject('FW: Re: Plan'), 'Fwd: Re: Plan');
+  // Roundcube's reports 4981 and 7929: Outlook has them in its own language.
+  assert.equal(fields.replySubject('Odp: Antw: 回复：رد: Result: Plan'), 'Re: Result: Plan');
+  assert.equal(fields.forwardSubject('WG: TR : Plan'), 'Fwd: Plan');
 });
 
 test('References keeps the first id and the latest, and none that the server would refuse', () => {

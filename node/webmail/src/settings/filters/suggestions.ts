@@ -1,11 +1,10 @@
 // The rule that a message suggests. No I/O.
 import type { Address } from '../../jmap/types';
 import { displayName, withoutBidiControls } from '../../text/format';
+import { withoutPrefixes } from '../../text/subject-prefixes';
 import { newRule, type Condition, type Rule } from './rule';
 
 const NAME_CHARACTERS_MAX = 60;
-/** What mail clients put before the subject of a reply or a forward, in the languages of webmail. */
-const REPLY_PREFIXES = /^(?:(?:re|aw|fwd?|wg|tr|rv|enc|res|r|i|antw|odp|pd|回复|答复|转发|رد)\s*[:：]\s*)+/iu;
 
 export interface Example {
   from: Address[] | null;
@@ -18,14 +17,14 @@ export interface Example {
 export function ruleLike({ from, subject, listId }: Example): { rule: Rule; suggestions: Condition[] } {
   const sender = from?.find(({ email }) => email.includes('@'));
   const list = (/<([^<>]+)>\s*$/.exec(listId ?? '')?.[1] ?? listId)?.trim();
-  const topic = subject?.trim().replace(REPLY_PREFIXES, '');
+  const topic = withoutPrefixes(subject, 'reply', 'forward');
   const candidates: Condition[] = [
     { field: 'list', operator: 'is', value: list ?? '' },
     { field: 'from', operator: 'is', value: sender?.email ?? '' },
-    { field: 'subject', operator: 'contains', value: topic ?? '' },
+    { field: 'subject', operator: 'contains', value: topic },
   ];
   const [suggestions, rule] = [candidates.filter(({ value }) => value !== ''), newRule()];
-  const title = withoutBidiControls(list || (sender && displayName(sender)) || topic || '');
+  const title = withoutBidiControls(list || (sender && displayName(sender)) || topic);
   const name = Array.from(title).slice(0, NAME_CHARACTERS_MAX).join('');
   return {
     rule: { ...rule, name, conditions: suggestions.length > 0 ? suggestions.slice(0, 1) : rule.conditions },
