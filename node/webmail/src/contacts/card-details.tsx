@@ -82,7 +82,7 @@ export function CardDetails(props: { account: Id; card: Card; members: Card[]; g
       {isGroup(card) && members.length === 0 && <p class="faint">{messages.groups.empty}</p>}
       {card['holdfast.invalid:origins']?.map(({ source, file, importedAt }) => (
         <p class="contacts-origin faint user-text">
-          {withoutBidiControls(messages.origin(source, file, fullDate(importedAt)))}
+          {messages.origin(withoutBidiControls(source), withoutBidiControls(file), fullDate(importedAt))}
         </p>
       ))}
     </div>

@@ -1,7 +1,6 @@
 // The conditions in the editor of a rule.
 import { Plus, X } from 'lucide-preact';
 import { text } from '../../text';
-import { withoutBidiControls } from '../../text/format';
 import { Button, IconButton } from '../../ui/button';
 import { Select } from '../../ui/select';
 import { newCondition, OPERATORS, type Condition, type Field, type Operator, type Rule } from './rule';
@@ -56,7 +55,7 @@ export function ConditionFields(props: {
             add(condition);
           }}
         >
-          <span class="truncate">{withoutBidiControls(conditionText(condition))}</span>
+          <span class="truncate">{conditionText(condition)}</span>
         </Button>
       ))}
       <Button kind="quiet" icon={Plus} onClick={() => add(newCondition())}>

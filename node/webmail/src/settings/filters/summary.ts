@@ -9,19 +9,20 @@ const { summary, fields, operators, everyMessage } = text.settings.filters;
 
 export function conditionText({ field, header = '', operator, value }: Condition): string {
   if (field === 'size') return summary.size(operators[operator], byteSize(Number(value) * 1000));
-  return summary.condition(field === 'header' ? header : fields[field], operators[operator], value);
+  const name = field === 'header' ? withoutBidiControls(header) : fields[field];
+  return summary.condition(name, operators[operator], withoutBidiControls(value));
 }
 
 export function summaryOf(rule: Rule): string {
   const { moveTo } = rule;
   const actions = [
-    moveTo && (moveTo === 'trash' ? summary.trash : summary.moveTo(moveTo.path)),
+    moveTo && (moveTo === 'trash' ? summary.trash : summary.moveTo(withoutBidiControls(moveTo.path))),
     rule.marksRead && summary.markRead,
     rule.flags && summary.flag,
-    rule.label && summary.label(labelName(rule.label)),
-    rule.forwardTo && summary.forward(rule.forwardTo),
+    rule.label && summary.label(withoutBidiControls(labelName(rule.label))),
+    rule.forwardTo && summary.forward(withoutBidiControls(rule.forwardTo)),
     rule.stops && !moveTo && summary.stop,
   ].flatMap((action) => action || []);
   const conditions = formatList(rule.conditions.map(conditionText), rule.match === 'all' ? 'and' : 'or');
-  return withoutBidiControls(summary.whole(conditions || everyMessage, actions));
+  return summary.whole(conditions || everyMessage, actions);
 }

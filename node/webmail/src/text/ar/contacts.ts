@@ -47,7 +47,8 @@ export const contacts = {
   writeToAll: 'مراسلة الجميع',
   mailFrom: (address: string) => `البحث عن رسائل من ${isolate(address)}`,
   members: 'الأعضاء',
-  origin: (source: string, file: string, date: string) => `تم الاستيراد من ${source} (الملف ${file}) في ${date}`,
+  origin: (source: string, file: string, date: string) =>
+    `تم الاستيراد من ${isolate(source)} (الملف ${isolate(file)}) في ${date}`,
 
   more: 'المجموعات والتصدير',
 

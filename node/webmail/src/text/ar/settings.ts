@@ -107,14 +107,15 @@ export const settings = {
     keepsChanging: 'هناك برنامج آخر يغيّر قواعد التصفية باستمرار. حاول مرة أخرى.',
 
     summary: {
-      condition: (field: string, operator: string, value: string) => `${field} ${operator} «${value}»`,
+      condition: (field: string, operator: string, value: string) =>
+        `${isolate(field)} ${operator} «${isolate(value)}»`,
       size: (operator: string, size: string) => `الحجم ${operator} ${size}`,
-      moveTo: (path: string) => `نقل إلى ${path}`,
+      moveTo: (path: string) => `نقل إلى ${isolate(path)}`,
       trash: 'حذف',
       markRead: 'تمييز كمقروءة',
       flag: 'وضع علامة',
-      label: (label: string) => `إضافة التصنيف ${label}`,
-      forward: (address: string) => `إعادة توجيه إلى ${address}`,
+      label: (label: string) => `إضافة التصنيف ${isolate(label)}`,
+      forward: (address: string) => `إعادة توجيه إلى ${isolate(address)}`,
       stop: 'تخطي القواعد التالية',
       whole: (conditions: string, actions: string[]) => `${conditions}: ${formatList(actions, 'plain')}`,
     },
