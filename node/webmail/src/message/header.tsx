@@ -76,7 +76,7 @@ export function MessageHeader(props: {
 function recipientsOf({ to, cc, bcc }: Message): string {
   const all = [to, cc, bcc].flatMap((addresses) => addresses ?? []);
   const nameOf = (address: Address) =>
-    address.email.toLowerCase() === session().username ? text.mail.list.me : isolate(displayName(address));
+    address.email.toLowerCase() === session().username ? messages.header.me : isolate(displayName(address));
   return messages.header.recipients(all.slice(0, SUMMARY_NAMES_MAX).map(nameOf), all.length - SUMMARY_NAMES_MAX);
 }
 

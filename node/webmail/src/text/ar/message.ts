@@ -47,6 +47,7 @@ export const message = {
               other: `إلى: ${formatList(names, 'plain')} و${n} مستلم آخر`,
             }))
           : `إلى: ${formatList(names, 'plain')}`,
+    me: 'أنا',
     writeTo: (address: string) => `مراسلة ${isolate(address)}`,
     fields: { from: 'من', sender: 'أرسلها', replyTo: 'الرد إلى', to: 'إلى', cc: 'نسخة', bcc: 'نسخة مخفية' },
     noAddress: '(بلا عنوان)',

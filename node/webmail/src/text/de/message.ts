@@ -37,6 +37,7 @@ export const message = {
               other: `An: ${formatList(names, 'plain')} und ${n} weitere`,
             }))
           : `An: ${formatList(names, 'plain')}`,
+    me: 'mich',
     writeTo: (address: string) => `An ${address} schreiben`,
     fields: { from: 'Von', sender: 'Gesendet von', replyTo: 'Antwort an', to: 'An', cc: 'Cc', bcc: 'Bcc' },
     noAddress: '(keine Adresse)',

@@ -74,6 +74,7 @@ export const mail = {
     noSubject: '(no subject)',
     noSender: '(no sender)',
     noRecipient: '(no recipient)',
+    /** The user among the authors of a conversation. */
     me: 'me',
     to: (names: string) => `To: ${names}`,
     draft: 'Draft',

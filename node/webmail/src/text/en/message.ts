@@ -32,6 +32,8 @@ export const message = {
         : others > 0
           ? `to ${formatList(names, 'plain')} and ${formatNumber(others)} more`
           : `to ${formatList(names, 'plain')}`,
+    /** The user among the names of `recipients`, in the case that follows "to". */
+    me: 'me',
     writeTo: (address: string) => `Write to ${address}`,
     fields: { from: 'From', sender: 'Sent by', replyTo: 'Reply to', to: 'To', cc: 'Cc', bcc: 'Bcc' },
     noAddress: '(no address)',

@@ -32,6 +32,7 @@ export const message = {
         : others > 0
           ? `Para: ${formatList(names, 'plain')} y ${formatNumber(others)} más`
           : `Para: ${formatList(names, 'plain')}`,
+    me: 'mí',
     writeTo: (address: string) => `Escribir a ${address}`,
     fields: { from: 'De', sender: 'Enviado por', replyTo: 'Responder a', to: 'Para', cc: 'Cc', bcc: 'Cco' },
     noAddress: '(sin dirección)',

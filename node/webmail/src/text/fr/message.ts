@@ -36,6 +36,7 @@ export const message = {
               other: `à ${formatList(names, 'plain')} et ${n} autres`,
             }))
           : `à ${formatList(names, 'plain')}`,
+    me: 'moi',
     writeTo: (address: string) => `Écrire à ${address}`,
     fields: { from: 'De', sender: 'Envoyé par', replyTo: 'Répondre à', to: 'À', cc: 'Cc', bcc: 'Cci' },
     noAddress: '(sans adresse)',

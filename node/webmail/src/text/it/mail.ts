@@ -79,7 +79,7 @@ export const mail = {
     noSubject: '(nessun oggetto)',
     noSender: '(nessun mittente)',
     noRecipient: '(nessun destinatario)',
-    me: 'me',
+    me: 'io',
     to: (names: string) => `A: ${names}`,
     draft: 'Bozza',
     unread: 'Non letto',

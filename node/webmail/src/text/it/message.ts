@@ -35,6 +35,7 @@ export const message = {
               other: `a ${formatList(names, 'plain')} e altri ${n}`,
             }))
           : `a ${formatList(names, 'plain')}`,
+    me: 'me',
     writeTo: (address: string) => `Scrivi a ${address}`,
     fields: { from: 'Da', sender: 'Inviato da', replyTo: 'Rispondi a', to: 'A', cc: 'Cc', bcc: 'Ccn' },
     noAddress: '(nessun indirizzo)',

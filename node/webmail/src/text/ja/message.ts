@@ -31,6 +31,7 @@ export const message = {
         : others > 0
           ? `宛先：${formatList(names, 'plain')}、ほか${formatNumber(others)}人`
           : `宛先：${formatList(names, 'plain')}`,
+    me: '自分',
     writeTo: (address: string) => `${address}にメールを作成`,
     fields: { from: '差出人', sender: '送信者', replyTo: '返信先', to: '宛先', cc: 'Cc', bcc: 'Bcc' },
     noAddress: '（アドレスなし）',

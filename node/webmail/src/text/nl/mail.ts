@@ -76,7 +76,7 @@ export const mail = {
     noSubject: '(geen onderwerp)',
     noSender: '(geen afzender)',
     noRecipient: '(geen ontvanger)',
-    me: 'mij',
+    me: 'ik',
     to: (names: string) => `Aan: ${names}`,
     draft: 'Concept',
     unread: 'Ongelezen',

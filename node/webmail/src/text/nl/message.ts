@@ -32,6 +32,7 @@ export const message = {
         : others > 0
           ? `aan ${formatList(names, 'plain')} en nog ${formatNumber(others)}`
           : `aan ${formatList(names, 'plain')}`,
+    me: 'mij',
     writeTo: (address: string) => `Schrijven aan ${address}`,
     fields: { from: 'Van', sender: 'Verzonden door', replyTo: 'Antwoord aan', to: 'Aan', cc: 'Cc', bcc: 'Bcc' },
     noAddress: '(geen adres)',

@@ -38,6 +38,7 @@ export const message = {
         : others > 0
           ? `do: ${formatList(names, 'plain')} i jeszcze ${formatNumber(others)}`
           : `do: ${formatList(names, 'plain')}`,
+    me: 'mnie',
     writeTo: (address: string) => `Napisz do ${address}`,
     fields: { from: 'Od', sender: 'Wysłane przez', replyTo: 'Odpowiedź do', to: 'Do', cc: 'DW', bcc: 'UDW' },
     noAddress: '(brak adresu)',

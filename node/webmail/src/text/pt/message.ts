@@ -32,6 +32,7 @@ export const message = {
         : others > 0
           ? `para: ${formatList(names, 'plain')} e mais ${formatNumber(others)}`
           : `para: ${formatList(names, 'plain')}`,
+    me: 'mim',
     writeTo: (address: string) => `Escrever para ${address}`,
     fields: { from: 'De', sender: 'Enviada por', replyTo: 'Responder a', to: 'Para', cc: 'Cc', bcc: 'Cco' },
     noAddress: '(sem endereço)',

@@ -31,6 +31,7 @@ export const message = {
         : others > 0
           ? `发给：${formatList(names, 'plain')}，另有 ${formatNumber(others)} 人`
           : `发给：${formatList(names, 'plain')}`,
+    me: '我',
     writeTo: (address: string) => `写信给 ${address}`,
     fields: { from: '发件人', sender: '代发人', replyTo: '回复地址', to: '收件人', cc: '抄送', bcc: '密送' },
     noAddress: '（无地址）',
