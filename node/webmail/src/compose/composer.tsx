@@ -5,6 +5,7 @@ import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 import { text } from '../text';
 import { IconButton } from '../ui/button';
 import { isComposing } from '../ui/ime';
+import { keyOf } from '../ui/keys';
 import { screen } from '../ui/screen';
 import { useBackToClose } from '../ui/use-back';
 import { attach, close } from './commands';
@@ -51,6 +52,8 @@ export function Composer({ draft, place, isShown = true }: { draft: Draft; place
     if (event.defaultPrevented || isComposing(event)) return;
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) finish(draft);
     else if (event.key === 'Escape') close(draft);
+    // The browser would offer to save the page.
+    else if (keyOf(event) === 'Ctrl+s') void draft.advance();
     else return;
     event.preventDefault();
   };
