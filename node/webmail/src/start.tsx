@@ -21,6 +21,7 @@ import { mailAccount } from './store/accounts';
 import { pendingWrites } from './store/email-writes';
 import { followLanguage } from './store/language';
 import { text } from './text';
+import { prepareDateFormats } from './text/format';
 import { handleShortcut } from './ui/shortcuts';
 import { ErrorState, LoadingState } from './ui/states';
 import { run } from './ui/toast';
@@ -64,6 +65,7 @@ async function show(root: Element, opening: Promise<void>): Promise<void> {
   const firstFolders = mailboxes.loadWith(firstBatch, requestPreferences(firstBatch));
   run(followLanguage());
   render(<App />, root);
+  prepareDateFormats();
   addEventListener('keydown', handleShortcut);
   addEventListener('beforeunload', (event) => {
     if (pendingWrites.value + unansweredChanges > 0 && connection.value === 'offline') event.preventDefault();

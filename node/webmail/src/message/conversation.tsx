@@ -17,6 +17,7 @@ import { EXPANDED_UNREAD_MAX, fold, initiallyExpanded, initiallyShown, isUnread 
 import { MessageCard } from './message-card';
 import { useMessageKeys } from './message-keys';
 import { printMessages } from './print';
+import { prepareFrame } from './spare-frame';
 import { loadMessage, messageCache } from './use-message';
 import './message.css';
 
@@ -26,6 +27,7 @@ const UNFOLD_STEP = 50;
 /** Loads what `Conversation` would show first. Called often: on hover, and for the neighbours of the cursor. */
 export function prefetchConversation(account: MailAccount, emails: CachedEmail[]): void {
   messageCache(account.id).prefetch(initiallyExpanded(emails));
+  prepareFrame();
 }
 
 /** `emails` is oldest first and never empty. It is mounted again for each thread. `labels` go beside the subject. */
@@ -165,7 +167,12 @@ function useSummaries(account: MailAccount, emails: CachedEmail[]): void {
   useEffect(() => {
     if (ids.length === 0) return;
     const sentAt = performance.now();
-    const reading = getAll<CachedEmail>('Email', ids, { accountId: account.id, properties: SUMMARY_PROPERTIES }, OR_COPY);
+    const reading = getAll<CachedEmail>(
+      'Email',
+      ids,
+      { accountId: account.id, properties: SUMMARY_PROPERTIES },
+      OR_COPY,
+    );
     run(reading.then((summaries) => account.emails.storeResponse(sentAt, summaries, [])));
   }, [ids.join()]);
 }

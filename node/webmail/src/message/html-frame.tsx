@@ -5,8 +5,9 @@ import { highlightIn, SearchTerms } from '../search';
 import { text } from '../text';
 import { Button } from '../ui/button';
 import { handleShortcut } from '../ui/shortcuts';
-import { frameSource, openFrame, SANDBOX } from './frame';
+import { openFrame } from './frame';
 import { CONTENT_CSS, hasOwnColors, prepareHtml, type HtmlOptions } from './html-content';
+import { addFrame } from './spare-frame';
 
 /** Smaller text could not be read. What is still too wide scrolls. */
 const SCALE_MIN = 0.5;
@@ -28,7 +29,7 @@ export function HtmlFrame({ html, options }: { html: string; options: HtmlOption
   const terms = useContext(SearchTerms);
   const [hasFailed, setFailed] = useState(false);
   const stop = useRef<() => void>(undefined);
-  useLayoutEffect(() => () => stop.current?.(), []);
+  const box = useRef<HTMLDivElement>(null);
 
   // A frame loads again when it is moved within the page.
   const fill = (frame: HTMLIFrameElement) => {
@@ -43,6 +44,13 @@ export function HtmlFrame({ html, options }: { html: string; options: HtmlOption
     const stops = [isPaper ? undefined : followTheme(frame, inner), followSize(frame, inner)];
     stop.current = () => stops.forEach((one) => one?.());
   };
+  useLayoutEffect(() => {
+    const frame = box.current && addFrame(box.current, options.isRemote, fill);
+    return () => {
+      stop.current?.();
+      frame?.remove();
+    };
+  }, [hasFailed]);
 
   if (hasFailed) {
     return (
@@ -54,15 +62,7 @@ export function HtmlFrame({ html, options }: { html: string; options: HtmlOption
   }
   return (
     <div class={isPaper ? 'message-html is-paper' : 'message-html'}>
-      <div>
-        <iframe
-          title={text.message.body.frame}
-          sandbox={SANDBOX}
-          referrerpolicy="no-referrer"
-          {...frameSource(options.isRemote)}
-          onLoad={(event) => fill(event.currentTarget)}
-        />
-      </div>
+      <div ref={box} />
     </div>
   );
 }

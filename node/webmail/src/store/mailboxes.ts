@@ -2,9 +2,8 @@
 import { computed, signal } from '@preact/signals';
 import { checked } from '../jmap/errors';
 import { Batch, call } from '../jmap/request';
-import { accountId, accountKey } from '../jmap/session';
+import { accountId } from '../jmap/session';
 import type { GetResponse, Id, Mailbox, Patch, Role, SetResponse } from '../jmap/types';
-import { readStored, writeStored } from '../storage';
 import { text } from '../text';
 import { compareText } from '../text/locale';
 import { coalesced } from './coalesced';
@@ -55,7 +54,6 @@ export class Mailboxes {
     onAnswer?.();
     this.error.value = undefined;
     this.byId.value = new Map(list.map((mailbox) => [mailbox.id, { ...mailbox, accountId: this.account }]));
-    if (this.isOwn) writeStored(accountKey('inbox'), this.byRole('inbox')?.id);
   }
 
   get(id: Id | null | undefined): Mailbox | undefined {
@@ -70,10 +68,10 @@ export class Mailboxes {
     return roleOf(this.get(id));
   }
 
-  /** The inbox. The user's own is known from the last visit, and a shared account may show only other folders. */
+  /** The inbox. The user's own is known before the folders are, and a shared account may show only other folders. */
   get defaultId(): Id | undefined {
     const inbox = this.byRole('inbox');
-    if (inbox || this.isOwn) return inbox?.id ?? (readStored(accountKey('inbox')) as Id | undefined);
+    if (inbox || this.isOwn) return inbox?.id ?? expectedInboxId(this.account);
     return this.folders.value.find(({ mailbox }) => mailbox.myRights.mayReadItems)?.mailbox.id;
   }
 
@@ -110,6 +108,11 @@ export class Mailboxes {
     checked(await call<SetResponse>('Mailbox/set', { accountId: this.account, ...args }, { retry }));
     await this.load();
   }
+}
+
+/** The id that a node gives the inbox of an account. Were it another, the list would take a second request. */
+function expectedInboxId(account: Id): Id {
+  return `F${account.slice(1)}-1`;
 }
 
 /** The folder of templates has no role. Thunderbird and others know it by this name. */

@@ -20,6 +20,11 @@ const full = dateFormatter({
   minute: '2-digit',
 });
 
+/** Creates the formats of a row. Call it while the first rows are on their way. */
+export function prepareDateFormats(): void {
+  for (const format of [timeOfDay, day, dayWithYear, full]) format(new Date());
+}
+
 /** As short as it can be: the time for today, and no year for this year. Empty for what is no date. */
 export function shortDate(value: string | Date): string {
   const [date, now] = [new Date(value), new Date()];
