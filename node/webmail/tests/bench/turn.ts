@@ -8,7 +8,7 @@ import { markNewestUnread } from './inbox';
 import { openNext, timeToRows, watchRows } from './page-clock';
 
 /** Times are in milliseconds, sizes in bytes. */
-export type Figure = 'signIn' | 'warm' | 'empty' | 'nextPlain' | 'nextHtml' | 'fileBytes' | 'allBytes';
+export type Figure = 'signIn' | 'warm' | 'empty' | 'nextPlain' | 'nextHtml' | 'firstBytes' | 'laterBytes' | 'allBytes';
 export type Sample = [Figure, number];
 
 /** The time that a user takes to type a password or to read. Clients do their work in the background meanwhile. */
@@ -33,7 +33,7 @@ export async function takeTurn(site: Site, client: Client, newest: number): Prom
   const bytesBefore = client.balancer.responseBytes;
   samples.push(['empty', await visit(third, client)]);
   await sleep(PAUSE_MS);
-  samples.push(['fileBytes', await fileBytes(third)], ['allBytes', client.balancer.responseBytes - bytesBefore]);
+  samples.push(...(await fileBytes(third)), ['allBytes', client.balancer.responseBytes - bytesBefore]);
   await third.context().close();
   return samples;
 }
@@ -69,12 +69,20 @@ async function readMessages(page: Page, client: Client, newest: number): Promise
   return samples;
 }
 
-/** The compressed size of the page and the files that it has loaded, without the mail. */
-function fileBytes(page: Page): Promise<number> {
-  return page.evaluate(() => {
+/** The compressed size of the page and its files, without the mail: those that arrive before the first rows, and the others. */
+function fileBytes(page: Page): Promise<Sample[]> {
+  return page.evaluate((): Sample[] => {
     const entries = ['navigation', 'resource'].flatMap((type) => performance.getEntriesByType(type));
-    return (entries as PerformanceResourceTiming[])
-      .filter(({ initiatorType }) => initiatorType !== 'fetch' && initiatorType !== 'xmlhttprequest')
-      .reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0);
+    const files = (entries as PerformanceResourceTiming[])
+      .filter(({ name, initiatorType }) => name.includes('/assets/') || !/fetch|xmlhttprequest/.test(initiatorType))
+      // A module that is loaded on demand is fetched, and then imported from the cache.
+      .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index);
+    const paintedAt = (window.rowsPaintedAt ?? NaN) - performance.timeOrigin;
+    const bytes = (isFirst: boolean) =>
+      files.reduce((sum, file) => sum + (file.responseEnd <= paintedAt === isFirst ? file.encodedBodySize : 0), 0);
+    return [
+      ['firstBytes', bytes(true)],
+      ['laterBytes', bytes(false)],
+    ];
   });
 }
