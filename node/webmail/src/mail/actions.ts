@@ -6,7 +6,7 @@ import type { Id, Mailbox, Role } from '../jmap/types';
 import { allAccounts, fullName, mailAccount, type MailAccount } from '../store/accounts';
 import { readStates, readThreadStates, type Row } from '../store/email-reads';
 import { transferEmails, undoTransfer } from '../store/email-transfers';
-import { changeEmails, stillValid, writesVisible, type EmailChange } from '../store/email-writes';
+import { asPendingWrite, changeEmails, stillValid, writesVisible, type EmailChange } from '../store/email-writes';
 import type { EmailState } from '../store/emails';
 import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
@@ -70,8 +70,8 @@ async function plan(account: MailAccount, rows: Row[], changesOf: ChangesOf): Pr
 }
 
 /** Returns the changes that undo it. */
-export async function change(account: MailAccount, rows: Row[], changesOf: ChangesOf): Promise<EmailChange[]> {
-  return changeWithProgress(account, await plan(account, rows, changesOf));
+export function change(account: MailAccount, rows: Row[], changesOf: ChangesOf): Promise<EmailChange[]> {
+  return asPendingWrite(plan(account, rows, changesOf).then((changes) => changeWithProgress(account, changes)));
 }
 
 /** What the user may not remove is copied instead. */
@@ -134,7 +134,7 @@ async function fileInOtherAccount(state: ListState, target: Mailbox, rows: Row[]
     }));
     return withProgress((onProgress) => transferEmails(account, transfers, target, onProgress));
   };
-  const write = transfer();
+  const write = asPendingWrite(transfer());
   if (kind === 'move') state.removeRows(rows, write);
   state.clearSelection();
   // It takes the place of an earlier Undo, which the user would take for that of this action.
@@ -219,8 +219,10 @@ export function hasUnread(state: ListState, rows = state.targets): boolean {
   return rows.some((row) => state.emailsOf(row.threadId).some((email) => !email.keywords.$seen));
 }
 
+/** Here too the loaded rows decide, or a long selection could never lose its flags. */
 export function areAllFlagged(state: ListState, rows = state.targets): boolean {
-  return rows.every((row) => state.emailsOf(row.threadId).some((email) => email.keywords.$flagged));
+  const loaded = rows.map((row) => state.emailsOf(row.threadId)).filter((emails) => emails.length > 0);
+  return loaded.length > 0 && loaded.every((emails) => emails.some((email) => email.keywords.$flagged));
 }
 
 export async function setRead(state: ListState, isRead: boolean): Promise<void> {

@@ -9,6 +9,7 @@ import { withRulesFollowing } from '../settings';
 import { share } from '../sharing';
 import { fullName, mailAccount, type MailAccount } from '../store/accounts';
 import { readResults } from '../store/email-reads';
+import { asPendingWrite } from '../store/email-writes';
 import { roleOf, type Folder } from '../store/mailboxes';
 import { text } from '../text';
 import { UserError } from '../text/error';
@@ -28,7 +29,7 @@ export function folderMenu(folder: Folder): MenuItems {
       account.may('maySetSeen', place) && {
         label: messages.markRead,
         icon: MailOpen,
-        onSelect: () => run(markAllRead(mailbox)),
+        onSelect: () => run(asPendingWrite(markAllRead(mailbox))),
       },
     myRights.mayCreateChild && {
       label: messages.createChild,

@@ -7,6 +7,7 @@ import { accountId, CONTACTS, session } from '../jmap/session';
 import type { GetResponse } from '../jmap/types';
 import { SavedSearches } from '../search';
 import { mailAccount } from '../store/accounts';
+import { finishWrites } from '../store/email-writes';
 import { useQuota } from '../store/quota';
 import { text } from '../text';
 import { byteSize } from '../text/format';
@@ -72,7 +73,9 @@ export function Sidebar() {
 }
 
 async function saveAndSignOut(): Promise<void> {
-  if ((await saveDrafts()) || (await confirm(text.common.signOut, text.common.signOutQuestion))) await signOut();
+  const [areSaved, areWritten] = await Promise.all([saveDrafts(), finishWrites()]);
+  const question = areSaved ? text.common.signOutChangesQuestion : text.common.signOutQuestion;
+  if ((areSaved && areWritten) || (await confirm(text.common.signOut, question))) await signOut();
 }
 
 function Vacation() {

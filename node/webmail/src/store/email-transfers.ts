@@ -5,7 +5,7 @@ import { JmapError } from '../jmap/errors';
 import { call, chunks } from '../jmap/request';
 import type { Id, IdSet, Mailbox, SetError, SetResponse } from '../jmap/types';
 import { mailAccount, type MailAccount } from './accounts';
-import { changeEmails, pendingWrites, stateAfter, type FullChange } from './email-writes';
+import { asPendingWrite, changeEmails, stateAfter, type FullChange } from './email-writes';
 import type { EmailState } from './emails';
 
 /** The server copies whole messages, so few of them fit into the time for one request. */
@@ -23,15 +23,14 @@ export interface Transferred extends Transfer {
   isNew: boolean;
 }
 
-export async function transferEmails(
+export function transferEmails(
   from: MailAccount,
   transfers: Transfer[],
   target: Pick<Mailbox, 'id' | 'accountId'>,
   onProgress?: (done: number, all: number) => void,
 ): Promise<Transferred[]> {
   const done: Transferred[] = [];
-  pendingWrites.value++;
-  try {
+  const transferAll = async () => {
     // The copy gets the keywords that the user has just changed.
     await from.writeQueue;
     for (const chunk of chunks(transfers, EMAILS_PER_COPY)) {
@@ -47,9 +46,8 @@ export async function transferEmails(
       if (refusal) throw refusal;
     }
     return done;
-  } finally {
-    pendingWrites.value--;
-  }
+  };
+  return asPendingWrite(transferAll());
 }
 
 /** Puts the emails back where they were, and then removes the copies. */

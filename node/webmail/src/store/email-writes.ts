@@ -2,13 +2,14 @@
 //
 // Each change names single keywords and folders, so it is safe to repeat, and keeps what other clients do meanwhile.
 import { signal } from '@preact/signals';
+import { delay } from '../jmap/connection';
 import { JmapError } from '../jmap/errors';
 import { announce } from '../jmap/push';
 import { call, chunks } from '../jmap/request';
 import { coreLimit } from '../jmap/session';
 import type { GetResponse, Id, IdSet, Patch, SetResponse } from '../jmap/types';
 import { isReadingCopy, until } from '../offline/state';
-import { sentOrKept, takeLeftChanges } from '../offline/unsent-changes';
+import { sentOrKept, takeLeftChanges, unsentChanges } from '../offline/unsent-changes';
 import type { MailAccount } from './accounts';
 import { readStates } from './email-reads';
 import { STATE_PROPERTIES, type EmailState, type Snooze } from './emails';
@@ -28,7 +29,23 @@ export interface EmailChange {
 
 export type FullChange = EmailChange & { mailboxIds: Members; keywords: Members };
 
+/** Signing out waits no longer for the server. */
+const FINISH_TIMEOUT_MS = 5_000;
+
+/** The actions that would be lost with the tab. */
 export const pendingWrites = signal(0);
+
+/** Counts an action among `pendingWrites` until it ends. That should include the reads which precede its changes. */
+export function asPendingWrite<T>(action: Promise<T>): Promise<T> {
+  pendingWrites.value++;
+  return action.finally(() => pendingWrites.value--);
+}
+
+/** Resolves to false, within seconds, if the server lacks a change of this tab, or one that the browser has kept. */
+export async function finishWrites(): Promise<boolean> {
+  await until(() => pendingWrites.value === 0, delay(FINISH_TIMEOUT_MS));
+  return pendingWrites.value === 0 && unsentChanges().length === 0;
+}
 
 /** Returns the changes that undo these. While the tab reads the device's copy, it does not wait for the server. */
 export async function changeEmails(
@@ -39,7 +56,6 @@ export async function changeEmails(
   const effective = changes.flatMap((change) => withoutNoOps(withoutWokenMark(account, change)));
   if (effective.length === 0) return [];
   const answered = account.emails.changeLocally(effective.map(stateAfter));
-  pendingWrites.value++;
   const sending = account.writeQueue.then(async () => {
     let done = 0;
     for (const chunk of chunks(effective, coreLimit('maxObjectsInSet'))) {
@@ -54,7 +70,7 @@ export async function changeEmails(
     announce((type) => type === 'Email');
     throw error;
   });
-  await (account.isOwn ? sentOrKept(effective, sent) : sent).finally(() => pendingWrites.value--);
+  await asPendingWrite(account.isOwn ? sentOrKept(effective, sent) : sent);
   return effective.map((change) => inverse(change, account.mailboxes.byRole('snoozed')?.id));
 }
 

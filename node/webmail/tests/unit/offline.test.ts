@@ -10,7 +10,7 @@ import { chooseThreads } from '../../src/offline/copy-index';
 import * as limits from '../../src/offline/limits';
 import { isPagePath } from '../../src/offline/worker/files';
 import { describe, findNew, isWanted, type Arrival } from '../../src/offline/worker/new-mail';
-import type { FullChange } from '../../src/store/email-writes';
+import { asPendingWrite, pendingWrites, type FullChange } from '../../src/store/email-writes';
 
 const range = (count: number) => Array.from({ length: count }, (_, index) => index);
 
@@ -148,4 +148,12 @@ test('a notification names one message, sums up several, and cannot be made to l
 test('the service worker takes only the paths of the page for it', () => {
   const paths = ['/', '/mail', '/search/q=a', '/mailbox', '//mail', '/account', '/jmap/download/mail', '/remote-frame'];
   assert.deepEqual(paths.filter(isPagePath), paths.slice(0, 3));
+});
+
+test('an action is pending until it has succeeded or failed', async () => {
+  const actions = [asPendingWrite(Promise.resolve(1)), asPendingWrite(Promise.reject(new Error('refused')))];
+  assert.equal(pendingWrites.value, 2);
+  const outcomes = (await Promise.allSettled(actions)).map(({ status }) => status);
+  assert.deepEqual(outcomes, ['fulfilled', 'rejected']);
+  assert.equal(pendingWrites.value, 0);
 });

@@ -7,6 +7,7 @@ export const common = {
   settings: 'الإعدادات',
   signOut: 'تسجيل الخروج',
   signOutQuestion: 'هناك رسالة لم تُحفظ على الخادم بعد، وستفقدها إذا سجّلت الخروج الآن.',
+  signOutChangesQuestion: 'لم تصل بعض التغييرات في بريدك إلى الخادم بعد، وستفقدها إذا سجّلت الخروج الآن.',
   navigation: 'المجلدات وطرق العرض',
   openNavigation: 'إظهار المجلدات',
   back: 'رجوع',

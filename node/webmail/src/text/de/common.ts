@@ -7,6 +7,8 @@ export const common = {
   signOut: 'Abmelden',
   signOutQuestion:
     'Eine Nachricht ist noch nicht auf dem Server gespeichert. Sie geht verloren, wenn Sie sich jetzt abmelden.',
+  signOutChangesQuestion:
+    'Einige Änderungen an Ihren Nachrichten haben den Server noch nicht erreicht. Sie gehen verloren, wenn Sie sich jetzt abmelden.',
   navigation: 'Ordner und Ansichten',
   openNavigation: 'Ordner anzeigen',
   back: 'Zurück',

@@ -6,6 +6,8 @@ export const common = {
   settings: 'Settings',
   signOut: 'Sign out',
   signOutQuestion: 'A message is not yet saved on the server. It is lost if you sign out now.',
+  signOutChangesQuestion:
+    'Some changes to your mail have not reached the server yet. They are lost if you sign out now.',
   navigation: 'Folders and views',
   openNavigation: 'Show folders',
   back: 'Back',

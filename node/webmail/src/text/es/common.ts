@@ -6,6 +6,8 @@ export const common = {
   settings: 'Configuración',
   signOut: 'Cerrar sesión',
   signOutQuestion: 'Hay un mensaje que aún no está guardado en el servidor. Se perderá si cierras sesión ahora.',
+  signOutChangesQuestion:
+    'Algunos cambios en tus mensajes aún no han llegado al servidor. Se perderán si cierras sesión ahora.',
   navigation: 'Carpetas y vistas',
   openNavigation: 'Mostrar carpetas',
   back: 'Volver',

@@ -7,6 +7,8 @@ export const common = {
   signOut: 'Se déconnecter',
   signOutQuestion:
     'Un message n’est pas encore enregistré sur le serveur. Il sera perdu si vous vous déconnectez maintenant.',
+  signOutChangesQuestion:
+    'Certaines modifications de vos messages ne sont pas encore parvenues au serveur. Elles seront perdues si vous vous déconnectez maintenant.',
   navigation: 'Dossiers et vues',
   openNavigation: 'Afficher les dossiers',
   back: 'Retour',

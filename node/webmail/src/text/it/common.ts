@@ -6,6 +6,8 @@ export const common = {
   settings: 'Impostazioni',
   signOut: 'Esci',
   signOutQuestion: 'Un messaggio non è ancora salvato sul server. Se esci ora, andrà perso.',
+  signOutChangesQuestion:
+    'Alcune modifiche ai tuoi messaggi non sono ancora arrivate al server. Se esci ora, andranno perse.',
   navigation: 'Cartelle e viste',
   openNavigation: 'Mostra le cartelle',
   back: 'Indietro',

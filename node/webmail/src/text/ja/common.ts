@@ -6,6 +6,7 @@ export const common = {
   settings: '設定',
   signOut: 'ログアウト',
   signOutQuestion: 'サーバーにまだ保存されていないメールがあります。今ログアウトすると失われます。',
+  signOutChangesQuestion: 'サーバーにまだ反映されていないメールの変更があります。今ログアウトすると失われます。',
   navigation: 'フォルダーとビュー',
   openNavigation: 'フォルダーを表示',
   back: '戻る',

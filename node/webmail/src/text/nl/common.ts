@@ -6,6 +6,8 @@ export const common = {
   settings: 'Instellingen',
   signOut: 'Uitloggen',
   signOutQuestion: 'Een bericht is nog niet op de server opgeslagen. Het gaat verloren als je nu uitlogt.',
+  signOutChangesQuestion:
+    'Sommige wijzigingen in je berichten hebben de server nog niet bereikt. Ze gaan verloren als je nu uitlogt.',
   navigation: 'Mappen en weergaven',
   openNavigation: 'Mappen tonen',
   back: 'Terug',

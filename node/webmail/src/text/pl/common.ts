@@ -6,6 +6,8 @@ export const common = {
   settings: 'Ustawienia',
   signOut: 'Wyloguj się',
   signOutQuestion: 'Jedna z wiadomości nie jest jeszcze zapisana na serwerze. Jeśli się teraz wylogujesz, utracisz ją.',
+  signOutChangesQuestion:
+    'Niektóre zmiany w wiadomościach nie dotarły jeszcze na serwer. Jeśli się teraz wylogujesz, utracisz je.',
   navigation: 'Foldery i widoki',
   openNavigation: 'Pokaż foldery',
   back: 'Wstecz',

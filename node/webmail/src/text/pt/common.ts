@@ -6,6 +6,8 @@ export const common = {
   settings: 'Configurações',
   signOut: 'Sair',
   signOutQuestion: 'Uma mensagem ainda não foi salva no servidor. Ela será perdida se você sair agora.',
+  signOutChangesQuestion:
+    'Algumas alterações nas suas mensagens ainda não chegaram ao servidor. Elas serão perdidas se você sair agora.',
   navigation: 'Pastas e visualizações',
   openNavigation: 'Mostrar pastas',
   back: 'Voltar',

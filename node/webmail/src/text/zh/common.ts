@@ -6,6 +6,7 @@ export const common = {
   settings: '设置',
   signOut: '退出登录',
   signOutQuestion: '有一封邮件尚未保存到服务器。如果现在退出登录，该邮件将会丢失。',
+  signOutChangesQuestion: '对邮件的部分更改尚未同步到服务器。如果现在退出登录，这些更改将会丢失。',
   navigation: '文件夹和视图',
   openNavigation: '显示文件夹',
   back: '返回',
