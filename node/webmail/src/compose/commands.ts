@@ -10,8 +10,7 @@ import { confirm } from '../ui/dialog';
 import { showToast } from '../ui/toast';
 import { mentionsAttachment } from './attachment-words';
 import { hasFormatting, isBlank, withIdentity, withOtherFormat } from './body';
-import { clean, serialize } from './clean-html';
-import { htmlToText } from './clean-html';
+import { clean, htmlToText, serialize } from './clean-html';
 import {
   addressesIn,
   newAttachment,

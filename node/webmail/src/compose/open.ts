@@ -155,7 +155,8 @@ export function reply(original: Original, kind: ReplyKind): void {
 function widenToAll(draft: Draft, contentOf: (kind: ReplyKind) => Content): void {
   const [current, plain] = [recipientsOf(draft.content.value), recipientsOf(contentOf('reply'))];
   const { cc } = contentOf('replyAll');
-  if (cc.length > 0 && current.length === plain.length && distinct(current, plain).length === 0) draft.edit({ cc });
+  if (cc.length > 0 && current.length === plain.length && distinct(current, plain).length === 0)
+    draft.edit({ cc: distinct([...draft.content.value.cc, ...cc]) });
 }
 
 async function readDraft(emailId: Id) {

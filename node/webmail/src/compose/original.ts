@@ -10,6 +10,7 @@ import { text } from '../text';
 import { UserError } from '../text/error';
 import { unflowed } from '../text/flowed';
 import { displayName, fullDate } from '../text/format';
+import { inlineSign } from '../ui/direction';
 import { formatAddress } from './addresses';
 import { emptyContent, newBody } from './body';
 import { clean, replaceSources, serialize } from './clean-html';
@@ -84,7 +85,11 @@ function asWritten(html: string): DocumentFragment {
 }
 
 /** The text of a message, and its other parts. Those that the HTML shows are inline, under new Content-IDs. */
-export function bodyOf(message: Message, isRich: boolean, read = asWritten): { body: string; attachments: Attachment[] } {
+export function bodyOf(
+  message: Message,
+  isRich: boolean,
+  read = asWritten,
+): { body: string; attachments: Attachment[] } {
   // A plain alternative is not what the user has read, and may say something else.
   const values = message.htmlBody.flatMap((part) => {
     const body = message.bodyValues[part.partId];
@@ -175,7 +180,10 @@ export function replyContent(
 }
 
 function forwardedHeader({ from, to, cc, sentAt, subject }: Message): string {
-  const list = (addresses: Address[] | null) => addresses?.map(formatAddress).join(', ');
+  // In a line from right to left, the brackets would turn around. Not every mail client knows the marks of `isolate`.
+  const keepBrackets = (address: string) =>
+    inlineSign() < 0 ? address.replace(/<[^<]*>$/, '\u200e$&\u200e') : address;
+  const list = (addresses: Address[] | null) => addresses?.map(formatAddress).map(keepBrackets).join(', ');
   const lines: [name: string, value: string | null | undefined][] = [
     [text.compose.from, list(from)],
     [text.compose.fields.to, list(to)],

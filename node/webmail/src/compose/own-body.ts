@@ -7,10 +7,11 @@ import { treeToText } from './plain-text';
 
 /** In the format of `content`, without empty lines at its end. */
 export function ownBody({ body, isRich, quoteIntro, references }: Content, identity: Identity | undefined): string {
+  const hasSignature = identity && identity.textSignature + identity.htmlSignature !== '';
   const surroundings = {
     hasOriginal: quoteIntro !== undefined || references.length > 0,
     quoteIntro,
-    signatures: identity ? [identity.textSignature, htmlToText(identity.htmlSignature)] : [],
+    signatures: hasSignature ? [identity.textSignature, htmlToText(identity.htmlSignature)] : [],
   };
   if (!isRich) {
     const lines = body.split('\n');

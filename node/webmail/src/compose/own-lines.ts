@@ -8,7 +8,7 @@ export interface Surroundings {
   hasOriginal: boolean;
   /** A draft from the server lacks it. */
   quoteIntro?: string;
-  /** The forms of the sender's signature, as text. */
+  /** The forms of the sender's signature, as text. If the sender has none, what follows a line `--` is the user's own. */
   signatures: string[];
 }
 
@@ -31,7 +31,7 @@ export function ownBlocks(blocks: string[], { hasOriginal, quoteIntro, signature
       signature = undefined;
       return false;
     }
-    if (line === '--') signature = letters(block);
+    if (line === '--' && signatures.length > 0) signature = letters(block);
     // Text below the complete signature is the user's again. One that was edited lasts to the quotation.
     else if (signature !== undefined)
       signature = line && wanted.includes(signature) ? undefined : signature + letters(block);

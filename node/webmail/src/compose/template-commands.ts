@@ -65,8 +65,8 @@ export async function saveTemplateChanges(draft: Draft): Promise<void> {
     const content = await settledContent(draft);
     await storeTemplate(content);
     showToast(messages.saved);
-    // What was typed meanwhile stays, as an ordinary draft.
-    if (draft.content.value.body === content.body) draft.discard(false);
+    // What was changed meanwhile stays, as an ordinary draft.
+    if (draft.content.value === content) draft.discard(false);
     else draft.edit({ templateId: undefined });
   } finally {
     beingSaved.delete(draft);

@@ -55,6 +55,12 @@ test('a signature that was edited lasts to the quotation', () => {
   assert.equal(own('Yes.\n-- \nAnnie\nAttachments are scanned.\n> Old\nNo.'), 'Yes.|No.');
 });
 
+test('what follows a line of two dashes is the own text of a sender without a signature', () => {
+  assert.equal(own('Prices\n-- \nAnn\nSales', { signatures: [] }), 'Prices|-- |Ann|Sales');
+  // A signature that is only a picture has no text.
+  assert.equal(own('Prices\n-- \n', { signatures: ['', ''] }), 'Prices');
+});
+
 test('nothing of a forwarded message is the own text, in whatever language it was introduced', () => {
   assert.equal(own('FYI\n----- Forwarded message -----\nFrom: Bo\n\nSee attached'), 'FYI');
   assert.equal(own('FYI\n----- Weitergeleitete Nachricht -----\nSee attached'), 'FYI');
