@@ -16,10 +16,15 @@ export interface Scope {
   restoredIds: Id[];
 }
 
-function isOnlyIn(email: EmailState, ids: Id[], { restoredIds }: Scope): boolean {
+/** Restored folders count only if it is in no other. An undo could not put a copy back there. */
+function placesOf(email: EmailState, { restoredIds }: Scope): Id[] {
   const all = Object.keys(email.mailboxIds);
   const ordinary = all.filter((id) => !restoredIds.includes(id));
-  return (ordinary.length > 0 ? ordinary : all).every((id) => ids.includes(id));
+  return ordinary.length > 0 ? ordinary : all;
+}
+
+function isOnlyIn(email: EmailState, ids: Id[], scope: Scope): boolean {
+  return placesOf(email, scope).every((id) => ids.includes(id));
 }
 
 /** A conversation spans folders, but Junk and Trash keep to themselves. */
@@ -48,7 +53,11 @@ export function moveChanges(emails: EmailState[], foundId: Id, targetId: Id, sco
     (email) => received.has(email) || (email.id === foundId && (isDiscarding || received.size === 0)),
   );
   return moved.map((email) => {
-    const sources = Object.keys(email.mailboxIds).map((id): [Id, boolean] => [id, false]);
+    // Sent mail that was snoozed, or is also filed elsewhere, leaves only those other folders.
+    const keptIds = received.has(email) && !isDiscarding ? ownIds : [];
+    const sources = placesOf(email, scope)
+      .filter((id) => !keptIds.includes(id))
+      .map((id): [Id, boolean] => [id, false]);
     return { email, mailboxIds: { ...Object.fromEntries(sources), [targetId]: true } };
   });
 }
