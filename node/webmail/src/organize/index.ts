@@ -1,5 +1,6 @@
 // What the rest of webmail uses of snoozing, muting and the dialogs of labels.
 import { AlarmClock, AlarmClockOff, Bell, BellOff } from 'lucide-preact';
+import { isInTrash } from '../compose';
 import { lazyModule } from '../lazy-module';
 import { move, setKeywords } from '../mail/actions';
 import type { DropTarget } from '../mail/drag';
@@ -21,11 +22,14 @@ const organize = lazyModule(() => import('./on-demand'));
 
 export const prefetchOrganize = organize.prefetch;
 
+/** Mail cannot return to a folder that takes none, as one from a backup, nor to one in Trash. */
 function mayPutAside(state: ListState, rows: Row[]): boolean {
-  const role = state.account.mailboxes.roleOf(state.source.mailboxId) ?? '';
-  return (
-    offersSnooze(state.account.id) && !['drafts', 'junk', 'trash'].includes(role) && may(state, 'mayRemoveItems', rows)
-  );
+  const { account, source } = state;
+  const folder = account.mailboxes.get(source.mailboxId);
+  const isFitting =
+    !folder ||
+    (folder.myRights.mayAddItems && !['drafts', 'junk'].includes(folder.role ?? '') && !isInTrash(account, folder.id));
+  return offersSnooze(account.id) && isFitting && may(state, 'mayRemoveItems', rows);
 }
 
 export function snoozeCommands(state: ListState): Command[] {

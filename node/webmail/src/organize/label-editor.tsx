@@ -5,7 +5,6 @@ import { navigate, route } from '../router';
 import { rulesWithLabel } from '../settings';
 import { mailAccount } from '../store/accounts';
 import { readResults } from '../store/email-reads';
-import type { EmailState } from '../store/emails';
 import { LABEL_NAME_CHARACTERS_MAX, normalName } from '../store/label-keywords';
 import {
   findLabel,
@@ -91,16 +90,12 @@ function LabelEditor({ keyword, close }: { keyword?: string; close: () => void }
 
 export async function deleteLabel(keyword: string): Promise<void> {
   const [account, name, settings] = [mailAccount(), labelName(keyword), labelSettings(keyword)];
-  const [rules, found] = await Promise.all([
+  const [rules, emails] = await Promise.all([
     rulesWithLabel(keyword),
     readResults(account, { filter: { hasKeyword: keyword } }),
   ]);
   // The next matching message would bring it back.
   if (rules.length > 0) throw new UserError(messages.isInRules(name, rules));
-  // A folder from a backup cannot be changed.
-  const isChangeable = ({ mailboxIds }: EmailState) =>
-    Object.keys(mailboxIds).some((id) => account.mailboxes.get(id)?.myRights.maySetKeywords);
-  const emails = found.filter(isChangeable);
   if (emails.length > 0 && !(await confirm(messages.delete, messages.deleteQuestion(name, emails.length)))) return;
   if (isShown(keyword)) navigate({ view: 'mail' });
   const removals = emails.map((email) => ({ email, keywords: { [keyword]: false } }));

@@ -21,6 +21,15 @@ async function emailsOf({ account }: ListState, threadIds: string[]): Promise<Em
   return [...(await readThreadStates(account, threadIds)).values()].flat();
 }
 
+/** With conversations off, the other messages of these threads have rows of their own. None of them must open next. */
+function withSiblings({ account, list }: ListState, rows: Row[], threadIds: string[]): Row[] {
+  const muted = new Set(threadIds);
+  const listed = [...list.rows.value.values()].filter((row) =>
+    muted.has(account.emails.get(row.emailId)?.threadId ?? ''),
+  );
+  return [...new Map([...rows, ...listed].map((row) => [row.threadId, row])).values()];
+}
+
 /** It also archives what is in the inbox. */
 export async function mute(state: ListState, rows: Row[]): Promise<void> {
   const { account, source } = state;
@@ -38,7 +47,7 @@ export async function mute(state: ListState, rows: Row[]): Promise<void> {
       }));
     return changeWithProgress(account, changes);
   });
-  if (source.mailboxId === inboxId) state.removeRows(rows, write);
+  if (source.mailboxId === inboxId) state.removeRows(withSiblings(state, rows, threadIds), write);
   state.clearSelection();
   await offerUndo(account, messages.done(threadIds.length), write);
 }

@@ -13,6 +13,7 @@ export function snoozeSource(
   foundId: Id,
   listedId: Id | undefined,
   folders: Folders,
+  restoredIds: Id[] = [],
 ): Id | undefined {
   const all = emails.flatMap(({ mailboxIds }) => Object.keys(mailboxIds));
   const ofHit = Object.keys(emails.find(({ id }) => id === foundId)?.mailboxIds ?? {});
@@ -20,7 +21,7 @@ export function snoozeSource(
     listedId ??
     all.find((id) => folders.roleOf(id) === 'snoozed') ??
     all.find((id) => folders.roleOf(id) === 'inbox') ??
-    ofHit.find((id) => !['drafts', 'junk', 'trash'].includes(folders.roleOf(id) ?? ''))
+    ofHit.find((id) => !['drafts', 'junk', 'trash'].includes(folders.roleOf(id) ?? '') && !restoredIds.includes(id))
   );
 }
 

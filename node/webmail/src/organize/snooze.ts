@@ -14,13 +14,13 @@ import { pickSnoozeTime } from './snooze-dialog';
 const messages = text.organize.snooze;
 
 export async function snooze(state: ListState, rows: Row[]): Promise<void> {
-  const { account, source } = state;
+  const { account, source, scope } = state;
   const { mailboxes } = account;
   const time = await pickSnoozeTime(describe(state, rows));
   if (!time) return;
   const snoozedId = (mailboxes.byRole('snoozed') ?? (await mailboxes.require('snoozed'))).id;
   const write = change(account, rows, (emails, row) => {
-    const sourceId = snoozeSource(emails, row.emailId, source.mailboxId, mailboxes);
+    const sourceId = snoozeSource(emails, row.emailId, source.mailboxId, mailboxes, scope.restoredIds);
     return sourceId ? snoozeChanges(emails, sourceId, snoozedId, utcDate(time), mailboxes) : [];
   });
   const isLeaving = source.mailboxId && !['snoozed', 'sent'].includes(mailboxes.roleOf(source.mailboxId) ?? '');
@@ -38,10 +38,10 @@ export async function snooze(state: ListState, rows: Row[]): Promise<void> {
 }
 
 /** The time that a single conversation has now, and where it returns. */
-function describe({ account, source }: ListState, rows: Row[]): { current?: Date; folder?: string } {
+function describe({ account, source, scope }: ListState, rows: Row[]): { current?: Date; folder?: string } {
   const [[row], { mailboxes }] = [rows, account];
   const emails = row && rows.length === 1 ? (account.emails.threadEmails(row.threadId) ?? []) : [];
-  const sourceId = snoozeSource(emails, row?.emailId ?? '', source.mailboxId, mailboxes);
+  const sourceId = snoozeSource(emails, row?.emailId ?? '', source.mailboxId, mailboxes, scope.restoredIds);
   const email = emails.findLast(({ mailboxIds }) => mailboxIds[sourceId ?? '']);
   if (!email || !sourceId) return {};
   const until = pendingSnooze(email, mailboxes.byRole('snoozed')?.id)?.until;

@@ -1,4 +1,5 @@
 // What each operator of a search means, as a filter of `Email/query` (RFC 8621 4.4.1). No I/O.
+import { utcDate } from '../date-values';
 import type { Id, Role } from '../jmap/types';
 import { text } from '../text';
 import { UserError } from '../text/error';
@@ -127,8 +128,6 @@ const inFolder: Operator = (value, { findFolder }) => {
   const isAnywhere = [ANYWHERE, 'all'].includes(lowerCase(value));
   return isAnywhere ? { filter: EVERYTHING, place: ANYWHERE } : refuse(messages.unknownFolder(value));
 };
-
-const utcDate = (date: Date) => date.toISOString().replace(/\.\d+/, '');
 
 function inTime(filterOf: (period: Period) => Filter): Operator {
   return (value, { now, locale }) => ({

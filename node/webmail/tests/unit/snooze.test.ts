@@ -79,6 +79,12 @@ test('in a search, a conversation leaves the inbox rather than the folder of the
   assert.equal(source(email('hit', 'trash')), undefined);
 });
 
+test('mail is not snoozed from a restored folder, to which it could not return', () => {
+  const source = (hit: EmailState) => snoozeSource([hit], 'hit', undefined, folders, ['restored']);
+  assert.equal(source({ ...email('hit', 'restored'), mailboxIds: { restored: true, project: true } }), 'project');
+  assert.equal(source(email('hit', 'restored')), undefined);
+});
+
 test('another time keeps the folder, and its undo restores the former time', () => {
   const changes = snoozeChanges([waiting], 'snoozed', 'snoozed', '2027-02-01T07:00:00Z', folders);
   assert.deepEqual(patches(changes), [{ snoozed: { until: '2027-02-01T07:00:00Z', moveToMailboxId: 'project' } }]);
