@@ -38,10 +38,28 @@ test('a move from a search keeps own replies in Sent, unless the found one is de
   assert.deepEqual(moved(undefined, 'b', 'trash'), ['a trash', 'b trash', 'd trash']);
 });
 
+test('sent mail that has returned from Snoozed stays in Sent when a search archives it', () => {
+  const patches = (target: string) =>
+    moveChanges([email('a', 'sent', 'inbox')], 'a', target, scope())
+      .flatMap(withoutNoOps)
+      .map(patchOf);
+  assert.deepEqual(patches('archive'), [{ 'mailboxIds/inbox': null, 'mailboxIds/archive': true }]);
+  assert.deepEqual(patches('trash'), [{ 'mailboxIds/sent': null, 'mailboxIds/inbox': null, 'mailboxIds/trash': true }]);
+});
+
 test('a copy in a restored folder does not change where a message counts', () => {
   const copied = [email('a', 'inbox'), email('b', 'sent', 'restored'), email('c', 'trash', 'restored')];
   const changed = moveChanges(copied, 'a', 'archive', scope()).map((change) => change.email.id);
   assert.deepEqual(changed, ['a']);
+});
+
+test('a move from a search leaves a restored copy alone, unless there is no other', () => {
+  const patches = (...folders: string[]) =>
+    moveChanges([email('a', ...folders)], 'a', 'archive', scope())
+      .flatMap(withoutNoOps)
+      .map(patchOf);
+  assert.deepEqual(patches('inbox', 'restored'), [{ 'mailboxIds/inbox': null, 'mailboxIds/archive': true }]);
+  assert.deepEqual(patches('restored'), [{ 'mailboxIds/restored': null, 'mailboxIds/archive': true }]);
 });
 
 test('a hit in Trash stands only for what is there', () => {
