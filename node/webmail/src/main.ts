@@ -1,4 +1,4 @@
-// Requests the session and the catalogue at the same time, and then starts webmail. The page has preloaded the rest.
+// Opens the session and loads the catalogue at the same time, and then starts webmail. The page preloads the rest.
 //
 // Invariant: nothing that this file imports reads `text`.
 import { openSession } from './jmap/session';
@@ -6,7 +6,9 @@ import { awaitInstallOffer } from './offline/installation';
 import { reloadOnce } from './reload';
 import { loadPageLanguage } from './text/page-language';
 
-const opening = openSession();
+const sessionTag = document.querySelector<HTMLMetaElement>('meta[name=jmap-session]');
+sessionTag?.remove();
+const opening = openSession(sessionTag?.content);
 // `start` reports the failure.
 opening.catch(() => undefined);
 awaitInstallOffer();

@@ -79,36 +79,49 @@ impl Endpoint {
     }
 }
 
-/// The routes; none if JMAP is off.
-pub(super) fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) -> Router<S> {
-    if !web.jmap {
-        return Router::new();
+/// JMAP on this node. The default is that it is off.
+#[derive(Clone, Default)]
+pub(super) struct JmapRoutes(Option<Arc<Service>>);
+
+impl JmapRoutes {
+    pub(super) fn new(web: &Arc<WebContext>) -> Self {
+        if !web.jmap {
+            return Self::default();
+        }
+        let service = Service {
+            jmap: Jmap::new(web.delivery.clone(), web.mail.clone())
+                .with_cache_size(web.jmap_cache_messages)
+                .with_people(web.people_book.clone())
+                .with_push(web.push.clone()),
+            web: web.clone(),
+            clients: MailClients::new(web, (PROTOCOL, Purpose::Mail), JMAP_REQUEST_BURST_MAX, OverRate::Refuse),
+            web_sessions: WebSessions {
+                auth: web.auth.clone(),
+                directory: web.directory.clone(),
+                store: web.store.clone(),
+            },
+        };
+        Self(Some(Arc::new(service)))
     }
-    let service = Service {
-        jmap: Jmap::new(web.delivery.clone(), web.mail.clone())
-            .with_cache_size(web.jmap_cache_messages)
-            .with_people(web.people_book.clone())
-            .with_push(web.push.clone()),
-        web: web.clone(),
-        clients: MailClients::new(web, (PROTOCOL, Purpose::Mail), JMAP_REQUEST_BURST_MAX, OverRate::Refuse),
-        web_sessions: WebSessions {
-            auth: web.auth.clone(),
-            directory: web.directory.clone(),
-            store: web.store.clone(),
-        },
-    };
-    Router::new()
-        .route(JMAP_SESSION_PATH, get(session::handle))
-        .route("/jmap/api", post(api::handle))
-        .route("/jmap/upload/{account}", post(blobs::upload))
-        .route("/jmap/upload/{account}/", post(blobs::upload))
-        .route("/jmap/download/{account}/{blob}/", get(blobs::download))
-        .route("/jmap/download/{account}/{blob}/{*name}", get(blobs::download))
-        .route("/jmap/events", get(events::handle))
-        .route(PUSH_KEY_PATH, get(session::push_key))
-        .method_not_allowed_fallback(async || Refusal::new(405, "this URL does not have this method"))
-        .route_layer(from_fn(headers::add))
-        .with_state(Arc::new(service))
+
+    /// The routes; none if JMAP is off.
+    pub(super) fn router<S: Clone + Send + Sync + 'static>(&self) -> Router<S> {
+        let Some(service) = &self.0 else {
+            return Router::new();
+        };
+        Router::new()
+            .route(JMAP_SESSION_PATH, get(session::handle))
+            .route("/jmap/api", post(api::handle))
+            .route("/jmap/upload/{account}", post(blobs::upload))
+            .route("/jmap/upload/{account}/", post(blobs::upload))
+            .route("/jmap/download/{account}/{blob}/", get(blobs::download))
+            .route("/jmap/download/{account}/{blob}/{*name}", get(blobs::download))
+            .route("/jmap/events", get(events::handle))
+            .route(PUSH_KEY_PATH, get(session::push_key))
+            .method_not_allowed_fallback(async || Refusal::new(405, "this URL does not have this method"))
+            .route_layer(from_fn(headers::add))
+            .with_state(service.clone())
+    }
 }
 
 /// Whether a path is one of JMAP, whose clients need [`refuse`] in place of a text.

@@ -178,7 +178,8 @@ impl Site {
             .merge(branding.routes())
             .fallback(async || ErrorPage::not_found());
         // Webmail and the site share these, and with them the limits of each account.
-        let shared = common.clone().merge(jmap::routes(&self.context));
+        let jmap_routes = jmap::JmapRoutes::new(&self.context);
+        let shared = common.clone().merge(jmap_routes.router());
         let needs_second_factor = service.console.needs_second_factor;
         let api = api::routes(dispatcher.clone(), service.trusted_from.clone());
         let account_page = language::apply_to(account.of_console(dispatcher.clone()), site_language);
@@ -194,7 +195,7 @@ impl Site {
             .merge(settings::routes())
             .merge(mta_sts::routes(service.mta_sts.as_ref()))
             .with_state(Arc::new(self));
-        let client = webmail::routes(service.webmail_dir.as_deref(), branding);
+        let client = webmail::routes(service.webmail_dir.as_deref(), branding, jmap_routes);
         let routes = hosts::split_by_host(
             service.webmail_names.clone(),
             client.merge(account.of_webmail).merge(shared.clone()),

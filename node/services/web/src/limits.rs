@@ -45,6 +45,8 @@ pub const WEB_PUSH_TTL: Duration = Duration::from_secs(3_600);
 /// How long a connection accepts new requests. The connection closes after the responses to these requests, whatever the client
 /// does.
 pub const WEB_CONNECTION_TTL: Duration = Duration::from_secs(45);
+/// How long the page of webmail waits for the JMAP session. After that it comes without, and the browser requests the session.
+pub const WEBMAIL_SESSION_TIMEOUT: Duration = Duration::from_millis(250);
 /// Burst size of the rate limit for the JMAP requests of an account. An import takes one request for each message.
 pub const JMAP_REQUEST_BURST_MAX: u64 = 10_000;
 /// Burst size of the rate limit for the CardDAV requests of an account. A request beyond it is delayed.
@@ -205,7 +207,7 @@ mail_model::limits_table!("node: web":
     CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_ROWS_MAX, CONSOLE_NAMES_MAX, CONSOLE_DETAIL_BYTES_MAX, CONSOLE_NEARLY_FULL_PERCENT,
     CONSOLE_AUDIT_ROWS_MAX, CONSOLE_CHANGE_TIMEOUT, CONSOLE_NOTICE_CHARS_MAX, CONSOLE_NOTICE_TTL, CONSOLE_RETURN_URL_BYTES_MAX, CONSOLE_PASSWORD_GROUPS,
     GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE",
-    SHARING_PROBE_TIMEOUT,
+    SHARING_PROBE_TIMEOUT, WEBMAIL_SESSION_TIMEOUT,
     HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX,
     INCIDENT_MERGE_WINDOW as "TROUBLES_JOINED_WITHIN", ANNOUNCEMENT_PIN_PERIOD as "ANNOUNCEMENT_ON_TOP_FOR",
     ACCOUNT_CHANGE_TIMEOUT as "OWNERS_CHANGE_WITHIN", APP_PASSWORD_LIST_TIMEOUT as "OWNERS_LIST_WITHIN",

@@ -4,7 +4,8 @@
 //! - These names serve only the client, JMAP and the account page. No other name serves the client.
 //! - Scripts come from `/assets/` alone, and the service worker from one fixed path. The same origin also serves attachments,
 //!   which must never run.
-//! - No file of the client depends on who asks for it.
+//! - Only the page depends on who asks for it: it may have the JMAP session. It has no CORS header, no frame may show it, and
+//!   the server makes it `no-store`.
 
 mod files;
 mod manifest;
@@ -18,6 +19,7 @@ use std::sync::Arc;
 use askama::Template;
 use axum::Router;
 use axum::extract::{Path as UrlPath, State};
+use axum::http::request::Parts;
 use axum::http::{StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::get;
@@ -28,6 +30,7 @@ use self::manifest::{MANIFEST, manifest};
 use self::policy::{Policies, REMOTE_FRAME_POLICY, UNSUBSCRIBE_FRAME_POLICY};
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
+use crate::jmap::JmapRoutes;
 use crate::visitor::Visitor;
 use crate::{ErrorPage, render};
 
@@ -37,23 +40,26 @@ const SITE_PLACEHOLDER: &str = "<!--site-->";
 struct Client {
     files: Files,
     branding: Arc<Branding>,
+    jmap: JmapRoutes,
 }
 
-/// Tells the client the name and the logo of the site, and the language of the request.
+/// Tells the client the name and the logo of the site, the language of the request, and perhaps its JMAP session.
 #[derive(Template)]
 #[template(
     ext = "html",
     source = r#"<meta name="application-name" content="{{ branding.name }}">
 {%- if branding.logo.is_some() %}<meta name="logo" content="/logo">{% endif -%}
-<meta name="language" content="{{ language }}">"#
+<meta name="language" content="{{ language }}">
+{%- if let Some(text) = session %}<meta name="jmap-session" content="{{ text }}">{% endif %}"#
 )]
 struct SiteTags<'a> {
     branding: &'a Branding,
     language: &'a str,
+    session: Option<String>,
 }
 
 /// The routes of the client. Without `directory`, its files are looked for near the program.
-pub(super) fn routes(directory: Option<&Path>, branding: Arc<Branding>) -> Router {
+pub(super) fn routes(directory: Option<&Path>, branding: Arc<Branding>, jmap: JmapRoutes) -> Router {
     let files = Files::new(directory);
     let mut routes = Router::new().route("/", get(page));
     for view in ["mail", "search", "contacts", "settings", "compose"] {
@@ -74,30 +80,37 @@ pub(super) fn routes(directory: Option<&Path>, branding: Arc<Branding>) -> Route
             "/unsubscribe-frame",
             get(async || empty_frame(UNSUBSCRIBE_FRAME_POLICY)),
         )
-        .with_state(Arc::new(Client { files, branding }))
+        .with_state(Arc::new(Client { files, branding, jmap }))
 }
 
-async fn page(State(client): State<Arc<Client>>, visitor: Visitor, uri: Uri) -> Response {
+async fn page(State(client): State<Arc<Client>>, visitor: Visitor, request: Parts) -> Response {
     let count = |result| metrics::counter!("holdfast_webmail_page_loads_total", "result" => result).increment(1);
     let Some(index) = client.files.index().await else {
         count("not_installed");
         let text = "account-webmail-not-installed".into();
         return ErrorPage::translated(StatusCode::SERVICE_UNAVAILABLE, text).into_response();
     };
-    // The page has no mail in it, so JMAP alone checks the session. That saves a read from the account's group.
+    // The page has no mail in it, so any cookie gets it, also while the account's group does not answer.
     if SESSION_COOKIE.get(&visitor.headers).is_none() {
         count("sign_in");
         // The self-test has no session either.
         let missing = client.files.first_missing(&index).await;
         let missing = missing.map(|name| [(MISSING_FILE_HEADER, name)]);
-        return (missing, Redirect::to(&sign_in_url(&uri))).into_response();
+        return (missing, Redirect::to(&sign_in_url(&request.uri))).into_response();
     }
     let Some(policy) = Policies::of(&visitor.authority).map(|policies| policies.page()) else {
         return invalid_host();
     };
     count("ok");
+    let session = client.jmap.session_for_page(request).await;
+    let session = session.map(|session| session.to_string());
     let (branding, language) = (&client.branding, visitor.language.tag());
-    let html = index.replacen(SITE_PLACEHOLDER, &render(&SiteTags { branding, language }), 1);
+    let tags = SiteTags {
+        branding,
+        language,
+        session,
+    };
+    let html = index.replacen(SITE_PLACEHOLDER, &render(&tags), 1);
     let isolation = [("cross-origin-opener-policy", "same-origin")];
     ([(header::CONTENT_SECURITY_POLICY, policy)], isolation, Html(html)).into_response()
 }

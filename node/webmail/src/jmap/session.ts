@@ -1,4 +1,4 @@
-// The JMAP session (RFC 8620 2). The browser keeps the last one, which saves a round trip at the next start.
+// The JMAP session (RFC 8620 2). It usually comes with the page. For a page without, the browser keeps the last one.
 import { signal } from '@preact/signals';
 import { readStored, removeStored, writeStored } from '../storage';
 import { compareText } from '../text/locale';
@@ -50,7 +50,13 @@ export function accountKey(name: string): string {
   return `${session().username} ${name}`;
 }
 
-export async function openSession(): Promise<void> {
+/** `ofPage` is the session that the node has put into the page, as JSON. */
+export async function openSession(ofPage?: string): Promise<void> {
+  if (ofPage) {
+    current.value = JSON.parse(ofPage) as Session;
+    storeSession();
+    return;
+  }
   current.value = readStored(STORAGE_KEY) as Session | undefined;
   if (!current.value) await refreshSession();
 }

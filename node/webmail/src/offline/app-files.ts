@@ -2,6 +2,7 @@
 //
 // Invariants
 // - The page is stored after all of its assets, and as a whole response, so it keeps its content security policy.
+// - It comes from `fetch`, so it has no JMAP session: the node adds that only for a navigation.
 // - The assets of a release stay while the stored page names them, or a tab of that release is open.
 import { isOwnDevice, mayStore } from '../own-device';
 import { BACKGROUND_TIMEOUT_MS } from './limits';

@@ -200,7 +200,9 @@ async fn app_password_opens_the_cards_of_either_protocol_only_with_the_scope_con
         jmap: true,
         ..WebContext::for_tests(&node.services)
     };
-    let site = Site::new(node, web, |web| routes(web).merge(crate::jmap::routes(web)));
+    let site = Site::new(node, web, |web| {
+        routes(web).merge(crate::jmap::JmapRoutes::new(web).router())
+    });
     for (name, scopes, expected) in [
         ("mail", &[Scope::Mail][..], (200, false, 401)),
         ("contacts", &[Scope::Contacts], (401, false, 207)),

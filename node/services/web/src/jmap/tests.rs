@@ -66,7 +66,7 @@ impl Site {
         let node = Box::pin(node_at_jmap_level(2)).await;
         let mut web = WebContext::for_tests(&node.services);
         change(&mut web);
-        Self::new(node, web, routes)
+        Self::new(node, web, |web| JmapRoutes::new(web).router())
     }
 
     /// Runs one call of `user1`, and returns the arguments of its response.

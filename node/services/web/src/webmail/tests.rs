@@ -9,13 +9,15 @@ use cluster_config::SiteConfig;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use mail_model::Domain;
+use node_testing::node_at_jmap_level;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::*;
+use crate::WebContext;
 use crate::connection::ClientAddress;
 use crate::hosts::split_by_host;
-use crate::testing::{Answer, CLIENT};
+use crate::testing::{Answer, CLIENT, Site};
 
 const HOST: &str = "webmail.a.org";
 
@@ -42,14 +44,18 @@ fn request(path: &str) -> Builder {
     Request::get(path).header("host", format!("{HOST}:8443"))
 }
 
-async fn send(directory: &TempDir, request: Builder) -> Answer {
+fn branding() -> Arc<Branding> {
     let site = SiteConfig {
         name: Some("\"Lab\"".to_owned()),
         contact: None,
         logo: None,
     };
+    Branding::load(&site, &Domain::new(HOST).unwrap())
+}
+
+async fn send(directory: &TempDir, request: Builder) -> Answer {
     let host = Domain::new(HOST).unwrap();
-    let webmail = routes(Some(directory.path()), Branding::load(&site, &host));
+    let webmail = routes(Some(directory.path()), branding(), JmapRoutes::default());
     let routes = split_by_host(vec![host], webmail, Router::new().fallback(async || "site"));
     let request = request.extension(ClientAddress(CLIENT)).body(Body::empty()).unwrap();
     Answer::read(TowerToHyperService::new(routes).call(request).await.unwrap()).await
@@ -71,6 +77,65 @@ async fn page_has_the_name_of_the_site_and_runs_only_its_assets() {
         policy.contains("script-src https://webmail.a.org:8443/assets/; "),
         "{policy}"
     );
+}
+
+/// A site with webmail and JMAP, and the cookie of `user1`.
+async fn signed_in(directory: &TempDir) -> (Site, String) {
+    let node = Box::pin(node_at_jmap_level(2)).await;
+    let web = WebContext::for_tests(&node.services);
+    let site = Site::new(node, web, |web| {
+        let jmap = JmapRoutes::new(web);
+        let api: Router = jmap.router();
+        routes(Some(directory.path()), branding(), jmap).merge(api)
+    });
+    let (_, session) = site.sign_in(false).await;
+    (site, format!("__Host-session={}", session.cookie.expose()))
+}
+
+fn browser_request(path: &str, cookie: &str, destination: &str, from: &str) -> Builder {
+    let request = request(path).header("cookie", cookie);
+    request
+        .header("sec-fetch-dest", destination)
+        .header("sec-fetch-site", from)
+}
+
+// The clock is paused so that the load of the machine cannot make the session late.
+#[tokio::test(start_paused = true)]
+async fn navigation_gets_the_own_jmap_session_escaped_and_not_for_caches_or_other_origins() {
+    let directory = installed();
+    let (site, cookie) = signed_in(&directory).await;
+    let fetch = browser_request("/.well-known/jmap", &cookie, "empty", "same-origin");
+    let expected = site.get(fetch.header("x-holdfast-request", "1")).await;
+    let page = site.get(browser_request("/", &cookie, "document", "none")).await;
+    let html = String::from_utf8_lossy(&page.body);
+    let (_, rest) = html.split_once("<meta name=\"jmap-session\" content=\"").unwrap();
+    let (content, end) = rest.split_once('"').unwrap();
+    assert_eq!(end, "></head>");
+    let found: Value = serde_json::from_str(&content.replace("&#34;", "\"").replace("&#38;", "&")).unwrap();
+    assert_eq!(found["username"], "user1@demo.test");
+    assert_eq!(found, serde_json::from_slice::<Value>(&expected.body).unwrap());
+    assert_eq!(page.header("cache-control"), "no-store");
+    assert_eq!(page.header("access-control-allow-origin"), "");
+}
+
+#[tokio::test]
+async fn page_has_no_jmap_session_for_a_wrong_cookie_a_script_a_frame_or_another_site() {
+    let directory = installed();
+    let (site, cookie) = signed_in(&directory).await;
+    for request in [
+        browser_request("/", "__Host-session=x", "document", "none"),
+        browser_request("/", &cookie, "empty", "same-origin"),
+        browser_request("/", &cookie, "iframe", "same-origin"),
+        browser_request("/", &cookie, "document", "same-site"),
+        browser_request("/", &cookie, "document", "cross-site"),
+    ] {
+        let page = site.get(request).await;
+        assert_eq!(page.status, 200);
+        assert!(
+            !String::from_utf8_lossy(&page.body).contains("jmap-session"),
+            "{page:?}"
+        );
+    }
 }
 
 #[tokio::test]

@@ -46,7 +46,7 @@ impl Site {
         }
     }
 
-    async fn sign_in(&self, awaits_code: bool) -> (LoggedIn, Session) {
+    pub(crate) async fn sign_in(&self, awaits_code: bool) -> (LoggedIn, Session) {
         self.sign_in_at(0, awaits_code).await
     }
 
