@@ -11,8 +11,9 @@ import { labelsOf } from '../store/labels';
 import { mailboxName } from '../store/mailboxes';
 import { text } from '../text';
 import { displayName, fullDate, shortDate, withoutBidiControls } from '../text/format';
-import { formatList, formatNumber } from '../text/locale';
+import { formatList, formatNumber, isolate } from '../text/locale';
 import { Avatar } from '../ui/avatar';
+import { inlineSign } from '../ui/direction';
 import { screen } from '../ui/screen';
 import { run } from '../ui/toast';
 import { setFlagged } from './actions';
@@ -173,7 +174,9 @@ function joinNames(addresses: Address[]): string {
   const all = [...new Map(addresses.map((address) => [address.email.toLowerCase(), displayName(address)])).values()];
   if (all.length < 2) return all.join('');
   const short = all.map((name) => /^(?:[^,]+, +)?(?:\p{L}+\. +)*([^\s@]+)/u.exec(name)?.[1] ?? name);
+  // In Arabic the names run from right to left, also if the first one is Latin.
+  const [first = '', ...rest] = inlineSign() < 0 ? short.map((name) => `\u200f${isolate(name)}`) : short;
   return short.length > NAMES_MAX
-    ? `${short[0] ?? ''} … ${formatList(short.slice(1 - NAMES_MAX), 'plain')}`
-    : formatList(short, 'plain');
+    ? `${first} … ${formatList(rest.slice(1 - NAMES_MAX), 'plain')}`
+    : formatList([first, ...rest], 'plain');
 }

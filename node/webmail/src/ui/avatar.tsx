@@ -10,8 +10,7 @@ export function hueOf(value: string): number {
 
 export function Avatar({ name, email }: { name: string; email: string }) {
   const initials = [...name.replace(/@.*/, '').matchAll(/(?<![\p{L}\p{M}'’])\p{L}/gu)].map(([letter]) => letter);
-  const shown = initials.length > 2 ? [initials[0], initials.at(-1)] : initials;
-  return (
-    <span class="avatar" style={{ '--hue': hueOf(email.toLowerCase()) }} data-initials={shown.join('')} aria-hidden />
-  );
+  // Arabic letters would join into a word.
+  const shown = (initials.length > 2 ? [initials[0], initials.at(-1)] : initials).join('\u200c');
+  return <span class="avatar" style={{ '--hue': hueOf(email.toLowerCase()) }} data-initials={shown} aria-hidden />;
 }
