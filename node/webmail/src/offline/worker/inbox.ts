@@ -38,7 +38,9 @@ export async function withoutUnwanted(server: Server, emails: Arrival[]): Promis
   if (emails.length === 0) return [];
   type Identity = { email: string; 'holdfast.invalid:ownerAccountId'?: Id | null };
   const threadIds = [...new Set(emails.map(({ threadId }) => threadId))];
-  const [identities] = await server.send<[GetResponse<Identity>]>(['Identity/get', { ids: null }]).catch(() => []);
+  const [identities] = await server
+    .send<[GetResponse<Identity>]>(['Identity/get', { ids: null }])
+    .catch(() => [undefined]);
   // Others also write from the address of a shared account.
   const own = (identities?.list ?? []).flatMap((it) => (it['holdfast.invalid:ownerAccountId'] ? [] : it.email));
   // This fails for very long conversations. The server keeps muted mail out of the inbox anyway, unless a filter puts it there.
@@ -47,7 +49,7 @@ export async function withoutUnwanted(server: Server, emails: Arrival[]): Promis
       ['Thread/get', { ids: threadIds }],
       ['Email/get', { '#ids': reference('Thread/get', '/list/*/emailIds'), properties: ['threadId', 'keywords'] }],
     )
-    .catch(() => []);
+    .catch(() => [undefined, undefined] as const);
   const muted = (members?.list ?? []).filter(({ keywords }) => keywords.$muted).map(({ threadId }) => threadId);
   return emails.filter((email) => isWanted(email, [server.session.username, ...own], muted));
 }
