@@ -67,7 +67,7 @@ async fn result_is_what_the_delivery_has_done() {
     let blob = client.upload(script.as_bytes()).await;
     let activation = json!({"create": {"k": {"name": "rules", "blobId": blob}}, "onSuccessActivateScript": "#k"});
     client.call("SieveScript/set", activation).await;
-    for subject in ["=?utf-8?q?K=C3=96ln?=", "bill", "order", "other"] {
+    for subject in ["=?utf-8?q?K=C3=B6ln?=", "bill", "order", "other"] {
         send(&sender, subject).await;
     }
     let ids = client.call("Email/query", json!({})).await["ids"].clone();
