@@ -36,12 +36,13 @@ const MAIL_TABLES: &[(&str, Coverage)] = &[
     ("SendingActivity KnownRecipients", Kind("suspicion")),
     (
         "Mailbox Name Subscription Hot Cold Keywords Uidl RetainedBody Entry EntryValue Deletion DeletedMessage Blob Book Card \
-         DeletedCard CardData ReaderSettings",
+         DeletedCard CardData ReaderSettings Snoozed",
         CONTENT,
     ),
     (
         "Account Change Tombstone Thread Maildrop Delivery Reply TombstoneTotal BodylessTombstone Metadata DeletedTotal \
-         Remembered ListSchedule EmailCopy ChangeLog CardPlace CardUid ContactLog DeletedEntries MovedBody ChangedKey",
+         Remembered ListSchedule EmailCopy ChangeLog CardPlace CardUid ContactLog DeletedEntries MovedBody ChangedKey \
+         MutedThread MutedMessage",
         BOOKKEEPING,
     ),
 ];
