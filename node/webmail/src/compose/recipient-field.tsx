@@ -207,12 +207,13 @@ function Chip({ address, onEdit, onRemove }: { address: Address; onEdit: () => v
       <button
         type="button"
         class="recipient-name truncate"
+        dir="auto"
         tabIndex={-1}
         title={full}
         aria-label={isValid ? messages.edit(label) : messages.editInvalid(label)}
         onClick={onEdit}
       >
-        <bdi>{name}</bdi> {name !== email && <bdi class="faint">{email}</bdi>}
+        {name} {name !== email && <bdi class="faint">{email}</bdi>}
       </button>
       <button type="button" tabIndex={-1} aria-label={messages.remove(label)} onClick={onRemove}>
         <X aria-hidden />

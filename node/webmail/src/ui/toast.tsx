@@ -134,13 +134,15 @@ export function Toasts() {
         <div key={toast.channel ?? ''} class={toast.channel === ERROR_CHANNEL ? 'toast error' : 'toast'}>
           <span class="user-text">{toast.message}</span>
           <SignInLink error={toast.error} />
-          {toast.error instanceof ReloadNeeded && (
-            <Button kind="quiet" onClick={() => location.reload()}>
-              {text.common.reload}
-            </Button>
-          )}
-          <UndoButton toast={toast} />
-          <IconButton icon={X} label={text.common.close} onClick={() => dismiss(toast)} />
+          <div class="toast-buttons">
+            {toast.error instanceof ReloadNeeded && (
+              <Button kind="quiet" onClick={() => location.reload()}>
+                {text.common.reload}
+              </Button>
+            )}
+            <UndoButton toast={toast} />
+            <IconButton icon={X} label={text.common.close} onClick={() => dismiss(toast)} />
+          </div>
         </div>
       ))}
     </div>
