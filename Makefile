@@ -193,8 +193,9 @@ CLIENTS = chaos-tests/clients
 BUILD_OLDER = $(if $(FROM),older=$$(.ci/older $(FROM)) && )
 
 SCENARIOS := webmail-test
-webmail-test.help = run all tests of webmail in Chromium; SCREENSHOTS=DIR saves pictures, CORPUS=DIR also opens these messages
+webmail-test.help = test webmail in Chromium and Firefox; SCREENSHOTS=DIR saves pictures, CORPUS=DIR also opens these messages
 webmail-test.build = deps-test build
+webmail-test.packages = firefox
 webmail-test.environment = HOLDFAST_PROGRAMS=$(abspath $(DEBUG))
 webmail-test.paths = SCREENSHOTS CORPUS
 webmail-test.run = $(NPM) test -- tests/browser/*.test.ts

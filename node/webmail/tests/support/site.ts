@@ -1,6 +1,6 @@
-// A cluster behind a load balancer, and Chromium in front of it.
+// A cluster behind a load balancer, and a browser in front of it.
 //
-// `CHROMIUM` names the browser if it is not in the PATH. With `SCREENSHOTS`, `inspect` saves pictures in that directory.
+// `CHROMIUM` and `FIREFOX` name browsers that are not in the PATH. With `SCREENSHOTS`, `inspect` saves pictures there.
 import assert from 'node:assert/strict';
 import { createHash, type X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -10,7 +10,14 @@ import { delimiter, join } from 'node:path';
 import { after, afterEach, before } from 'node:test';
 import { connect } from 'node:tls';
 import axe from 'axe-core';
-import { chromium, type Browser, type BrowserContextOptions, type LaunchOptions, type Page } from 'playwright-core';
+import {
+  chromium,
+  firefox,
+  type Browser,
+  type BrowserContextOptions,
+  type LaunchOptions,
+  type Page,
+} from 'playwright-core';
 import { Balancer } from './balancer';
 import { Cluster, PASSWORD, type ClusterOptions } from './cluster';
 import { Account } from './mail';
@@ -18,6 +25,13 @@ import { TIMEOUT_MS, waitUntil } from './wait';
 
 export const HOST = 'webmail.localhost';
 export const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 800 }, isMobile: true, hasTouch: true };
+
+interface SiteOptions extends ClusterOptions {
+  /** Chromium by default. Only its connections to other hosts are recorded. */
+  browser?: keyof typeof PROGRAMS;
+}
+
+const PROGRAMS = { chromium: ['chromium', 'chromium-browser', 'google-chrome'], firefox: ['firefox-esr', 'firefox'] };
 
 export class Site {
   cluster!: Cluster;
@@ -36,7 +50,7 @@ export class Site {
     return `https://${HOST}:${this.balancer.port}`;
   }
 
-  async start(options: ClusterOptions = {}): Promise<void> {
+  async start(options: SiteOptions = {}): Promise<void> {
     this.cluster = await Cluster.start(options);
     const ports = this.cluster.nodes.map((node) => this.cluster.port(node, 'https'));
     this.balancer = await Balancer.start(ports);
@@ -52,8 +66,19 @@ export class Site {
     }).unref();
     await once(this.recorder.listen(0, '127.0.0.1'), 'listening');
     const recorderPort = (this.recorder.address() as AddressInfo).port;
+    if (options.browser === 'firefox') {
+      this.launchOptions = {
+        // This channel drives an unchanged Firefox, by WebDriver BiDi.
+        channel: 'moz-firefox',
+        executablePath: findBrowser('firefox'),
+        // A mouse: a fine pointer that can hover. Without a screen it has none.
+        firefoxUserPrefs: { 'ui.primaryPointerCapabilities': 6, 'ui.allPointerCapabilities': 6 },
+      };
+      this.browser = await firefox.launch(this.launchOptions);
+      return;
+    }
     this.launchOptions = {
-      executablePath: findChromium(),
+      executablePath: findBrowser('chromium'),
       args: [
         // With a certificate error that is merely ignored, Chromium would cache nothing.
         `--ignore-certificate-errors-spki-list=${(await Promise.all(ports.map(keyHash))).join()}`,
@@ -81,10 +106,14 @@ export class Site {
     const context = await this.browser.newContext({
       viewport: { width: 1360, height: 850 },
       locale: 'en-GB',
+      ignoreHTTPSErrors: this.launchOptions.channel === 'moz-firefox',
       ...options,
     });
     context.setDefaultTimeout(TIMEOUT_MS);
-    context.on('weberror', (error) => this.pageErrors.push(error.error()));
+    context.on('weberror', (event) => {
+      // Firefox also reports what a policy has blocked, such as the style that Playwright adds for a screenshot.
+      if (!String(event.error()).includes('Content-Security-Policy')) this.pageErrors.push(event.error());
+    });
     return context.newPage();
   }
 
@@ -101,7 +130,7 @@ export class Site {
 }
 
 /** A site for all tests of a `describe` block. Each test ends with its pages closed, and fails on their uncaught errors. */
-export function useSite(options: ClusterOptions = {}): Site {
+export function useSite(options: SiteOptions = {}): Site {
   const site = new Site();
   before(() => site.start(options));
   afterEach(async () => {
@@ -150,13 +179,11 @@ export function row(page: Page, text: string | RegExp) {
   return page.getByRole('listbox', { name: 'Conversations' }).getByRole('option').filter({ hasText: text });
 }
 
-function findChromium(): string {
+function findBrowser(browser: keyof typeof PROGRAMS): string {
   const directories = process.env.PATH?.split(delimiter) ?? [];
-  const candidates = ['chromium', 'chromium-browser', 'google-chrome'].flatMap((name) =>
-    directories.map((directory) => join(directory, name)),
-  );
-  const path = process.env.CHROMIUM ?? candidates.find((candidate) => existsSync(candidate));
-  if (!path) throw new Error('there is no chromium in the PATH: install it, or name it in CHROMIUM');
+  const candidates = PROGRAMS[browser].flatMap((name) => directories.map((directory) => join(directory, name)));
+  const path = process.env[browser.toUpperCase()] ?? candidates.find((candidate) => existsSync(candidate));
+  if (!path) throw new Error(`there is no ${browser} in the PATH: install it, or name it in ${browser.toUpperCase()}`);
   return path;
 }
 
