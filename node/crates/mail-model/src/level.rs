@@ -146,6 +146,10 @@ const LEVELS: &[LevelInfo] = &[
         summary: "snoozed and muted conversations, languages for mailing lists, larger signatures, preferences that two devices can \
                  change at the same time, and stricter checks of changes to shared folders",
     },
+    LevelInfo {
+        release: "0.28.0",
+        summary: "less work for each node in clusters with many nodes, groups or accounts",
+    },
 ];
 
 impl Level {
