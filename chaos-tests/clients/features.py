@@ -18,6 +18,7 @@ import list_post
 import sharing_nodes
 import sieve
 import sign_in
+import snooze
 import websites
 from list_site import SINK_PORT, Site
 from rig.host import workplace
@@ -37,6 +38,8 @@ STEPS = {
     "jmap": Step(jmap_nodes.run, accounts=10, needs_relay=True),
     # Mail and a push subscription of user11.
     "push": Step(jmap_push.run, accounts=11),
+    # Mail of user1.
+    "snooze": Step(snooze.run, accounts=1),
     # Mail of user2 to user4.
     "lists": Step(list_post.run, accounts=4, needs_relay=True),
     # Mail and scripts of user6 to user9.

@@ -28,14 +28,6 @@ def lines_of(log: Path) -> list[Any]:
     return [json.loads(line) for line in log.read_text().splitlines(True) if line.endswith("\n")]
 
 
-def leader_of(demo: Demo) -> int:
-    number = demo.tool_json("account", "show", OWNER)["group"]
-    shelf = until(
-        "the group has a leader", lambda: json.loads(demo.attempt("status").stdout)["groups"][number]["leader"]
-    )
-    return int(shelf.removeprefix("n")[0])
-
-
 def messages_in(log: Path, client: JmapClient) -> list[Any]:
     """All requests so far. Each must be valid, and signed with the key that the client's node announces."""
     vapid_key = client.session["capabilities"][VAPID]["applicationServerKey"]
@@ -94,7 +86,7 @@ def run(demo: Demo, work: Path) -> None:
         selftest_knows_push(demo)
         subscribe(client_at(demo, 1), log)
         [first] = send_and_wait(demo, 2, log, "first")
-        leader = leader_of(demo)
+        leader = demo.leader_of(OWNER)
         demo.kill(leader)
         *earlier, second = send_and_wait(demo, leader % len(demo.nodes) + 1, log, "second")
         # The first notice is repeated if the leader was killed before it had recorded it.

@@ -97,6 +97,14 @@ class Demo:
             return self.restarted[node].pid
         return int((self.directory / f"n{node}/pid").read_text())
 
+    def leader_of(self, address: str) -> int:
+        """Returns the node that leads the group of an account."""
+        number = self.tool_json("account", "show", address)["group"]
+        shelf = until(
+            "the group has a leader", lambda: json.loads(self.attempt("status").stdout)["groups"][number]["leader"]
+        )
+        return int(shelf.removeprefix("n")[0])
+
     def kill(self, node: int) -> None:
         os.kill(self.pid(node), signal.SIGKILL)
         self.killed.add(node)

@@ -5,7 +5,7 @@ use chaos_tests::process::run_python_scenario;
 
 #[test]
 fn i23_jmap_and_lists_work_while_nodes_are_killed() {
-    run_python_scenario("features.py", &["jmap", "push", "lists"]);
+    run_python_scenario("features.py", &["jmap", "push", "snooze", "lists"]);
 }
 
 #[test]
