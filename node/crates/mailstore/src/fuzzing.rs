@@ -75,7 +75,7 @@ fn keys(bytes: &[u8]) {
         key::sub_queue_entry_of(bytes),
         key::entry_of(bytes),
     );
-    let _ = (key::deletion_of(bytes), key::deletion_age_of(bytes));
+    let _ = (key::undelete::deletion_of(bytes), key::undelete::deletion_age_of(bytes));
     let _ = (key::due_of(bytes), key::after_account(bytes), key::retained_of(bytes));
     let _ = (key::email_copy_of(bytes), key::id_of(bytes), key::object_name_of(bytes));
     let _ = key::contacts::deleted_card_age_of(bytes);

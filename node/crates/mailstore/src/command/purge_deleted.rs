@@ -53,11 +53,16 @@ impl GroupCommand for PurgeDeleted {
             purge_by_age(
                 buffer,
                 &mut purger,
-                key::deleted_drafts_by(cutoff_ms),
+                key::undelete::deleted_drafts_by(cutoff_ms),
                 PurgeScope::Drafts,
             )?;
         }
-        purge_by_age(buffer, &mut purger, key::deletions_by(cutoff_ms), PurgeScope::All)?;
+        purge_by_age(
+            buffer,
+            &mut purger,
+            key::undelete::deletions_by(cutoff_ms),
+            PurgeScope::All,
+        )?;
         // Purging cards frees little space, so only their age does it.
         let has_more_cards = self.target_bytes.is_none() && purge_deleted_cards(buffer, cutoff_ms)?;
         Ok(PurgeOutcome {
@@ -79,7 +84,7 @@ fn purge_by_age(
         if !purger.should_continue() {
             break;
         }
-        let (_, account, modseq) = key::deletion_age_of(&key).ok_or_else(|| missing("name in an age row"))?;
+        let (_, account, modseq) = key::undelete::deletion_age_of(&key).ok_or_else(|| missing("name in an age row"))?;
         let deletion = Deletion::open(buffer, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
         purger.purge_from(buffer, deletion, scope)?;
     }

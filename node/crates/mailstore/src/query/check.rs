@@ -492,10 +492,10 @@ impl<R: Rows> Check<'_, R> {
                 is_intact &= !row.is_mailbox_deletion || self.rows.bytes(&cold)?.is_some();
                 is_intact &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
             }
-            let age = key::deletion_age(row.deleted_ms, self.account, modseq);
+            let age = key::undelete::deletion_age(row.deleted_ms, self.account, modseq);
             let mut is_indexed = total.since <= modseq && self.rows.bytes(&age)?.is_some();
             if let Some(counted) = row.drafts {
-                let age = key::deleted_draft_age(row.deleted_ms, self.account, modseq);
+                let age = key::undelete::deleted_draft_age(row.deleted_ms, self.account, modseq);
                 is_intact &= counted.remaining == drafts;
                 is_indexed &= self.rows.bytes(&age)?.is_some() == row.has_drafts()
                     && (!row.has_drafts() || total.drafts.is_some_and(|total| total.since <= modseq));

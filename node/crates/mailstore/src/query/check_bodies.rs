@@ -137,21 +137,26 @@ fn add_tombstones(rows: &impl Rows, references: &mut BodyReferences) -> Result<(
 /// of the age index.
 fn add_deleted(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut previous_deletion = None;
-    for_each_row(rows, key::all_deleted_messages(), |row_key, row| {
+    for_each_row(rows, key::undelete::all_deleted_messages(), |row_key, row| {
         references.add(deleted_hot_row(row)?.body);
-        let (account, modseq) = key::deleted_message_of(row_key).ok_or_else(|| missing("name of a deleted message"))?;
+        let (account, modseq) =
+            key::undelete::deleted_message_of(row_key).ok_or_else(|| missing("name of a deleted message"))?;
         if previous_deletion.replace((account, modseq)) != Some((account, modseq))
-            && rows.bytes(&key::deletion(account, modseq))?.is_none()
+            && rows.bytes(&key::undelete::deletion(account, modseq))?.is_none()
             && !is_incomplete(rows, account)?
         {
             report.add_finding(|| format!("messages of deletion {modseq} of account {account} would never be purged"));
         }
         Ok(())
     })?;
-    for ages in [key::deletions_by(u64::MAX), key::deleted_drafts_by(u64::MAX)] {
+    for ages in [
+        key::undelete::deletions_by(u64::MAX),
+        key::undelete::deleted_drafts_by(u64::MAX),
+    ] {
         for_each_row(rows, ages, |row_key, _| {
-            let (_, account, modseq) = key::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
-            if rows.bytes(&key::deletion(account, modseq))?.is_none() && !is_partial(rows, account)? {
+            let (_, account, modseq) =
+                key::undelete::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
+            if rows.bytes(&key::undelete::deletion(account, modseq))?.is_none() && !is_partial(rows, account)? {
                 report.add_finding(|| {
                     format!("deletion {modseq} of account {account} is in the age index, but its row is missing")
                 });

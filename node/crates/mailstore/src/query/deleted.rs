@@ -192,8 +192,8 @@ impl GroupQuery for GetOldestDeleted {
     type Reply = Option<u64>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Option<u64>, Failure> {
-        let oldest = live_rows(rows, key::deletions_by(u64::MAX), 1)?.pop();
-        let age = oldest.and_then(|(key, _)| key::deletion_age_of(&key));
+        let oldest = live_rows(rows, key::undelete::deletions_by(u64::MAX), 1)?.pop();
+        let age = oldest.and_then(|(key, _)| key::undelete::deletion_age_of(&key));
         Ok(age.map(|(deleted_ms, ..)| deleted_ms))
     }
 }

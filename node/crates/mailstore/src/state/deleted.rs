@@ -31,7 +31,7 @@ pub(crate) enum DeletedMailFate {
 
 /// Reads the total of an account's retained deleted mail.
 pub(crate) fn deleted_total(rows: &impl Rows, account: AccountId) -> Result<DeletedTotal, Failure> {
-    let row = rows.row("total of deleted mail", &key::deleted_total(account))?;
+    let row = rows.row("total of deleted mail", &key::undelete::deleted_total(account))?;
     Ok(row.unwrap_or_default())
 }
 
@@ -49,7 +49,7 @@ pub(crate) struct Deletion {
 impl Deletion {
     /// Opens the deletion made at `modseq`, if it is still retained.
     pub(crate) fn open(rows: &impl Rows, account: AccountId, modseq: ModSeq) -> Result<Option<Self>, Failure> {
-        let row = rows.row("deletion row", &key::deletion(account, modseq))?;
+        let row = rows.row("deletion row", &key::undelete::deletion(account, modseq))?;
         Ok(row.map(|row| Self::new(account, modseq, row)))
     }
 
@@ -61,8 +61,8 @@ impl Deletion {
         limit: usize,
     ) -> Result<Vec<Self>, Failure> {
         let mut deletions = Vec::new();
-        for (key, bytes) in rows.rows(&key::deletions_since(account, since), limit)? {
-            let modseq = key::deletion_of(&key).ok_or_else(|| missing("modseq of a deletion"))?;
+        for (key, bytes) in rows.rows(&key::undelete::deletions_since(account, since), limit)? {
+            let modseq = key::undelete::deletion_of(&key).ok_or_else(|| missing("modseq of a deletion"))?;
             deletions.push(Self::new(account, modseq, codec::decode("deletion row", &bytes)?));
         }
         Ok(deletions)
@@ -82,7 +82,7 @@ impl Deletion {
     pub(crate) fn messages(&self, rows: &impl Rows, from: u32, limit: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
         let range = match self.row.is_mailbox_deletion {
             true => key::hot_rows_from(self.account, self.row.location.mailbox, from),
-            false => key::deleted_messages(self.account, self.modseq, from),
+            false => key::undelete::deleted_messages(self.account, self.modseq, from),
         };
         let mut messages = Vec::new();
         for (key, bytes) in rows.rows(&range, limit)? {
@@ -105,8 +105,10 @@ impl Deletion {
                 .map(|hot| Ok((hot, cold_row(rows, account, mailbox, uid)?)))
                 .transpose();
         }
-        let retained: Option<RetainedMessage> =
-            rows.row("deleted message", &key::deleted_message(account, self.modseq, uid))?;
+        let retained: Option<RetainedMessage> = rows.row(
+            "deleted message",
+            &key::undelete::deleted_message(account, self.modseq, uid),
+        )?;
         retained
             .map(|retained| Ok((HotRow::from_bytes(&retained.hot)?, retained.cold)))
             .transpose()
@@ -125,7 +127,7 @@ impl Deletion {
             buffer.delete(key::hot(account, mailbox, uid));
             buffer.delete(key::cold(account, mailbox, uid));
         } else {
-            buffer.delete(key::deleted_message(account, self.modseq, uid));
+            buffer.delete(key::undelete::deleted_message(account, self.modseq, uid));
         }
         self.row.remaining = self.row.remaining.minus(Amount::of(hot));
         let is_draft = self.row.is_draft(hot);
@@ -142,18 +144,26 @@ impl Deletion {
         let charge = total.draft_charge().minus(removed_drafts);
         total.drafts = (total.drafts.filter(|_| charge.messages > 0)).map(|drafts| DraftTotal { charge, ..drafts });
         if removed_drafts.messages > 0 && !self.row.has_drafts() {
-            buffer.delete(key::deleted_draft_age(self.row.deleted_ms, self.account, self.modseq));
+            buffer.delete(key::undelete::deleted_draft_age(
+                self.row.deleted_ms,
+                self.account,
+                self.modseq,
+            ));
         }
         if self.row.remaining.messages > 0 {
-            buffer.put(key::deletion(self.account, self.modseq), &self.row);
+            buffer.put(key::undelete::deletion(self.account, self.modseq), &self.row);
         } else {
-            buffer.delete(key::deletion(self.account, self.modseq));
-            buffer.delete(key::deletion_age(self.row.deleted_ms, self.account, self.modseq));
+            buffer.delete(key::undelete::deletion(self.account, self.modseq));
+            buffer.delete(key::undelete::deletion_age(
+                self.row.deleted_ms,
+                self.account,
+                self.modseq,
+            ));
             total.deletions = total.deletions.minus(self.row.row_charge());
         }
         match total.deletions.messages {
-            0 => buffer.delete(key::deleted_total(self.account)),
-            _ => buffer.put(key::deleted_total(self.account), &total),
+            0 => buffer.delete(key::undelete::deleted_total(self.account)),
+            _ => buffer.put(key::undelete::deleted_total(self.account), &total),
         }
         Ok(())
     }
@@ -192,7 +202,8 @@ impl AccountTxn<'_, '_, '_> {
                 hot: hot.to_bytes(),
                 cold,
             };
-            self.buffer.put(key::deleted_message(account, modseq, *uid), &retained);
+            self.buffer
+                .put(key::undelete::deleted_message(account, modseq, *uid), &retained);
             self.repay_overdraft(Amount::of(hot));
             deletion.remaining = deletion.remaining.plus(Amount::of(hot));
         }
@@ -266,12 +277,12 @@ impl AccountTxn<'_, '_, '_> {
                 charge: total.draft_charge().plus(deletion.draft_charge()),
                 since: total.drafts.map_or(modseq, |drafts| drafts.since),
             });
-            let age_key = key::deleted_draft_age(deletion.deleted_ms, account, modseq);
+            let age_key = key::undelete::deleted_draft_age(deletion.deleted_ms, account, modseq);
             self.buffer.put_bytes(age_key, Vec::new());
         }
-        self.buffer.put(key::deleted_total(account), &total);
-        self.buffer.put(key::deletion(account, modseq), deletion);
-        let age_key = key::deletion_age(deletion.deleted_ms, account, modseq);
+        self.buffer.put(key::undelete::deleted_total(account), &total);
+        self.buffer.put(key::undelete::deletion(account, modseq), deletion);
+        let age_key = key::undelete::deletion_age(deletion.deleted_ms, account, modseq);
         self.buffer.put_bytes(age_key, Vec::new());
         trim_deleted(self.buffer, account, &self.row, rows)
     }

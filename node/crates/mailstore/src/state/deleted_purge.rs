@@ -139,7 +139,7 @@ impl DeletedMailPurger {
                 return Ok(false);
             };
             total.since = oldest.modseq;
-            buffer.put(key::deleted_total(account), &total);
+            buffer.put(key::undelete::deleted_total(account), &total);
             self.purge_from(buffer, oldest, PurgeScope::All)?;
             total = deleted_total(buffer, account)?;
         }
@@ -156,7 +156,7 @@ impl DeletedMailPurger {
             };
             let has_drafts = oldest.row.has_drafts();
             drafts.since.0 = oldest.modseq.0 + u64::from(!has_drafts);
-            buffer.put(key::deleted_total(account), &total);
+            buffer.put(key::undelete::deleted_total(account), &total);
             if has_drafts {
                 self.purge_from(buffer, oldest, PurgeScope::Drafts)?;
                 total = deleted_total(buffer, account)?;

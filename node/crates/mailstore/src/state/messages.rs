@@ -402,7 +402,7 @@ pub(crate) fn retained_message(
         }) => Ok(Some(message)),
         Some(bare_tombstone) => rows.row(
             "deleted message",
-            &key::deleted_message(account, bare_tombstone.modseq, uid),
+            &key::undelete::deleted_message(account, bare_tombstone.modseq, uid),
         ),
     }
 }

@@ -36,11 +36,11 @@ pub(crate) fn erase_batch(
                 Some(body) => release(buffer, body)?,
                 None => 0,
             };
-            if let Some(modseq) = key::deletion_of(&key) {
+            if let Some(modseq) = key::undelete::deletion_of(&key) {
                 let deletion: DeletionRow = codec::decode("deletion row", &row)?;
-                buffer.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
+                buffer.delete(key::undelete::deletion_age(deletion.deleted_ms, account, modseq));
                 if deletion.has_drafts() {
-                    buffer.delete(key::deleted_draft_age(deletion.deleted_ms, account, modseq));
+                    buffer.delete(key::undelete::deleted_draft_age(deletion.deleted_ms, account, modseq));
                 }
             }
             // Its due row could be years ahead.
