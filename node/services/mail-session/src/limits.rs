@@ -26,6 +26,16 @@ pub const CONNECTION_LIFETIME_MAX: Duration = Duration::from_hours(24);
 /// Bytes that POP3's TOP reads first. They hold the header and the first lines of nearly every message, and lie in one piece of
 /// the body.
 pub const TOP_BYTES: u64 = 64 << 10;
+/// Bytes of the messages that a POP3 session reads in advance as one batch. It has at most two batches.
+pub const READ_AHEAD_BYTES: u64 = 128 << 10;
+/// Messages in one such batch.
+pub const READ_AHEAD_MESSAGES: usize = 32;
+/// Messages of such a batch that are read from other nodes concurrently.
+pub const READ_AHEAD_CONCURRENCY: usize = 4;
+/// Timeout for reading such a batch. After it, each message is read when the client asks for it.
+pub const READ_AHEAD_TIMEOUT: Duration = Duration::from_secs(3);
+/// The age after which such a batch is not used.
+pub const READ_AHEAD_TTL: Duration = Duration::from_secs(20);
 /// Timeout for releasing a POP3 maildrop lock. If that fails, the lock expires.
 pub const LOCK_RELEASE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -35,6 +45,7 @@ pub const DEFLATE_LEVEL: u32 = 2;
 pub const DEFLATE_PLAIN_BYTES_MAX: usize = 256;
 
 const _: () = assert!(READ_BYTES_QUIET < READ_BYTES_BUSY && OUTPUT_RETAINED_BYTES_MAX < OUTPUT_BYTES);
+const _: () = assert!(READ_AHEAD_TIMEOUT.as_secs() < READ_AHEAD_TTL.as_secs());
 const _: () = assert!(WRITE_TIMEOUT.as_secs() < CONNECTION_LIFETIME_MAX.as_secs());
 
 /// Longest time that a login waits for its account's switch from the old server.
@@ -51,5 +62,6 @@ mail_model::limits_table!("node: smtp and pop3":
     READ_BYTES_QUIET, READ_BYTES_BUSY, START_TLS_TIMEOUT as "START_TLS_WITHIN", CLOSE_TIMEOUT as "CLOSE_WITHIN",
     CONNECTION_LIFETIME_MAX as "CONNECTION_WITHIN", TOP_BYTES, LOCK_RELEASE_TIMEOUT as "RELEASE_WITHIN", DEFLATE_LEVEL,
     DEFLATE_PLAIN_BYTES_MAX,
+    READ_AHEAD_BYTES, READ_AHEAD_MESSAGES, READ_AHEAD_CONCURRENCY, READ_AHEAD_TIMEOUT, READ_AHEAD_TTL,
     SWITCH_WAIT_MAX, SWITCH_POLL_INTERVAL, PROXY_IDLE_TIMEOUT,
 );

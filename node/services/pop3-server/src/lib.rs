@@ -6,7 +6,7 @@
 //! - QUIT deletes the messages that DELE marked in one command, and `+OK` is sent only after the commit (DESIGN P1). No other
 //!   command deletes messages. If the outcome is uncertain, the connection closes without a reply (DESIGN P6).
 //! - A truncated message is never terminated as if it were complete.
-//! - Messages are streamed: only a few pieces are in memory, whatever the size.
+//! - Messages are streamed: only a few pieces are in memory, whatever the size, and two batches of small messages.
 //!
 //! Must not know: the grammar of commands, consensus, databases.
 
@@ -14,6 +14,7 @@ mod auth;
 mod context;
 mod lock;
 mod quit;
+mod read_ahead;
 mod retrieve;
 #[allow(clippy::module_inception)]
 mod session;

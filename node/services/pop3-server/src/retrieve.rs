@@ -15,7 +15,11 @@ use super::session::{End, Session};
 impl Session {
     pub(super) async fn retrieve(&mut self, index: usize, lines: Option<u64>) -> Result<(), End> {
         let locked = self.maildrop.as_ref().ok_or(End)?;
-        let mut message = match OutgoingMessage::begin(locked, index, lines).await {
+        let message = match self.read_ahead.get(locked, index).await {
+            Some(bytes) => Ok(OutgoingMessage::in_memory(bytes)),
+            None => OutgoingMessage::begin(locked, index, lines).await,
+        };
+        let mut message = match message {
             Ok(message) => message,
             Err(error) => return Ok(self.pump.machine.refuse(refusal(locked, index, &error))?),
         };
@@ -46,10 +50,18 @@ impl Session {
 struct OutgoingMessage {
     /// The first bytes of the message, if they are in memory.
     head: Option<Bytes>,
-    remainder: BodyReader,
+    /// `None` if the whole message is in memory.
+    remainder: Option<BodyReader>,
 }
 
 impl OutgoingMessage {
+    fn in_memory(bytes: Bytes) -> Self {
+        Self {
+            head: Some(bytes),
+            remainder: None,
+        }
+    }
+
     /// Fails if a part of the message that the reply needs cannot be read.
     async fn begin(locked: &LockedMaildrop, index: usize, lines: Option<u64>) -> Result<Self, StoreError> {
         let (maildrop, account) = (locked.maildrop(), &locked.account);
@@ -63,7 +75,7 @@ impl OutgoingMessage {
             let rest = account.read_checked(&details, 0..u64::MAX).await?;
             return Ok(Self {
                 head: None,
-                remainder: rest,
+                remainder: Some(rest),
             });
         };
         let start = account.read(&details, 0..TOP_BYTES).read_head(usize::MAX).await?;
@@ -78,14 +90,14 @@ impl OutgoingMessage {
         }
         Ok(Self {
             head: Some(start.into()),
-            remainder: account.read(&details, rest),
+            remainder: Some(account.read(&details, rest)),
         })
     }
 
     async fn next(&mut self) -> Result<Option<Bytes>, StoreError> {
-        match self.head.take() {
-            Some(bytes) => Ok(Some(bytes)),
-            None => self.remainder.next().await,
+        match (self.head.take(), &mut self.remainder) {
+            (None, Some(remainder)) => remainder.next().await,
+            (head, _) => Ok(head),
         }
     }
 }

@@ -10,6 +10,7 @@ use net::connection::Connection;
 use pop3_wire::{Config, Event, Refusal, Server};
 
 use super::lock::LockedMaildrop;
+use super::read_ahead::ReadAhead;
 use crate::Pop3Context;
 pub(super) use mail_session::pump::End;
 
@@ -21,6 +22,7 @@ pub(super) struct Session {
     pub(super) exchange: Option<Exchange>,
     /// The locked maildrop, held from login until QUIT.
     pub(super) maildrop: Option<LockedMaildrop>,
+    pub(super) read_ahead: ReadAhead,
 }
 
 impl Session {
@@ -36,6 +38,7 @@ impl Session {
             context,
             exchange: None,
             maildrop: None,
+            read_ahead: ReadAhead::default(),
         }
     }
 

@@ -407,6 +407,50 @@ async fn p3_message_with_any_damaged_piece_is_refused_and_the_session_continues(
     assert_eq!(remaining_messages(&node.node).await, 1);
 }
 
+/// Appends `count` messages of 9 octets. Each has its number.
+async fn append_numbered(services: &TestServices, count: usize) {
+    for number in 1..=count {
+        append(services, format!("n: {number:02}\r\n\r\n").as_bytes()).await;
+    }
+}
+
+async fn retrieve_numbered(client: &mut Client, number: usize) {
+    let script = format!("C: RETR {number}\nS: +OK 9 octets\nS: n: {number:02}\nS:\nS: .");
+    client.run(&script).await;
+}
+
+#[tokio::test]
+async fn messages_that_are_retrieved_in_order_are_read_in_batches() {
+    let node = faulty_node(1).await;
+    append_numbered(&node.node.services, 40).await;
+    let group = account(&node.node.services).await.group();
+    let mut client = logged_in(&node.services, 40, 360).await;
+    let queries_before = node.groups.counts(group).queries;
+    for number in 1..=40 {
+        retrieve_numbered(&mut client, number).await;
+    }
+    // One for the first message, and one for each of two batches.
+    assert_eq!(node.groups.counts(group).queries - queries_before, 3);
+    for number in [7, 7, 39, 1, 3, 2, 35] {
+        retrieve_numbered(&mut client, number).await;
+    }
+    client.run("C: TOP 36 0\nS: +OK …\nS: n: 36\nS:\nS: .").await;
+}
+
+#[tokio::test]
+async fn p3_damaged_message_in_a_batch_is_refused_and_the_others_are_sent() {
+    let node = faulty_node(1).await;
+    append_numbered(&node.node.services, 4).await;
+    let account = account(&node.node.services).await;
+    node.damage(&account, Uid::new(3).expect("is not zero"), 0).await;
+    let mut client = logged_in(&node.services, 4, 36).await;
+    retrieve_numbered(&mut client, 1).await;
+    retrieve_numbered(&mut client, 2).await;
+    let refusal = client.ask("RETR 3").await;
+    assert_eq!(refusal, "-ERR [SYS/PERM] the message is damaged and cannot be read");
+    retrieve_numbered(&mut client, 4).await;
+}
+
 #[tokio::test]
 async fn definite_deletion_failure_is_reported() {
     let node = faulty_node(1).await;
