@@ -35,8 +35,7 @@ impl CrlfForm {
                     bytes = &bytes[1..];
                 }
                 _ => {
-                    let is_text = |byte: &u8| !matches!(byte, b'\r' | b'\n');
-                    let end = bytes.iter().take_while(|byte| is_text(byte)).count();
+                    let end = text_len(bytes);
                     self.is_line_open = true;
                     sink(Piece::Text(&bytes[..end]));
                     bytes = &bytes[end..];
@@ -49,6 +48,17 @@ impl CrlfForm {
     pub(crate) fn needs_line_end(&self) -> bool {
         self.is_line_open
     }
+}
+
+/// The number of bytes before the first CR or LF.
+fn text_len(bytes: &[u8]) -> usize {
+    const BLOCK_BYTES: usize = 16;
+    let is_text = |byte: &u8| (*byte != b'\r') & (*byte != b'\n');
+    // Without a branch for each byte, the compiler tests a whole block at once.
+    let is_all_text = |block: &&[u8; BLOCK_BYTES]| block.iter().fold(true, |all, byte| all & is_text(byte));
+    let (blocks, _) = bytes.as_chunks::<BLOCK_BYTES>();
+    let skipped = BLOCK_BYTES * blocks.iter().take_while(is_all_text).count();
+    skipped + bytes[skipped..].iter().take_while(|byte| is_text(byte)).count()
 }
 
 /// Counts the octets of a message as LIST and STAT show them and RETR sends them, excluding the dots added by dot-stuffing (RFC
@@ -89,6 +99,15 @@ impl CrlfSize {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn text_ends_at_the_first_line_end_of_any_block() {
+        for len in 0..50 {
+            for rest in ["", "\r", "\nand a second line that is long\r\n"] {
+                assert_eq!(text_len(("x".repeat(len) + rest).as_bytes()), len);
+            }
+        }
+    }
 
     #[test]
     fn every_line_end_counts_as_two_octets() {

@@ -46,6 +46,10 @@ impl DotEncoder {
 
     /// Encodes the next bytes. Returns whether the encoder needs more input.
     pub(crate) fn push(&mut self, bytes: &[u8], output: &mut BytesMut) -> bool {
+        if self.truncation == Truncation::Never {
+            // Some more for stuffed dots and for the end of the reply.
+            output.reserve(bytes.len() + 64);
+        }
         let mut form = std::mem::take(&mut self.form);
         form.push(bytes, |piece| self.put(piece, output));
         self.form = form;
