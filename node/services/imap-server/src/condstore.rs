@@ -6,7 +6,9 @@
 use imap_wire::command::{FetchItem, Qresync};
 use imap_wire::response::{Code, Status, write_untagged};
 use imap_wire::{Command, Numbering};
-use mail_model::{ModSeq, NumberRanges};
+use mail_model::{ModSeq, NumberRanges, Uid};
+use mailbox::limits::MESSAGES_PER_YIELD;
+use mailstore::front::Resync;
 use mailstore::{Account, UidSet};
 
 use super::error::Failure;
@@ -89,15 +91,37 @@ impl Session {
             Some(uids) => uids.resolve(u32::MAX),
             None => NumberRanges::from_iter([1..=u32::MAX]),
         };
-        let changed = self.changed_since(client_state.modseq, Some(&requested)).await?;
+        let resync = self.resync_since(client_state.modseq, Some(&requested)).await?;
+        if let Some(modseqs) = &resync.modseqs {
+            return self.send_changed_flags(modseqs, &requested).await;
+        }
         let positions = positions_in(
             self.selected()?.view.entries(),
             Numbering::Uid,
-            &changed.intersection(&requested),
+            &to_number_ranges(&resync.changed).intersection(&requested),
         );
         let items = [FetchItem::Uid, FetchItem::Flags, FetchItem::ModSeq];
         // The next command reports messages that were expunged in the meantime.
         self.send_fetch_responses(&items, &positions).await.map(drop)
+    }
+
+    /// Sends the flags that the view has for the `requested` ones of these messages. Reads no rows.
+    async fn send_changed_flags(&mut self, modseqs: &[(Uid, ModSeq)], requested: &NumberRanges) -> Result<(), Failure> {
+        let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
+        for chunk in modseqs.chunks(MESSAGES_PER_YIELD) {
+            self.channel.check()?;
+            for (uid, modseq) in chunk {
+                let Some(seq) = selected.view.seq_of(*uid).filter(|_| requested.contains(uid.get())) else {
+                    continue;
+                };
+                selected.write_flags_of(&mut self.channel.out, seq, true, Some(selected.view.modseq(*modseq)));
+                self.channel.flush_if_full().await?;
+            }
+            if chunk.len() == MESSAGES_PER_YIELD {
+                tokio::task::yield_now().await;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the UIDs that have changed, and sends VANISHED for the UIDs in `vanished_among` that were expunged (section
@@ -107,6 +131,12 @@ impl Session {
         since: ModSeq,
         vanished_among: Option<&NumberRanges>,
     ) -> Result<NumberRanges, Failure> {
+        let resync = self.resync_since(since, vanished_among).await?;
+        Ok(to_number_ranges(&resync.changed))
+    }
+
+    /// Like [`Self::changed_since`], but returns all that the store knows about the changes.
+    async fn resync_since(&mut self, since: ModSeq, vanished_among: Option<&NumberRanges>) -> Result<Resync, Failure> {
         let resync = self
             .selected()?
             .view
@@ -121,7 +151,7 @@ impl Session {
             )
             .await?;
         }
-        Ok(to_number_ranges(&resync.changed))
+        Ok(resync)
     }
 }
 

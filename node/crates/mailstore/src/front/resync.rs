@@ -1,6 +1,6 @@
 //! CONDSTORE and QRESYNC (RFC 7162), for clients that cache a mailbox: changes since a modseq, and conditional stores.
 //!
-//! A view has no modseqs. They are read from rows, which may be newer than the view.
+//! A view has no modseqs. They are read from the history or from rows, which may be newer than the view.
 //!
 //! | a client knows modseq `since` | reported as changed | and as vanished |
 //! |---|---|---|
@@ -51,6 +51,8 @@ pub struct Resync {
     pub changed: UidSet,
     /// UIDs that are gone. The view has none of them.
     pub vanished: UidSet,
+    /// The last modseq of each message in `changed`, ascending by UID. `None` if the history was not read in full.
+    pub modseqs: Option<Vec<(Uid, ModSeq)>>,
 }
 
 impl Account {
@@ -104,12 +106,12 @@ impl Account {
                         account,
                         mailbox,
                         since,
+                        modseqs_only: true,
                     },
                 )
                 .await?;
             history.has_gap |= page.has_gap_after(since);
-            let changed = page.changed()?.into_iter();
-            history.changed.extend(changed.map(|(uid, hot)| (uid, hot.modseq)));
+            history.changed.extend(page.modseqs()?);
             history.vanished.extend(page.vanished);
             since = page.end_position;
             if !page.has_more || should_stop(&history) {
@@ -162,13 +164,15 @@ impl MailboxView {
             return Ok(Resync {
                 changed: UidSet::from_ranges([(Uid::MIN, Uid::MAX)]),
                 vanished: UidSet::from_ranges(self.gaps().filter_map(to_uid_range)),
+                modseqs: None,
             });
         }
         // UIDs that are still in the view are reported later, when they leave the view.
         let vanished = history.vanished.into_iter().filter(|uid| self.seq_of(*uid).is_none());
         Ok(Resync {
-            changed: history.changed.into_iter().map(|(uid, _)| uid).collect(),
+            changed: history.changed.iter().map(|(uid, _)| *uid).collect(),
             vanished: vanished.collect(),
+            modseqs: Some(history.changed),
         })
     }
 

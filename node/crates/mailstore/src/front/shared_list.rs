@@ -162,6 +162,7 @@ impl SharedList {
             account: account.id(),
             mailbox: self.mailbox,
             since,
+            modseqs_only: false,
         };
         account.query(freshness, query).await
     }

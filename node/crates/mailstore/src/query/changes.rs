@@ -5,11 +5,11 @@ use minicbor::{Decode, Encode};
 
 use crate::codec::CodecError;
 use crate::key;
-use crate::limits::PAGE_ROWS;
+use crate::limits::{DETAILS_PER_READ, PAGE_ROWS};
 use crate::query::GroupQuery;
 use crate::record::HotRow;
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{EXPUNGED, hot_row, mailbox_row};
+use crate::state::{EXPUNGED, mailbox_row};
 
 /// A position in a mailbox's change history. All changes up to it are known.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
@@ -42,6 +42,10 @@ pub struct GetChanges {
     /// The caller's current position.
     #[n(2)]
     pub since: Position,
+    /// Whether [`Changes::modseqs`] is enough. A node whose release does not know this field returns the rows.
+    #[n(3)]
+    #[cbor(default)]
+    pub modseqs_only: bool,
 }
 
 /// At most [`PAGE_ROWS`] changes, ascending.
@@ -73,8 +77,11 @@ pub struct Changes {
 struct PackedChange {
     #[n(0)]
     uid: Uid,
+    /// The hot row. Empty if there is a `modseq`.
     #[cbor(n(1), with = "minicbor::bytes")]
     row: Vec<u8>,
+    #[n(2)]
+    modseq: Option<ModSeq>,
 }
 
 impl Changes {
@@ -85,7 +92,19 @@ impl Changes {
         position < Position::after(self.tombstone_floor)
     }
 
-    /// Messages that are new or have changed flags.
+    /// Messages that are new or have changed flags, with their last modseq.
+    ///
+    /// # Errors
+    /// If a row is malformed.
+    pub fn modseqs(&self) -> Result<Vec<(Uid, ModSeq)>, CodecError> {
+        let with_modseq = |packed: &PackedChange| match packed.modseq {
+            Some(modseq) => Ok((packed.uid, modseq)),
+            None => HotRow::from_bytes(&packed.row).map(|hot| (packed.uid, hot.modseq)),
+        };
+        self.changed.iter().map(with_modseq).collect()
+    }
+
+    /// Messages that are new or have changed flags, with their rows. Not for a page with [`GetChanges::modseqs_only`].
     ///
     /// # Errors
     /// If a row is malformed.
@@ -132,13 +151,34 @@ impl GroupQuery for GetChanges {
             if change_kind == EXPUNGED {
                 changes.vanished.push(uid);
             } else {
-                let row = hot_row(rows, account, mailbox, uid)?.ok_or_else(|| missing("hot row"))?;
                 changes.changed.push(PackedChange {
                     uid,
-                    row: row.to_bytes(),
+                    row: Vec::new(),
+                    modseq: self.modseqs_only.then_some(modseq),
                 });
             }
         }
+        if !self.modseqs_only {
+            self.add_rows(rows, &mut changes.changed)?;
+        }
         Ok(changes)
+    }
+}
+
+impl GetChanges {
+    fn add_rows(&self, rows: &impl Rows, changed: &mut [PackedChange]) -> Result<(), Failure> {
+        let hot_key = |change: &PackedChange| key::hot(self.account, self.mailbox, change.uid);
+        let keys: Vec<Vec<u8>> = changed.iter().map(hot_key).collect();
+        // A few rows are likely in the replica's cache. Many would only evict the others from it.
+        let found = if keys.len() <= DETAILS_PER_READ {
+            keys.iter().map(|key| rows.bytes(key)).collect::<Result<Vec<_>, _>>()?
+        } else {
+            rows.get_adjacent(&keys)?
+        };
+        for (change, row) in changed.iter_mut().zip(found) {
+            let row = row.ok_or_else(|| missing("hot row"))?;
+            change.row = HotRow::from_bytes(&row)?.to_bytes();
+        }
+        Ok(())
     }
 }

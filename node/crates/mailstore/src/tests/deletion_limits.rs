@@ -65,6 +65,7 @@ async fn m03_lagging_session_sees_all_expunges_after_tombstones_are_trimmed() {
                 account,
                 mailbox,
                 since,
+                modseqs_only: false,
             })
             .unwrap()
     });

@@ -249,7 +249,36 @@ async fn idle_sessions_cause_no_disk_reads() {
             account,
             mailbox,
             since,
+            modseqs_only: false,
         };
         assert!(replica.is_served_from_memory(noop));
     });
+}
+
+#[tokio::test]
+async fn changes_have_the_same_modseqs_with_and_without_rows() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    for number in 1..=40 {
+        append(&cluster, &ann, number).await;
+    }
+    let mailbox = select(&ann, SelectMode::ReadOnly).await.mailbox();
+    let seen = flags(SystemFlags::SEEN, &[]);
+    let stored = ann
+        .store_flags(mailbox, &[uid(2), uid(30)], StoreMode::Add, &seen)
+        .await;
+    stored.unwrap();
+    let [with_rows, without_rows] = [false, true].map(|modseqs_only| {
+        let query = GetChanges {
+            account: ANN,
+            mailbox,
+            since: Position::default(),
+            modseqs_only,
+        };
+        cluster.replica(ONE, |replica| replica.run_query(query).unwrap())
+    });
+    let changed = with_rows.changed().unwrap();
+    let expected = Vec::from_iter(changed.iter().map(|(uid, hot)| (*uid, hot.modseq)));
+    assert_eq!((expected.len(), expected[39].0), (40, uid(30)));
+    assert_eq!(with_rows.modseqs().unwrap(), expected);
+    assert_eq!(without_rows.modseqs().unwrap(), expected);
 }

@@ -282,6 +282,7 @@ fn mail_queries() -> Vec<(&'static str, AnyQuery)> {
                 account,
                 mailbox,
                 since,
+                modseqs_only: false,
             }
             .into(),
         ),
