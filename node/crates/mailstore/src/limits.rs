@@ -170,8 +170,9 @@ pub const LIST_CACHE_MESSAGES_MAX: usize = 1 << 21;
 /// Minimum messages for a mailbox to be cached on disk too. Smaller ones load within a few milliseconds.
 pub const SAVED_VIEW_MESSAGES_MIN: usize = 8_192;
 
-/// A mailbox's disk cache is rewritten once its number of changes exceeds its message count divided by this.
-pub const SAVED_VIEW_REWRITE_DIVISOR: usize = 16;
+/// A mailbox's disk cache is rewritten once its number of changes exceeds its message count divided by this. Catching up
+/// with one change costs about as much as writing a few hundred messages.
+pub const SAVED_VIEW_REWRITE_DIVISOR: usize = 128;
 
 /// Mailboxes in the disk cache. Each takes a few hundred kilobytes.
 pub const SAVED_VIEWS_MAX: usize = 256;
