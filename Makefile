@@ -239,10 +239,10 @@ profile.run = benches/profile $(DEBUG)/bench $(ARGS)
 
 SCENARIOS += chaos
 chaos.help = inject faults into real clusters on /dev/fuse while mail arrives; HARM="kill power-cut" selects faults
-chaos.defaults = SEED=1 RUNS=1 ROUNDS=20
+chaos.defaults = SEED=1 RUNS=1 ROUNDS=20 NODES=3
 chaos.build = build-all
 chaos.root = yes
-chaos.run = $(CHAOS) campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) $(addprefix --harm ,$(HARM))
+chaos.run = $(CHAOS) campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) --nodes $(NODES) $(addprefix --harm ,$(HARM))
 
 SCENARIOS += openings
 openings.help = open a shelf on /dev/fuse under each single fault of a read, a write, a listing or a file

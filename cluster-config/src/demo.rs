@@ -283,7 +283,7 @@ mod tests {
             addresses.clone().count() == 3 * Listener::ALL.len()
                 && addresses.clone().all(|address| address.is_loopback())
         );
-        assert!(demo(DEMO_NODES_MAX, 55_000).is_ok());
+        assert!(demo(DEMO_NODES_MAX, 34_000).is_ok());
     }
 
     #[test]

@@ -188,7 +188,7 @@ pub const RESTORED_DAYS_MAX: u32 = 3_650;
 /// Port offset between consecutive demo nodes.
 pub const DEMO_PORT_STEP: u16 = 1_000;
 /// Maximum nodes of a demo, which all run on one machine.
-pub const DEMO_NODES_MAX: u16 = 9;
+pub const DEMO_NODES_MAX: u16 = 30;
 /// Maximum shelves of a demo node.
 pub const DEMO_SHELVES_MAX: u16 = 8;
 

@@ -14,6 +14,7 @@ use chaos_tests::sending;
 use chaos_tests::sim::{self, Shape};
 use chaos_tests::upgrade;
 use clap::{Parser, Subcommand, ValueEnum};
+use cluster_config::limits::DEMO_NODES_MAX;
 
 /// Injects faults into clusters and checks that nothing acknowledged is lost, duplicated or changed.
 #[derive(Parser)]
@@ -52,6 +53,10 @@ enum Command {
         /// Fault to inject; may be repeated [default: everything]
         #[arg(long = "harm", value_enum)]
         harms: Vec<FaultKind>,
+        /// Nodes of each cluster
+        #[arg(long, default_value_t = campaign::NODES,
+              value_parser = clap::value_parser!(u16).range(i64::from(campaign::NODES)..=i64::from(DEMO_NODES_MAX)))]
+        nodes: u16,
     },
     /// Check every IMAP response against a model, with concurrent clients at different nodes and injected faults
     #[command(after_help = "Example: chaos imap-model --runs 10000")]
@@ -171,7 +176,8 @@ fn main() -> ExitCode {
             runs,
             rounds,
             harms,
-        } => campaign(seed, runs, rounds, &harms),
+            nodes,
+        } => campaign(nodes, seed, runs, rounds, &harms),
         Command::ImapModel {
             seed,
             runs,
@@ -296,11 +302,11 @@ fn outages(fault: outage::FaultKind, times: usize) -> ExitCode {
     }
 }
 
-fn campaign(first_seed: u64, runs: u64, rounds: u32, faults: &[FaultKind]) -> ExitCode {
+fn campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32, faults: &[FaultKind]) -> ExitCode {
     let selected_faults = if faults.is_empty() { FaultKind::ALL } else { faults };
     let (mut total, mut failed) = (campaign::Report::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
-        match campaign::run(seed, rounds, selected_faults) {
+        match campaign::run(nodes, seed, rounds, selected_faults) {
             Ok(report) => {
                 println!("seed {seed}: all holds: {report}");
                 total += report;
@@ -310,7 +316,7 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, faults: &[FaultKind]) -> Ex
                 println!("{violation}");
                 let faults: Vec<String> = faults.iter().map(FaultKind::to_string).collect();
                 println!(
-                    "run it again: make chaos SEED={seed} ROUNDS={rounds} HARM=\"{}\"",
+                    "run it again: make chaos SEED={seed} ROUNDS={rounds} NODES={nodes} HARM=\"{}\"",
                     faults.join(" ")
                 );
             }

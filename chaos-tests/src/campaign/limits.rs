@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-/// Nodes of the cluster. With one of them down, every group still has a quorum.
-pub(super) const NODES: u16 = 3;
+/// Nodes of the cluster, by default and at least. With one of them down, every group still has a quorum.
+pub const NODES: u16 = 3;
 /// Shelves of a node.
 pub(super) const SHELVES: u16 = 2;
-/// Mail groups.
+/// Mail groups of a cluster of [`NODES`].
 pub(super) const GROUPS: u32 = 6;
 /// Accounts that get mail.
 pub(super) const ACCOUNTS: u32 = 20;

@@ -1,4 +1,4 @@
-//! Injects faults into a cluster round by round while clients deliver and change mail, then verifies every message at every node.
+//! Injects faults into a cluster round by round while clients deliver and change mail, then verifies every message at three nodes.
 //! [`run_with_clients`] runs the same load and checks around any other operation on a cluster.
 //!
 //! [`FaultKind`] lists the faults. Clients deliver over SMTP at n1 and over LMTP at n2, and append over IMAP at n3, or fail over
@@ -27,7 +27,8 @@ use std::thread;
 use std::time::Duration;
 
 pub use self::fault_kind::FaultKind;
-use self::limits::{ACCOUNTS, GROUPS, NODES, PACE_MS_MAX, SHELVES, SHORT_CAMPAIGN_PACE_MS_MAX};
+pub use self::limits::NODES;
+use self::limits::{ACCOUNTS, GROUPS, PACE_MS_MAX, SHELVES, SHORT_CAMPAIGN_PACE_MS_MAX};
 pub(crate) use self::rounds::Load;
 use self::rounds::Rounds;
 pub use self::world::Counts;
@@ -43,6 +44,17 @@ pub(crate) const SHAPE: Shape = Shape {
     groups: GROUPS,
     accounts: ACCOUNTS,
 };
+
+/// [`SHAPE`] for any number of nodes. There are no more groups than accounts that get mail, since a fault that hits an empty group
+/// shows little. Each node has an account for its idle session.
+fn shape_of(nodes: u16) -> Shape {
+    Shape {
+        nodes,
+        groups: (GROUPS * u32::from(nodes) / u32::from(NODES)).min(ACCOUNTS),
+        accounts: ACCOUNTS.max(u32::from(nodes)),
+        ..SHAPE
+    }
+}
 
 /// A violated invariant. The text says what, where and when.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -135,39 +147,54 @@ pub fn run_short(seed: u64, faults: &[FaultKind]) -> Report {
 
 fn run_and_print(pace_ms_max: u64, seed: u64, rounds: u32, faults: &[FaultKind]) -> Report {
     println!("seed {seed}, {rounds} rounds of {faults:?}");
-    let report = run_with_load(Load::AroundFaults, pace_ms_max, seed, rounds, faults)
+    let report = run_with_load(NODES, Load::AroundFaults, pace_ms_max, seed, rounds, faults)
         .unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     report
 }
 
-/// Runs `rounds` rounds on a dedicated cluster, each with one of `faults`.
+/// Runs `rounds` rounds on a dedicated cluster of `nodes` nodes, each with one of `faults`. Clients of a larger cluster are slower,
+/// because all its nodes share one machine.
 ///
 /// # Errors
 /// The first violation. The cluster's directory is then preserved, and the text names it.
 ///
 /// # Panics
 /// When the cluster cannot be run at all, or `faults` is empty.
-pub fn run(seed: u64, rounds: u32, faults: &[FaultKind]) -> Result<Report, Violation> {
-    run_with_load(Load::Always, PACE_MS_MAX, seed, rounds, faults)
+pub fn run(nodes: u16, seed: u64, rounds: u32, faults: &[FaultKind]) -> Result<Report, Violation> {
+    let pace_ms_max = PACE_MS_MAX * u64::from(nodes) / u64::from(NODES);
+    run_with_load(nodes, Load::Always, pace_ms_max, seed, rounds, faults)
 }
 
 fn run_with_load(
+    nodes: u16,
     load: Load,
     pace_ms_max: u64,
     seed: u64,
     rounds: u32,
     faults: &[FaultKind],
 ) -> Result<Report, Violation> {
-    if !faults.contains(&FaultKind::Partition) {
-        return run_on_this_thread(load, pace_ms_max, seed, rounds, faults, None);
+    // A large cluster needs nearly all ports.
+    if !faults.contains(&FaultKind::Partition) && nodes == NODES {
+        return run_on_this_thread(nodes, load, pace_ms_max, seed, rounds, faults, None);
     }
     // Use a separate thread, because a thread cannot leave the private network again.
-    let run = || run_on_this_thread(load, pace_ms_max, seed, rounds, faults, Some(&PrivateNetwork::enter()));
+    let run = || {
+        run_on_this_thread(
+            nodes,
+            load,
+            pace_ms_max,
+            seed,
+            rounds,
+            faults,
+            Some(&PrivateNetwork::enter()),
+        )
+    };
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
 fn run_on_this_thread(
+    nodes: u16,
     load: Load,
     pace_ms_max: u64,
     seed: u64,
@@ -176,8 +203,8 @@ fn run_on_this_thread(
     network: Option<&PrivateNetwork>,
 ) -> Result<Report, Violation> {
     let mut cluster = match faults.iter().any(|fault| fault.needs_mounts()) {
-        false => Cluster::start(SHAPE),
-        true => Cluster::start_on_mounts(SHAPE, seed),
+        false => Cluster::start(shape_of(nodes)),
+        true => Cluster::start_on_mounts(shape_of(nodes), seed),
     };
     let mut report = Report::default();
     let may_rebuild = faults.contains(&FaultKind::Rot);
@@ -188,7 +215,7 @@ fn run_on_this_thread(
     Ok(report)
 }
 
-/// Runs clients on a cluster of [`SHAPE`] while `operation` acts on the cluster, then verifies every message at every node.
+/// Runs clients on a cluster like [`SHAPE`] while `operation` acts on the cluster, then verifies every message at three nodes.
 /// Returns the clients' counts.
 ///
 /// `operation` must notify the `World` before a node goes down and when the node serves again. Pass false for `may_rebuild` if
@@ -258,14 +285,16 @@ fn check_nothing_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Scans all nodes concurrently, then runs `holdfast check`.
+/// Scans all nodes concurrently, and each account at [`NODES`] or more of them. Then runs `holdfast check`.
 fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
     cluster.wait_until_delivered();
     world.ledger.record_all_delivered();
+    let stride = (cluster.nodes().count() / usize::from(NODES)).max(1);
     thread::scope(|scope| {
         let scans = cluster.nodes().map(|node| {
             scope.spawn(move || {
-                (1..=ACCOUNTS).try_for_each(|account| verify::scan(world, NodeSession::at(world, node), account))
+                let mut accounts = (1..=ACCOUNTS).skip(usize::from(node) % stride).step_by(stride);
+                accounts.try_for_each(|account| verify::scan(world, NodeSession::at(world, node), account))
             })
         });
         let scans: Vec<_> = scans.collect();
@@ -282,5 +311,17 @@ fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
             String::from_utf8_lossy(&check.stdout),
             String::from_utf8_lossy(&check.stderr)
         ))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_cluster_has_mail_for_each_group_and_an_account_for_each_node() {
+        let sizes = |shape: Shape| (shape.nodes, shape.shelves, shape.groups, shape.accounts);
+        assert_eq!(sizes(shape_of(NODES)), sizes(SHAPE));
+        assert_eq!(sizes(shape_of(30)), (30, 2, 20, 30));
     }
 }

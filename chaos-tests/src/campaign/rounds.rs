@@ -11,7 +11,7 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 
 use super::fault_kind::FaultKind;
-use super::limits::{ACCOUNTS, DOWN_MS_MAX, HANG_MS_MAX, NODES, SHELVES, SPOT_CHECKS_PER_ROUND, UP_MS_MAX, UP_MS_MIN};
+use super::limits::{ACCOUNTS, DOWN_MS_MAX, HANG_MS_MAX, SHELVES, SPOT_CHECKS_PER_ROUND, UP_MS_MAX, UP_MS_MIN};
 use super::witness::Witness;
 use super::world::{NodeSession, World};
 use super::{Report, Violation, verify};
@@ -169,12 +169,8 @@ impl<'r> Rounds<'r> {
     fn partition_and_heal(&mut self, victims: &[u16]) -> Result<(), Violation> {
         let network = self.network.expect("the cluster is in a private network");
         self.mark_down(victims);
-        let port = |node: u16| self.cluster.port(node, 900);
         for victim in victims {
-            for other in self.cluster.nodes().filter(|other| other != victim) {
-                network.cut(port(*victim), port(other));
-                network.cut(port(other), port(*victim));
-            }
+            network.isolate(self.cluster.port(*victim, 900));
         }
         self.check_witnesses()?;
         self.pause(0..DOWN_MS_MAX);
@@ -272,8 +268,9 @@ impl<'r> Rounds<'r> {
 
     /// Checks a few accounts at random nodes.
     fn spot_check_accounts(&mut self) -> Result<(), Violation> {
+        let last_node = self.cluster.nodes().last().expect("a cluster has nodes");
         for _ in 0..SPOT_CHECKS_PER_ROUND {
-            let visit = NodeSession::at(self.world, self.rng.random_range(1..=NODES));
+            let visit = NodeSession::at(self.world, self.rng.random_range(1..=last_node));
             verify::spot_check(self.world, visit, self.rng.random_range(1..=ACCOUNTS))?;
         }
         self.world.verdict()

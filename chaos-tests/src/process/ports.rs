@@ -46,7 +46,9 @@ impl Ports {
     fn reserve_shifted(nodes: u16, shift: u16) -> Self {
         let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
-            let bases = (BASE_PORT_MIN..=BASE_PORT_MAX - PORTS_PER_NODE * nodes).step_by(usize::from(PORTS_PER_NODE));
+            // The largest clusters only fit if they begin lower.
+            let last = BASE_PORT_MAX - PORTS_PER_NODE * nodes;
+            let bases = (BASE_PORT_MIN.min(last)..=last).step_by(usize::from(PORTS_PER_NODE));
             if let Some(ports) = bases.into_iter().find_map(|base| Self::try_reserve(base, nodes, shift)) {
                 return ports;
             }

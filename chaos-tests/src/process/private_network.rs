@@ -78,6 +78,17 @@ impl PrivateNetwork {
         run("nft", &[&rule]);
     }
 
+    /// Blocks UDP between a port and all other ports, in both directions.
+    ///
+    /// # Panics
+    /// When the rules cannot be added.
+    pub fn isolate(&self, port: u16) {
+        for (own, other) in [("sport", "dport"), ("dport", "sport")] {
+            let rule = format!("add rule {TABLE} input udp {own} {port} udp {other} != {port} drop");
+            run("nft", &[&rule]);
+        }
+    }
+
     /// Makes the firewall reject connections to a TCP port, even if something listens there.
     ///
     /// # Panics

@@ -40,7 +40,7 @@ use crate::progress::Progress;
     base + 1000 n + the standard port; accounts are user1@demo.test and so on, with the password demo."
 )]
 pub(super) struct Demo {
-    /// Nodes, 1 to 9 [default: 3]
+    /// Nodes, 1 to 30 [default: 3]
     #[arg(long, value_name = "NUMBER")]
     nodes: Option<u16>,
     /// Shelves of each node, 1 to 8 [default: 2]
