@@ -9,7 +9,7 @@ use anyhow::Result;
 use async_trait::async_trait;
 use cluster_directory::{ChangeError, Read, ReportTraffic, Traffic};
 use mail_model::{Level, NodeId};
-use mailstore::front::LedQueues;
+use mailstore::front::{LedQueues, QueueKind};
 use node_base::worker::Worker;
 use replication::ProposeError;
 use tokio::time::{Instant, sleep};
@@ -71,11 +71,8 @@ impl TrafficReporter {
     async fn queue_length(&self) -> u64 {
         let store = &self.context.store;
         let mut length = LedQueues::new(store.clone()).count().await;
-        for group in store.outbound_groups() {
-            let queue = store.outbound(group);
-            if queue.is_led_locally() {
-                length += queue.summary().await.unwrap_or_default().rows;
-            }
+        for group in store.led_groups_with(QueueKind::Outbound).await {
+            length += store.outbound(group).summary().await.unwrap_or_default().rows;
         }
         length
     }

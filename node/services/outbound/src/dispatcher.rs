@@ -8,6 +8,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use delivery::log::AttemptResult;
 use delivery::{DeliveryContext, Notifier};
+use mailstore::front::QueueKind;
 use membership::context::NodeContext;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::worker::Worker;
@@ -114,13 +115,8 @@ impl<P: OutboundEnv> Dispatcher<P> {
         let OutboundContext { env, notifier, .. } = &*self.context;
         loop {
             let (mut rows, mut held, mut age_ms) = (0, 0, 0);
-            let queues = notifier
-                .store
-                .outbound_groups()
-                .into_iter()
-                .map(|group| notifier.store.outbound(group));
-            for queue in queues.filter(|queue| queue.is_led_locally()) {
-                let summary = queue.summary().await.unwrap_or_default();
+            for group in notifier.store.led_groups_with(QueueKind::Outbound).await {
+                let summary = notifier.store.outbound(group).summary().await.unwrap_or_default();
                 rows += summary.rows;
                 held += summary.held;
                 age_ms = age_ms.max(

@@ -26,6 +26,7 @@ mod deleted;
 mod deliver;
 mod downgrade;
 mod edited_message;
+mod empty_queues;
 mod error;
 mod feed;
 mod header_thread;
@@ -88,6 +89,7 @@ pub use closer::{DeliveryCloser, OpenDeliveries};
 pub use contacts::{AddedCards, DeletedCard};
 pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, SenderAndSubject, StepProgress};
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Queued, StoredDelivery};
+pub use empty_queues::QueueKind;
 pub use error::{ErrorClass, StoreError};
 pub use feed::{AccountFeed, FeedNotification};
 pub use import::{ImportReceipt, ImportedMessage};
@@ -131,6 +133,7 @@ struct Inner {
     /// Accounts in use on this node. Sessions of one account share the newest token seen (DESIGN D6).
     accounts: Mutex<HashMap<AccountId, Weak<AccountState>>>,
     pending_closes: closer::PendingCloses,
+    empty_queues: empty_queues::EmptyQueues,
     /// Whether the policy retains deleted mail.
     retains_deleted: AtomicBool,
     copies: Copies,
@@ -193,6 +196,7 @@ impl Mailstore {
             client,
             accounts: Mutex::default(),
             pending_closes: closer::PendingCloses::default(),
+            empty_queues: empty_queues::EmptyQueues::default(),
             retains_deleted: AtomicBool::new(true),
             copies,
             list_cache: list_cache::ListCache::default(),
@@ -263,6 +267,12 @@ impl Mailstore {
             blob,
             level: command.level(),
         })
+    }
+
+    /// All mail groups that this node knows, in ascending order.
+    #[must_use]
+    pub fn mail_groups(&self) -> Vec<GroupId> {
+        self.client().mail_groups()
     }
 
     /// The mail groups that this node leads now.

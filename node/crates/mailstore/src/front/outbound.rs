@@ -57,8 +57,14 @@ impl Mailstore {
     #[must_use]
     pub fn outbound_groups(&self) -> Vec<GroupId> {
         let mut groups = self.client().mail_groups();
-        groups.retain(|group| self.client().level(*group) >= Level::OUTBOUND_MAIL);
+        groups.retain(|group| self.supports_outbound(*group));
         groups
+    }
+
+    /// Whether this node knows that a group has an outbound queue.
+    #[must_use]
+    pub fn supports_outbound(&self, group: GroupId) -> bool {
+        self.client().level(group) >= Level::OUTBOUND_MAIL
     }
 
     /// Removes the held mail that an account has sent or forwarded, from all groups. Held mail never expires, so it would outlive

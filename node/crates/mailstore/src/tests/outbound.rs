@@ -6,7 +6,7 @@ use mail_model::{LogIndex, NodeId, Notify, StatusCode};
 
 use super::deliveries::recipient_in_group;
 use crate::command::{ClaimOutbound, Enqueued, OutboundChange, RecipientResult, Settlement, Verdict};
-use crate::front::{DeliveryCloser, OutboundQueue, Sweeper};
+use crate::front::{DeliveryCloser, OutboundQueue, QueueKind, Sweeper};
 use crate::limits::{CLAIM_LEASE_MS, DELAY_NOTIFICATION_AGE_MS, HELD_ALLOWANCES_MAX, QUEUE_LIFETIME_MS};
 use crate::query::OutboundEntry;
 use crate::record::{ClaimPurpose, Hold, LocalCopy, OutboundSummary, Progress, RemoteOutcome, SubQueue};
@@ -531,4 +531,20 @@ async fn a_stored_sender_is_found_in_any_group_until_it_expires() {
     assert!(store.stored_sender(token).await.is_err(), "the other group may have it");
     site.cluster.groups.clear_faults();
     assert_eq!(store.stored_sender(token).await.unwrap(), None);
+}
+
+#[tokio::test]
+async fn an_empty_queue_is_read_again_only_after_an_entry_or_without_the_lead() {
+    let site = Fixture::new();
+    let (store, groups) = (site.cluster.mailstore(), &site.cluster.groups);
+    assert_eq!(store.led_groups_with(QueueKind::Outbound).await, []);
+    let queries = groups.counts(TWO).queries;
+    site.cluster.submit_outgoing(&message(0), outgoing(&["x@a.org"])).await;
+    assert_eq!(store.led_groups_with(QueueKind::Outbound).await, [ONE]);
+    assert_eq!(groups.counts(TWO).queries, queries);
+    groups.set(TWO, Fault::NoLeader);
+    assert!(store.is_queue_empty(TWO, QueueKind::Outbound).await);
+    assert_eq!(groups.counts(TWO).queries, queries + 1);
+    groups.set(ONE, Fault::Unreadable);
+    assert!(!store.is_queue_empty(ONE, QueueKind::Local).await);
 }

@@ -38,7 +38,7 @@ pub(super) async fn outbound(
         action,
         changed: QueueChanged::default(),
     };
-    if context.store.outbound_groups().contains(&group) {
+    if context.store.supports_outbound(group) {
         change.queue.catch_up().await?;
         // From here on, rows may be changed before an error.
         let result = change.run(filter).await;

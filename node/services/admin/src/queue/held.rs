@@ -13,6 +13,7 @@ use cluster_directory::Subject;
 use delivery::DeliveryContext;
 use mail_model::GroupId;
 use mailstore::StoreError;
+use mailstore::front::QueueKind;
 use node_base::events::{EventKind, Journal};
 use node_base::worker::Worker;
 use tokio::time::{Instant, sleep};
@@ -74,9 +75,8 @@ impl Worker for HeldMailMonitor {
     async fn work(&self) {
         let mut counts = BTreeMap::new();
         loop {
-            let mut groups = self.context.store.outbound_groups();
-            groups.retain(|group| self.context.store.outbound(*group).is_led_locally());
-            counts.retain(|group, _| groups.contains(group));
+            let groups = self.context.store.led_groups_with(QueueKind::Outbound).await;
+            counts.retain(|group, _| groups.binary_search(group).is_ok());
             for group in groups {
                 if let Err(error) = self.scan_group(group, &mut counts).await {
                     tracing::debug!(%group, %error, "failed to count held mail, will retry");

@@ -62,9 +62,7 @@ impl<'s> Scan<'s> {
             self.position = Cursor::Outbound(None);
         }
         let (queue, mut rows) = (self.store.outbound(self.group), Vec::new());
-        if let (Cursor::Outbound(after), true) =
-            (&mut self.position, self.store.outbound_groups().contains(&self.group))
-        {
+        if let (Cursor::Outbound(after), true) = (&mut self.position, self.store.supports_outbound(self.group)) {
             let page = queue.page(*after).await?;
             if let Some(last) = page.last() {
                 *after = Some(last.id);

@@ -12,6 +12,7 @@ use cluster_config::admin::SuspectedAccount;
 use cluster_directory::{Read, Subject, Suspicion, SuspicionChange};
 use localization::{Argument, Language};
 use mail_model::{AccountId, GroupId};
+use mailstore::front::QueueKind;
 use mailstore::limits::FIRST_TIME_RECIPIENTS_MAX;
 use mailstore::record::SuspicionReason;
 use node_base::clock::now_ms;
@@ -68,12 +69,15 @@ impl SuspicionMonitor {
             return Ok(());
         }
         let (rules, unannounced) = self.publish(detector).await?;
-        let groups = self.context.store.led_groups();
+        let groups = match rules.is_empty() {
+            true => Vec::new(),
+            false => self.context.store.led_groups_with(QueueKind::Outbound).await,
+        };
         passes.retain(|group, (applied, at)| {
-            groups.contains(group) && *applied == rules && at.elapsed() < SUSPICION_RESCAN_INTERVAL
+            groups.binary_search(group).is_ok() && *applied == rules && at.elapsed() < SUSPICION_RESCAN_INTERVAL
         });
         for group in groups {
-            if rules.is_empty() || passes.contains_key(&group) {
+            if passes.contains_key(&group) {
                 continue;
             }
             match Box::pin(detector.apply_rules(group, &rules)).await {

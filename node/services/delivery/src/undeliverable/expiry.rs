@@ -12,9 +12,9 @@ use async_trait::async_trait;
 use cluster_config::admin::UndeliverableMail;
 use cluster_directory::{Read, Subject};
 use futures::future::join_all;
-use mail_model::NodeId;
+use mail_model::{GroupId, NodeId};
 use mailstore::StoreError;
-use mailstore::front::OutboundQueue;
+use mailstore::front::{OutboundQueue, QueueKind};
 use mailstore::record::Undeliverable;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::clock::now_ms;
@@ -58,7 +58,7 @@ impl UndeliverableExpiry {
     async fn count_loop(&self) {
         loop {
             let mut total = UndeliverableMail::default();
-            for group in self.context.store.led_groups() {
+            for group in self.context.store.led_groups_with(QueueKind::Undeliverable).await {
                 let group_total = self
                     .context
                     .store
@@ -100,20 +100,23 @@ pub async fn expire(context: &DeliveryContext, now_ms: u64) -> u64 {
     let Ok(policy) = context.directory.policy(Read::Fresh).await else {
         return 0;
     };
-    let (retention, groups) = (Retention::from_policy(&policy), context.store.outbound_groups());
-    let queues = Vec::from_iter(groups.into_iter().map(|group| context.store.outbound(group)));
-    // A group that does not answer counts as empty, so the other groups may retain more mail for a while.
-    let sizes = join_all(queues.iter().map(size)).await;
-    let sizes = Vec::from_iter(sizes.into_iter().map(Result::unwrap_or_default));
-    let bytes_max = retention
-        .bytes
-        .map_or(u64::MAX, |bytes| fair_share_cap(sizes.clone(), bytes));
+    let (retention, store) = (Retention::from_policy(&policy), &context.store);
+    let led_groups = store.led_groups_with(QueueKind::Undeliverable).await;
+    let (led_sizes, all_groups) = (sizes(context, &led_groups).await, store.outbound_groups());
+    let largest = led_sizes.iter().copied().max().unwrap_or(0);
+    let bytes_max = match retention.bytes {
+        // Each group may keep at least an equal share, so the sizes of the others matter only above that.
+        Some(bytes) if largest.saturating_mul(all_groups.len() as u64) > bytes => {
+            fair_share_cap(sizes(context, &all_groups).await, bytes)
+        }
+        _ => u64::MAX,
+    };
     let mut removed_for_size = 0;
-    for (queue, _) in queues
-        .iter()
-        .zip(sizes)
-        .filter(|(queue, size)| queue.is_led_locally() && *size > 0)
-    {
+    for (group, size) in led_groups.into_iter().zip(led_sizes) {
+        if size == 0 {
+            continue;
+        }
+        let queue = &store.outbound(group);
         let expired = async {
             remove_old(context, queue, retention.duration_ms(), now_ms).await?;
             remove_surplus(context, queue, bytes_max, &mut removed_for_size).await
@@ -125,7 +128,13 @@ pub async fn expire(context: &DeliveryContext, now_ms: u64) -> u64 {
     removed_for_size
 }
 
-async fn size(queue: &OutboundQueue) -> Result<u64, StoreError> {
+/// A group that does not answer counts as empty, so the other groups may retain more mail for a while.
+async fn sizes(context: &DeliveryContext, groups: &[GroupId]) -> Vec<u64> {
+    let reads = Vec::from_iter(groups.iter().map(|group| size(context.store.outbound(*group))));
+    Vec::from_iter(join_all(reads).await.into_iter().map(Result::unwrap_or_default))
+}
+
+async fn size(queue: OutboundQueue) -> Result<u64, StoreError> {
     if queue.undeliverable_total().await?.messages == 0 {
         return Ok(0);
     }

@@ -15,6 +15,7 @@ use mail_model::{AccountId, GroupId, SubmissionId};
 use mailbox::Access;
 use mailstore::StoreError;
 use mailstore::command::{Operation, Outcome, SubmissionStep};
+use mailstore::front::QueueKind;
 use node_base::clock::now_ms;
 use node_base::lock;
 use node_base::worker::Worker;
@@ -141,7 +142,7 @@ impl SubmissionWorker {
     /// `checked` has the password version that the previous call has seen for each account, and those accounts are skipped.
     pub async fn check_passwords(&self, checked: &mut BTreeMap<AccountId, u64>) {
         let previous = std::mem::take(checked);
-        let mut groups = self.0.store.led_groups();
+        let mut groups = self.0.store.led_groups_with(QueueKind::Scheduled).await;
         groups.retain(|group| self.0.store.supports_submission_holds(*group));
         for group in groups {
             // After an error, the next call tries again.
