@@ -1,7 +1,7 @@
 //! The mail store's own ids: uploads, locks, and the seed from which the ids of new messages are derived.
 
 use blake3::Hasher;
-use mail_model::{AccountId, EmailId, Level, ThreadId};
+use mail_model::{AccountId, EmailId, GroupId, Level, ThreadId};
 use minicbor::{Decode, Encode};
 
 use crate::state::AccountTxn;
@@ -116,6 +116,23 @@ impl ThreadKey {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
 pub struct SenderToken(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
+
+impl SenderToken {
+    /// Builds a token from a keyed hash of the sender, and the group that is to store the sender.
+    #[must_use]
+    pub fn new(hash: [u8; 12], group: GroupId) -> Self {
+        let mut bytes = [0; 16];
+        bytes[..12].copy_from_slice(&hash);
+        bytes[12..].copy_from_slice(&group.0.to_be_bytes());
+        Self(bytes)
+    }
+
+    /// The group to ask first. Another one has the sender after a failover, or if a release before 0.28.0 made the token.
+    pub(crate) fn likely_group(self) -> GroupId {
+        let [.., a, b, c, d] = self.0;
+        GroupId(u32::from_be_bytes([a, b, c, d]))
+    }
+}
 
 /// The key for duplicate detection: equal for two deliveries to a recipient if one is a retry of the other (DESIGN M14).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]

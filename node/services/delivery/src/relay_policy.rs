@@ -139,17 +139,19 @@ impl RelayPolicy {
     }
 
     /// Returns the reverse path for mail from `sender` that `local_domain` forwards, and the sender that the queue must store for
-    /// it. Without `may_store`, the address may be too long for some servers. Returns `None` without an SRS key.
+    /// it. Without a `storing_group`, the address may be too long for some servers. Returns `None` without an SRS key.
     pub(super) async fn rewrite(
         &self,
         sender: &Mailbox,
         local_domain: &Domain,
-        may_store: bool,
+        storing_group: Option<GroupId>,
     ) -> Option<(ReversePath, Option<StoredSender>)> {
         let keys = self.srs_keys().await?;
-        let (address, stored) = match keys.rewrite(sender, local_domain, now_ms()) {
-            address if !may_store || address.as_ref().is_some_and(is_short_enough) => (address, None),
-            _ => keys.shorten(sender, local_domain, now_ms()).unzip(),
+        let (address, stored) = match (keys.rewrite(sender, local_domain, now_ms()), storing_group) {
+            (address, Some(group)) if !address.as_ref().is_some_and(is_short_enough) => {
+                keys.shorten(sender, local_domain, group, now_ms()).unzip()
+            }
+            (address, _) => (address, None),
         };
         Some((address.map_or(ReversePath::Null, ReversePath::Mailbox), stored))
     }

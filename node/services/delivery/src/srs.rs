@@ -6,7 +6,7 @@
 //! | `ann@a.org` | `SRS0=HASH=DAY=a.org=ann@ours` |
 //! | `SRS0=rest@b.org` | `SRS1=HASHDAY=b.org==rest@ours`, which leads back to `b.org` |
 //! | `SRS1=hash=b.org==rest@c.org` | the same |
-//! | any for which that has over 64 octets before the `@` | `SRS0=HASH=DAY=short=TOKEN@ours`; a mail group stores the sender |
+//! | any for which that has over 64 octets before the `@` | `SRS0=HASH=DAY=short=TOKEN@ours`; the token names the mail group that stores the sender |
 //!
 //! Invariants
 //! - Only an address that this cluster created in the last [`SRS_DAYS`] days can be reversed. The hash covers the whole address,
@@ -16,7 +16,7 @@
 //! Must not know: the clock, where keys come from.
 
 use aws_lc_rs::constant_time::verify_slices_are_equal;
-use mail_model::{Domain, Host, Mailbox};
+use mail_model::{Domain, GroupId, Host, Mailbox};
 use mailstore::SenderToken;
 use mailstore::record::StoredSender;
 
@@ -97,18 +97,19 @@ impl SrsKeys {
         Mailbox::new(local, Host::Domain(local_domain.clone()))
     }
 
-    /// A short address for `sender`, and what has to be stored for it. `None` if the sender has no domain.
+    /// A short address for `sender`, and what `group` has to store for it. `None` if the sender has no domain.
     pub(super) fn shorten(
         &self,
         sender: &Mailbox,
         local_domain: &Domain,
+        group: GroupId,
         now_ms: u64,
     ) -> Option<(Mailbox, StoredSender)> {
         let Host::Domain(_) = sender.host() else {
             return None;
         };
         let hash = blake3::keyed_hash(&self.keys[0], format!("token\0{sender}").as_bytes());
-        let token = SenderToken(*hash.as_bytes().first_chunk()?);
+        let token = SenderToken::new(*hash.as_bytes().first_chunk()?, group);
         let short = Mailbox::parse(&format!("{:032x}@{SHORT_DOMAIN}", u128::from_be_bytes(token.0)))?;
         let sender = sender.clone();
         Some((

@@ -94,7 +94,8 @@ impl Mailstore {
         Ok(())
     }
 
-    /// Looks up the sender behind a short SRS address. Any group may have queued its mail, so all are queried.
+    /// Looks up the sender behind a short SRS address. The other groups are only asked if the one that the token names does not
+    /// return it.
     ///
     /// # Errors
     /// Fails if no group has the sender and at least one group did not answer.
@@ -103,15 +104,19 @@ impl Mailstore {
             queue.catch_up().await?;
             queue.query(GetStoredSender { token }).await
         };
-        let queues = self.outbound_groups().into_iter().map(|group| self.outbound(group));
-        let mut answers =
-            FuturesUnordered::from_iter(queues.filter(OutboundQueue::supports_forwarding).map(query_queue));
+        let (likely, others): (Vec<_>, Vec<_>) =
+            (self.mail_groups().into_iter()).partition(|group| *group == token.likely_group());
         let mut outcome = Ok(None);
-        while let Some(answer) = answers.next().await {
-            match answer {
-                Ok((Some(row), _)) => return Ok(Some(row.sender)),
-                Ok((None, _)) => {}
-                Err(error) => outcome = Err(error),
+        for groups in [likely, others] {
+            let queues = groups.into_iter().map(|group| self.outbound(group));
+            let mut answers =
+                FuturesUnordered::from_iter(queues.filter(OutboundQueue::supports_forwarding).map(query_queue));
+            while let Some(answer) = answers.next().await {
+                match answer {
+                    Ok((Some(row), _)) => return Ok(Some(row.sender)),
+                    Ok((None, _)) => {}
+                    Err(error) => outcome = Err(error),
+                }
             }
         }
         outcome

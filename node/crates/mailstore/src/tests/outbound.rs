@@ -548,3 +548,31 @@ async fn an_empty_queue_is_read_again_only_after_an_entry_or_without_the_lead() 
     groups.set(ONE, Fault::Unreadable);
     assert!(!store.is_queue_empty(ONE, QueueKind::Local).await);
 }
+
+#[tokio::test]
+async fn a_bounce_asks_other_groups_only_if_the_named_one_lacks_the_sender() {
+    for (named, queries) in [(ONE, 0), (TWO, 1)] {
+        let (site, mut mail) = (Fixture::new(), outgoing(&["x@a.org"]));
+        let (token, sender) = (
+            crate::SenderToken::new([7; 12], named),
+            crate::testing::mailbox("Carl@c.org"),
+        );
+        let stored = crate::record::StoredSender { token, sender };
+        mail.stored_sender = Some(stored.clone());
+        site.cluster.submit_outgoing(&message(0), mail).await;
+        let (store, groups) = (site.cluster.mailstore(), &site.cluster.groups);
+        let before = groups.counts(TWO).queries;
+        assert_eq!(store.stored_sender(token).await.unwrap(), Some(stored.sender));
+        assert_eq!(groups.counts(TWO).queries - before, queries);
+        groups.set(TWO, Fault::Unreadable);
+        assert!(store.stored_sender(token).await.unwrap().is_some());
+        assert_eq!(groups.counts(TWO).refused_reads, queries);
+        groups.clear_faults();
+        if named == ONE {
+            // The second group is ready at once, and would be asked while the first one hangs.
+            groups.set(ONE, Fault::Hangs);
+            assert!(futures::FutureExt::now_or_never(store.stored_sender(token)).is_none());
+            assert_eq!(groups.counts(TWO).queries, before);
+        }
+    }
+}

@@ -285,7 +285,7 @@ impl Plan<'_> {
             None => (ReversePath::Null, None),
             Some(sender) if is_own => (ReversePath::Mailbox(sender), None),
             Some(sender) => {
-                let rewritten = policy.rewrite(&sender, owner.domain(), true).await;
+                let rewritten = policy.rewrite(&sender, owner.domain(), Some(self.arrival.group)).await;
                 rewritten.ok_or_else(|| Postponed::Other("there is no SRS key yet".to_owned()))?
             }
         };

@@ -138,7 +138,7 @@ impl Transaction {
         };
         let group = self.outbound_group.ok_or(Refusal::TryLater)?;
         let supports_forwarding = self.context.store.outbound(group).supports_forwarding();
-        let (sender, stored_sender) = self.outgoing_sender(supports_forwarding).await?;
+        let (sender, stored_sender) = self.outgoing_sender(supports_forwarding.then_some(group)).await?;
         let envelope = OutboundEnvelope {
             sender,
             dsn: self.dsn.clone(),
@@ -218,14 +218,20 @@ impl Transaction {
 
     /// Returns the outgoing reverse path. The reverse path of an unauthenticated client is rewritten even if it is in one of our
     /// domains, because a forged sender would otherwise pass SPF.
-    async fn outgoing_sender(&self, may_store: bool) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
+    async fn outgoing_sender(
+        &self,
+        storing_group: Option<GroupId>,
+    ) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
         let is_own = self.is_from_trusted_client() || self.is_only_for_old_server();
         let (ReversePath::Mailbox(sender), Some(forwarder), false) =
             (&self.sender, self.forwarders().pop_first(), is_own)
         else {
             return Ok((self.sender.clone(), None));
         };
-        let rewritten = self.context.relay_policy.rewrite(sender, forwarder.domain(), may_store);
+        let rewritten = self
+            .context
+            .relay_policy
+            .rewrite(sender, forwarder.domain(), storing_group);
         rewritten.await.ok_or(Refusal::TryLater)
     }
 

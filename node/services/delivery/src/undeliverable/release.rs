@@ -6,7 +6,7 @@
 
 use cluster_directory::{Read, ResolveError, Route, Unavailable};
 use mail_message::{delivered_to_field, return_path_field};
-use mail_model::{Host, Mailbox, RecipientDsn, ReversePath, TypedAddress};
+use mail_model::{GroupId, Host, Mailbox, RecipientDsn, ReversePath, TypedAddress};
 use mailstore::StoreError;
 use mailstore::command::{RecipientSelection, RemoteRecipient};
 use mailstore::front::{GeneratedRecipient, OutboundQueue};
@@ -106,7 +106,7 @@ pub async fn release(
     }
     if !recipients.is_empty() {
         let addresses = Vec::from_iter(recipients.iter().map(|to| to.mailbox.to_string()));
-        let envelope = envelope(context, message).await?;
+        let envelope = envelope(context, queue.group(), message).await?;
         queue.release_to_remote(message, envelope, recipients).await?;
         for to in addresses {
             let (recipient, held, first) = (to.clone(), false, None);
@@ -161,6 +161,7 @@ fn original_sender(message: &Undeliverable) -> Option<&Mailbox> {
 /// The envelope with a new SRS address, since the old one may have expired.
 async fn envelope(
     context: &DeliveryContext,
+    group: GroupId,
     message: &Undeliverable,
 ) -> Result<(OutboundEnvelope, Option<StoredSender>), ReleaseError> {
     let (mut envelope, mut stored) = (message.envelope.clone(), None);
@@ -171,7 +172,7 @@ async fn envelope(
     if let ReversePath::Mailbox(rewritten) = &message.envelope.sender
         && let (Host::Domain(local_domain), true) = (rewritten.host(), rewritten != sender)
     {
-        let rewritten = context.relay_policy.rewrite(sender, local_domain, true).await;
+        let rewritten = context.relay_policy.rewrite(sender, local_domain, Some(group)).await;
         (envelope.sender, stored) = rewritten.ok_or(ReleaseError::NoKey)?;
     }
     Ok((envelope, stored))
