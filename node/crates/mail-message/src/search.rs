@@ -42,6 +42,10 @@ impl TextSink for Matcher {
             }
         }
     }
+
+    fn wants_text(&self) -> bool {
+        self.place == TextPlace::Body || self.keys.iter().any(|(scope, _)| *scope == SearchScope::Text)
+    }
 }
 
 impl TextSearch {

@@ -70,7 +70,49 @@ impl Folder {
     }
 }
 
-fn fold_into(text: &str, is_after_space: &mut bool, out: &mut String) {
+/// Text is folded in blocks, so that an occasional other letter does not slow down the ASCII around it.
+const BLOCK_BYTES: usize = 128;
+
+/// The folded form of each ASCII byte.
+const FOLDED_ASCII: [u8; 128] = {
+    let (mut table, mut byte) = ([0; 128], 0_u8);
+    while byte < 128 {
+        table[byte as usize] = match byte {
+            b'\t'..=b'\r' => b' ',
+            _ => byte.to_ascii_lowercase(),
+        };
+        byte += 1;
+    }
+    table
+};
+
+fn fold_into(mut text: &str, is_after_space: &mut bool, out: &mut String) {
+    while !text.is_empty() {
+        let block;
+        (block, text) = text.split_at(text.floor_char_boundary(BLOCK_BYTES));
+        if block.is_ascii() {
+            fold_ascii(block.as_bytes(), is_after_space, out);
+        } else {
+            fold_letters(block, is_after_space, out);
+        }
+    }
+}
+
+/// Like [`fold_letters`] for at most [`BLOCK_BYTES`] of ASCII, without a branch that depends on the text.
+fn fold_ascii(block: &[u8], is_after_space: &mut bool, out: &mut String) {
+    let (mut folded, mut len, mut was_space) = ([0_u8; BLOCK_BYTES], 0_usize, *is_after_space);
+    for byte in block {
+        let byte = FOLDED_ASCII[usize::from(byte & 0x7f)];
+        let is_space = byte == b' ';
+        folded[len] = byte;
+        len += usize::from(!(is_space & was_space));
+        was_space = is_space;
+    }
+    *is_after_space = was_space;
+    out.push_str(std::str::from_utf8(&folded[..len]).unwrap_or_default());
+}
+
+fn fold_letters(text: &str, is_after_space: &mut bool, out: &mut String) {
     for letter in text.chars() {
         let is_space = letter.is_whitespace();
         match letter {
@@ -133,7 +175,14 @@ impl TextMatch {
             return true;
         }
         let folded = self.folder.push(text);
-        for (offset, byte) in folded.bytes().enumerate() {
+        let mut offset = 0;
+        loop {
+            if self.matched == 0 {
+                offset += skippable_len(&folded.as_bytes()[offset..], &self.key);
+            }
+            let Some(&byte) = folded.as_bytes().get(offset) else {
+                break;
+            };
             if self.matched == self.key.len() {
                 let pair = self.partial_letter.zip(folded[offset..].chars().next());
                 if !pair.is_some_and(|(last, next)| forms_letter(last, next)) {
@@ -147,6 +196,7 @@ impl TextMatch {
             if self.key.get(self.matched) == Some(&byte) {
                 self.matched += 1;
             }
+            offset += 1;
         }
         self.is_settled = self.matched == self.key.len() && self.partial_letter.is_none();
         self.is_found()
@@ -174,6 +224,14 @@ impl TextMatch {
     /// Whether the key was found, whatever text follows.
     pub(crate) fn is_settled(&self) -> bool {
         self.is_settled
+    }
+}
+
+/// How many bytes at the start of `text` begin no match of `key`, whatever follows the text.
+fn skippable_len(text: &[u8], key: &[u8]) -> usize {
+    match text.len().checked_sub(key.len()) {
+        Some(last_start) => memchr::memmem::find(text, key).unwrap_or(last_start + 1),
+        None => 0,
     }
 }
 
@@ -290,6 +348,22 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn folding_in_blocks_equals_folding_each_letter(text in "([\\x00-\\x7f]{0,200}[ \t\u{a0}\u{ad}É]{0,3}){0,4}") {
+            let mut expected = String::new();
+            fold_letters(&text, &mut false, &mut expected);
+            prop_assert_eq!(fold(&text), expected);
+        }
+
+        #[test]
+        fn key_is_found_across_long_pieces(key in "[ab]{1,12}", text in "[ab]{0,400}", cut in 1_usize..200) {
+            let mut search = TextMatch::new(&key, Accents::Significant);
+            for piece in text.as_bytes().chunks(cut) {
+                search.push(std::str::from_utf8(piece).unwrap());
+            }
+            prop_assert_eq!(search.is_found(), text.contains(key.as_str()));
+        }
+
         #[test]
         fn key_matches_iff_text_contains_it(key in "[abA ]{1,6}", text in "[abB \n\u{ad}]{0,40}", cut in 1_usize..8) {
             let mut search = TextMatch::new(&key, Accents::Significant);

@@ -49,6 +49,11 @@ pub trait TextSink {
 
     /// Continues the current text.
     fn push(&mut self, text: &str);
+
+    /// Whether it uses the current text. If not, the reader need not decode it.
+    fn wants_text(&self) -> bool {
+        true
+    }
 }
 
 /// Turns the bytes of a message into its texts.
@@ -209,9 +214,11 @@ fn send_field(field: &ScannedField, place: TextPlace, sink: &mut impl TextSink) 
     let name = field.name.to_ascii_lowercase();
     let is_mime_field = name.starts_with(b"content-") || name == b"mime-version";
     sink.begin(if is_mime_field { TextPlace::Header } else { place });
-    sink.push(&String::from_utf8_lossy(&field.name));
-    sink.push(": ");
-    sink.push(&decode_text(&field.value));
+    if sink.wants_text() {
+        sink.push(&String::from_utf8_lossy(&field.name));
+        sink.push(": ");
+        sink.push(&decode_text(&field.value));
+    }
     if let Some(visible_text) = visible_mime_value(&name, &field.value) {
         sink.begin(place);
         sink.push(&visible_text);
