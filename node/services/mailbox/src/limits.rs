@@ -33,6 +33,12 @@ pub const SEARCH_LOOKUPS_MAX: usize = 192;
 pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
 /// Octets that a search scans before the task yields: less than a millisecond.
 pub const SEARCH_BYTES_PER_YIELD: usize = 64 << 10;
+/// The octets that evaluating a filter for one message counts as.
+pub const SEARCH_BYTES_PER_MESSAGE: usize = 4 << 10;
+/// A search reads small messages in batches. A batch ends when it has this many bytes, and two batches are in memory.
+pub const SEARCH_BATCH_BYTES: u64 = 256 << 10;
+/// Messages in one such batch.
+pub const SEARCH_BATCH_MESSAGES: usize = 64;
 /// Bytes of a subject or name that a sort compares.
 pub const SORT_TEXT_BYTES_MAX: usize = 256;
 /// Maximum memory of one sort, in bytes. That is enough for the dates of a full mailbox, or for 500,000 typical subjects.
@@ -89,5 +95,5 @@ mail_model::limits_table!("node: imap":
     CATALOG_LOAD_ATTEMPTS_MAX, SHARE_NOTIFICATION_TIMEOUT,
     RECIPIENT_MESSAGES_MAX, RECIPIENT_NAME_BYTES_MAX, RECIPIENT_BYTES_PER_ACCOUNT, RECIPIENT_CACHE_BYTES_MAX,
     RECIPIENT_CACHE_ENTRY_BYTES_MIN, RECIPIENT_HALF_LIFE,
-    ACTOR_CACHE_TTL_MS, SEARCH_LOOKUPS_MAX,
+    ACTOR_CACHE_TTL_MS, SEARCH_LOOKUPS_MAX, SEARCH_BYTES_PER_MESSAGE, SEARCH_BATCH_BYTES, SEARCH_BATCH_MESSAGES,
 );

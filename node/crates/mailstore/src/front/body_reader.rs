@@ -261,6 +261,19 @@ fn slice(bytes: &Bytes, start: u64, range: &Range<u64>) -> Option<Bytes> {
 }
 
 impl BodyReader {
+    /// Like [`Account::read`], for a message whose `body` came from [`Account::read_bodies`].
+    #[must_use]
+    pub fn from_memory(details: &Details, body: &Bytes, range: Range<u64>) -> Self {
+        let whole_prefix = Bytes::copy_from_slice(&details.cold.prefix);
+        let prefix = slice(&whole_prefix, 0, &range);
+        let piece = slice(body, whole_prefix.len() as u64, &range);
+        Self {
+            remaining: prefix.iter().chain(&piece).map(|bytes| bytes.len() as u64).sum(),
+            prefix,
+            pieces: stream::iter(piece.map(Ok)).boxed(),
+        }
+    }
+
     /// The number of bytes remaining.
     #[must_use]
     pub fn remaining(&self) -> u64 {

@@ -1,23 +1,29 @@
 //! A search runs in passes. Each reads more data for fewer messages: the view, the index, hot rows, structure rows, and
-//! finally the messages themselves, piece by piece.
+//! finally the messages themselves: small ones in batches, and large ones piece by piece.
 //!
 //! A search has a timeout, bounds the memory of each pass, and yields to other tasks.
 
+mod batch;
 mod criteria;
 mod facts;
 mod lookup;
 mod text;
 
-use mail_message::StructureRow;
-use mailstore::StoreError;
+use std::mem::take;
+
+use futures::future::join;
+use mail_message::{Structure, StructureRow};
 use mailstore::front::MailboxView;
 use mailstore::query::Details;
+use mailstore::{Account, StoreError};
 use tokio::task::yield_now;
 
+use self::batch::{Batch, Candidate};
 use self::criteria::Criteria;
-use self::facts::MessageData;
+use self::facts::{MessageData, StringMatches};
+use self::text::WorkCounter;
 pub(crate) use self::text::part_in;
-use crate::limits::MESSAGES_PER_YIELD;
+use crate::limits::{MESSAGES_PER_YIELD, SEARCH_BYTES_PER_MESSAGE};
 use crate::operation::Operation;
 use crate::rows::Pages;
 use crate::{Error, Filter, MailLayer, Observer, Progress};
@@ -47,6 +53,7 @@ pub(crate) async fn find(
         view,
         criteria: Criteria::new(filter, view)?,
         matches: Vec::new(),
+        work: WorkCounter::default(),
     };
     let mut undecided = search.view_pass(0..view.entries().len(), operation).await?;
     let (uses_index, account) = (
@@ -64,7 +71,8 @@ pub(crate) async fn find(
     let _permit = operation
         .permit_if(!uses_index && !undecided.is_empty(), account)
         .await?;
-    search.message_pass(&undecided, operation).await?;
+    // Boxed, so that it does not enlarge the futures of all callers.
+    Box::pin(search.message_pass(&undecided, operation)).await?;
     search.matches.sort_unstable();
     Ok(search.matches)
 }
@@ -74,6 +82,7 @@ struct Search<'a> {
     view: &'a MailboxView,
     criteria: Criteria,
     matches: Vec<usize>,
+    work: WorkCounter,
 }
 
 impl<'a> Search<'a> {
@@ -126,44 +135,97 @@ impl<'a> Search<'a> {
         Ok(undecided)
     }
 
+    /// Decides by the structure of a message if possible, else by its content.
     async fn message_pass(&mut self, positions: &[usize], operation: &mut Operation<'_>) -> Result<(), Error> {
-        let mut pages = Pages::new(self.view, positions);
+        let view = self.view;
+        let (mut pages, mut batch, mut loaded) = (Pages::new(view, positions), Batch::default(), Vec::new());
         while !pages.is_done() {
             for (position, details) in pages.details(true).await? {
                 operation.check().await?;
                 // A filter may have hundreds of conditions.
-                yield_now().await;
+                self.work.add(SEARCH_BYTES_PER_MESSAGE).await;
                 let Some(details) = details else { continue };
-                match self.is_match(position, &details, operation).await {
-                    Ok(true) => self.matches.push(position),
-                    // A message that was expunged during the search does not match.
-                    Ok(false) | Err(Error::Store(StoreError::Expunged)) => {}
-                    Err(Error::Store(error)) if error.is_unreadable() => {
-                        operation.observer.report(Progress::Unreadable(position, error)).await?;
-                    }
-                    Err(error) => return Err(error),
+                match read_structure(view.account(), &details).await {
+                    Ok(structure) => match self.evaluate(position, &details, &structure, None, operation) {
+                        Some(is_match) => self.record(position, Ok(is_match), operation).await?,
+                        None => batch.push(position, details, structure),
+                    },
+                    Err(error) => self.record(position, Err(error.into()), operation).await?,
+                }
+                if batch.is_full() {
+                    loaded = self.scan_and_read(loaded, take(&mut batch), operation).await?;
                 }
             }
+        }
+        let last = self.scan_and_read(loaded, batch, operation).await?;
+        self.scan_all(last, operation).await
+    }
+
+    /// Scans `loaded` while the disk's threads read and verify `next`, and returns `next`.
+    async fn scan_and_read(
+        &mut self,
+        loaded: Vec<Candidate>,
+        next: Batch,
+        operation: &mut Operation<'_>,
+    ) -> Result<Vec<Candidate>, Error> {
+        let view = self.view;
+        let (next, scanned) = join(next.read(view.account()), self.scan_all(loaded, operation)).await;
+        scanned.map(|()| next)
+    }
+
+    async fn scan_all(&mut self, candidates: Vec<Candidate>, operation: &mut Operation<'_>) -> Result<(), Error> {
+        let view = self.view;
+        for candidate in candidates {
+            let strings = text::scan(&self.criteria, view.account(), &candidate, &mut self.work, operation).await;
+            let (position, details, structure) = (candidate.position, &candidate.details, &candidate.structure);
+            let is_match = strings
+                .map(|strings| self.evaluate(position, details, structure, Some(&strings), operation) == Some(true));
+            self.record(position, is_match, operation).await?;
         }
         Ok(())
     }
 
-    /// Decides by the structure of a message if possible, else by its content.
-    async fn is_match(&self, position: usize, details: &Details, operation: &mut Operation<'_>) -> Result<bool, Error> {
+    /// Whether a message matches. `None` if that depends on `strings`, and they are not given.
+    fn evaluate(
+        &self,
+        position: usize,
+        details: &Details,
+        structure: &Structure,
+        strings: Option<&StringMatches>,
+        operation: &Operation<'_>,
+    ) -> Option<bool> {
         let Some(data) = self.view_data(position) else {
-            return Ok(false);
+            return Some(false);
         };
-        let account = self.view.account();
-        let row = account.structure(&details.summary).await?;
-        let structure = StructureRow::decode(&row).map_err(StoreError::from)?.structure;
         let data = data
             .with_row(&details.summary.hot)
             .with_cold_row(&details.cold, &operation.layer.zone)
-            .with_structure(&structure);
-        if let Some(is_match) = self.criteria.evaluate(&data) {
-            return Ok(is_match);
-        }
-        let strings = text::scan(&self.criteria, account, details, &structure, operation).await?;
-        Ok(self.criteria.evaluate(&data.with_strings(&strings)).unwrap_or(false))
+            .with_structure(structure);
+        self.criteria
+            .evaluate(&strings.map_or(data, |strings| data.with_strings(strings)))
     }
+
+    /// Records the result for one message. Fails for an error that concerns more than that message.
+    async fn record(
+        &mut self,
+        position: usize,
+        is_match: Result<bool, Error>,
+        operation: &mut Operation<'_>,
+    ) -> Result<(), Error> {
+        match is_match {
+            Ok(true) => self.matches.push(position),
+            // A message that was expunged during the search does not match.
+            Ok(false) | Err(Error::Store(StoreError::Expunged)) => {}
+            Err(Error::Store(error)) if error.is_unreadable() => {
+                operation.observer.report(Progress::Unreadable(position, error)).await?;
+            }
+            Err(error) => return Err(error),
+        }
+        Ok(())
+    }
+}
+
+async fn read_structure(account: &Account, details: &Details) -> Result<Structure, StoreError> {
+    let row = account.structure(&details.summary).await?;
+    Ok(StructureRow::decode(&row)?.structure)
 }

@@ -2,24 +2,41 @@
 
 use std::ops::Range;
 
-use mail_message::{Field, FieldReader, Structure, TextSearch};
+use mail_message::{Field, FieldReader, TextSearch};
 use mailstore::Account;
-use mailstore::query::Details;
+use mailstore::front::BodyReader;
 
+use super::batch::Candidate;
 use super::criteria::Criteria;
 use super::facts::StringMatches;
 use crate::Error;
 use crate::limits::{SEARCH_BYTES_PER_YIELD, SEARCH_FIELD_BYTES_MAX};
 use crate::operation::Operation;
 
+/// Counts the bytes that a search has scanned since its task last yielded.
+#[derive(Default)]
+pub(super) struct WorkCounter(usize);
+
+impl WorkCounter {
+    /// Yields if enough work was done.
+    pub(super) async fn add(&mut self, bytes: usize) {
+        self.0 += bytes;
+        if self.0 >= SEARCH_BYTES_PER_YIELD {
+            self.0 = 0;
+            tokio::task::yield_now().await;
+        }
+    }
+}
+
 /// Looks for the strings and fields of `criteria`. Reads no more of the message than it needs.
 pub(super) async fn scan(
     criteria: &Criteria,
     account: &Account,
-    details: &Details,
-    structure: &Structure,
+    candidate: &Candidate,
+    work: &mut WorkCounter,
     operation: &mut Operation<'_>,
 ) -> Result<StringMatches, Error> {
+    let (details, structure) = (&candidate.details, &candidate.structure);
     let prefix_len = details.cold.prefix.len() as u64;
     let strings = &criteria.strings;
     let names: Vec<_> = criteria.fields.iter().map(|(name, _)| name.as_str()).collect();
@@ -32,14 +49,18 @@ pub(super) async fn scan(
     };
     let mut fields = FieldReader::new(&names, SEARCH_FIELD_BYTES_MAX);
     let (mut texts_done, mut fields_done) = (strings.is_empty(), names.is_empty());
-    let (mut reader, mut offset) = (account.read(details, range), 0);
+    let mut reader = match &candidate.body {
+        Some(body) => BodyReader::from_memory(details, body, range),
+        None => account.read(details, range),
+    };
+    let mut offset = 0;
     while !(texts_done && fields_done) {
         let Some(octets) = reader.next().await? else { break };
         for chunk in octets.chunks(SEARCH_BYTES_PER_YIELD) {
             texts_done = texts_done || texts.push(chunk);
             fields_done = fields_done || fields.push(part_in(&header, chunk, offset));
             offset += chunk.len() as u64;
-            tokio::task::yield_now().await;
+            work.add(chunk.len()).await;
         }
         operation.check().await?;
     }
