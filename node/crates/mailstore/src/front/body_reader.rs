@@ -31,6 +31,9 @@ pub struct BodyReader {
     remaining: u64,
 }
 
+/// A whole body in memory that has been checked.
+pub type VerifiedBody = Bytes;
+
 /// Where the pieces of a body are.
 #[derive(Clone)]
 pub(super) struct PieceSource {
@@ -89,7 +92,7 @@ impl Account {
 
     /// Reads the single-piece bodies that a local replica has, in one batch. For a `None`, the caller must read that message
     /// separately.
-    pub async fn read_bodies(&self, messages: &[&Details]) -> Vec<Option<Bytes>> {
+    pub async fn read_bodies(&self, messages: &[&Details]) -> Vec<Option<VerifiedBody>> {
         let group = self.group();
         let pieces = messages.iter().map(|details| match details.body.pieces.as_slice() {
             [piece] if details.edits.is_none() && details.group == group => Some(*piece),
@@ -263,7 +266,7 @@ fn slice(bytes: &Bytes, start: u64, range: &Range<u64>) -> Option<Bytes> {
 impl BodyReader {
     /// Like [`Account::read`], for a message whose `body` came from [`Account::read_bodies`].
     #[must_use]
-    pub fn from_memory(details: &Details, body: &Bytes, range: Range<u64>) -> Self {
+    pub fn from_memory(details: &Details, body: &VerifiedBody, range: Range<u64>) -> Self {
         let whole_prefix = Bytes::copy_from_slice(&details.cold.prefix);
         let prefix = slice(&whole_prefix, 0, &range);
         let piece = slice(body, whole_prefix.len() as u64, &range);

@@ -83,7 +83,7 @@ pub use account::Account;
 pub use account_move::AccountCopy;
 pub use acting::ActorSource;
 pub use append::{NewMessage, PendingAppend};
-pub use body_reader::BodyReader;
+pub use body_reader::{BodyReader, VerifiedBody};
 pub use body_writer::{Body, BodyWriter};
 pub use closer::{DeliveryCloser, OpenDeliveries};
 pub use contacts::{AddedCards, DeletedCard};

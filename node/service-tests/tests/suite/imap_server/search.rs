@@ -204,3 +204,22 @@ async fn search_limits_are_enforced() {
         .await;
     assert_eq!(lines[0], "* SEARCH 1 2");
 }
+
+#[tokio::test]
+async fn phrase_is_found_in_every_batch_of_messages() {
+    let (_node, mut client) = node_and_client().await;
+    let count = 2 * mailbox::limits::SEARCH_BATCH_MESSAGES + 3;
+    let has_phrase = |number: &usize| number % 3 == 2;
+    for number in 1..=count {
+        let text = if has_phrase(&number) {
+            "Memory\r\n barrier"
+        } else {
+            "barrier memory"
+        };
+        let message = format!("Subject: {number}\r\n\r\n{text}\r\n");
+        assert!(client.append("INBOX", message.as_bytes()).await.starts_with("tag OK"));
+    }
+    client.command("NOOP").await;
+    let expected = Vec::from_iter((1..=count).filter(has_phrase).map(|number| number.to_string())).join(" ");
+    assert_finds(&mut client, &[("BODY \"memory barrier\"", expected.as_str())]).await;
+}

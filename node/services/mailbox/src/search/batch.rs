@@ -1,8 +1,8 @@
 //! Messages whose text a search has to read. Small ones are read together, in one call to the disk's threads.
 
-use bytes::Bytes;
 use mail_message::Structure;
 use mailstore::Account;
+use mailstore::front::VerifiedBody;
 use mailstore::query::Details;
 
 use crate::limits::{SEARCH_BATCH_BYTES, SEARCH_BATCH_MESSAGES};
@@ -13,7 +13,7 @@ pub(super) struct Candidate {
     pub(super) details: Details,
     pub(super) structure: Structure,
     /// The verified body. Without it, the scan reads the message piece by piece, and reports why it cannot.
-    pub(super) body: Option<Bytes>,
+    pub(super) body: Option<VerifiedBody>,
 }
 
 /// Candidates whose bodies have not been read yet.

@@ -145,7 +145,8 @@ impl<'a> Search<'a> {
                 // A filter may have hundreds of conditions.
                 self.work.add(SEARCH_BYTES_PER_MESSAGE).await;
                 let Some(details) = details else { continue };
-                match read_structure(view.account(), &details).await {
+                let structure = read_structure(view.account(), &details).await;
+                match structure {
                     Ok(structure) => match self.evaluate(position, &details, &structure, None, operation) {
                         Some(is_match) => self.record(position, Ok(is_match), operation).await?,
                         None => batch.push(position, details, structure),
