@@ -1,6 +1,7 @@
 //! `holdfast queue`: mail that was accepted but not yet delivered, locally or to another site, and mail that users have scheduled.
 
 mod change;
+mod groups;
 mod list;
 mod scheduled;
 mod summary;

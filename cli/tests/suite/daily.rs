@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use admin_api::{
-    Call, ChangeQueue, ChangeScheduled, FindAccount, GetNode, GetUsage, ListAccounts, ListQueue, ListScheduled,
-    SumQueue, Trace,
+    Call, ChangeQueue, ChangeScheduled, FindAccount, GetNode, GetUsage, ListAccounts, ListQueue, ListQueueGroups,
+    ListScheduled, SumQueue, Trace,
 };
 use serde_json::{Value, json};
 
@@ -154,6 +154,17 @@ fn truncated_queue_is_searched_and_remaining_mail_exits_3() {
     assert_eq!((status, stderr.as_str()), (3, "holdfast: no notice\n"));
     assert_eq!(run(&site, "queue remove").0, 2, "it never means all");
     assert_json_is_documented(&site, "queue retry", "`queue`");
+}
+
+#[test]
+fn queue_reads_only_the_groups_that_may_have_mail_and_fails_if_one_does_not_answer() {
+    for (groups, status) in [(json!([]), 0), (json!([7]), 1)] {
+        let site = site(move |path| (path == ListQueueGroups::PATH).then(|| json!({"groups": groups})));
+        for line in ["queue list", "queue summary"] {
+            let result = run(&site, line);
+            assert_eq!(result.0.min(1), status, "{line}: {result:?}");
+        }
+    }
 }
 
 fn node_with_one_group() -> Value {

@@ -10,7 +10,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use super::NO_SUCH_MAIL;
 use super::scheduled::{self, ScheduledMail, Scope};
 use crate::admin_client::AdminClient;
-use crate::command::{Global, check, note};
+use crate::command::{Global, note};
 use crate::limits::{TERMINAL_QUEUE_ROWS_MAX, USAGE_CALL_CONCURRENCY};
 use crate::output::{self, Cell, Rows};
 
@@ -157,7 +157,7 @@ pub(super) async fn fetch(
             }
         }
     };
-    let groups = stream::iter(check::mail_groups(client).await?);
+    let groups = stream::iter(super::groups::with_mail(client, false).await?);
     let mut answers = pin!(groups.map(fetch_group).buffered(USAGE_CALL_CONCURRENCY));
     let (mut rows, mut truncated, mut undeliverable) = (Vec::new(), Vec::new(), 0);
     while let Some((group, group_rows, last_page)) = answers.try_next().await? {

@@ -7,7 +7,7 @@ use futures::{StreamExt, stream};
 use mail_model::SubmissionId;
 
 use crate::admin_client::{AdminClient, CallError};
-use crate::command::{check, note};
+use crate::command::note;
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::USAGE_CALL_CONCURRENCY;
 
@@ -66,7 +66,7 @@ pub(super) async fn fetch(
     if scope != Scope::Scheduled && !may_select(filter) {
         return Ok(mail);
     }
-    let groups = stream::iter(check::mail_groups(client).await?);
+    let groups = stream::iter(super::groups::with_mail(client, true).await?);
     let answers = groups.map(|group| fetch_group(client, group, filter, all));
     let mut failure = None;
     for answer in answers.buffered(USAGE_CALL_CONCURRENCY).collect::<Vec<_>>().await {

@@ -9,7 +9,7 @@ use futures::{StreamExt, stream};
 
 use super::scheduled::{self, Scope};
 use crate::admin_client::AdminClient;
-use crate::command::{Global, check, note, partial_results};
+use crate::command::{Global, note, partial_results};
 use crate::limits::{TERMINAL_QUEUE_ROWS_MAX, USAGE_CALL_CONCURRENCY};
 use crate::output::{self, Cell, Rows};
 
@@ -86,7 +86,7 @@ async fn fetch_sums(
             })
             .await
     };
-    let answers = stream::iter(check::mail_groups(client).await?).map(query_group);
+    let answers = stream::iter(super::groups::with_mail(client, false).await?).map(query_group);
     let (replies, failure_status) = partial_results::replies(answers.buffered(USAGE_CALL_CONCURRENCY).collect().await)?;
     let mut sums = BTreeMap::new();
     replies.into_iter().flatten().for_each(|sum| sum.add_to(&mut sums));

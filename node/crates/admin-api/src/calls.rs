@@ -391,6 +391,7 @@ calls! {
     change SetPosixSettings, "posix/set" -> PosixSettingsRow, needs Settings, level POSIX_ACCOUNTS, retry safe;
     change AssignPosixNumbers, "posix/assign" -> AssignedNumbers, needs Settings, level POSIX_ACCOUNTS, retry safe;
 
+    read ListQueueGroups, "queue/groups" -> QueueGroups, needs Queue;
     private ListQueue, "queue/list" -> QueuePage, needs Queue;
     read SumQueue, "queue/sum" -> Vec<QueueSum>, needs Queue;
     change ChangeQueue, "queue/change" -> QueueChanged, needs Queue, on [redirect(redirect), cluster];

@@ -160,8 +160,8 @@ pub use posix::{
 };
 pub use privileges::{Permission, Privileges, Role, Scope};
 pub use queue::{
-    ChangeQueue, ChangeQueues, ChangeScheduled, FindQueued, FoundQueued, ListQueue, ListScheduled, QueuePage, QueueSum,
-    SumBy, SumQueue,
+    ChangeQueue, ChangeQueues, ChangeScheduled, FindQueued, FoundQueued, ListQueue, ListQueueGroups, ListScheduled,
+    QueueGroups, QueuePage, QueueSum, SumBy, SumQueue,
 };
 pub use removed::{EraseAccount, FindRemoved, ListRemoved, PreviewRemove, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};

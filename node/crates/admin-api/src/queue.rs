@@ -7,6 +7,21 @@ use serde::{Deserialize, Serialize};
 
 use crate::{QueueAction, QueueFilter, QueueReason, QueueRow};
 
+/// Lists the groups that may have waiting mail.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ListQueueGroups {
+    /// Looks for scheduled mail, instead of queued and undeliverable mail.
+    #[serde(default)]
+    pub scheduled: bool,
+}
+
+/// The reply to [`ListQueueGroups`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct QueueGroups {
+    /// The groups that have such mail, and those whose leader did not answer, in ascending order.
+    pub groups: Vec<u32>,
+}
+
 /// Lists a page of a mail group's queue.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListQueue {

@@ -20,6 +20,7 @@ use tokio::task::spawn_blocking;
 
 use super::failure::ApiError;
 use crate::forward::ForwardedCall;
+use crate::queue::survey::{Survey, SurveyQueues};
 use crate::{AdminContext, CallContext, sessions};
 
 pub(super) fn routes(node: CallContext) -> Router {
@@ -28,6 +29,7 @@ pub(super) fn routes(node: CallContext) -> Router {
         .route(GetNode::PATH, post(report))
         .route(ListFloatingConnections::PATH, post(connections))
         .route(ListAccountSessions::PATH, post(account_sessions))
+        .route(SurveyQueues::PATH, post(survey_queues))
         .route(TrainFilters::PATH, post(train_filters))
         .route(ForwardedCall::PATH, post(forwarded).with_state(node))
         .with_state(context)
@@ -50,6 +52,10 @@ async fn account_sessions(
         Some(AccountId(call.account)),
         None,
     ))
+}
+
+async fn survey_queues(State(context): State<Arc<AdminContext>>, Json(call): Json<SurveyQueues>) -> Json<Survey> {
+    Json(call.run(&context.store).await)
 }
 
 async fn connections(

@@ -192,6 +192,7 @@ pub(super) fn all() -> Handlers {
         .call(shrink::remove_node)
         .call(shrink::remove_shelf)
         .call(queue::sum)
+        .call(queue::survey::list)
         .call(queue::all_groups::find)
         .call(queue::all_groups::change)
         .call(deleted::list)

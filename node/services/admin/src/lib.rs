@@ -119,7 +119,7 @@ pub use self::dispatch::Dispatcher;
 pub use self::lists::rule_rows;
 pub use self::move_audit::MoveAudit;
 pub use self::purge::PurgeJob;
-pub use self::queue::{HeldMail, HeldMailMonitor, sums as queue_sums};
+pub use self::queue::{HeldMail, HeldMailMonitor, groups_with_mail, sums as queue_sums};
 use self::registry::Handlers;
 pub use self::registry::Reply;
 pub use self::server::AdminApi;

@@ -6,6 +6,11 @@ use std::time::Duration;
 pub const QUEUE_ROWS_MAX: usize = 1_000;
 /// How long a search of all queues waits for the groups.
 pub const QUEUE_SEARCH_TIMEOUT: Duration = Duration::from_secs(4);
+/// How long a node checks which of its groups have waiting mail. It reports the remaining groups as possibly having some.
+pub const QUEUE_SURVEY_READ_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long another node waits for that answer.
+pub const QUEUE_SURVEY_CALL_TIMEOUT: Duration = Duration::from_secs(2);
+const _: () = assert!(QUEUE_SURVEY_READ_TIMEOUT.as_secs() < QUEUE_SURVEY_CALL_TIMEOUT.as_secs());
 /// People in one page of a team.
 pub const TEAM_PEOPLE_ROWS_MAX: usize = 100;
 /// Checks of the DNS that a node runs at once. Further ones wait.
@@ -238,6 +243,7 @@ pub const SHARE_END_BACKDATING_MS: u64 = 600_000;
 
 mail_model::limits_table!("node":
     ACCOUNT_QUEUE_SEARCH_ROWS_MAX, ACCOUNT_QUEUE_SEARCH_CONCURRENCY, ACCOUNT_WAITING_MAIL_ROWS_MAX,
+    QUEUE_SURVEY_READ_TIMEOUT, QUEUE_SURVEY_CALL_TIMEOUT,
     QUEUE_SEARCH_TIMEOUT, TEAM_PEOPLE_ROWS_MAX, DNS_CHECK_CONCURRENCY, DNS_CHECK_TIMEOUT,
     SCHEDULED_MAIL_HOLD_TIMEOUT,
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",

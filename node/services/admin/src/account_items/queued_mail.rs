@@ -10,15 +10,22 @@ use super::kind::{Event, Item, ItemKind, Person, Step};
 use crate::CallContext;
 use crate::failure::ApiError;
 use crate::limits::{ACCOUNT_QUEUE_SEARCH_ROWS_MAX, ACCOUNT_WAITING_MAIL_ROWS_MAX};
+use crate::queue::groups_with_mail;
 use crate::queue::of_account::{Found, Message, Search};
 
 pub(super) struct QueuedMail;
+
+/// Searches only the groups that have waiting mail.
+async fn sample(node: &CallContext, search: &Search<'_>) -> Found {
+    let groups = groups_with_mail(&node.meter.reports, &node.store).await;
+    search.sample(groups, ACCOUNT_QUEUE_SEARCH_ROWS_MAX).await
+}
 
 #[async_trait]
 impl ItemKind for QueuedMail {
     async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
         let search = Search::new(&node.delivery, person.id, &person.account).await?;
-        let Found { messages, unsearched } = search.sample(ACCOUNT_QUEUE_SEARCH_ROWS_MAX).await;
+        let Found { messages, unsearched } = sample(node, &search).await;
         let mut items = Vec::from_iter(messages.iter().take(ACCOUNT_WAITING_MAIL_ROWS_MAX).map(item));
         let advice = format!("holdfast queue list --from {}", name_of(person));
         if messages.len() > items.len() {
@@ -44,7 +51,7 @@ impl ItemKind for QueuedMail {
         Ok(match event {
             Event::Rename { .. } => Vec::new(),
             Event::Leave { .. } | Event::Remove => {
-                let found = search.sample(ACCOUNT_QUEUE_SEARCH_ROWS_MAX).await;
+                let found = sample(node, &search).await;
                 let active = note(
                     &found,
                     |message| !message.is_held,

@@ -12,19 +12,16 @@ use mailstore::StoreError;
 use tokio::time::{Instant, timeout_at};
 
 use super::scan::Scan;
+use super::survey::groups_with_mail;
 use crate::CallContext;
 use crate::failure::ApiError;
 use crate::limits::{ACCOUNT_QUEUE_SEARCH_CONCURRENCY, QUEUE_ROWS_MAX, QUEUE_SEARCH_TIMEOUT};
 
-fn mail_groups(node: &CallContext) -> Vec<GroupId> {
-    let view = node.local.directory_view.borrow();
-    view.open_groups().filter(|group| *group != GroupId::SYSTEM).collect()
-}
-
 pub(crate) async fn find(node: CallContext, call: FindQueued) -> Result<FoundQueued, ApiError> {
+    let groups = groups_with_mail(&node.meter.reports, &node.store).await;
     let (node, call, deadline) = (&node, &call, Instant::now() + QUEUE_SEARCH_TIMEOUT);
     let searches = Vec::from_iter(
-        mail_groups(node)
+        groups
             .into_iter()
             .map(|group| async move { (group, timeout_at(deadline, search_group(node, call, group)).await) }.boxed()),
     );
@@ -85,7 +82,8 @@ fn has_text(row: &QueueRow, call: &FindQueued) -> bool {
 /// A group that fails does not stop the others, and is named among the troubles.
 pub(crate) async fn change(node: CallContext, call: ChangeQueues) -> Result<QueueChanged, ApiError> {
     let delivery = &node.delivery;
-    let changes = Vec::from_iter(mail_groups(&node).into_iter().map(|group| {
+    let groups = groups_with_mail(&node.meter.reports, &node.store).await;
+    let changes = Vec::from_iter(groups.into_iter().map(|group| {
         let call = ChangeQueue {
             group: group.0,
             action: call.action,

@@ -8,6 +8,7 @@ pub(crate) mod of_account;
 mod rows;
 mod scan;
 pub(crate) mod scheduled;
+pub(crate) mod survey;
 #[cfg(test)]
 mod tests;
 mod undeliverable;
@@ -24,6 +25,7 @@ use mailstore::{Mailstore, StoreError};
 
 pub use self::held::{HeldMail, HeldMailMonitor};
 use self::scan::Scan;
+pub use self::survey::groups_with_mail;
 use super::failure::ApiError;
 use super::{CallContext, groups};
 use crate::limits::QUEUE_ROWS_MAX;

@@ -75,11 +75,11 @@ impl<'c> Search<'c> {
         })
     }
 
-    /// Searches the nearest replicas, and starts no page after about `rows_max` rows. The account's own group comes first, since it
+    /// Searches the nearest replicas of `groups`, and starts no page after about `rows_max` rows. The account's own group comes first, since it
     /// has nearly all of its mail.
-    pub(crate) async fn sample(&self, rows_max: usize) -> Found {
-        let groups = self.context.store.outbound_groups().into_iter();
-        let (own, others): (Vec<_>, Vec<_>) = groups.partition(|group| *group == self.group);
+    pub(crate) async fn sample(&self, mut groups: Vec<GroupId>, rows_max: usize) -> Found {
+        groups.retain(|group| self.context.store.supports_outbound(*group));
+        let (own, others): (Vec<_>, Vec<_>) = groups.into_iter().partition(|group| *group == self.group);
         let mut batches = vec![own];
         batches.extend(others.chunks(ACCOUNT_QUEUE_SEARCH_CONCURRENCY).map(<[_]>::to_vec));
         self.search(batches, rows_max, false).await

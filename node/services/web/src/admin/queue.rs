@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use admin::queue_sums;
+use admin::{groups_with_mail, queue_sums};
 use admin_api::{QueueFilter, QueueSum, SumBy};
 use futures::{StreamExt, stream};
 use tokio::time::{Instant, timeout_at};
@@ -28,7 +28,8 @@ impl QueueSummary {
             let sums = queue_sums(&context.store, &context.directory, group, filter, SumBy::Domain);
             timeout_at(deadline, Box::pin(sums)).await.ok()?.ok()
         };
-        let answers = stream::iter(site.mail_groups()).map(read_group);
+        let groups = groups_with_mail(&site.reports, &context.store).await;
+        let answers = stream::iter(groups).map(read_group);
         let answers: Vec<_> = answers.buffer_unordered(GROUP_QUERY_CONCURRENCY).collect().await;
         let unread_groups = answers.iter().filter(|answer| answer.is_none()).count();
         let mut sums = BTreeMap::new();

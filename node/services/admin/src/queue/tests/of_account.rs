@@ -69,7 +69,7 @@ async fn sent_and_redirected_mail_and_replies_are_found_held_and_erased_in_every
 
     let context = &node.services.delivery;
     let search = Search::new(context, ann.id(), &ann_record).await.unwrap();
-    let sample = search.sample(1).await;
+    let sample = search.sample(context.store.outbound_groups(), 1).await;
     assert_eq!(recipients(&sample), [("a@far.example", false)]);
     assert!(sample.unsearched.contains(&other));
 
