@@ -34,6 +34,9 @@ pub(super) trait OutboundEnv: Send + Sync + 'static {
     /// Whether this node can send to `host`.
     fn can_reach(&self, host: &Host) -> bool;
 
+    /// Whether a replica of the group runs on this node.
+    fn has_replica(&self, group: GroupId) -> bool;
+
     /// Returns this node's view of which nodes can send, or `None` until this node knows whether it can send.
     fn sender_view(&self) -> impl Future<Output = Option<SenderView>> + Send;
 
@@ -70,6 +73,13 @@ impl NodeOutboundEnv {
 
     fn has_fit_address(&self) -> bool {
         !self.fitness.addresses().is_empty()
+    }
+
+    fn configured_senders(&self) -> BTreeSet<NodeId> {
+        let inventory = self.node.machines.current();
+        let senders = self.node.config.nodes.iter().filter(|node| node.sender.is_some());
+        let entries = senders.filter_map(|node| inventory.node(node.name.as_str()));
+        entries.map(|entry| entry.id).collect()
     }
 
     /// Whether this node is a sender that has just started and awaits its first address check. Such a node must not hand its mail
@@ -112,6 +122,10 @@ impl OutboundEnv for NodeOutboundEnv {
         !self.client.is_routed_by_mx(host) || self.has_fit_address()
     }
 
+    fn has_replica(&self, group: GroupId) -> bool {
+        self.delivery.store.applied_token(group).is_some()
+    }
+
     async fn sender_view(&self) -> Option<SenderView> {
         let replicator = &self.node.replicator;
         let (as_of, undrained) = &mut *self.undrained.lock().await;
@@ -121,11 +135,16 @@ impl OutboundEnv for NodeOutboundEnv {
             (*as_of, *undrained) = (applied, undrained_nodes(&topology));
         }
         let relays_all = !self.client.has_mx_routes();
-        (relays_all || !self.awaits_first_check()).then(|| SenderView {
+        let mut view = (relays_all || !self.awaits_first_check()).then(|| SenderView {
             node: self.node.id,
             healthy_nodes: &*undrained - &replicator.health().dead,
             can_reach_all_hosts: relays_all || self.has_fit_address(),
-        })
+            senders: BTreeSet::new(),
+        })?;
+        if !relays_all {
+            view.senders = &self.configured_senders() & &view.healthy_nodes;
+        }
+        Some(view)
     }
 
     fn now_ms(&self) -> u64 {

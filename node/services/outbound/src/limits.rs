@@ -41,6 +41,13 @@ pub const SETTLE_GRACE_PERIOD: Duration = Duration::from_secs(2);
 /// Longest sleep of a worker while mail waits, in case the wall clock jumps.
 pub const SLEEP_MAX: Duration = Duration::from_secs(60);
 
+/// Sender nodes that follow a group's queue although they may have no replica, for the mail that its replicas' nodes cannot send.
+pub const STANDBY_SENDERS: usize = 2;
+/// How often a node checks whether it has become responsible for a queue that it does not follow. This sends no request.
+pub const QUEUE_ROLE_CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// How often a node reads the summary of such a queue, in case the responsible nodes cannot send.
+pub const UNFOLLOWED_QUEUE_READ_INTERVAL: Duration = Duration::from_secs(120);
+
 /// How often a node checks which groups exist, and which nodes can send.
 pub const SENDER_VIEW_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 /// Time after startup in which a sender node claims nothing unless an address has passed its check.
@@ -72,6 +79,7 @@ const _: () = assert!(
     2 * (CLAIM_RENEWAL_INTERVAL.as_secs() + DIRECT_DELIVERY_TIMEOUT.as_secs()) < CLAIM_RENEWAL_THRESHOLD.as_secs()
 );
 const _: () = assert!(CLAIM_RENEWAL_THRESHOLD.as_secs() < CLAIM_LOCAL_TTL.as_secs());
+const _: () = assert!(2 * UNFOLLOWED_QUEUE_READ_INTERVAL.as_secs() * 1_000 < STALLED_TAKEOVER_DELAY_MS);
 const _: () = assert!(DRAINED_CLAIM_DELAY_MS < STALLED_TAKEOVER_DELAY_MS);
 const _: () = assert!(CLAIM_RETRY_DELAY.as_millis() < SETTLE_GRACE_PERIOD.as_millis());
 const _: () = assert!(SHUTDOWN_REPLY_TIMEOUT.as_secs() < SHUTDOWN_CLAIMS_TIMEOUT.as_secs());
@@ -86,5 +94,6 @@ mail_model::limits_table!("node: outbound":
     SENDER_VIEW_REFRESH_INTERVAL as "ROSTER_EVERY", QUEUE_GAUGE_INTERVAL as "COUNTED_EVERY",
     FIRST_SENDER_CHECK_TIMEOUT as "FIRST_CHECK_AWAITED", DSN_CONCURRENCY as "NOTICES_AT_ONCE",
     SHUTDOWN_REPLY_TIMEOUT as "REPLIES_END_WITHIN", SHUTDOWN_CLAIMS_TIMEOUT as "CLAIMS_END_WITHIN",
-    UNQUEUED_SIGN_TIMEOUT, REROUTE_RETRY_DELAY, REROUTE_WAIT_MS_MAX,
+    UNQUEUED_SIGN_TIMEOUT, REROUTE_RETRY_DELAY, REROUTE_WAIT_MS_MAX, STANDBY_SENDERS, QUEUE_ROLE_CHECK_INTERVAL,
+    UNFOLLOWED_QUEUE_READ_INTERVAL,
 );

@@ -5,6 +5,9 @@
 //! - Each loop has at most one log entry in flight. Work that arrives meanwhile is batched into the next entry.
 //! - A result is retained until the group has accepted it.
 //! - The node releases its claims only while no send task runs.
+//! - The nodes with a replica of the group, and its standby senders, are *responsible*: they always follow the queue. Another node
+//!   follows it only while it may have mail to send there, so a message costs the same in any size of cluster.
+//! - Only a responsible node takes over. Another may not have noticed an outage, and would not wait for late results.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -16,7 +19,7 @@ use mailstore::StoreError;
 use mailstore::command::{ClaimOutbound, Settlement};
 use mailstore::front::{OutboundFeed, OutboundQueue};
 use mailstore::limits::OUTBOUND_ROWS_PER_COMMAND;
-use mailstore::record::SubQueue;
+use mailstore::record::{OutboundSummary, SubQueue};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
@@ -25,8 +28,8 @@ use super::claims::{ClaimGuard, Claims};
 use super::context::OutboundContext;
 use super::env::OutboundEnv;
 use super::limits::{
-    BATCH_WINDOW, CLAIM_RENEWAL_INTERVAL, CLAIM_RETRY_DELAY, RECIPIENTS_PER_CLAIM, SETTLE_GRACE_PERIOD,
-    SHUTDOWN_REPLY_TIMEOUT, SLEEP_MAX,
+    BATCH_WINDOW, CLAIM_RENEWAL_INTERVAL, CLAIM_RETRY_DELAY, QUEUE_ROLE_CHECK_INTERVAL, RECIPIENTS_PER_CLAIM,
+    SETTLE_GRACE_PERIOD, SHUTDOWN_REPLY_TIMEOUT, SLEEP_MAX, UNFOLLOWED_QUEUE_READ_INTERVAL,
 };
 use super::send_task::SendTask;
 use super::sender_view::{NextClaim, SenderView};
@@ -87,12 +90,52 @@ impl<P: OutboundEnv> QueueRunner<P> {
     async fn claim_loop(&self, view: &mut watch::Receiver<SenderView>, sends: &mut SendTasks) {
         let mut feed = self.retry_forever(|| self.initialize(view)).await;
         loop {
-            if let Err(error) = self.claim_or_wait(view, &mut feed, sends).await {
+            let needs_feed = self.needs_feed(&view.borrow(), feed.summary());
+            if !needs_feed {
+                drop(feed);
+                self.wait_until_concerned(view).await;
+                feed = self.retry_forever(|| self.queue.subscribe()).await;
+            } else if let Err(error) = self.claim_or_wait(view, &mut feed, sends).await {
                 self.log_error(&error, "failed to claim, waiting for the group");
                 self.retry_forever(|| self.queue.catch_up()).await;
                 sleep(SETTLE_GRACE_PERIOD).await;
                 feed = self.retry_forever(|| self.queue.subscribe()).await;
             }
+        }
+    }
+
+    fn is_responsible(&self, view: &SenderView) -> bool {
+        self.context.env.has_replica(self.queue.group()) || view.is_standby(self.queue.group())
+    }
+
+    /// Held mail counts, because an administrator may release it to this node at any time.
+    fn needs_feed(&self, view: &SenderView, summary: &OutboundSummary) -> bool {
+        summary.held > 0 || view.next_claim(summary, false).is_some() || self.is_responsible(view)
+    }
+
+    /// Waits, without following the queue, until this node may have to claim from it. Cancel safe.
+    async fn wait_until_concerned(&self, view: &watch::Receiver<SenderView>) {
+        let becomes_responsible = async {
+            loop {
+                sleep(QUEUE_ROLE_CHECK_INTERVAL).await;
+                if self.is_responsible(&view.borrow()) {
+                    break;
+                }
+            }
+        };
+        let finds_mail = async {
+            loop {
+                sleep(UNFOLLOWED_QUEUE_READ_INTERVAL).await;
+                let summary = self.queue.summary().await.unwrap_or_default();
+                if view.borrow().next_claim(&summary, false).is_some() {
+                    break;
+                }
+            }
+        };
+        tokio::select! {
+            () = self.queue.wait_for_own_mail() => {}
+            () = becomes_responsible => {}
+            () = finds_mail => {}
         }
     }
 
@@ -117,6 +160,10 @@ impl<P: OutboundEnv> QueueRunner<P> {
             self.queue.refresh(feed).await?;
         }
         let current_view = view.borrow_and_update().clone();
+        // The events just consumed may have been the last that concern this node.
+        if !self.needs_feed(&current_view, feed.summary()) {
+            return Ok(());
+        }
         let is_feed_complete = match self.next_claim(&current_view, feed) {
             Some((due_claim, Duration::ZERO)) => return self.claim(&current_view, due_claim, feed, sends).await,
             next => tokio::select! {
@@ -133,7 +180,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
 
     /// Returns this node's next claim, and the time until that claim is due.
     fn next_claim(&self, view: &SenderView, feed: &OutboundFeed) -> Option<(NextClaim, Duration)> {
-        let claim = view.next_claim(feed.summary())?;
+        let claim = view.next_claim(feed.summary(), self.is_responsible(view))?;
         // A new message is due at once, even if this node's clock is behind the leader's.
         let now_ms = self.context.env.now_ms().max(feed.summary().changed_ms);
         Some((claim, Duration::from_millis(claim.due_ms.saturating_sub(now_ms))))

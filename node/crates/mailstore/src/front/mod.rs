@@ -45,6 +45,7 @@ mod outgoing;
 mod preferences;
 mod push;
 mod queue;
+mod queue_signals;
 mod queued;
 mod redeliver;
 mod rename;
@@ -134,6 +135,7 @@ struct Inner {
     accounts: Mutex<HashMap<AccountId, Weak<AccountState>>>,
     pending_closes: closer::PendingCloses,
     empty_queues: empty_queues::EmptyQueues,
+    queue_signals: queue_signals::QueueSignals,
     /// Whether the policy retains deleted mail.
     retains_deleted: AtomicBool,
     copies: Copies,
@@ -197,6 +199,7 @@ impl Mailstore {
             accounts: Mutex::default(),
             pending_closes: closer::PendingCloses::default(),
             empty_queues: empty_queues::EmptyQueues::default(),
+            queue_signals: queue_signals::QueueSignals::default(),
             retains_deleted: AtomicBool::new(true),
             copies,
             list_cache: list_cache::ListCache::default(),
@@ -253,8 +256,17 @@ impl Mailstore {
         blob: Option<Bytes>,
         timeout: Duration,
     ) -> Result<(C::Reply, Token), StoreError> {
-        let command = self.encode_command(group, &command.into(), blob)?;
-        let applied = self.client().propose(group, command, timeout).await?;
+        let (may_queue, command) = {
+            let command: AnyCommand = command.into();
+            let may_queue = queue_signals::may_queue_outbound(&command);
+            (may_queue, self.encode_command(group, &command, blob)?)
+        };
+        let outcome = self.client().propose(group, command, timeout).await;
+        // A proposal with an unknown outcome may have queued mail, too.
+        if may_queue {
+            self.inner.queue_signals.of(group).notify_one();
+        }
+        let applied = outcome?;
         Ok((decode_answer(&applied.reply)?, Token(applied.index.0)))
     }
 

@@ -17,7 +17,7 @@ use mailstore::record::DsnTarget;
 use mailstore::testing::{Fault, N1, N2, ONE, TWO, mailbox, message, outgoing};
 
 use self::world::{RECIPIENT_PERMITS, World, inbox};
-use super::limits::{CLAIM_LOCAL_TTL, STALLED_TAKEOVER_DELAY_MS, TAKEOVER_DELAY_MS};
+use super::limits::{CLAIM_LOCAL_TTL, STALLED_TAKEOVER_DELAY_MS, TAKEOVER_DELAY_MS, UNFOLLOWED_QUEUE_READ_INTERVAL};
 use super::message::NotTried;
 
 fn mail() -> Outgoing {
@@ -334,4 +334,49 @@ async fn mail_waits_for_a_switch_and_then_goes_only_to_those_still_on_the_old_se
     assert_eq!(recipients, ["bob@a.org"]);
     call.reply("250 2.0.0 ok");
     assert_eq!(world.queued().await, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn node_without_a_replica_sends_its_own_mail_at_once_and_retries_it() {
+    let mut world = World::new().await;
+    let _node = world.front_node(N1);
+    world.advance_clocks(10).await;
+    world.send(mail()).await;
+    world.call().await.reply("451 greylisted");
+    world.queued().await;
+    world.advance_clocks(OUTBOUND_RETRY_MS_MIN / 1_000 + 2).await;
+    world.call().await.reply("250 ok");
+    assert_eq!(world.queued().await, []);
+    world.send(mail()).await;
+    assert_eq!(world.call().await.node, N1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn node_without_a_replica_does_not_follow_the_queue_but_finds_shared_mail() {
+    let mut world = World::new().await;
+    world.send(mail()).await;
+    let _node = world.front_node(N2);
+    world.advance_clocks(1).await;
+    let _non_sender = world.node(N1, false);
+    assert_eq!(world.queued().await[0].row.node, None);
+    assert!(world.calls().await.is_empty());
+    world.advance_clocks(UNFOLLOWED_QUEUE_READ_INTERVAL.as_secs() + 1).await;
+    assert_eq!(world.call().await.node, N2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_responsible_node_takes_over() {
+    let mut world = World::new().await;
+    world.well.lock().unwrap().remove(&N1);
+    let mut mail = outgoing(&["x@a.org", "x@b.org"]);
+    mail.recipients[1].node = Some(N2);
+    world.send(mail).await;
+    let visitor = world.front_node(N2);
+    let _own = world.call().await;
+    world.advance_clocks(TAKEOVER_DELAY_MS / 1_000 + 2).await;
+    assert!(world.calls().await.is_empty());
+    drop(visitor);
+    let _responsible = world.sender(N2);
+    world.advance_clocks(1).await;
+    assert_eq!(world.calls().await.len(), 2);
 }

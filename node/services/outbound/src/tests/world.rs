@@ -12,11 +12,11 @@ use delivery::log::DeliveryLog;
 use delivery::{Notifier, RelayPolicy, Rerouting};
 use futures::TryStreamExt;
 use futures::future::BoxFuture;
-use mail_model::{AccountId, Domain, Host, Level, Mailbox, NodeId, StatusCode};
-use mailstore::Account;
+use mail_model::{AccountId, Domain, GroupId, Host, Level, Mailbox, NodeId, StatusCode};
 use mailstore::front::{Freshness, OutboundQueue, Outgoing};
 use mailstore::query::OutboundEntry;
 use mailstore::testing::{Cluster, N1, N2, ONE, TWO, message, name, uid};
+use mailstore::{Account, Mailstore};
 use node_base::testing::{settings, spawn};
 use node_base::time_zone::ClusterZone;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
@@ -83,6 +83,7 @@ impl Call {
 struct ScriptedEnv {
     own: NodeId,
     is_sender: bool,
+    has_replicas: bool,
     well: Arc<Mutex<BTreeSet<NodeId>>>,
     rerouted: Arc<Mutex<BTreeMap<String, Rerouting>>>,
     counted_refusals: Arc<Mutex<Vec<String>>>,
@@ -124,11 +125,16 @@ impl OutboundEnv for ScriptedEnv {
         self.is_sender
     }
 
+    fn has_replica(&self, _: GroupId) -> bool {
+        self.has_replicas
+    }
+
     async fn sender_view(&self) -> Option<SenderView> {
         Some(SenderView {
             node: self.own,
             healthy_nodes: self.well.lock().unwrap().clone(),
             can_reach_all_hosts: self.is_sender,
+            senders: BTreeSet::new(),
         })
     }
 
@@ -222,6 +228,15 @@ impl World {
     }
 
     pub(super) fn node(&self, node_id: NodeId, is_sender: bool) -> Node {
+        self.start(node_id, is_sender, true, self.cluster.other_node())
+    }
+
+    /// A sender without replicas. It is the node at which [`Self::send`] queues mail.
+    pub(super) fn front_node(&self, node_id: NodeId) -> Node {
+        self.start(node_id, true, false, self.cluster.mailstore().clone())
+    }
+
+    fn start(&self, node_id: NodeId, is_sender: bool, has_replicas: bool, store: Mailstore) -> Node {
         let (stop, stopping) = watch::channel(false);
         let config = OutboundConfig {
             relay_from: Networks::default(),
@@ -236,6 +251,7 @@ impl World {
             env: ScriptedEnv {
                 own: node_id,
                 is_sender,
+                has_replicas,
                 well: self.well.clone(),
                 rerouted: self.rerouted.clone(),
                 counted_refusals: self.counted_refusals.clone(),
@@ -245,7 +261,7 @@ impl World {
             notifier: Notifier {
                 dkim: dkim::Dkim::default(),
                 languages: Default::default(),
-                store: self.cluster.other_node(),
+                store,
                 directory: self.directory.clone(),
                 relay_policy: RelayPolicy::new(Some(config), Networks::default(), node_id, is_sender),
             },
