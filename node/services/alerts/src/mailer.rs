@@ -10,8 +10,7 @@ use std::sync::Arc;
 use anyhow::{Context, anyhow};
 use cluster_directory::Read;
 use delivery::{DeliveryContext, DsnRecipients, Notifier};
-use futures::StreamExt;
-use futures::stream::FuturesUnordered;
+use futures::{StreamExt, stream};
 use mail_message::Notice;
 use mail_model::{Address, Domain, GroupId, InternalDate, Mailbox};
 use mailstore::front::GeneratedMessage;
@@ -26,7 +25,8 @@ use tokio::time::{sleep, timeout};
 
 use crate::alert::AlertText;
 use crate::limits::{
-    ALERT_LOOKUP_TIMEOUT, ALERT_RETRY_DELAY_MAX, ALERT_RETRY_DELAY_MIN, ALERT_SEND_TIMEOUT, ALERT_STORE_TIMEOUT,
+    ALERT_GROUP_CONCURRENCY, ALERT_LOOKUP_TIMEOUT, ALERT_RETRY_DELAY_MAX, ALERT_RETRY_DELAY_MIN, ALERT_SEND_TIMEOUT,
+    ALERT_STORE_TIMEOUT,
 };
 
 /// An alert to send. Its id is the same in each retry, so that a mailbox stores it once.
@@ -108,11 +108,14 @@ impl Mailer<'_> {
         Ok(stored.context("the group does not answer")??)
     }
 
-    /// Returns the first group with an outbound queue that confirms its quorum.
+    /// Returns the first group with an outbound queue that confirms its quorum. Those that this node leads are asked first.
     async fn group_with_quorum(&self) -> Option<GroupId> {
         let store = &self.delivery.store;
         let check = |group| async move { store.outbound(group).catch_up().await.ok().map(|()| group) };
-        let checks = FuturesUnordered::from_iter(store.outbound_groups().into_iter().map(check));
+        let mut groups = store.outbound_groups();
+        groups.sort_by_cached_key(|group| !store.leads(*group));
+        let checks = Vec::from_iter(groups.into_iter().map(check));
+        let checks = stream::iter(checks).buffer_unordered(ALERT_GROUP_CONCURRENCY);
         let mut available = checks.filter_map(std::future::ready);
         timeout(ALERT_LOOKUP_TIMEOUT, available.next()).await.ok()?
     }

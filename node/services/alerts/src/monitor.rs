@@ -1,5 +1,6 @@
 //! The worker that polls the cluster for problems.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -8,6 +9,7 @@ use delivery::DeliveryContext;
 use futures::future::{join, join_all};
 use inspect::cluster_status::{ClusterStatus, NodeState};
 use inspect::problem::ProblemKind;
+use mail_model::NodeId;
 use mailstore::DeliveryId;
 use membership::cluster_reports::ClusterReports;
 use metrics::{describe_counter, describe_gauge, gauge};
@@ -17,7 +19,10 @@ use tokio::sync::broadcast;
 use tokio::time::sleep;
 
 use crate::alert::AlertText;
-use crate::limits::{ALERTS_PENDING_MAX, PROBLEM_POLL_INTERVAL, PROBLEM_POLL_INTERVAL_PER_NODE};
+use crate::limits::{
+    ALERT_WATCHERS, ALERTS_PENDING_MAX, PROBLEM_POLL_INTERVAL, PROBLEM_POLL_INTERVAL_PER_NODE,
+    PROBLEM_SLOW_POLL_INTERVAL_PER_NODE,
+};
 use crate::mailer::{Alert, Mailer, count_mails};
 use crate::tracker::Tracker;
 
@@ -59,9 +64,17 @@ impl ProblemMonitor {
     async fn poll(&self, outbox: &broadcast::Sender<Arc<Alert>>) {
         let node = &self.reports.node;
         let mut tracker = node.config.alerts.as_ref().map(|alerts| Tracker::new(alerts.delay));
+        // While this node is no watcher: until when it skips its polls, and which nodes were dead at the last one.
+        let mut pause: Option<(Instant, BTreeSet<NodeId>)> = None;
         loop {
             sleep(self.poll_interval()).await;
+            let dead = node.replicator.health().dead;
+            if matches!(&pause, Some((until, last_dead)) if Instant::now() < *until && *last_dead == dead) {
+                continue;
+            }
             let status = self.reports.status().await;
+            let until = Instant::now() + PROBLEM_SLOW_POLL_INTERVAL_PER_NODE * self.node_count();
+            pause = (!watchers(&status).contains(&&node.name)).then_some((until, dead));
             for kind in ProblemKind::ALL {
                 let count = status.problems.iter().filter(|problem| problem.kind == kind).count();
                 gauge!("holdfast_problems", "kind" => kind.as_str()).set(count as f64);
@@ -83,9 +96,12 @@ impl ProblemMonitor {
         }
     }
 
+    fn node_count(&self) -> u32 {
+        u32::try_from(self.reports.node.machines.current().nodes.len()).unwrap_or(u32::MAX)
+    }
+
     fn poll_interval(&self) -> Duration {
         let node = &self.reports.node;
-        let node_count = u32::try_from(node.machines.current().nodes.len()).unwrap_or(u32::MAX);
         let for_alerts = node
             .config
             .alerts
@@ -93,7 +109,7 @@ impl ProblemMonitor {
             .map_or(Duration::MAX, |alerts| alerts.delay / 3);
         PROBLEM_POLL_INTERVAL
             .min(for_alerts)
-            .max(PROBLEM_POLL_INTERVAL_PER_NODE * node_count)
+            .max(PROBLEM_POLL_INTERVAL_PER_NODE * self.node_count())
     }
 
     fn footer(&self) -> String {
@@ -119,11 +135,17 @@ fn describe_metrics() {
 /// Returns the node that sends the alerts. All nodes that see the same reports choose the same one. The node that has run longest
 /// is preferred, because it has seen the beginning of the most problems.
 fn alerting_node(status: &ClusterStatus) -> Option<&String> {
+    watchers(status).first().copied()
+}
+
+/// Returns the first [`ALERT_WATCHERS`] nodes in that order.
+fn watchers(status: &ClusterStatus) -> Vec<&String> {
     let candidates = status.nodes.iter().filter_map(|node| {
         let is_isolated = node.state != NodeState::Up;
         Some((is_isolated, node.has_failing_routes, node.alerts_since_ms?, &node.name))
     });
-    candidates.min().map(|(.., name)| name)
+    let ranked = BTreeSet::from_iter(candidates).into_iter();
+    ranked.take(ALERT_WATCHERS).map(|(.., name)| name).collect()
 }
 
 #[cfg(test)]
@@ -131,6 +153,20 @@ mod tests {
     use cluster_config::admin::{NodeReport, RouteFailure};
 
     use super::*;
+
+    #[test]
+    fn only_the_oldest_nodes_are_watchers() {
+        let answers = (1..=9_u64).map(|number| {
+            let report = NodeReport {
+                node: format!("n{number}"),
+                alerts_since_ms: Some(10 - number),
+                ..NodeReport::default()
+            };
+            (report.node.clone(), Ok(report))
+        });
+        let status = ClusterStatus::from_reports(answers.collect(), 0);
+        assert_eq!(watchers(&status), ["n9", "n8", "n7"]);
+    }
 
     #[test]
     fn oldest_node_that_can_send_mail_sends_the_alerts() {
