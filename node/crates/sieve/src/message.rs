@@ -28,6 +28,15 @@ pub(crate) struct ListedAddress {
     pub(crate) local: String,
     /// Empty if the entry is not a valid address.
     pub(crate) domain: String,
+    whole: OnceLock<String>,
+}
+
+impl ListedAddress {
+    /// The address as `:all` compares it. Many rules of a script may ask for it.
+    pub(crate) fn whole(&self) -> &str {
+        self.whole
+            .get_or_init(|| [&*quoted_local(&self.local), self.domain.as_str()].join("@"))
+    }
 }
 
 impl Header {
@@ -87,6 +96,7 @@ pub(crate) fn parse_addresses(value: &[u8]) -> Vec<ListedAddress> {
             name: mail_message::decode_text(&name),
             local: String::from_utf8_lossy(&local).into_owned(),
             domain: String::from_utf8_lossy(domain.unwrap_or_default()).into_owned(),
+            whole: OnceLock::new(),
         })
     };
     addresses(&with_faults(value)).into_iter().filter_map(listed).collect()
@@ -243,7 +253,7 @@ impl<'a> Message<'a> {
     #[must_use]
     pub fn first_address(&self, name: &str) -> Option<String> {
         let listed = self.fields(name).flat_map(HeaderField::addresses);
-        let mut addresses = listed.map(|listed| format!("{}@{}", quoted_local(&listed.local), listed.domain));
+        let mut addresses = listed.map(|listed| listed.whole().to_owned());
         addresses.find(|address| mail_model::Address::new(address).is_ok())
     }
 

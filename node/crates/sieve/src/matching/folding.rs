@@ -34,6 +34,17 @@ impl Folding {
         }
     }
 
+    /// Like [`Self::apply`], but allocates nothing if `buffer` is long enough and only ASCII letters change.
+    pub(super) fn apply_in<'b>(self, bytes: &'b [u8], buffer: &'b mut [u8]) -> Cow<'b, [u8]> {
+        if self == Self::None || bytes.len() > buffer.len() || !self.keeps_offsets(bytes) {
+            return self.apply(bytes);
+        }
+        let folded = &mut buffer[..bytes.len()];
+        folded.copy_from_slice(bytes);
+        folded.make_ascii_uppercase();
+        Cow::Borrowed(&*folded)
+    }
+
     pub(super) fn is_unicode(self) -> bool {
         matches!(self, Self::Unicode | Self::UnicodeCase)
     }

@@ -114,7 +114,9 @@ impl Method {
     ) -> Result<Option<Captures>, OutOfSteps> {
         let folding = self.folding();
         budget.spend(folding.steps(value))?;
-        let folded = folding.apply(value);
+        // Enough for nearly all addresses and subjects.
+        let mut buffer = [0_u8; 128];
+        let folded = folding.apply_in(value, &mut buffer);
         for pattern in patterns {
             budget.spend(folded.len() + 20)?;
             let captures = match pattern {

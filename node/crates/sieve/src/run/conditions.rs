@@ -214,9 +214,11 @@ impl<'a> Run<'a> {
             let (addresses, count_before) = (field.addresses(), found.count);
             for listed in addresses.iter().filter(|listed| !listed.domain.is_empty()) {
                 found.count += 1;
-                found
-                    .values
-                    .extend(address_part(&listed.local, &listed.domain, part).map(octets::of_text));
+                let value = match part {
+                    AddressPart::All => Some(Cow::Borrowed(listed.whole())),
+                    _ => address_part(&listed.local, &listed.domain, part),
+                };
+                found.values.extend(value.map(octets::of_text));
             }
             // A field without a valid address is compared as a whole, and only by `:all` (RFC 5228 2.7.4). Dovecot does that with
             // `undisclosed-recipients:;` too. It is not decoded, because an encoded word can look like any address.
