@@ -54,6 +54,7 @@ impl ReplicaStore {
     pub fn stage(&self, tag: &[u8]) -> Result<Staging<'_>, ShelfError> {
         let mut staging_tag = self.lock_staging_tag()?;
         *staging_tag = None;
+        self.replica.has_nothing_to_reuse.store(false, Ordering::Relaxed);
         if self.row()?.staging.as_deref() != Some(tag) {
             self.drop_staged(&[Column::State, Column::Log], Some(tag.to_vec()))?;
         }
@@ -161,6 +162,19 @@ impl ReplicaStore {
 impl Staging<'_> {
     fn prefix(&self) -> Prefix {
         Prefix::new(self.store.id(), self.generation)
+    }
+
+    /// Whether there are [`ReplicaStore::inactive_replica_views`]. Finding out reads the records of all replicas of the shelf, so
+    /// a negative answer is kept until staging begins again.
+    ///
+    /// # Errors
+    /// If the engine fails.
+    pub fn may_reuse_blobs(&self) -> Result<bool, ShelfError> {
+        let has_nothing = &self.store.replica.has_nothing_to_reuse;
+        if !has_nothing.load(Ordering::Relaxed) {
+            has_nothing.store(self.store.inactive_replica_views()?.is_empty(), Ordering::Relaxed);
+        }
+        Ok(!has_nothing.load(Ordering::Relaxed))
     }
 
     /// Adds rows of state. Durable at the latest with the install.

@@ -101,6 +101,8 @@ pub(crate) struct Replica {
     pub(crate) staging_tag: Mutex<Option<Vec<u8>>>,
     /// A completely staged snapshot waits to be installed.
     pub(crate) is_installing: AtomicBool,
+    /// Since staging began, a search for blobs of inactive replicas has found none.
+    pub(crate) has_nothing_to_reuse: AtomicBool,
 }
 
 impl Replica {
@@ -115,6 +117,7 @@ impl Replica {
             repair_lock: Mutex::default(),
             staging_tag: Mutex::default(),
             is_installing: AtomicBool::default(),
+            has_nothing_to_reuse: AtomicBool::default(),
         }
     }
 

@@ -101,7 +101,7 @@ impl Machine {
                 None => blobs.push(index),
             }
         }
-        let may_reuse = !blobs.is_empty() && !self.store().inactive_replica_views()?.is_empty();
+        let may_reuse = !blobs.is_empty() && staging.may_reuse_blobs()?;
         Ok(MissingBlobs {
             blobs,
             next,
@@ -355,6 +355,21 @@ mod tests {
             [3, 4].map(LogIndex)
         );
         assert_eq!(missing_blobs(&machine, last), [3, 4]);
+    }
+
+    #[test]
+    fn shelf_without_retired_replicas_is_searched_once_for_each_transfer() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let other = replica(&shelf, 1);
+        let store = shelf.create_replica(ReplicaId(2), GroupId(1)).unwrap();
+        let (machine, last) = (machine(store, &[1, 3]), log_id_at(9));
+        let may_reuse = || machine.missing_blobs(last, LogIndex(0)).unwrap().may_reuse;
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        assert!(!may_reuse());
+        shelf.retire_replica(other.id()).unwrap();
+        assert!(!may_reuse());
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        assert!(may_reuse());
     }
 
     #[test]
