@@ -27,6 +27,7 @@ mod teams;
 #[cfg(test)]
 mod tests;
 mod transfers;
+mod versions;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -138,13 +139,15 @@ pub enum Read {
 #[derive(Clone)]
 pub struct Directory {
     client: Arc<dyn GroupClient>,
+    topology_cache: Arc<versions::TopologyCache>,
 }
 
 impl Directory {
     /// A handle over `client`.
     #[must_use]
     pub fn new(client: Arc<dyn GroupClient>) -> Self {
-        Self { client }
+        let topology_cache = Arc::default();
+        Self { client, topology_cache }
     }
 
     pub(super) fn client(&self) -> &Arc<dyn GroupClient> {

@@ -249,6 +249,13 @@ pub(super) const QUEUE_LENGTHS: &[u8] = &[0xD7];
 /// Exists if balancing counts bytes. From level 20 on.
 pub(super) const COUNTS_BYTES: &[u8] = &[0x76];
 
+/// How often each part of the directory has changed. It exists once a node has proposed `TrackVersions`. From level 27 on.
+/// Value: `versions::Counts`.
+pub(super) const VERSIONS: &[u8] = &[0xE8];
+/// The latest changes to the topology. From level 27 on.
+/// Key: the topology's count after the change (8 bytes). Value: `TopologyChange`.
+pub(super) const TOPOLOGY_CHANGES: &[u8] = &[0xE9];
+
 const SEPARATOR: &[u8] = &[0];
 const TARGET_ADDRESS: &[u8] = &[1];
 const TARGET_ACCOUNT: &[u8] = &[2];
@@ -290,6 +297,10 @@ pub(super) fn replica(id: ReplicaId) -> Vec<u8> {
 
 pub(super) fn deleted_replicas(first: u64) -> Vec<u8> {
     [DELETED_REPLICAS, &first.to_be_bytes()].concat()
+}
+
+pub(super) fn topology_change(number: u64) -> Vec<u8> {
+    [TOPOLOGY_CHANGES, &number.to_be_bytes()].concat()
 }
 
 pub(super) fn event(number: u64) -> Vec<u8> {

@@ -31,6 +31,7 @@ mod rows;
 mod share_watch;
 mod shares;
 pub mod text;
+mod versions;
 
 #[cfg(test)]
 mod histories;
@@ -42,6 +43,7 @@ pub use command::AddMailingList;
 pub use command::ChangeRoles;
 pub use command::RenameAccount;
 pub use command::RevokeSessions;
+pub use command::TrackVersions;
 pub use command::{AccountMoveStep, ChangeAccountMove};
 pub use command::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, AppendEvents,
@@ -131,3 +133,4 @@ pub use record::{Suspicion, SuspicionState};
 pub use references::Reference;
 pub use rejection::{PosixRejection, Rejection, ShareRejection};
 pub use share_watch::ShareWatch;
+pub use versions::{Part, Version};

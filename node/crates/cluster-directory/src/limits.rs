@@ -247,6 +247,11 @@ pub const RECOVERY_ID_GAP: u32 = 1 << 20;
 
 const _: () = assert!(RECOVERY_ID_GAP as usize > REPLICAS_MAX);
 
+/// Changes to the topology whose groups and replicas are recorded. A reader that has missed more reads the whole topology.
+pub const TOPOLOGY_CHANGES_MAX: u64 = 256;
+/// Groups and replicas that are recorded for one such change. After a larger one, nodes read the whole topology.
+pub const TOPOLOGY_CHANGE_ROWS_MAX: usize = 64;
+
 /// Rows of one page of a listing.
 pub const PAGE_ROWS_MAX: usize = 500;
 /// Rows in one page of a search for addresses.
@@ -388,7 +393,7 @@ mail_model::limits_table!("mailstore: directory":
     SUSPICION_REASON_BYTES_MAX, TRUST_PERIOD_MS, UNCHECKED_RECIPIENTS_MAX, UNCHECKED_WINDOW_MS,
     MOVE_ERROR_CHARS_MAX, MAIL_GROUPS_MAX, LARGE_BOOTSTRAP_SHELVES_MAX, LARGE_BOOTSTRAP_REPLICAS_MAX,
     CLASS_NAME_BYTES_MAX, DOMAIN_CLASSES_MAX, MEASURED_DOMAINS_MAX, USAGE_HISTORY_DAYS, GROWTH_DAYS_MIN,
-    GROWTH_INTERVAL_MS_MIN,
+    GROWTH_INTERVAL_MS_MIN, TOPOLOGY_CHANGES_MAX, TOPOLOGY_CHANGE_ROWS_MAX,
     OLD_SERVER_BYTES_MAX, TRANSFER_BYTES_MAX, ENTRY_NAME_BYTES_MAX, TEAM_ACCOUNTS_MAX, TEAM_TEAMS_MAX, TEAM_ADDRESSES_MAX,
     ROLE_DOMAINS_MAX, TEAM_ROLES_MAX,
     OPENID_BINDINGS_MAX, OPENID_TEXT_BYTES_MAX, SSH_KEYS_MAX, SSH_KEY_BYTES_MAX, POSIX_RECOVERY_GAP,

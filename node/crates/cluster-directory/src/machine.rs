@@ -13,6 +13,7 @@ use super::command::{ChangeReply, DirectoryCommand, RecoverFromReplica};
 use super::query;
 use super::record;
 use super::rejection::{CommandError, Rejection};
+use super::versions;
 
 /// The state machine of the system group. It has no state of its own: all state is in rows.
 #[derive(Clone, Copy, Debug, Default)]
@@ -24,10 +25,13 @@ impl StateMachine for DirectoryMachine {
             // No command of the directory carries a blob, so nothing would ever refer to this one.
             txn.free_blob(applied.index);
         }
+        txn.record_keys();
         let outcome = match record::decode::<DirectoryCommand>(payload) {
             Ok(command) => command.apply(txn, applied),
             Err(reason) => Err(Rejection::Unreadable { reason }.into()),
         };
+        let written = txn.take_recorded_keys();
+        versions::count_changes(txn, &written)?;
         match outcome {
             Ok(outcome) => Ok(record::encode(&outcome)),
             Err(CommandError::Rejection(rejection)) => Ok(record::encode(&ChangeReply::Rejected(rejection))),

@@ -326,6 +326,12 @@ impl Level {
     /// From this level on, the settings of a JMAP identity have a higher limit, so that a signature can embed a picture.
     pub const LARGE_IDENTITIES: Self = Self(26);
 
+    /// From this level on, the directory counts the changes to each of its parts, so that nodes reread only what has changed.
+    pub const DIRECTORY_VERSIONS: Self = Self(27);
+
+    /// From this level on, a node of a large cluster watches only a few others, and tells all nodes when one of them is late.
+    pub const BOUNDED_PROBES: Self = Self(27);
+
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
     pub const MAX_SUPPORTED: Self = Self(LEVELS.len() as u32 - 1);

@@ -127,6 +127,8 @@ pub struct StateTxn<'v> {
     /// `None` marks a deleted key.
     overlay: BTreeMap<Vec<u8>, Option<Bytes>>,
     overlay_bytes: usize,
+    /// See [`StateTxn::record_keys`].
+    recorded_keys: Option<Vec<Vec<u8>>>,
     freed: Vec<(LogIndex, LogIndex)>,
     events: Vec<StateEvent>,
 }
@@ -140,6 +142,7 @@ impl<'v> StateTxn<'v> {
             index,
             overlay: BTreeMap::new(),
             overlay_bytes: 0,
+            recorded_keys: None,
             freed: Vec::new(),
             events: Vec::new(),
         }
@@ -177,7 +180,20 @@ impl<'v> StateTxn<'v> {
         self.set(key.into(), None);
     }
 
+    /// Starts to record the keys that are set or removed, until [`StateTxn::take_recorded_keys`].
+    pub fn record_keys(&mut self) {
+        self.recorded_keys = Some(Vec::new());
+    }
+
+    /// Stops recording, and returns the key of each write since [`StateTxn::record_keys`].
+    pub fn take_recorded_keys(&mut self) -> Vec<Vec<u8>> {
+        self.recorded_keys.take().unwrap_or_default()
+    }
+
     fn set(&mut self, key: Vec<u8>, value: Option<Bytes>) {
+        if let Some(keys) = &mut self.recorded_keys {
+            keys.push(key.clone());
+        }
         self.overlay_bytes += key.len() + value.as_ref().map_or(0, Bytes::len);
         self.overlay.insert(key, value);
     }

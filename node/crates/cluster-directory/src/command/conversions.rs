@@ -109,6 +109,7 @@ into_command!(
     SetApplication,
     RemoveApplication,
     TrackPeople,
+    TrackVersions,
     TrackModifications,
     SetPosixSettings,
     SetSecondFactor,

@@ -74,6 +74,7 @@ mod steer_rebalance;
 mod suspicion;
 mod teams;
 mod track_people;
+mod track_versions;
 mod transfer;
 mod update_account;
 mod usage;
@@ -153,6 +154,7 @@ pub use steer_rebalance::SteerRebalance;
 pub use suspicion::{ChangeSuspicion, SuspicionChange};
 pub use teams::{ChangeTeam, RemoveTeam};
 pub use track_people::TrackPeople;
+pub use track_versions::TrackVersions;
 pub use transfer::{ChangeTransfer, SetOldServer, TransferReport, TransferStep};
 pub use update_account::{FirstPassword, LoginChange, UpdateAccount};
 pub use usage::{BalanceByBytes, RecordUsage};
@@ -361,6 +363,8 @@ pub enum DirectoryCommand {
     RemoveApplication(#[n(0)] RemoveApplication),
     #[n(144)]
     TrackPeople(#[n(0)] TrackPeople),
+    #[n(820)]
+    TrackVersions(#[n(0)] TrackVersions),
     #[n(430)]
     TrackModifications(#[n(0)] TrackModifications),
     #[n(431)]
@@ -500,6 +504,7 @@ impl DirectoryCommand {
             | Self::RemoveAppPasswords(_)
             | Self::RecordAppPasswordUse(_) => Level::APP_PASSWORDS,
             Self::RevokeSessions(_) => Level::ACCOUNT_ITEMS,
+            Self::TrackVersions(_) => Level::DIRECTORY_VERSIONS,
             Self::ChangeRoles(_) => Level::ADMIN_ROLES,
             Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::OUTBOUND_MAIL,
             Self::SetBackupDestination(_)
@@ -702,6 +707,7 @@ impl DirectoryCommand {
             Self::SetOldServer(command) => command.apply(txn),
             Self::ChangeTeam(command) => command.apply(txn, applied),
             Self::TrackPeople(_) => Ok(TrackPeople::apply(txn, applied)),
+            Self::TrackVersions(_) => TrackVersions::apply(txn),
             Self::TrackModifications(_) => TrackModifications::apply(txn, applied),
             Self::SetPosixSettings(command) => command.apply(txn),
             Self::RemoveTeam(command) => command.apply(txn),

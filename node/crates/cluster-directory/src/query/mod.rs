@@ -24,6 +24,7 @@ mod search;
 mod shares;
 mod teams;
 mod topology;
+mod topology_update;
 mod transfers;
 
 use std::collections::BTreeMap;
@@ -58,6 +59,7 @@ pub use shares::{ShareSummary, Standing};
 pub use teams::{Membership, Memberships, TeamOutline, TeamSummary};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
+pub(crate) use topology_update::TopologyUpdate;
 pub use transfers::TransferSummary;
 
 use super::record::{
@@ -65,6 +67,7 @@ use super::record::{
     SendAsState,
 };
 use super::references::Reference;
+use super::versions::{self, Part, Version};
 use super::{key, rows};
 
 /// A query, as sent to the replica that answers it.
@@ -133,6 +136,12 @@ pub(super) enum Request {
     References(#[n(0)] record::Target, #[n(1)] Option<Reference>),
     #[n(11)]
     Topology,
+    /// This and the next query exist from level 27 on.
+    #[n(820)]
+    Version(#[n(0)] Vec<Part>),
+    /// What has changed in the topology since this version.
+    #[n(821)]
+    TopologyUpdate(#[n(0)] Option<Version>),
     #[n(12)]
     Policy,
     /// The key of the cluster's CA, sealed.
@@ -369,6 +378,10 @@ pub(super) enum Reply {
     References(#[n(0)] Page<Reference>),
     #[n(11)]
     Topology(#[n(0)] Option<Topology>),
+    #[n(820)]
+    Version(#[n(0)] Option<Version>),
+    #[n(821)]
+    TopologyUpdate(#[n(0)] TopologyUpdate),
     #[n(12)]
     Policy(#[n(0)] Policy),
     #[n(22)]
@@ -599,6 +612,8 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::DomainClasses => Reply::DomainClasses(rows::domain_classes(view)?),
         Request::Cluster => Reply::Cluster(rows::cluster(view)?),
         Request::Topology => Reply::Topology(topology(view)?),
+        Request::Version(parts) => Reply::Version(versions::version(view, parts)?),
+        Request::TopologyUpdate(known) => Reply::TopologyUpdate(topology_update::update(view, *known)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),
         Request::Policy => Reply::Policy(rows::policy(view)?),

@@ -141,10 +141,8 @@ impl Topology {
     /// The drain mode of a shelf, or `None` if the shelf is not being drained.
     #[must_use]
     pub fn drain(&self, shelf: ShelfId) -> Option<Drain> {
-        let info = self
-            .shelves
-            .iter()
-            .find(|info| info.id == shelf && info.record.drained)?;
+        let index = self.shelves.binary_search_by_key(&shelf, |info| info.id).ok()?;
+        let info = self.shelves.get(index).filter(|info| info.record.drained)?;
         Some(if info.record.accepts_risk {
             Drain::AtAnyRisk
         } else {
@@ -208,6 +206,22 @@ impl Topology {
 
 /// `None` before bootstrap.
 pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> {
+    let Some(mut topology) = without_groups(rows)? else {
+        return Ok(None);
+    };
+    topology.groups = read_table(rows, key::GROUPS, 1 + MAIL_GROUPS_MAX, |row, record| {
+        let id = GroupId(key::last_u32(row)?);
+        Some(GroupInfo { id, record })
+    })?;
+    topology.replicas = read_table(rows, key::REPLICAS, REPLICAS_MAX, |row, record| {
+        let id = ReplicaId(key::last_u64(row)?);
+        Some(ReplicaInfo { id, record })
+    })?;
+    Ok(Some(topology))
+}
+
+/// The topology with empty lists of groups and replicas. Each table that it reads belongs to [`crate::Part::Topology`].
+pub(super) fn without_groups(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> {
     let Some(cluster) = rows::cluster(rows)? else {
         return Ok(None);
     };
@@ -218,14 +232,6 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
     let shelves = read_table(rows, key::SHELVES, LIFETIME_SHELVES_MAX, |row, record| {
         let id = ShelfId(key::last_id(row)?);
         Some(ShelfInfo { id, record })
-    })?;
-    let groups = read_table(rows, key::GROUPS, 1 + MAIL_GROUPS_MAX, |row, record| {
-        let id = GroupId(key::last_u32(row)?);
-        Some(GroupInfo { id, record })
-    })?;
-    let replicas = read_table(rows, key::REPLICAS, REPLICAS_MAX, |row, record| {
-        let id = ReplicaId(key::last_u64(row)?);
-        Some(ReplicaInfo { id, record })
     })?;
     let mut deleted_ids = RetiredReplicaIds::default();
     for (first, last) in read_table(rows, key::DELETED_REPLICAS, usize::MAX, |row, last| {
@@ -246,8 +252,8 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         cluster,
         nodes,
         shelves,
-        groups,
-        replicas,
+        groups: Vec::new(),
+        replicas: Vec::new(),
         seats: rows::seats(rows)?,
         deleted_replicas: deleted_ids,
         rebalance: rows::read(rows, key::REBALANCE)?,

@@ -60,6 +60,7 @@ mod level_25_shares;
 mod level_26_preferences;
 mod level_26_shares;
 mod level_26_snooze;
+mod level_27_versions;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -481,6 +482,7 @@ fn every_script_has_its_log() {
         .chain(level_0::AT_LEVEL_25)
         .chain(level_20_moves::SCRIPTS)
         .chain(level_26_snooze::SCRIPTS)
+        .chain(level_27_versions::SCRIPTS)
         .chain(level_23_rename::SCRIPTS)
         .chain(level_21::SCRIPTS)
         .chain(level_22_drafts::SCRIPTS)
