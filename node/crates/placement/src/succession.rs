@@ -9,11 +9,12 @@
 //!
 //! Must not know: how rows are stored, disks, clocks.
 
-use std::collections::BTreeSet;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{GroupId, Level, ReplicaId, ShelfId};
 
-use crate::assignment::{Assignment, GroupPlan, Members, Stage};
+use crate::assignment::{Assignment, GroupPlan, Members, Stage, by_group};
 
 /// A replica as recorded on its shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -162,9 +163,15 @@ fn is_replanned_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
 /// The steps that the node of `shelf` must take, given the replicas on that shelf. Steps are idempotent.
 #[must_use]
 pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[StoredReplica]) -> Vec<LocalStep> {
+    let stored_by_id = BTreeMap::from_iter(on_shelf.iter().map(|stored| (stored.replica, stored)));
+    let groups = LazyCell::new(|| by_group(rows));
+    let is_dispensable = |row: &Assignment| {
+        let rows = &groups[&row.group];
+        is_complete_group(rows, row.group) || is_replanned_elsewhere(rows, row)
+    };
     let mut steps = Vec::new();
     for row in rows.iter().filter(|row| row.place.shelf == shelf) {
-        let stored = on_shelf.iter().find(|stored| stored.replica == row.replica);
+        let stored = stored_by_id.get(&row.replica);
         if stored.is_some_and(|stored| stored.group != row.group) {
             // The id was allocated twice because a directory lost the first allocation. This replica can never be created here.
             steps.extend((!row.retired).then_some(LocalStep::GiveUp(row.replica)));
@@ -181,9 +188,7 @@ pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[StoredReplic
             }
             (true, _, Some(false)) => Some(LocalStep::Retire(row.replica)),
             // Keep the retired replica until its group is complete without it, or the next successor is planned on another shelf.
-            (true, _, Some(true)) if is_complete_group(rows, row.group) || is_replanned_elsewhere(rows, row) => {
-                Some(LocalStep::Remove(row.replica))
-            }
+            (true, _, Some(true)) if is_dispensable(row) => Some(LocalStep::Remove(row.replica)),
             (false, Stage::Joining | Stage::Member, Some(false)) | (true, _, _) => None,
         });
     }
