@@ -109,7 +109,7 @@ impl Worker for Bootstrapper {
     async fn work(&self) {
         let Self(setup, directory) = self;
         loop {
-            let outcome = match directory.topology(Read::Local).await {
+            let outcome = match directory.cluster(Read::Local).await {
                 Ok(Some(_)) => return,
                 Ok(None) => directory
                     .change(bootstrap_command(setup))

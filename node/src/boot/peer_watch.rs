@@ -70,7 +70,7 @@ impl PeerWatch {
     async fn silent_nodes(&self) -> BTreeSet<NodeId> {
         let mut silent = self.0.replicator.health().dead;
         if !silent.is_empty()
-            && let Ok(Some(topology)) = self.1.topology(Read::Local).await
+            && let Ok(Some(topology)) = self.1.shared_topology(Read::Local).await
         {
             let unstarted = topology
                 .nodes

@@ -8,10 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use cluster_directory::{BackupDestination, BackupState, Directory, Read, ReportBackup, Subject};
+use cluster_directory::{BackupDestination, BackupState, Directory, Part, Read, ReportBackup, Subject};
 use mail_model::{GroupId, Level};
 use membership::context::NodeContext;
 use node_base::clock::now_ms;
+use node_base::directory_follower::DirectoryFollower;
 use node_base::events::EventKind;
 use node_base::worker::Worker;
 use replication::Token;
@@ -52,6 +53,7 @@ impl Worker for BackupWorker {
     async fn work(&self) {
         let (replicator, mut worker_state) = (&self.0.replicator, WorkerState::default());
         self.wait_for_level().await;
+        let mut follower = DirectoryFollower::new(replicator, &self.1, &[Part::Backup, Part::Topology]);
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
             self.refresh(&mut worker_state, applied).await;
@@ -62,7 +64,7 @@ impl Worker for BackupWorker {
             tokio::select! {
                 () = sleep(pause) => {}
                 () = worker_state.ended.notified() => {}
-                () = replicator.wait_applied_beyond(GroupId::SYSTEM, applied), if worker_state.context.is_some() => {}
+                () = follower.changed(), if worker_state.context.is_some() => {}
             }
             // Debounce: changes usually come in bursts.
             sleep(BACKUP_CHECK_INTERVAL_MIN).await;

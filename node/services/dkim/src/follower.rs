@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use cluster_config::sending::Algorithm;
-use cluster_directory::{Directory, DkimDomain, DkimKeys, Read, SecretName};
-use mail_model::{Domain, GroupId, Level};
+use cluster_directory::{Directory, DkimDomain, DkimKeys, Part, Read, SecretName};
+use mail_model::{Domain, Level};
 use membership::context::NodeContext;
 use membership::keys::WrappingKeys;
+use node_base::directory_follower::DirectoryFollower;
 use node_base::worker::Worker;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
@@ -17,7 +18,7 @@ use super::key::Signer;
 use super::limits::DKIM_POLL_INTERVAL;
 use super::{Dkim, KeyState};
 
-/// Reloads the DKIM keys when the directory changes.
+/// Reloads the DKIM keys when they change in the directory.
 pub struct DkimFollower(pub Arc<NodeContext>, pub Directory, pub Dkim);
 
 #[async_trait]
@@ -26,17 +27,12 @@ impl Worker for DkimFollower {
 
     async fn work(&self) {
         self.0.machines.wait_for_level(Level::OUTBOUND_MAIL).await;
-        let replicator = &self.0.replicator;
+        let mut follower = DirectoryFollower::new(&self.0.replicator, &self.1, &[Part::Dkim, Part::Secrets]);
         loop {
-            let applied = replicator.applied(GroupId::SYSTEM);
             if let Err(error) = self.round().await {
                 tracing::debug!(%error, "failed to read the DKIM keys from the directory, will retry");
             }
-            let _ = timeout(
-                DKIM_POLL_INTERVAL,
-                replicator.wait_applied_beyond(GroupId::SYSTEM, applied),
-            )
-            .await;
+            let _ = timeout(DKIM_POLL_INTERVAL, follower.changed()).await;
         }
     }
 }

@@ -7,8 +7,9 @@ pub mod limits;
 use std::future::pending;
 use std::sync::Arc;
 
-use cluster_directory::{Directory, Read, Topology};
+use cluster_directory::{Directory, Part, Read, Topology};
 use mail_model::GroupId;
+use node_base::directory_follower::DirectoryFollower;
 use node_base::replicator::NodeReplicator;
 use replication::{GroupClient, Token};
 use tokio::time::{Instant, sleep, timeout_at};
@@ -22,7 +23,7 @@ pub struct ConfirmedTopology {
     requested_at: Instant,
     /// The position of the directory's log.
     pub token: Token,
-    /// The topology that a majority confirmed.
+    /// The topology that a majority confirmed, see [`Directory::shared_topology`].
     pub topology: Arc<Topology>,
 }
 
@@ -36,6 +37,8 @@ impl ConfirmedTopology {
 /// Polls the system group, and caches the last confirmed topology.
 pub struct Contact {
     replicator: NodeReplicator,
+    directory: Directory,
+    follower: DirectoryFollower,
     last: Option<ConfirmedTopology>,
     next_poll_at: Instant,
 }
@@ -43,22 +46,26 @@ pub struct Contact {
 impl Contact {
     /// The first poll is due at once.
     pub fn new(replicator: &NodeReplicator) -> Self {
+        let directory = Directory::new(Arc::new(replicator.clone()));
+        let parts = &[Part::Topology, Part::Domains, Part::Dkim, Part::Rules];
         Self {
             replicator: replicator.clone(),
+            follower: DirectoryFollower::new(replicator, &directory, parts),
+            directory,
             last: None,
             next_poll_at: Instant::now(),
         }
     }
 
-    /// Polls when the interval expires or the directory changes. Returns `None` if no majority answers in time. Cancel safe.
+    /// Polls when the interval expires or what the zone shows changes. Returns `None` if no majority answers in time. Cancel safe.
     pub async fn next(&mut self) -> Option<ConfirmedTopology> {
         let change = async {
-            let Some(last) = &self.last else { return pending().await };
+            if self.last.is_none() {
+                return pending().await;
+            }
             // Debounce: changes often come in bursts.
             sleep(PLACEMENT_INTERVAL_MIN).await;
-            self.replicator
-                .wait_applied_beyond(GroupId::SYSTEM, Some(last.token))
-                .await;
+            self.follower.changed().await;
         };
         let _ = timeout_at(self.next_poll_at, change).await;
         let requested_at = Instant::now();
@@ -71,10 +78,7 @@ impl Contact {
         // The topology is large, so it is read only after a change. After a gap, a recovered directory may repeat a token.
         let topology = match self.last.take() {
             Some(last) if last.token == token && requested_at < last.expires_at() => last.topology,
-            _ => {
-                let directory = Directory::new(Arc::new(self.replicator.clone()));
-                Arc::new(directory.topology(Read::Fresh).await.ok()??)
-            }
+            _ => self.directory.shared_topology(Read::Fresh).await.ok()??,
         };
         self.last = Some(ConfirmedTopology {
             requested_at,

@@ -85,6 +85,8 @@ pub const REINIT_WINDOW: Duration = Duration::from_secs(24 * 3_600);
 pub const PLACEMENT_INTERVAL: Duration = Duration::from_secs(1);
 /// Minimum interval between two placement checks. Each check queries all nodes, and reads the directory if it has changed.
 pub const PLACEMENT_INTERVAL_MIN: Duration = Duration::from_millis(100);
+/// Interval between checks of the members of a complete group whose rows in the directory do not change.
+pub const SETTLED_GROUP_INTERVAL: Duration = Duration::from_secs(10);
 /// Delay before the next step for a group whose members are changing.
 pub const MEMBERSHIP_STEP_DELAY: Duration = Duration::from_millis(100);
 /// Maximum number of concurrent scheduled group comparisons on one node. Shelves hold a view of each group until it is compared.
@@ -182,5 +184,5 @@ mail_model::limits_table!("node":
     NODE_REPORT_TIMEOUT as "REPORT_WITHIN", CAPACITY_CHECK_INTERVAL, MEASUREMENT_INTERVAL, MEASUREMENT_INTERVAL_MIN,
     MEASUREMENT_TIMEOUT, MEASURED_GROUPS_CONCURRENCY, PURGE_INTERVAL, PURGE_CHECK_INTERVAL, PURGE_RESUME_DELAY,
     PURGE_POSTPONEMENT_MAX, PURGE_LOG_TIMEOUT, PURGE_READER_TIMEOUT, PURGE_POLL_INTERVAL,
-    REQUESTED_PURGE_BYTES_PER_SECOND,
+    REQUESTED_PURGE_BYTES_PER_SECOND, SETTLED_GROUP_INTERVAL,
 );

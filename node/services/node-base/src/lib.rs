@@ -3,6 +3,7 @@
 //! Must not know: connections, shelves, mail.
 
 pub mod clock;
+pub mod directory_follower;
 pub mod events;
 pub mod limits;
 mod mutex;

@@ -12,6 +12,8 @@ pub const WORKER_FAILING_PERIOD: Duration = Duration::from_secs(300);
 pub const BLOCK_CACHE_BYTES: usize = 128 << 20;
 /// Minimum interval between two events of one node about dropped mail.
 pub const DROP_REPORT_INTERVAL: Duration = Duration::from_secs(600);
+/// Minimum interval at which a worker checks the version of its parts of the directory, while only other parts change.
+pub const DIRECTORY_CHECK_INTERVAL_MIN: Duration = Duration::from_millis(25);
 /// Maximum number of pending events. Further events are only logged.
 pub const EVENTS_PENDING_MAX: usize = 1_000;
 /// Delay before events that the journal could not accept are sent again.
@@ -31,5 +33,5 @@ mail_model::limits_table!("node":
     WORKER_FAILING_PERIOD as "WORKER_FAILING_FOR", BLOCK_CACHE_BYTES, DROP_REPORT_INTERVAL as "DROPPED_TOLD_EVERY",
     EVENTS_PENDING_MAX as "EVENTS_WAITING_MAX", EVENTS_RETRY_INTERVAL as "EVENTS_RETRY_EVERY",
     EVENTS_SERIES_WINDOW as "EVENTS_SERIES_WITHIN", EVENTS_SAVE_TIMEOUT as "EVENTS_SAVED_WITHIN",
-    SESSION_SHUTDOWN_TIMEOUT as "SESSIONS_END_WITHIN",
+    SESSION_SHUTDOWN_TIMEOUT as "SESSIONS_END_WITHIN", DIRECTORY_CHECK_INTERVAL_MIN,
 );

@@ -131,7 +131,7 @@ impl OutboundEnv for NodeOutboundEnv {
         let (as_of, undrained) = &mut *self.undrained.lock().await;
         let applied = replicator.local_applied_index(GroupId::SYSTEM);
         if applied.is_none() || applied != *as_of {
-            let topology = self.delivery.directory.topology(Read::Local).await.ok()??;
+            let topology = self.delivery.directory.shared_topology(Read::Local).await.ok()??;
             (*as_of, *undrained) = (applied, undrained_nodes(&topology));
         }
         let relays_all = !self.client.has_mx_routes();

@@ -6,12 +6,13 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use cluster_directory::{ConfirmChallenges, Directory, Read, SecretName};
-use mail_model::{GroupId, Level};
+use cluster_directory::{ConfirmChallenges, Directory, Part, Read, SecretName};
+use mail_model::Level;
 use membership::context::NodeContext;
 use membership::keys::WrappingKeys;
 use net::certificate::ServiceCertificate;
 use node_base::clock::now_ms;
+use node_base::directory_follower::DirectoryFollower;
 use node_base::worker::Worker;
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
@@ -48,16 +49,12 @@ impl Worker for CertificateFollower {
     async fn work(&self) {
         self.local.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
         let (replicator, mut file_state) = (&self.local.replicator, CacheFileState::UpToDate);
+        let mut follower = DirectoryFollower::new(replicator, &self.directory, &[Part::Certificates, Part::Secrets]);
         loop {
-            let applied = replicator.applied(GroupId::SYSTEM);
             if let Err(error) = self.sync_once(&mut file_state).await {
                 tracing::debug!(%error, "failed to update certificates from the directory, will retry");
             }
-            let _ = timeout(
-                ORDER_CHECK_INTERVAL,
-                replicator.wait_applied_beyond(GroupId::SYSTEM, applied),
-            )
-            .await;
+            let _ = timeout(ORDER_CHECK_INTERVAL, follower.changed()).await;
         }
     }
 }

@@ -24,7 +24,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
-use cluster_directory::{Directory, Read, Unavailable};
+use cluster_directory::{Directory, Part, Read, Unavailable};
 use hickory_proto::op::{Message, ResponseCode};
 use mail_model::{Domain, Level};
 use membership::contact::Contact;
@@ -159,6 +159,7 @@ impl NameServer {
     async fn follow_zone(&self) {
         let mut contact = Contact::new(&self.local.replicator);
         let (mut domains, mut dkim, mut read_at) = (Vec::new(), Vec::new(), None);
+        let mut read_version = None;
         let outbound_routes = self.local.config.outbound_routes().unwrap_or_default();
         loop {
             let Some(confirmed) = contact.next().await else {
@@ -166,10 +167,16 @@ impl NameServer {
             };
             let nodes = public_nodes(&confirmed.topology, &self.local.replicator.health());
             if read_at != Some(confirmed.token) {
-                let Ok(read) = self.read_domains_and_dkim(confirmed.topology.cluster.level).await else {
+                let Ok(version) = self.directory.version(&[Part::Domains, Part::Dkim], Read::Fresh).await else {
                     continue;
                 };
-                ((domains, dkim), read_at) = (read, Some(confirmed.token));
+                if version.is_none() || version != read_version {
+                    let Ok(read) = self.read_domains_and_dkim(confirmed.topology.cluster.level).await else {
+                        continue;
+                    };
+                    (domains, dkim) = read;
+                }
+                (read_at, read_version) = (Some(confirmed.token), version);
             }
             let zone = Zone::build(&ZoneInputs {
                 origin: &self.origin,

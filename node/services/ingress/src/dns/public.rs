@@ -1,5 +1,6 @@
 //! The public addresses of the nodes. Each node publishes its own in the directory, and all nodes read them there.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -19,8 +20,12 @@ use tokio::time::sleep;
 
 /// All nodes, by name.
 pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
+    let mut shelves_by_node: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for shelf in &topology.shelves {
+        shelves_by_node.entry(shelf.record.node).or_default().push(shelf);
+    }
     let public_node = |NodeInfo { id, record }: &NodeInfo| {
-        let shelves = || topology.shelves.iter().filter(|shelf| shelf.record.node == *id);
+        let shelves = || shelves_by_node.get(id).into_iter().flatten();
         let PublicEndpoints { addresses, ports } = record.public_endpoints.clone().unwrap_or_default();
         let is_bad = |shelf| health.is_bad(ReplicaPlace { node: *id, shelf });
         PublicNode {
@@ -80,7 +85,7 @@ impl Publisher {
             .collect();
         let public = PublicEndpoints { addresses, ports };
         let topology = directory
-            .topology(Read::Local)
+            .shared_topology(Read::Local)
             .await?
             .context("the directory is not bootstrapped")?;
         let is_published =

@@ -56,7 +56,7 @@ impl Worker for CapacityMonitor {
 
 impl CapacityMonitor {
     async fn check(&self, schedule: &mut Schedule) -> anyhow::Result<()> {
-        let Some(topology) = self.meter.directory.topology(Read::Local).await? else {
+        let Some(topology) = self.meter.directory.shared_topology(Read::Local).await? else {
             return Ok(());
         };
         let is_old = schedule.last_success.elapsed() >= MEASUREMENT_INTERVAL;

@@ -8,7 +8,7 @@ use cluster_directory::{AdvanceReplica, Read, Subject};
 use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ShelfId};
 use node_base::events::EventKind;
-use placement::{Assignment, Members, SeatStep, Stage, wanted_members, wanted_votes};
+use placement::{Assignment, Members, SeatStep, Stage, is_complete_group, wanted_members, wanted_votes};
 use replication::{Comparison, GroupClient, MemberChangeError, MemberProgress};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::sleep;
@@ -17,12 +17,15 @@ use super::retire::retire;
 use super::{DirectoryView, Upkeep};
 use crate::limits::{
     COMPARISON_CONCURRENCY, COMPARISON_INTERVAL, COMPARISON_RETRY_DELAY, FIRST_COMPARISON_DELAY, MEMBERSHIP_STEP_DELAY,
+    SETTLED_GROUP_INTERVAL,
 };
 
 /// The result of one maintenance pass over a group.
 enum PassOutcome {
     /// The group's members are changing. The next step may be due soon.
     Changing,
+    /// The group is complete, and has the members that these rows give it. It was not compared.
+    Settled(Vec<Assignment>),
     /// No comparison was due, or the comparison is not finished.
     NotCompared,
     /// The replicas are equal, or those that differed are retired.
@@ -33,10 +36,12 @@ enum PassOutcome {
 
 impl Upkeep {
     /// Runs maintenance passes for each group that this node leads. A long pass, such as a comparison, blocks no other group.
+    /// A settled group gets its next pass when its rows or the level change, or after [`SETTLED_GROUP_INTERVAL`].
     pub(super) async fn maintain_groups(&self, mut view_rx: watch::Receiver<DirectoryView>) {
         // Back off after a mismatch: a comparison reads the whole group, and would find the same difference again.
         let mut mismatch_times: BTreeMap<GroupId, Instant> = BTreeMap::new();
         let mut next_comparisons: BTreeMap<GroupId, Instant> = BTreeMap::new();
+        let mut settled: BTreeMap<GroupId, (Instant, Vec<Assignment>)> = BTreeMap::new();
         let permits = Arc::new(Semaphore::new(COMPARISON_CONCURRENCY));
         let (mut in_progress, mut passes) = (BTreeSet::new(), FuturesUnordered::new());
         loop {
@@ -50,6 +55,7 @@ impl Upkeep {
                         }
                         PassOutcome::Equal => drop(next_comparisons.insert(group, Instant::now() + COMPARISON_INTERVAL)),
                         PassOutcome::Differ => drop(mismatch_times.insert(group, Instant::now())),
+                        PassOutcome::Settled(rows) => drop(settled.insert(group, (Instant::now(), rows))),
                         PassOutcome::NotCompared => {}
                     }
                     in_progress.remove(&group);
@@ -64,11 +70,21 @@ impl Upkeep {
                     let led_groups: BTreeSet<GroupId> = led_groups.filter(|group| self.replicator.leads(*group)).collect();
                     next_comparisons.retain(|group, _| led_groups.contains(group));
                     let now = Instant::now();
+                    settled.retain(|group, (since, rows)| {
+                        now < *since + SETTLED_GROUP_INTERVAL
+                            && led_groups.contains(group)
+                            && view.groups.get(group) == Some(&*rows)
+                            && !view.levels.is_behind(*group)
+                    });
                     for group in led_groups.into_iter().filter(|group| !mismatch_times.contains_key(group)) {
                         let due_at = *next_comparisons.entry(group).or_insert(now + FIRST_COMPARISON_DELAY);
-                        if in_progress.insert(group) {
-                            let is_due = due_at <= now;
-                            let permit = if is_due { permits.clone().try_acquire_owned().ok() } else { None };
+                        if in_progress.contains(&group) {
+                            continue;
+                        }
+                        let permit = if due_at <= now { permits.clone().try_acquire_owned().ok() } else { None };
+                        if permit.is_some() || !settled.contains_key(&group) {
+                            settled.remove(&group);
+                            in_progress.insert(group);
                             passes.push(self.maintain_group(view.clone(), group, permit));
                         }
                     }
@@ -100,6 +116,7 @@ impl Upkeep {
                     .await
             }
         };
+        let is_settled = matches!(progress, Ok(MemberProgress::Done)) && is_complete_group(rows, group);
         let comparison_result = match progress {
             Ok(MemberProgress::Voting(number, voters)) => {
                 self.take_seat_step(group, SeatStep::End(number, voters)).await;
@@ -121,6 +138,7 @@ impl Upkeep {
             Err(error @ MemberChangeError::NotAccepted { .. }) => Err(error.to_string()),
         };
         let outcome = match comparison_result {
+            Ok(None) if is_settled => PassOutcome::Settled(rows.clone()),
             Ok(None) => PassOutcome::NotCompared,
             // The comparison continues in the next pass.
             Ok(Some(comparison)) if !comparison.is_finished() => PassOutcome::NotCompared,
@@ -202,7 +220,7 @@ impl Upkeep {
 
     /// Records an event when the last replica has left a drained shelf.
     pub(super) async fn record_if_shelf_empty(&self, shelf: ShelfId) {
-        let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
+        let Ok(Some(topology)) = self.directory.shared_topology(Read::Fresh).await else {
             return;
         };
         let mut replicas = topology.replicas.iter().map(|info| &info.record);

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use cluster_directory::{ReportVersion, Topology};
+use cluster_directory::{Part, Read, ReportVersion, Topology, TrackVersions};
 use mail_model::{GroupId, Level};
+use replication::GroupClient;
 
 use super::Upkeep;
 
@@ -26,6 +27,11 @@ impl Levels {
 
     pub(super) fn group_level(&self, group: GroupId) -> Level {
         self.groups.get(&group).copied().unwrap_or_default()
+    }
+
+    /// Whether the directory lists a group below the cluster's level.
+    pub(super) fn is_behind(&self, group: GroupId) -> bool {
+        self.group_level(group) < self.cluster
     }
 }
 
@@ -63,13 +69,24 @@ impl Upkeep {
         }
     }
 
+    /// Has the directory count its changes once its level allows that, if this node leads it.
+    pub(super) async fn track_versions(&self) {
+        if self.replicator.leads(GroupId::SYSTEM)
+            && self.directory.has_versions()
+            && self.directory.version(&[Part::Topology], Read::Local).await == Ok(None)
+            && let Err(error) = self.directory.change(TrackVersions {}).await
+        {
+            tracing::debug!(%error, "failed to make the directory count its changes, will retry");
+        }
+    }
+
     /// Raises a group that this node leads to the next level, if the cluster is at a higher level, and records the new level in
     /// the directory.
     pub(super) async fn raise_group_level(&self, group: GroupId, levels: &Levels) {
-        let recorded = levels.group_level(group);
-        if recorded >= levels.cluster {
+        if !levels.is_behind(group) {
             return;
         }
+        let recorded = levels.group_level(group);
         let outcome = match self.replicator.raise_level(group, levels.cluster).await {
             Ok(Some(level)) if level > recorded => {
                 tracing::info!(%group, %level, "raised the level of a group");

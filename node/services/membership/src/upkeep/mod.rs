@@ -19,8 +19,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use cluster_directory::{Directory, Read, Subject, Topology};
+use cluster_directory::{Directory, Part, Read, Subject, Topology};
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use node_base::directory_follower::DirectoryFollower;
 use node_base::events::{AllowedLevel, EventKind, Journal};
 use node_base::names::Names;
 use node_base::replicator::NodeReplicator;
@@ -114,19 +115,21 @@ impl Worker for Upkeep {
 }
 
 impl Upkeep {
-    /// Reads the directory whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
+    /// Reads the topology whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
     /// node leads the system group.
     async fn watch_directory(&self, view_tx: watch::Sender<DirectoryView>) {
         let started = Instant::now();
         let mut planner = Planner::new(self.replace_after, started.elapsed());
         let mut seat_planner = SeatPlanner::default();
-        let (mut topology, mut read_token) = (None, None);
+        let (mut topology, mut read_token) = (None::<Arc<Topology>>, None);
+        let mut follower = DirectoryFollower::new(&self.replicator, &self.directory, &[Part::Topology]);
+        let mut pass_started = started;
         let (mut last_inventory, mut nodes_updated_at) = (self.machines.current(), started);
         loop {
             // Debounce: changes often come in bursts.
-            sleep(PLACEMENT_INTERVAL_MIN).await;
-            let changed = self.replicator.wait_applied_beyond(GroupId::SYSTEM, read_token);
-            let _ = timeout(PLACEMENT_INTERVAL, changed).await;
+            sleep(PLACEMENT_INTERVAL_MIN.saturating_sub(pass_started.elapsed())).await;
+            let _ = timeout(PLACEMENT_INTERVAL, follower.changed()).await;
+            pass_started = Instant::now();
             // This also stops retired replicas of the directory. Otherwise this node would act on a stale directory.
             self.replicator.stop_retired().await;
             // The topology is large, so it is read only after a change.
@@ -134,14 +137,25 @@ impl Upkeep {
             let needs_reload = applied.is_none()
                 || applied != read_token
                 || !topology.as_ref().is_some_and(|cached| self.is_newest(cached));
+            let previous = topology.clone();
             if needs_reload {
-                (topology, read_token) = (self.read_directory(&view_tx).await, applied);
-            } else {
-                // Wake the shelf and group tasks, so that they retry the steps that failed.
-                view_tx.send_modify(|_| {});
+                (topology, read_token) = (self.read_topology().await, applied);
+            }
+            let is_unchanged = (topology.as_ref().zip(previous)).is_some_and(|(new, old)| Arc::ptr_eq(new, &old));
+            if let Some(topology) = &topology {
+                // A shelf may be opened after the topology that lists it was read.
+                for shelf in self.shelves.iter() {
+                    shelf.set_drained(topology.is_drained(shelf.id));
+                }
+                if is_unchanged {
+                    // Wake the shelf and group tasks, so that they retry the steps that failed.
+                    view_tx.send_modify(|_| {});
+                } else {
+                    self.publish(topology, applied.map_or(0, |token| token.0), &view_tx);
+                }
             }
             let inventory = self.machines.current();
-            if needs_reload
+            if !is_unchanged
                 || !Arc::ptr_eq(&inventory, &last_inventory)
                 || nodes_updated_at.elapsed() >= WATCHED_NODES_INTERVAL
             {
@@ -151,6 +165,7 @@ impl Upkeep {
             }
             if let Some(topology) = &topology {
                 self.report_version(topology).await;
+                self.track_versions().await;
                 self.plan(&mut planner, &mut seat_planner, topology, started.elapsed())
                     .await;
             }
@@ -166,17 +181,20 @@ impl Upkeep {
         self.replicator.is_newest_directory(recovered_ms)
     }
 
-    /// Reads the topology from the directory, and publishes it within this node.
-    async fn read_directory(&self, view_tx: &watch::Sender<DirectoryView>) -> Option<Topology> {
-        let as_of = self.replicator.applied(GroupId::SYSTEM).map_or(0, |token| token.0);
-        let topology = match self.directory.topology(Read::Local).await {
-            Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
+    /// Returns `None` if the directory is unreadable, not bootstrapped or superseded.
+    async fn read_topology(&self) -> Option<Arc<Topology>> {
+        match self.directory.shared_topology(Read::Local).await {
+            Ok(topology) => topology.filter(|topology| self.is_newest(topology)),
             Err(error) => {
                 tracing::debug!(%error, "failed to read the directory, placement is postponed");
-                return None;
+                None
             }
-        };
-        self.machines.merge_topology(&topology);
+        }
+    }
+
+    /// Publishes a new topology within this node. It was read at the applied index `as_of` or later.
+    fn publish(&self, topology: &Topology, as_of: u64, view_tx: &watch::Sender<DirectoryView>) {
+        self.machines.merge_topology(topology);
         // Every node sees the new level, but only the leader records the event.
         let event = self.allowed_level.update(&topology.cluster.level_mark());
         if let Some(event) = event.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {
@@ -185,16 +203,13 @@ impl Upkeep {
         }
         let rows = topology.assignments();
         let groups = by_group(&rows);
-        let levels = Levels::from_topology(&topology);
+        let levels = Levels::from_topology(topology);
         let plans = groups
             .iter()
             // No request may reach a group that can still be discarded.
             .filter(|(group, _)| !topology.seats.forming.contains(group))
             .map(|(group, rows)| group_plan(rows, *group, levels.group_level(*group)));
         self.replicator.set_placement(plans.collect(), topology.given_up());
-        for shelf in self.shelves.iter() {
-            shelf.set_drained(topology.is_drained(shelf.id));
-        }
         view_tx.send_replace(DirectoryView {
             rows: rows.into(),
             groups: groups.into(),
@@ -204,6 +219,5 @@ impl Upkeep {
             retired_ids: topology.deleted_replicas.clone().into(),
             applied_index: as_of,
         });
-        Some(topology)
     }
 }

@@ -80,7 +80,7 @@ impl Upkeep {
 
     /// Whether `rows` are the latest rows of `group`. This node's replica of the directory may be far behind.
     pub(super) async fn are_rows_current(&self, rows: &[Assignment], group: GroupId) -> bool {
-        let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
+        let Ok(Some(topology)) = self.directory.shared_topology(Read::Fresh).await else {
             return false;
         };
         topology.assignments().iter().filter(|row| row.group == group).eq(rows)

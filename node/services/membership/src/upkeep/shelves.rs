@@ -66,9 +66,8 @@ impl Upkeep {
                 .iter()
                 .filter(|info| info.state == ReplicaState::Doubtful);
             let doubtful: BTreeMap<ReplicaId, GroupId> = doubtful.map(|info| (info.id, info.group)).collect();
-            let is_retired = |replica: ReplicaId| {
-                gone.contains(replica) || rows.iter().any(|row| row.replica == replica && row.retired)
-            };
+            let retired_ids = BTreeSet::from_iter(rows.iter().filter(|row| row.retired).map(|row| row.replica));
+            let is_retired = |replica: ReplicaId| gone.contains(replica) || retired_ids.contains(&replica);
             let stored_replicas = stored_replicas.iter().map(|info| StoredReplica {
                 replica: info.id,
                 group: info.group,
@@ -149,11 +148,15 @@ impl Upkeep {
 
     /// Returns the replicas that are still to be created, from a fresh read of the directory. Empty if that read fails.
     async fn planned_replicas(&self) -> BTreeSet<ReplicaId> {
-        let topology = self.directory.topology(Read::Fresh).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "failed to read the planned replicas from the directory, will retry");
-            None
-        });
-        let replicas = topology.into_iter().flat_map(|topology| topology.replicas);
+        let topology = self
+            .directory
+            .shared_topology(Read::Fresh)
+            .await
+            .unwrap_or_else(|error| {
+                tracing::warn!(%error, "failed to read the planned replicas from the directory, will retry");
+                None
+            });
+        let replicas = topology.iter().flat_map(|topology| &topology.replicas);
         let planned = replicas.filter(|info| info.record.stage == Stage::Planned && !info.record.retired);
         planned.map(|info| info.id).collect()
     }

@@ -10,8 +10,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
 use cluster_directory::limits::LIST_HITS_BATCH_MAX;
-use cluster_directory::{CountListHits, Directory, ListRules, ListSelector, Read, RuleName, Unavailable};
-use mail_model::{AccountId, GroupId, Level};
+use cluster_directory::{CountListHits, Directory, ListRules, ListSelector, Part, Read, RuleName, Unavailable};
+use mail_model::{AccountId, Level};
+use node_base::directory_follower::DirectoryFollower;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;
 use tokio::sync::watch;
@@ -138,18 +139,15 @@ impl Worker for RuleFollower {
         let Self(screening, directory, replicator) = self;
         let rules = &screening.lists().rules;
         let follow = async {
+            let mut follower = DirectoryFollower::new(replicator, directory, &[Part::Rules]);
             loop {
-                let (applied, start) = (replicator.applied(GroupId::SYSTEM), Instant::now());
+                let start = Instant::now();
                 if let Err(error) = rules.refresh(directory).await {
                     tracing::debug!(%error, "failed to read the lists from the directory, will retry");
                 }
                 // Sleep as long as the refresh took, so that a script that keeps adding rules uses at most half of a CPU core.
                 sleep(start.elapsed()).await;
-                let _ = timeout(
-                    HITS_REPORT_INTERVAL,
-                    replicator.wait_applied_beyond(GroupId::SYSTEM, applied),
-                )
-                .await;
+                let _ = timeout(HITS_REPORT_INTERVAL, follower.changed()).await;
             }
         };
         let report = async {
