@@ -136,6 +136,7 @@ impl StructureReader {
     pub fn push(&mut self, chunk: &[u8]) {
         let mut rest = chunk;
         while !rest.is_empty() {
+            rest = self.skip_body_lines(rest);
             let end = memchr::memchr(b'\n', rest);
             let (piece, remainder) = rest.split_at(end.unwrap_or(rest.len()));
             rest = remainder;
@@ -205,6 +206,23 @@ impl StructureReader {
             + metadata_bytes
             + self.scan.state_bytes()
             + self.line.head.capacity()
+    }
+
+    /// At the start of a line in a body, consumes the whole lines that cannot be delimiters, and returns the rest. The last such
+    /// line stays in the rest, because a delimiter needs to know how it ends.
+    fn skip_body_lines<'c>(&mut self, bytes: &'c [u8]) -> &'c [u8] {
+        if self.in_header || self.line.bytes > 0 || bytes.first() == Some(&b'-') {
+            return bytes;
+        }
+        let last_end = memchr::memmem::find(bytes, b"\n-").or_else(|| memchr::memrchr(b'\n', bytes));
+        let Some(end) = last_end.and_then(|last_end| memchr::memrchr(b'\n', bytes.split_at(last_end).0)) else {
+            return bytes;
+        };
+        let (skipped, rest) = bytes.split_at(end + 1);
+        self.offset += skipped.len() as u64;
+        self.lines += memchr::memchr_iter(b'\n', skipped).count() as u64;
+        self.line.start = self.offset;
+        rest
     }
 
     /// Consumes bytes of the current line, excluding its LF.
@@ -391,6 +409,26 @@ impl StructureReader {
                 part.kind = PartKind::Text;
                 set_default_type(&mut part.mime);
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn skipping_body_lines_gives_the_structure_of_reading_byte_by_byte() {
+        let message = "Content-Type: multipart/mixed; boundary=b\r\n\r\none\r\ntwo\r\n--b\r\n\r\na\r\nb\r\n\r\n--b\r\n\
+                       \r\na\r\n-no delimiter\r\n\n\nbare\n--b\nContent-Type: message/rfc822\n\nA: b\n\nc\nd\r\n--b--\r\ne\r\nf\r\ng";
+        let read = |step: usize| {
+            let mut reader = StructureReader::new();
+            message.as_bytes().chunks(step).for_each(|chunk| reader.push(chunk));
+            reader.finish()
+        };
+        let expected = read(1);
+        for step in 2..=message.len() {
+            assert_eq!(read(step), expected, "by {step}");
         }
     }
 }

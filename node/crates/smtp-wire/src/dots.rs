@@ -6,7 +6,7 @@
 //! After a bare LF, some clients double a dot and some do not. So after a bare LF one of two dots is removed, and a single dot is
 //! kept.
 
-use memchr::memchr2;
+use memchr::memmem;
 
 /// The state of the decoder.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -73,7 +73,7 @@ impl DotDecoder {
                     }
                 }
                 _ => {
-                    pos += self.copy_line(&input[pos..], message);
+                    pos += self.copy_lines(&input[pos..], message);
                     continue;
                 }
             }
@@ -85,15 +85,17 @@ impl DotDecoder {
         }
     }
 
-    /// Copies the input through the next CR or LF.
-    fn copy_line(&mut self, input: &[u8], message: &mut Vec<u8>) -> usize {
-        let (consumed, at) = match memchr2(b'\r', b'\n', input) {
-            Some(end) if input[end] == b'\r' => (end + 1, State::Cr),
-            Some(end) => (end + 1, State::BareLf),
-            None => (input.len(), State::Line),
+    /// Copies the input up to the next line that begins with a dot.
+    fn copy_lines(&mut self, input: &[u8], message: &mut Vec<u8>) -> usize {
+        let consumed = memmem::find(input, b"\n.").map_or(input.len(), |end| end + 1);
+        let copied = &input[..consumed];
+        message.extend_from_slice(copied);
+        self.state = match copied {
+            [.., b'\r', b'\n'] => State::LineStart,
+            [.., b'\n'] => State::BareLf,
+            [.., b'\r'] => State::Cr,
+            _ => State::Line,
         };
-        message.extend_from_slice(&input[..consumed]);
-        self.state = at;
         consumed
     }
 }

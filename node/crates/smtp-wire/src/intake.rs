@@ -4,7 +4,7 @@
 //! forbid it outside binary data, and IMAP could return it only as literal8.
 
 use bytes::Bytes;
-use memchr::memchr3;
+use memchr::{memchr, memrchr};
 
 use crate::header_end::HeaderEnd;
 use crate::hops::HopCounter;
@@ -71,14 +71,33 @@ struct Lines {
 impl Lines {
     /// The counts after adding `bytes`. `None` if they contain a NUL, a bare CR or a bare LF.
     fn after(mut self, mut bytes: &[u8]) -> Option<Self> {
-        while let Some(end) = memchr3(0, b'\r', b'\n', bytes) {
-            bytes = bytes[end..].strip_prefix(b"\r\n")?;
-            self.long_count +=
-                u64::from(std::mem::take(&mut self.current_line_bytes) + end > RECOMMENDED_LINE_BYTES_MAX);
+        if !is_well_formed(bytes) {
+            return None;
+        }
+        loop {
+            // No line that ends within these bytes is long, so they are skipped together.
+            let short_bytes = (RECOMMENDED_LINE_BYTES_MAX + 2).saturating_sub(self.current_line_bytes);
+            let short_end = memrchr(b'\n', &bytes[..short_bytes.min(bytes.len())]);
+            let Some(end) = short_end.or_else(|| memchr(b'\n', bytes)) else {
+                break;
+            };
+            self.long_count += u64::from(short_end.is_none());
+            self.current_line_bytes = 0;
+            bytes = &bytes[end + 1..];
         }
         self.current_line_bytes += bytes.len();
         Some(self)
     }
+}
+
+/// Whether `bytes` have no NUL, and CR and LF only as pairs.
+fn is_well_formed(bytes: &[u8]) -> bool {
+    let pairs = bytes.iter().zip(bytes.get(1..).unwrap_or_default());
+    // Without a branch or an early exit, the loop compiles to vector instructions.
+    let faults = pairs.fold(0_u8, |faults, (&byte, &next)| {
+        faults | u8::from(byte == 0) | (u8::from(byte == b'\r') ^ u8::from(next == b'\n'))
+    });
+    faults == 0 && !matches!(bytes, [b'\n', ..] | [.., 0 | b'\r'])
 }
 
 impl MessageValidator {
@@ -239,6 +258,17 @@ mod tests {
             check((fields_at_limit + field).as_bytes(), 1 << 20, 7),
             Err(Fault::Loop)
         );
+    }
+
+    #[test]
+    fn nul_and_bare_line_ends_are_found_at_every_position() {
+        let text = "x".repeat(40) + "\r\n" + &"x".repeat(40);
+        assert!(is_well_formed(text.as_bytes()) && is_well_formed(b""));
+        for (position, byte) in (0..=text.len()).flat_map(|position| [0, b'\r', b'\n'].map(|byte| (position, byte))) {
+            let mut bytes = text.clone().into_bytes();
+            bytes.insert(position, byte);
+            assert!(!is_well_formed(&bytes), "{byte} at {position}");
+        }
     }
 
     #[test]

@@ -11,17 +11,11 @@ pub struct Pop3Counter {
 impl Pop3Counter {
     /// The next bytes.
     pub fn push(&mut self, bytes: &[u8]) {
-        self.bytes += bytes.len() as u64;
-        for pos in memchr::memchr2_iter(b'\r', b'\n', bytes) {
-            let previous_byte = pos
-                .checked_sub(1)
-                .map_or(self.last_byte, |previous_byte| Some(bytes[previous_byte]));
-            // A CR counts as a whole CRLF, so an LF after it is already counted.
-            match (previous_byte, bytes[pos]) {
-                (Some(b'\r'), b'\n') => self.bytes -= 1,
-                _ => self.bytes += 1,
-            }
-        }
+        let count = |byte| memchr::memchr_iter(byte, bytes).count();
+        let has_split_pair = self.last_byte == Some(b'\r') && bytes.first() == Some(&b'\n');
+        let pairs = count_crlf(bytes) + usize::from(has_split_pair);
+        // Each CR and each LF counts as a whole CRLF, and so a pair counts two bytes too many.
+        self.bytes += (bytes.len() + count(b'\r') + count(b'\n') - 2 * pairs) as u64;
         self.last_byte = bytes.last().copied().or(self.last_byte);
     }
 
@@ -33,6 +27,21 @@ impl Pop3Counter {
             Some(_) => self.bytes + 2,
         }
     }
+}
+
+/// The number of CRLF pairs in `bytes`.
+fn count_crlf(bytes: &[u8]) -> usize {
+    // The count of a block fits into a byte, so the inner loop compiles to vector instructions.
+    const BLOCK_BYTES: usize = 256;
+    let next_bytes = bytes.get(1..).unwrap_or_default();
+    let blocks = bytes.chunks(BLOCK_BYTES).zip(next_bytes.chunks(BLOCK_BYTES));
+    let count_block = |(block, next_block): (&[u8], &[u8])| {
+        let count = block.iter().zip(next_block).fold(0_u8, |count, (&byte, &next)| {
+            count.wrapping_add(u8::from(byte == b'\r') & u8::from(next == b'\n'))
+        });
+        usize::from(count)
+    };
+    blocks.map(count_block).sum()
 }
 
 #[cfg(test)]
@@ -54,5 +63,8 @@ mod tests {
         assert_eq!(count(&[b"\r\r\n\n"]), 6);
         assert_eq!(count(&[b"a\r"]), 3);
         assert_eq!(count(&[]), 0);
+        let empty_lines = b"\r\n".repeat(1_000);
+        assert_eq!(count(&[&empty_lines[..]]), 2_000);
+        assert_eq!(count(&[&empty_lines[..1], &empty_lines[1..]]), 2_000);
     }
 }
