@@ -54,6 +54,11 @@ pub(crate) fn database_options(
     options.set_max_manifest_file_size(MANIFEST_ROLLOVER_BYTES);
     options.set_max_total_wal_size(WAL_BYTES_MAX);
     options.set_write_buffer_manager(memtables);
+    // When writers meet, the first inserts the rows of all. Parallel inserts wake each writer once more, and ignore the hint of
+    // `TEXT_COLUMN_OPTIONS`.
+    options.set_allow_concurrent_memtable_write(false);
+    // A waiting writer sleeps. Otherwise it first calls `sched_yield` for 100 microseconds, which is CPU time that others need.
+    options.set_enable_write_thread_adaptive_yield(false);
     options.set_max_background_jobs(BACKGROUND_JOBS);
     options.set_max_open_files(OPEN_FILES_MAX);
     // With several threads, which damaged table is reported would vary. A verdict needs the same error to recur.
@@ -225,6 +230,15 @@ mod tests {
             "enable_blob_garbage_collection=false",
         ];
         assert_has(&options, "CFOptions \"blob\"", &blob_lines);
+    }
+
+    #[test]
+    fn waiting_writers_sleep_until_their_rows_are_written() {
+        let lines = [
+            "allow_concurrent_memtable_write=false",
+            "enable_write_thread_adaptive_yield=false",
+        ];
+        assert_has(&options_in_use(), "DBOptions", &lines);
     }
 
     #[test]
