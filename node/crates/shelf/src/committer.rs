@@ -58,6 +58,13 @@ struct WrittenBatch {
     bytes: usize,
 }
 
+/// The metrics of every sync. They are looked up once, at the first sync.
+struct SyncMetrics {
+    count: metrics::Counter,
+    seconds: metrics::Histogram,
+    batch_bytes: metrics::Histogram,
+}
+
 #[derive(Default)]
 struct Inbox {
     queue: Queue<QueuedOp>,
@@ -94,6 +101,7 @@ pub(crate) struct Core {
     weak_engine: Weak<dyn Engine>,
     /// Batches that wait for [`Core::pump`]; `None` when a thread commits.
     simulated_batches: Option<Mutex<Vec<WrittenBatch>>>,
+    sync_metrics: OnceLock<SyncMetrics>,
 }
 
 impl Core {
@@ -127,6 +135,7 @@ impl Core {
                 call_tracker: watch,
                 weak_engine,
                 simulated_batches: simulated.then(Mutex::default),
+                sync_metrics: OnceLock::new(),
             }
         })
     }
@@ -379,11 +388,18 @@ impl Core {
     }
 
     fn record_sync_metrics(&self, sync_duration: Duration, bytes: usize) {
-        let shelf = self.label.name.to_string();
-        metrics::counter!("shelf_syncs_total", "shelf" => shelf.clone()).increment(1);
-        metrics::histogram!("shelf_sync_seconds", "shelf" => shelf.clone()).record(sync_duration.as_secs_f64());
+        let handles = self.sync_metrics.get_or_init(|| {
+            let shelf = self.label.name.to_string();
+            SyncMetrics {
+                count: metrics::counter!("shelf_syncs_total", "shelf" => shelf.clone()),
+                seconds: metrics::histogram!("shelf_sync_seconds", "shelf" => shelf.clone()),
+                batch_bytes: metrics::histogram!("shelf_batch_bytes", "shelf" => shelf),
+            }
+        });
+        handles.count.increment(1);
+        handles.seconds.record(sync_duration.as_secs_f64());
         #[expect(clippy::cast_precision_loss, reason = "a size in a histogram")]
-        metrics::histogram!("shelf_batch_bytes", "shelf" => shelf).record(bytes as f64);
+        handles.batch_bytes.record(bytes as f64);
     }
 
     /// Fails the shelf with `error`, unless it has already failed. Returns the first error.

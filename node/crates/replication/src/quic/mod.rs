@@ -37,8 +37,8 @@ mod settings;
 use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -127,6 +127,8 @@ pub struct QuicTransport {
     refused_count: Arc<AtomicU64>,
     closing: watch::Sender<bool>,
     active_requests: watch::Receiver<usize>,
+    /// For each class, the counters of answered calls and of their bytes. They are looked up once, at the first reply.
+    reply_counters: [OnceLock<(metrics::Counter, metrics::Counter)>; CLASSES.len()],
 }
 
 impl QuicTransport {
@@ -179,6 +181,7 @@ impl QuicTransport {
             refused_count: refusal_counter,
             closing,
             active_requests,
+            reply_counters: Default::default(),
         })
     }
 
@@ -226,6 +229,22 @@ impl QuicTransport {
         let link = self.links.link_to(to, class).ok_or(TransportError::Unreachable(to))?;
         link.call(&self.links, parts, deadline).await
     }
+
+    fn record_call_metrics(&self, class: Class, sent_bytes: usize, reply: &Result<Bytes, TransportError>) {
+        let calls = |outcome: &'static str| metrics::counter!("holdfast_transport_calls_total", "class" => label(class), "outcome" => outcome);
+        match reply {
+            Ok(reply) => {
+                let (replies, bytes) = self.reply_counters[class as usize].get_or_init(|| {
+                    let bytes = metrics::counter!("holdfast_transport_bytes_total", "class" => label(class));
+                    (calls("reply"), bytes)
+                });
+                replies.increment(1);
+                bytes.increment(u64::try_from(sent_bytes + reply.len()).unwrap_or(u64::MAX));
+            }
+            Err(TransportError::Unreachable(_)) => calls("unreachable").increment(1),
+            Err(TransportError::NoReply(..)) => calls("no_reply").increment(1),
+        }
+    }
 }
 
 impl Transport for QuicTransport {
@@ -250,23 +269,9 @@ impl Transport for QuicTransport {
         let deadline = Instant::now() + call_timeout.min(HANDLER_TIMEOUT);
         Box::pin(async move {
             let reply = self.call_once(to, class, &parts, deadline).await;
-            record_call_metrics(class, total_len(&parts), &reply);
+            self.record_call_metrics(class, total_len(&parts), &reply);
             reply
         })
-    }
-}
-
-fn record_call_metrics(class: Class, sent_bytes: usize, reply: &Result<Bytes, TransportError>) {
-    let class = label(class);
-    let outcome = match reply {
-        Ok(_) => "reply",
-        Err(TransportError::Unreachable(_)) => "unreachable",
-        Err(TransportError::NoReply(..)) => "no_reply",
-    };
-    metrics::counter!("holdfast_transport_calls_total", "class" => class, "outcome" => outcome).increment(1);
-    if let Ok(reply) = reply {
-        let bytes = u64::try_from(sent_bytes + reply.len()).unwrap_or(u64::MAX);
-        metrics::counter!("holdfast_transport_bytes_total", "class" => class).increment(bytes);
     }
 }
 
