@@ -178,6 +178,14 @@ pub const HANDSHAKE_BYTES_MAX: usize = 64 << 10;
 /// a replica.
 pub const DATAGRAM_BYTES_MAX: u16 = 6_500;
 
+/// Packets of [`LOG`] requests after which the receiver sends an acknowledgement without waiting for a reply to carry it. QUIC's
+/// default of two costs most requests an extra packet.
+pub const LOG_PACKETS_PER_ACK: u32 = 8;
+/// The initial congestion window for [`LOG`] requests, in bytes.
+pub const LOG_INITIAL_WINDOW_BYTES: u64 = 128 << 10;
+
+// With a smaller window, a new connection would wait for the receiver's acknowledgement timer.
+const _: () = assert!(2 * LOG_PACKETS_PER_ACK as u64 * DATAGRAM_BYTES_MAX as u64 <= LOG_INITIAL_WINDOW_BYTES);
 // quinn hands the kernel ten datagrams at once, as one UDP packet. If that packet is too large, the datagrams are dropped without
 // an error.
 const _: () = assert!(1_200 <= DATAGRAM_BYTES_MAX && 10 * DATAGRAM_BYTES_MAX as u32 <= 65_507);
@@ -204,4 +212,5 @@ mail_model::limits_table!("replication: quic":
     ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX, BACKOFF_MIN as "BACK_OFF_MIN", BACKOFF_MAX as "BACK_OFF_MAX",
     IDLE_TIMEOUT as "IDLE_MAX", KEEP_ALIVE_INTERVAL as "KEEP_ALIVE", REQUEST_HEAD_TIMEOUT as "REQUEST_HEAD_MAX",
     HANDLER_TIMEOUT as "HANDLE_MAX", CLOSE_NOTIFY_TIMEOUT as "FAREWELL_MAX", SOCKET_BUFFER_BYTES, DATAGRAM_BYTES_MAX,
+    LOG_PACKETS_PER_ACK, LOG_INITIAL_WINDOW_BYTES,
 );

@@ -11,9 +11,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use aws_lc_rs::hmac;
+use quinn::congestion::CubicConfig;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::udp::UdpSocketState;
-use quinn::{ConnectionId, ConnectionIdGenerator, EndpointConfig, MtuDiscoveryConfig, TransportConfig, VarInt};
+use quinn::{
+    AckFrequencyConfig, ConnectionId, ConnectionIdGenerator, EndpointConfig, MtuDiscoveryConfig, TransportConfig,
+    VarInt,
+};
 use rustls::client::Resumption;
 use rustls::server::NoServerSessionStorage;
 
@@ -21,7 +25,8 @@ use super::QuicError;
 use super::frame::{CLASSES, protocol};
 use super::limits::{
     ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, HANDSHAKE_BYTES_MAX,
-    HANDSHAKES_MAX, INITIAL_RTT, INITIAL_STREAMS_MAX, KEEP_ALIVE_INTERVAL, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES,
+    HANDSHAKES_MAX, INITIAL_RTT, INITIAL_STREAMS_MAX, KEEP_ALIVE_INTERVAL, LOG_INITIAL_WINDOW_BYTES,
+    LOG_PACKETS_PER_ACK, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES,
 };
 use crate::transport::Class;
 
@@ -102,12 +107,25 @@ pub(super) fn client(
     let mut transport = transport(ClassLimits::of(class), idle_timeout);
     transport.max_concurrent_bidi_streams(VarInt::from_u32(0));
     transport.max_concurrent_uni_streams(VarInt::from_u32(1));
+    if class == Class::Log {
+        reduce_acks(&mut transport);
+    }
     let mut config = quinn::ClientConfig::new(Arc::new(tls));
     config.transport_config(Arc::new(transport));
     Ok(config)
 }
 
-/// Congestion control and segmentation offload keep quinn's defaults.
+/// Asks the peer to send fewer packets that only acknowledge. Its reply to a small request then carries the acknowledgement.
+fn reduce_acks(transport: &mut TransportConfig) {
+    let mut acks = AckFrequencyConfig::default();
+    acks.ack_eliciting_threshold(VarInt::from_u32(LOG_PACKETS_PER_ACK - 1));
+    transport.ack_frequency_config(Some(acks));
+    let mut congestion = CubicConfig::default();
+    congestion.initial_window(LOG_INITIAL_WINDOW_BYTES);
+    transport.congestion_controller_factory(Arc::new(congestion));
+}
+
+/// The settings that all connections share. Segmentation offload keeps quinn's default.
 fn transport(limits: ClassLimits, idle_timeout: Duration) -> TransportConfig {
     let mut config = TransportConfig::default();
     config.receive_window(VarInt::from_u32(limits.receive_window_bytes));
