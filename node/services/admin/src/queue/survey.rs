@@ -124,7 +124,7 @@ fn groups_to_read(known_groups: Vec<GroupId>, surveys: &[Survey]) -> Vec<GroupId
 
 #[cfg(test)]
 mod tests {
-    use mailstore::testing::Fault;
+    use mailstore::testing::{Cluster, Fault, ONE, TWO, message, outgoing};
 
     use super::*;
     use crate::testing::AdminNode;
@@ -140,16 +140,32 @@ mod tests {
         assert_eq!(groups, [2, 3, 5].map(GroupId));
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn node_calls_only_a_queue_empty_that_it_leads_and_has_read() {
+        let (cluster, call) = (Cluster::new(&[ONE, TWO]), SurveyQueues { scheduled: false });
+        cluster.submit_outgoing(&message(0), outgoing(&["x@a.org"])).await;
+        for (fault, empty, others) in [
+            (Some(Fault::Hangs), vec![], vec![ONE.0, TWO.0]),
+            (None, vec![TWO.0], vec![ONE.0]),
+            (Some(Fault::NoLeader), vec![], vec![ONE.0]),
+        ] {
+            cluster.groups.set(TWO, fault);
+            let survey = call.run(cluster.mailstore()).await;
+            assert_eq!((survey.empty, survey.others), (empty, others), "{fault:?}");
+        }
+    }
+
     #[tokio::test]
-    async fn idle_groups_are_not_read_again_and_a_group_without_a_leader_is_listed() {
+    async fn other_node_answers_for_its_groups_and_a_stopped_node_for_none() {
         let admin = AdminNode::with_other_nodes().await;
-        let (call, groups) = (ListQueueGroups { scheduled: false }, &admin.node.groups);
-        let group = admin.node.services.store.mail_groups()[0];
-        assert!(admin.call(call.clone()).await.groups.is_empty());
-        let queries = groups.counts(group).queries;
-        assert!(admin.call(call.clone()).await.groups.is_empty());
-        assert_eq!(groups.counts(group).queries, queries);
-        groups.set(group, Fault::NoLeader);
-        assert_eq!(admin.call(call).await.groups, [group.0]);
+        let (node, call) = (&admin.dispatcher.node, SurveyQueues { scheduled: false });
+        let cluster = node.local.cluster();
+        for (index, groups) in [(1, node.store.led_groups().len()), (2, 0)] {
+            let survey = call
+                .ask(&node.meter.reports, &node.store, &cluster.nodes[index])
+                .boxed()
+                .await;
+            assert_eq!(survey.empty.len() + survey.others.len(), groups);
+        }
     }
 }
