@@ -64,6 +64,8 @@ pub const GROUP_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 pub const SHARING_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Maximum number of mail groups that a page queries concurrently.
 pub const GROUP_QUERY_CONCURRENCY: usize = 256;
+/// Mail groups that the service page asks itself. For the others it relies on the leaders that the nodes report.
+pub const GROUPS_PROBED_MAX: usize = 32;
 /// The largest domains whose size the administration page shows.
 pub const CAPACITY_DOMAINS_SHOWN_MAX: usize = 10;
 /// Rows of the queue table on the administration page.
@@ -206,7 +208,7 @@ mail_model::limits_table!("node: web":
     API_REQUEST_BURST_MAX, API_FAILURE_BURST_MAX, API_FAILURE_REFILL_PERIOD, ACCOUNT_ACTIVITY_SHOWN_MAX,
     CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_ROWS_MAX, CONSOLE_NAMES_MAX, CONSOLE_DETAIL_BYTES_MAX, CONSOLE_NEARLY_FULL_PERCENT,
     CONSOLE_AUDIT_ROWS_MAX, CONSOLE_CHANGE_TIMEOUT, CONSOLE_NOTICE_CHARS_MAX, CONSOLE_NOTICE_TTL, CONSOLE_RETURN_URL_BYTES_MAX, CONSOLE_PASSWORD_GROUPS,
-    GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE",
+    GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE", GROUPS_PROBED_MAX,
     SHARING_PROBE_TIMEOUT, WEBMAIL_SESSION_TIMEOUT,
     HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX,
     INCIDENT_MERGE_WINDOW as "TROUBLES_JOINED_WITHIN", ANNOUNCEMENT_PIN_PERIOD as "ANNOUNCEMENT_ON_TOP_FOR",

@@ -28,7 +28,9 @@ use super::authority::Authority;
 use super::branding::Branding;
 use super::history::{self, HistoryItem};
 use super::language::Picker;
-use super::limits::{ANNOUNCEMENT_PIN_PERIOD, GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT, HISTORY_EVENTS_MAX};
+use super::limits::{
+    ANNOUNCEMENT_PIN_PERIOD, GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT, GROUPS_PROBED_MAX, HISTORY_EVENTS_MAX,
+};
 use super::settings::{AddressBook, Server};
 use super::translation::{Text, Translator};
 use super::visitor::Visitor;
@@ -148,13 +150,22 @@ async fn announcements(site: &Site) -> Result<Vec<Announcement>, Unavailable> {
 
 async fn measure(site: Arc<Site>) -> Measurements {
     let (time_ms, cluster) = (now_ms(), site.node.cluster());
-    let (report, mailboxes, lists, mut status, events) = tokio::join!(
+    let groups = site.mail_groups();
+    let (probed, unprobed) = groups.split_at(groups.len().min(GROUPS_PROBED_MAX));
+    let (report, confirmed, lists, mut status, events) = tokio::join!(
         site.selftest.run(&cluster),
-        mailboxes(&site),
+        count_available(&site, probed.to_vec()),
         timeout(GROUP_QUERY_TIMEOUT, Box::pin(site.context.lists.health())),
         site.reports.status(),
         site.events(HISTORY_EVENTS_MAX)
     );
+    let led = status.groups.iter().filter(|row| row.leader.is_some());
+    let led = BTreeSet::from_iter(led.map(|row| GroupId(row.group)));
+    let mailboxes = match confirmed + unprobed.iter().filter(|group| led.contains(*group)).count() {
+        0 => Mailboxes::None,
+        available if available == groups.len() => Mailboxes::All,
+        _ => Mailboxes::Some,
+    };
     status.filters.retain(|row| row.node != site.node.name);
     let name_of = |node| site.node.names.known_node(node);
     Measurements {
@@ -168,10 +179,9 @@ async fn measure(site: Arc<Site>) -> Measurements {
     }
 }
 
-/// Asks each mail group for its latest log position, as a session does when it opens a mailbox.
-async fn mailboxes(site: &Site) -> Mailboxes {
-    let groups = site.mail_groups();
-    let (group_count, deadline) = (groups.len(), Instant::now() + GROUP_QUERY_TIMEOUT);
+/// Asks each group for its latest log position, as a session does when it opens a mailbox. Returns how many answer.
+async fn count_available(site: &Site, groups: Vec<GroupId>) -> usize {
+    let deadline = Instant::now() + GROUP_QUERY_TIMEOUT;
     let read_index = |group| {
         site.node
             .replicator
@@ -180,11 +190,7 @@ async fn mailboxes(site: &Site) -> Mailboxes {
     let answers = stream::iter(groups)
         .map(read_index)
         .buffer_unordered(GROUP_QUERY_CONCURRENCY);
-    match answers.collect::<Vec<_>>().await.iter().flatten().count() {
-        0 => Mailboxes::None,
-        available if available == group_count => Mailboxes::All,
-        _ => Mailboxes::Some,
-    }
+    answers.collect::<Vec<_>>().await.iter().flatten().count()
 }
 
 /// Describes for users the effect of a problem that the page's own measurements do not show. Names no host and no cause.
