@@ -366,7 +366,7 @@ unix-logins.root = yes
 unix-logins.run = python3 -B $(CLIENTS)/unix_logins.py $(DEBUG)
 
 SCENARIOS += simulate
-simulate.help = simulate clusters under faults; ARGS=--moves simulates moves of accounts
+simulate.help = simulate clusters under faults; ARGS=--moves moves accounts, ARGS="--scale 3,30,300" counts messages
 simulate.defaults = SEED=1 RUNS=20
 simulate.build = build-all
 simulate.run = $(CHAOS) simulate --seed $(SEED) --runs $(RUNS) $(ARGS)

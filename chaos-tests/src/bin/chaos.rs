@@ -37,6 +37,10 @@ enum Command {
         /// Instead, move accounts between groups, with a crash in every state of a move
         #[arg(long)]
         moves: bool,
+        /// Instead, count the messages of clusters with these numbers of nodes, such as 3,30,300, and time a failover
+        #[arg(long, value_name = "NODES", value_delimiter = ',', conflicts_with = "moves",
+              value_parser = clap::value_parser!(u16).range(3..=i64::from(sim::scale::NODES_MAX)))]
+        scale: Vec<u16>,
     },
     /// Inject faults into real clusters on this machine, round by round, under delivery load
     #[command(after_help = "Example: chaos campaign --seed 1 --runs 3 --rounds 20 --harm power-cut")]
@@ -167,7 +171,8 @@ fn main() -> ExitCode {
             openings::user::run(task, &root);
             ExitCode::SUCCESS
         }
-        Command::Simulate { seed, runs, moves } => match moves {
+        Command::Simulate { seed, scale, .. } if !scale.is_empty() => simulate_scale(seed, &scale),
+        Command::Simulate { seed, runs, moves, .. } => match moves {
             true => simulate_moves(seed, runs),
             false => simulate(seed, runs),
         },
@@ -369,6 +374,20 @@ fn imap_model(first_seed: u64, runs: u64, has_jmap: bool, is_real: bool, raft_ev
     } else {
         ExitCode::FAILURE
     }
+}
+
+fn simulate_scale(seed: u64, sizes: &[u16]) -> ExitCode {
+    let mut exit_code = ExitCode::SUCCESS;
+    for nodes in sizes {
+        match sim::scale::run(seed, *nodes) {
+            Ok(figures) => println!("{nodes} nodes\n{figures}"),
+            Err(violation) => {
+                println!("{nodes} nodes: {violation}");
+                exit_code = ExitCode::FAILURE;
+            }
+        }
+    }
+    exit_code
 }
 
 fn simulate_moves(first_seed: u64, runs: u64) -> ExitCode {

@@ -23,6 +23,7 @@ pub mod oracle;
 pub mod placement;
 mod redundancy;
 pub mod rules;
+pub mod scale;
 pub mod seats;
 pub(crate) mod sessions;
 mod smtp;

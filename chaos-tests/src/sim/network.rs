@@ -7,6 +7,7 @@
 //!   can read.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::AddAssign;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -28,6 +29,22 @@ struct ConnectedNode {
     replicator: Replicator<SimTypes>,
 }
 
+/// Requests and replies that were sent.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Traffic {
+    /// Their number.
+    pub messages: u64,
+    /// Their size.
+    pub bytes: u64,
+}
+
+impl AddAssign for Traffic {
+    fn add_assign(&mut self, other: Self) {
+        self.messages += other.messages;
+        self.bytes += other.bytes;
+    }
+}
+
 struct State {
     rng: StdRng,
     connected: BTreeMap<NodeId, ConnectedNode>,
@@ -43,6 +60,8 @@ struct State {
     frames_ignore_group_level: bool,
     /// Calls by class.
     calls: BTreeMap<Class, u64>,
+    /// Traffic by sender and class.
+    traffic: BTreeMap<(NodeId, Class), Traffic>,
 }
 
 /// The network. Clones are handles to the same one.
@@ -68,6 +87,7 @@ impl Network {
             admits_all: false,
             frames_ignore_group_level: false,
             calls: BTreeMap::new(),
+            traffic: BTreeMap::new(),
         };
         Self {
             state: Arc::new(Mutex::new(state)),
@@ -136,6 +156,18 @@ impl Network {
     #[must_use]
     pub fn calls(&self, class: Class) -> u64 {
         self.lock().calls.get(&class).copied().unwrap_or(0)
+    }
+
+    /// Returns the traffic since the last call, by sender and class.
+    pub fn take_traffic(&self) -> BTreeMap<(NodeId, Class), Traffic> {
+        std::mem::take(&mut self.lock().traffic)
+    }
+
+    fn count(&self, from: NodeId, class: Class, message: &Bytes) {
+        *self.lock().traffic.entry((from, class)).or_default() += Traffic {
+            messages: 1,
+            bytes: message.len() as u64,
+        };
     }
 
     fn is_deliverable(&self, node: NodeId, request: &Bytes) -> bool {
@@ -207,6 +239,7 @@ impl Port {
     async fn deliver(
         &self,
         to: NodeId,
+        class: Class,
         request: Bytes,
         reply_sender: oneshot::Sender<Bytes>,
     ) -> Result<(), TransportError> {
@@ -217,6 +250,7 @@ impl Port {
         else {
             return Err(TransportError::Unreachable(to));
         };
+        network.count(self.from, class, &request);
         if network.admits(&request) {
             // The caller may have given up.
             let _ = reply_sender.send(simulation::admitted());
@@ -239,6 +273,7 @@ impl Port {
         // A delivered request is processed whether or not the caller still waits.
         simulation::spawn(async move {
             let reply = receiver.replicator.handle(from, request).await;
+            network.count(to, class, &reply);
             if network.is_up(to, start) && !network.drops_frame(to, from) {
                 simulation::sleep(network.delay()).await;
                 // The caller may have given up.
@@ -262,7 +297,7 @@ impl Transport for Port {
             let (reply_sender, mut reply) = oneshot::channel();
             let timed_out = || TransportError::NoReply(to, "no reply in time".to_owned());
             let start = simulation::elapsed();
-            match simulation::timeout(timeout, self.deliver(to, request, reply_sender)).await {
+            match simulation::timeout(timeout, self.deliver(to, class, request, reply_sender)).await {
                 None => return Err(timed_out()),
                 Some(delivered) => delivered?,
             }

@@ -160,6 +160,14 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// The id of a node or a shelf. Numbers below 65,536 have different ids.
+fn id_bytes(number: usize) -> [u8; 16] {
+    let [high, low] = u16::try_from(number).expect("a few thousand machines").to_be_bytes();
+    let mut bytes = [low; 16];
+    bytes[0] ^= high;
+    bytes
+}
+
 /// A clock with a configurable skew. The year is 2026.
 struct SkewedClock(Arc<AtomicI64>);
 
@@ -219,13 +227,12 @@ impl World {
 
     /// Like [`Self::new`], with spare machines and disks beyond those that the cluster is bootstrapped on.
     pub(super) fn with_spares(seed: u64, shape: Shape, machines: usize, disks: usize) -> Self {
-        let byte = |number: usize| u8::try_from(number + 1).expect("a small cluster");
         let machines: Vec<_> = (0..shape.nodes + machines)
             .map(|node| Machine {
-                id: NodeId([byte(node); 16]),
+                id: NodeId(id_bytes(node + 1)),
                 disks: (0..shape.shelves + disks)
                     .map(|shelf| {
-                        let id = ShelfId([byte(node) << 4 | byte(shelf); 16]);
+                        let id = ShelfId(id_bytes(((node + 1) << 4) | (shelf + 1)));
                         (id, MemDisk::new(&format!("n{}-{}", node + 1, shelf + 1)))
                     })
                     .collect(),
@@ -251,8 +258,10 @@ impl World {
                 voters: (0..shape.voters)
                     .map(|voter| {
                         let place_index = (group as usize - 1) + voter;
+                        // The directory's own replica has the number 10,000.
+                        let hundreds = u64::from(group) + u64::from(group >= 100);
                         (
-                            ReplicaId(u64::from(group) * 100 + voter as u64),
+                            ReplicaId(hundreds * 100 + voter as u64),
                             places[place_index % places.len()],
                         )
                     })

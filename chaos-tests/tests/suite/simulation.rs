@@ -396,6 +396,17 @@ fn commit_index_is_piggybacked_on_the_next_entry() {
 }
 
 #[test]
+fn traffic_and_failover_of_a_larger_cluster_are_measured() {
+    // The ids of the shelves of more than 15 nodes need a second byte.
+    let figures = sim::scale::run(1, 17).expect("every group takes writes");
+    assert!(figures.idle.messages > 0.0, "{figures}");
+    assert!(figures.busiest_idle.messages >= figures.idle.messages, "{figures}");
+    // At least the entry for one follower, and its reply.
+    assert!(figures.write_log.messages >= 2.0, "{figures}");
+    assert!(!figures.failover.is_zero(), "{figures}");
+}
+
+#[test]
 fn same_seed_gives_the_same_run() {
     let first_run = sim::run(7, Shape::THREE_NODES).expect("holds");
     let second_run = sim::run(7, Shape::THREE_NODES).expect("holds");
