@@ -15,7 +15,7 @@ pub const PEOPLE_BOOK_TITLE_CHARS_MAX: usize = 64;
 pub const SHARED_NAMESPACE_CHARS_MAX: usize = 64;
 
 /// Maximum nodes of one cluster.
-pub const NODES_MAX: usize = 256;
+pub const NODES_MAX: usize = 512;
 /// Maximum shelves of one node.
 pub const SHELVES_PER_NODE_MAX: usize = 64;
 

@@ -111,8 +111,8 @@ pub const STREAM_WINDOW_BYTES: u32 = 1 << 20;
 /// dead. A further connection closes the oldest.
 pub const CONNECTIONS_PER_PEER_AND_CLASS: usize = 2;
 
-/// Maximum inbound connections in total.
-pub const CONNECTIONS_MAX: usize = 1_024;
+/// Maximum inbound connections in total. In a cluster of 512 nodes, each peer may have two of each of the three classes.
+pub const CONNECTIONS_MAX: usize = 4_096;
 
 /// Maximum concurrent handshakes. Each costs a signature. Above half of this number, a peer must first validate its address.
 pub const HANDSHAKES_MAX: usize = 64;
