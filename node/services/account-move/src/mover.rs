@@ -165,7 +165,7 @@ impl Mover {
     }
 
     pub(crate) async fn all_groups(&self) -> Result<BTreeSet<GroupId>, MoveError> {
-        let topology = self.directory.topology(Read::Fresh).await?;
+        let topology = self.directory.shared_topology(Read::Fresh).await?;
         let open = topology.iter().flat_map(|topology| {
             let groups = topology.groups.iter().map(|group| group.id);
             groups.filter(|group| *group != GroupId::SYSTEM && !topology.seats.forming.contains(group))

@@ -57,7 +57,8 @@ impl Contact {
         }
     }
 
-    /// Polls when the interval expires or what the zone shows changes. Returns `None` if no majority answers in time. Cancel safe.
+    /// Polls when the interval expires, or the topology or the data of the zone changes. Returns `None` if no majority answers in
+    /// time. Cancel safe.
     pub async fn next(&mut self) -> Option<ConfirmedTopology> {
         let change = async {
             if self.last.is_none() {
