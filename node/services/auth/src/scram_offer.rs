@@ -86,12 +86,15 @@ async fn any_active_lacks_keys(directory: &Directory, lacking: &mut BTreeSet<Acc
 async fn all_without_scram(directory: &Directory) -> Result<BTreeSet<AccountId>, Unavailable> {
     let (mut accounts, mut after) = (BTreeSet::new(), None);
     loop {
-        let (found, next) = without_scram(directory, after, Read::Local).await?;
-        accounts.extend(found.iter().map(|summary| summary.account));
-        after = next;
-        if after.is_none() {
+        let page = directory.account_records(after, Read::Local).await?;
+        let found = page.rows.iter().filter(|(_, account)| cannot_use_scram(account));
+        accounts.extend(found.map(|(id, _)| *id));
+        after = page.rows.last().map(|(id, _)| *id);
+        if !page.has_more {
             return Ok(accounts);
         }
+        // Reading cached rows never yields.
+        tokio::task::yield_now().await;
     }
 }
 

@@ -86,8 +86,6 @@ impl Meter {
             if !page.has_more {
                 return Ok(homes);
             }
-            // Reading cached rows never yields.
-            tokio::task::yield_now().await;
         }
     }
 
