@@ -201,8 +201,14 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         } else {
             Class::Log
         };
-        let frame = rpc::append_request(self.target, &rpc, self.synced.get());
-        match Self::decode_reply(self.transport.append(self.place, class, frame, option.soft_ttl()).await)? {
+        let parts = rpc::append_request(self.target, &rpc, self.synced.get());
+        let call = match <[Bytes; 1]>::try_from(parts) {
+            Ok([frame]) => self.transport.append(self.place, class, frame, option.soft_ttl()),
+            Err(parts) => self
+                .transport
+                .call_parts(self.place.node, class, parts, option.soft_ttl()),
+        };
+        match Self::decode_reply(call.await)? {
             (ReplyRow::Append { outcome }, _) => {
                 let reply = outcome.into();
                 self.record_acknowledged(&rpc, &reply);

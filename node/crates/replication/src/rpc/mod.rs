@@ -16,6 +16,7 @@ use minicbor::Encode;
 use openraft::EntryPayload;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
 
+use crate::limits::SHARED_REQUEST_BYTES_MAX;
 use crate::record::{Record, RecordError, VoteRow, decode_record, encode_record, encode_record_parts};
 use crate::types::{Entry, GroupTypes, LogCommand, LogId, RequestOutcome};
 
@@ -78,20 +79,21 @@ pub(crate) fn vote_reply<C: GroupTypes>(reply: &VoteResponse<C>) -> Bytes {
     write_reply(&row, &[])
 }
 
+/// An `Append` request as parts that are to be sent in order. There are several only if the request is too large to share a frame.
 pub(crate) fn append_request<C: GroupTypes>(
     to: ReplicaId,
     rpc: &AppendEntriesRequest<C>,
     synced: Option<LogId>,
-) -> Bytes {
-    let heads: Vec<Bytes> = rpc.entries.iter().map(Record::to_record).collect();
-    let mut lengths = Vec::with_capacity(heads.len());
-    let mut parts: Vec<&[u8]> = Vec::with_capacity(2 * heads.len());
-    for (head, entry) in heads.iter().zip(&rpc.entries) {
+) -> Vec<Bytes> {
+    let mut lengths = Vec::with_capacity(rpc.entries.len());
+    let mut parts = Vec::with_capacity(1 + 2 * rpc.entries.len());
+    for entry in &rpc.entries {
+        let head = entry.to_record();
         let blob = match &entry.payload {
-            EntryPayload::Normal(command) => command.blob.as_deref().unwrap_or_default(),
-            EntryPayload::Blank | EntryPayload::Membership(_) => &[],
+            EntryPayload::Normal(command) => command.blob.clone().unwrap_or_default(),
+            EntryPayload::Blank | EntryPayload::Membership(_) => Bytes::new(),
         };
-        lengths.push((len_u32(head), len_u32(blob)));
+        lengths.push((len_u32(&head), len_u32(&blob)));
         parts.extend([head, blob]);
     }
     let row = RequestRow::Append {
@@ -102,7 +104,18 @@ pub(crate) fn append_request<C: GroupTypes>(
         lengths,
         synced: synced.as_ref().map(Into::into),
     };
-    encode_record_parts(&row, &parts)
+    parts.insert(0, write_request(&row, &[]));
+    join_small_parts(&parts)
+}
+
+/// Joins adjacent small parts, because QUIC pays for each part in each packet. Large parts are not copied.
+fn join_small_parts(parts: &[Bytes]) -> Vec<Bytes> {
+    let runs = parts.chunk_by(|part, next| part.len().max(next.len()) <= SHARED_REQUEST_BYTES_MAX);
+    let join = |run: &[Bytes]| match run {
+        [part] => part.clone(),
+        _ => Bytes::from(run.concat()),
+    };
+    runs.map(join).filter(|part| !part.is_empty()).collect()
 }
 
 /// The entries that follow an `Append` row.
@@ -225,5 +238,22 @@ impl OutcomeRow {
                 known_incarnation: incarnation,
             } => RequestOutcome::NoSession(incarnation),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn large_parts_of_a_request_are_not_copied_and_small_ones_are_joined() {
+        let (small, large) = (
+            Bytes::from_static(b"head"),
+            Bytes::from(vec![7; SHARED_REQUEST_BYTES_MAX + 1]),
+        );
+        let parts = [small.clone(), small.clone(), large.clone(), small, Bytes::new()];
+        let joined = join_small_parts(&parts);
+        assert_eq!(joined.concat(), parts.concat());
+        assert_eq!((joined.len(), joined[1].as_ptr()), (3, large.as_ptr()));
     }
 }
