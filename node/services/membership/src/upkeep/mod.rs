@@ -70,7 +70,7 @@ pub struct Upkeep {
 pub struct DirectoryView {
     /// Every replica.
     rows: Arc<[Assignment]>,
-    /// The same rows, indexed by group. There may be hundreds of groups, and each is checked every second.
+    /// The same rows, indexed by group. There may be thousands of groups.
     pub groups: Arc<Groups>,
     levels: Arc<Levels>,
     /// The seat goal of the cluster, and the groups that accept no accounts yet.
