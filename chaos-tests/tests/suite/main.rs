@@ -10,6 +10,7 @@ mod demo;
 mod faults;
 mod features;
 mod foreign_clients;
+mod health;
 mod imap_model;
 mod large_message;
 mod ldap;

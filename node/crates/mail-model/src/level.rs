@@ -332,6 +332,10 @@ impl Level {
     /// From this level on, a node of a large cluster watches only a few others, and tells all nodes when one of them is late.
     pub const BOUNDED_PROBES: Self = Self(27);
 
+    /// From this level on, one command creates or changes many accounts, one query reads many, and the directory lists the
+    /// persons who changed last.
+    pub const ACCOUNT_BATCHES: Self = Self(27);
+
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
     pub const MAX_SUPPORTED: Self = Self(LEVELS.len() as u32 - 1);

@@ -31,12 +31,20 @@ impl<C: GroupTypes> Node<C> {
             requests,
             ..
         } = self;
+        if matches!(
+            row,
+            RequestRow::Propose { .. } | RequestRow::ReadIndex { .. } | RequestRow::Confirm { .. }
+        ) {
+            // The sender's replicas may need all entries for its next read.
+            peers.send_deferred(from);
+        }
         match row {
             RequestRow::Liveness {
                 bad_shelves,
                 low_space_shelves: low_space,
                 unfit_shelves,
             } => peers.handle_liveness(from, bad_shelves, low_space, unfit_shelves),
+            RequestRow::Probe { node } => peers.handle_probe_request(from, node),
 
             RequestRow::Vote {
                 to,

@@ -71,6 +71,16 @@ pub const SHARED_REQUEST_BYTES_MAX: usize = 16 << 10;
 pub const SHARED_FRAME_BYTES_MAX: usize = 128 << 10;
 /// The longest round trip to a node, in milliseconds, at which entries and reads wait for a shared frame.
 pub const SHARED_FRAME_RTT_MS_MAX: u64 = 30;
+/// How long entries wait for a shared frame if their follower is not needed to commit them, in milliseconds.
+pub const DEFER_ENTRIES_MS: u64 = 10;
+/// The longest time in which a follower acknowledges entries if its leader is to rely on it for commits, in milliseconds.
+pub const PROMPT_FOLLOWER_MS: u64 = 3;
+
+// A deferred request is normally answered before a commit notification checks whether a follower lacks the entry.
+const _: () = assert!(
+    PROMPT_FOLLOWER_MS < DEFER_ENTRIES_MS && DEFER_ENTRIES_MS + PROMPT_FOLLOWER_MS < COMMIT_NOTIFY_CHECK_INTERVAL_MS
+);
+
 /// Heartbeats or other AppendEntries that share one frame.
 pub const HEARTBEATS_PER_FRAME_MAX: usize = 128;
 /// How long batched requests wait for a stuck replica in the same frame, in milliseconds.
@@ -93,6 +103,11 @@ pub const QUIESCE_DELAY_HEARTBEATS: u32 = 4;
 pub const QUIESCENT_HEARTBEATS_MAX: u32 = 600;
 /// Timeout for a roll call, and for the heartbeats that end quiescence, in milliseconds.
 pub const ROLL_CALL_TIMEOUT_MS: u64 = 400;
+/// Heartbeat intervals between two roll calls in a large cluster, where a node's groups have followers on many nodes.
+pub const LARGE_CLUSTER_ROLL_CALL_HEARTBEATS: u64 = 3;
+
+// A follower that has restarted is found before it campaigns.
+const _: () = assert!(LARGE_CLUSTER_ROLL_CALL_HEARTBEATS * HEARTBEAT_MS <= ELECTION_TIMEOUT_MS_MIN);
 
 // A leader that is transferring leadership sends no heartbeats, so its last reply is too old by the time it could become
 // quiescent.
@@ -126,15 +141,31 @@ pub const ADMIT_QUEUED_BYTES_MAX: usize = 64 << 20;
 
 const _: () = assert!(ADMIT_QUEUED_BYTES_MAX < shelf::limits::QUEUE_BYTES_MAX);
 
-/// Interval between liveness frames to one node, in milliseconds.
-pub const LIVENESS_INTERVAL_MS: u64 = 100;
+/// Interval between liveness frames to a watched node, in milliseconds. In a large cluster, all nodes are told of a node that takes
+/// longer to reply.
+pub const LIVENESS_INTERVAL_MS: u64 = 250;
+/// Delay before an unanswered liveness frame is repeated, and between checks for failover while anything is unhealthy, in
+/// milliseconds.
+pub const LIVENESS_RETRY_MS: u64 = 100;
+/// The largest cluster in which every node watches all others.
+pub const SMALL_CLUSTER_NODES_MAX: usize = 7;
+/// The number of nodes that a node of a larger cluster watches.
+pub const WATCHED_NODES: usize = 3;
+/// Interval at which a node probes one of the nodes that it does not watch, in milliseconds.
+pub const PROBE_TURN_MS: u64 = 1_000;
+/// Minimum interval between two reports that a watched node is late, in milliseconds.
+pub const SUSPICION_INTERVAL_MS: u64 = 3_000;
+/// How long a node that was dead is asked for retired replicas like a watched node, in milliseconds.
+pub const RETURNED_NODE_QUERY_MS: u64 = 10_000;
 /// Silence after which a node counts as dead, in milliseconds. It tolerates a busy machine, because a false positive costs an
 /// election.
 pub const LIVENESS_TIMEOUT_MS: u64 = 800;
 /// Interval between failover attempts for the groups of a dead leader, in milliseconds. An election takes less.
 pub const FAILOVER_RETRY_INTERVAL_MS: u64 = 400;
 
-const _: () = assert!(LIVENESS_INTERVAL_MS * 4 <= LIVENESS_TIMEOUT_MS && LIVENESS_TIMEOUT_MS < ELECTION_TIMEOUT_MS_MIN);
+const _: () = assert!(LIVENESS_RETRY_MS < LIVENESS_INTERVAL_MS && LIVENESS_INTERVAL_MS * 3 <= LIVENESS_TIMEOUT_MS);
+const _: () = assert!(LIVENESS_INTERVAL_MS + LIVENESS_TIMEOUT_MS < ELECTION_TIMEOUT_MS_MIN);
+const _: () = assert!(WATCHED_NODES < SMALL_CLUSTER_NODES_MAX && READ_SHELVES_TIMEOUT_MS <= RETURNED_NODE_QUERY_MS);
 
 /// Maximum clock offset from the median, in milliseconds. Beyond it, the node does not lead (DESIGN D5).
 pub const CLOCK_OFFSET_MS_MAX: u64 = 5_000;
@@ -261,10 +292,13 @@ mail_model::limits_table!("replication":
     HEARTBEAT_FRAMES_MAX as "BEAT_FRAMES_MAX", HEARTBEATS_PER_FRAME_MAX as "BEATS_PER_FRAME_MAX",
     HEARTBEAT_BATCH_TIMEOUT_MS as "BEAT_WITHIN_MS", SESSION_OUTCOMES_MAX as "LANE_OUTCOMES_MAX",
     SESSION_REPLY_BYTES_MAX as "LANE_REPLY_BYTES_MAX", ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX,
+    DEFER_ENTRIES_MS, PROMPT_FOLLOWER_MS,
     SHARED_FRAME_RTT_MS_MAX as "NEAR_MS", SHARED_REQUEST_BYTES_MAX, GROUPS_PER_FRAME_MAX,
     SHARED_READ_TIMEOUT_MS as "SHARED_READ_MS", CONFIRM_TIMEOUT_MS as "CONFIRM_WITHIN_MS",
     QUIESCE_DELAY_HEARTBEATS as "REST_AFTER_BEATS", QUIESCENT_HEARTBEATS_MAX as "REST_BEATS_MAX",
     ROLL_CALL_TIMEOUT_MS as "ROLL_CALL_MS", REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX,
+    LIVENESS_RETRY_MS, SMALL_CLUSTER_NODES_MAX, WATCHED_NODES, PROBE_TURN_MS, SUSPICION_INTERVAL_MS,
+    RETURNED_NODE_QUERY_MS, LARGE_CLUSTER_ROLL_CALL_HEARTBEATS,
     LIVENESS_INTERVAL_MS as "LIVENESS_MS", LIVENESS_TIMEOUT_MS as "DEAD_AFTER_MS",
     FAILOVER_RETRY_INTERVAL_MS as "HAND_OVER_RETRY_MS", CLOCK_OFFSET_MS_MAX as "CLOCK_OFF_MS", CLOCK_JUMP_MS,
     CLOCK_TRUST_DELAY_MS as "CLOCK_ACCEPT_MS", CLOCK_SAMPLE_TTL_MS as "CLOCK_SAMPLE_MS", CLOCK_ROUND_TRIP_MS,

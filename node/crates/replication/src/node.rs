@@ -99,6 +99,7 @@ impl<C: Runtime> Replicator<C> {
             groups,
             ..
         } = &*self.node;
+        peers.set_level(replicas.plans.cluster_level());
         peers.watch_others();
         replicas.run_heartbeats();
         groups.spawn_tasks();

@@ -33,11 +33,22 @@ impl<C: GroupTypes> Default for ClockWatch<C> {
     }
 }
 
+impl<C: GroupTypes> ClockWatch<C> {
+    /// Whether the clock was skewed at the last check.
+    pub(super) fn is_skewed(&self) -> bool {
+        self.last_status.is_skewed
+    }
+}
+
 impl<C: GroupTypes> Groups<C> {
     /// Checks the clock once, and gives up leadership if the clock is skewed.
     pub(super) fn check_clock(&self, watch: &mut ClockWatch<C>) {
         let status = self.peers.timeline().status();
         log_status_change(watch.last_status, status);
+        let verdict = |status: ClockStatus| (status.is_skewed, status.jumped_ms.is_some());
+        if verdict(watch.last_status) != verdict(status) {
+            self.peers.exchange_clocks();
+        }
         let was_skewed = std::mem::replace(&mut watch.last_status, status).is_skewed;
         if !status.is_skewed {
             if was_skewed {

@@ -18,7 +18,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
 use super::clock_watch::ClockWatch;
-use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LIVENESS_INTERVAL_MS};
+use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LIVENESS_RETRY_MS};
 use crate::record::VoteRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -65,8 +65,12 @@ pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
             let groups = groups.clone();
             drop(C::spawn(async move { groups.fail_over(group).await }));
         }
-        let health_changed = groups.peers.wait_for_change(&last_health);
-        let _ = C::timeout(Duration::from_millis(LIVENESS_INTERVAL_MS), health_changed).await;
+        let pause = if last_health.is_all_healthy() && !clock.is_skewed() {
+            groups.peers.until_next_probes()
+        } else {
+            Duration::from_millis(LIVENESS_RETRY_MS)
+        };
+        let _ = C::timeout(pause, groups.peers.wait_for_change(&last_health)).await;
     }
 }
 

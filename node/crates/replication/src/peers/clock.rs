@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 use mail_model::NodeId;
 
-use crate::limits::{CLOCK_JUMP_MS, CLOCK_OFFSET_MS_MAX, CLOCK_SAMPLE_TTL_MS, CLOCK_TRUST_DELAY_MS};
+use crate::limits::{CLOCK_JUMP_MS, CLOCK_OFFSET_MS_MAX, CLOCK_SAMPLE_TTL_MS, CLOCK_TRUST_DELAY_MS, PROBE_TURN_MS};
 
 /// The wall clock, used only for log time. It is a trait so that tests can supply a wrong clock.
 pub trait Clock: Send + Sync + 'static {
@@ -170,12 +170,15 @@ impl ClockMonitor {
         previous_offset
     }
 
-    /// Whether at least half of the other nodes show this time.
+    /// Whether at least half of the other nodes show this time. In a cluster that is too large for all samples to be fresh, half
+    /// of the fresh ones suffice.
     fn others_agree(&self, offset_ms: i64, mono_ms: u64) -> bool {
         let agrees =
             |sample: &&Sample| is_fresh(sample, mono_ms) && sample.offset_ms.abs_diff(offset_ms) <= CLOCK_OFFSET_MS_MAX;
         let agreeing = self.samples.values().filter(agrees).count();
-        agreeing > 0 && agreeing * 2 >= self.other_node_count
+        let fresh = self.samples.values().filter(|sample| is_fresh(sample, mono_ms)).count();
+        let fresh_in_turn = usize::try_from(CLOCK_SAMPLE_TTL_MS / PROBE_TURN_MS).unwrap_or(usize::MAX);
+        agreeing > 0 && agreeing * 2 >= self.other_node_count.min(fresh.max(fresh_in_turn))
     }
 
     /// How far `local_offset` is ahead of the median of all clocks. Zero if it lies between the middle two clocks.
@@ -282,6 +285,19 @@ mod tests {
         monitor.record_sample(node(2), 1_100, new_time_ms + 200);
         assert_eq!(monitor.stamp_ms(reading(1_200, new_time_ms + 200)), new_time_ms + 200);
         assert_eq!(monitor.status(reading(1_200, new_time_ms + 200)).jumped_ms, None);
+    }
+
+    #[test]
+    fn in_a_large_cluster_a_jump_needs_half_of_the_fresh_samples() {
+        let (mut monitor, new_time_ms) = (ClockMonitor::new(299), START_MS + 9 * HOUR);
+        monitor.timeline_ms(reading(0, START_MS));
+        (0..29).for_each(|number| monitor.record_sample(node(number), 0, new_time_ms));
+        assert_eq!(monitor.timeline_ms(reading(0, new_time_ms)), START_MS);
+        (29..99).for_each(|number| monitor.record_sample(node(number), 0, START_MS));
+        (99..139).for_each(|number| monitor.record_sample(node(number), 0, new_time_ms));
+        assert_eq!(monitor.timeline_ms(reading(0, new_time_ms)), START_MS);
+        monitor.record_sample(node(139), 0, new_time_ms);
+        assert_eq!(monitor.timeline_ms(reading(0, new_time_ms)), new_time_ms);
     }
 
     #[test]

@@ -1,29 +1,63 @@
-//! Failure detection (DESIGN D13). Each node sends each other node a small frame every [`LIVENESS_INTERVAL_MS`], and immediately
-//! when a shelf's status changes. The frame reports the sender's shelves, and the reply carries the receiver's time.
+//! Failure detection (DESIGN D13). A probe is a small frame that reports the sender's shelves. Its reply carries the receiver's
+//! time. `schedule.rs` has the regular probes. Beside those, a node probes at once:
+//!
+//! | whom | when |
+//! |---|---|
+//! | all nodes | the status of one of its shelves changes |
+//! | a suspected node | a watcher of that node has waited [`LIVENESS_INTERVAL_MS`] for a reply, and tells all nodes |
+//! | a node that it calls | the call fails, or a request to a group is slow. This finds a partition between only these two |
+//! | a node that asks for it | that node has started, or its clock has changed |
+//! | a dead node | that node's own probe arrives |
+//!
+//! Invariants
+//! - A node counts as dead only after this node's own probes have failed. A suspicion alone changes nothing.
+//! - A probe is repeated until it is answered, so a change of a shelf reaches every node that can be reached.
 
+use std::pin::pin;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::join_all;
 use mail_model::{NodeId, ShelfId};
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 use placement::FreeSpaceClass;
 
-use super::{Health, Peers};
-use crate::limits::{LIVENESS_INTERVAL_MS, LIVENESS_TIMEOUT_MS};
+use super::Peers;
+use super::others::ProbeState;
+use super::schedule::Role;
+use crate::limits::{
+    CLOCK_SAMPLE_TTL_MS, LIVENESS_INTERVAL_MS, LIVENESS_RETRY_MS, LIVENESS_TIMEOUT_MS, PROBE_TURN_MS,
+    RETURNED_NODE_QUERY_MS, SUSPICION_INTERVAL_MS,
+};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
-use crate::types::GroupTypes;
+use crate::types::{GroupTypes, InstantOf};
+use crate::watched::Watched;
+
+const INTERVAL: Duration = Duration::from_millis(LIVENESS_INTERVAL_MS);
+const RETRY_DELAY: Duration = Duration::from_millis(LIVENESS_RETRY_MS);
+const TIMEOUT: Duration = Duration::from_millis(LIVENESS_TIMEOUT_MS);
 
 impl<C: GroupTypes> Peers<C> {
-    /// Starts probing another node. The task exits when this value or the `Arc` behind `probe_guard` is dropped.
-    pub(super) fn spawn_probe(self: &Arc<Self>, node: NodeId, probe_guard: Weak<()>) {
-        drop(C::spawn(probe_loop(Arc::downgrade(self), node, probe_guard)));
+    /// Starts probing another node. The task exits when this value is dropped, or `state` says that the node is removed.
+    pub(super) fn spawn_probe(self: &Arc<Self>, node: NodeId, state: Arc<Watched<ProbeState>>) {
+        let prober = Prober::<C> {
+            node,
+            state,
+            silent_since: C::now(),
+            is_answering: false,
+            silence_histogram: None,
+            suspected_at: None,
+            slow_reply_pause: INTERVAL,
+        };
+        drop(C::spawn(prober.run(Arc::downgrade(self))));
     }
 
     /// Encodes this node's liveness frame.
-    fn liveness_frame(&self, health: &Health) -> Bytes {
+    fn liveness_frame(&self) -> Bytes {
+        let health = self.health();
         let low_space = health.low_space_shelves.get(&self.node).into_iter().flatten();
         let unfit_shelves = health.unfit_shelves.get(&self.node).into_iter().flatten();
         let row = RequestRow::Liveness {
@@ -51,50 +85,196 @@ impl<C: GroupTypes> Peers<C> {
             ];
             changed.contains(&true)
         });
+        if self.is_dead(from) {
+            self.probe_unwatched(from, false);
+        }
         let clock_ms = self.timeline.now_ms();
         rpc::write_reply(&ReplyRow::Alive { clock_ms }, &[])
     }
+
+    /// Probes `node`, which either is the sender or is suspected by the sender.
+    pub(crate) fn handle_probe_request(&self, from: NodeId, node: NodeId) -> Bytes {
+        if node == from || !self.is_dead(node) {
+            self.probe_unwatched(node, node != from);
+        }
+        rpc::write_reply(&ReplyRow::Done, &[])
+    }
+
+    /// Probes a node after a call to it has failed or is slow.
+    pub(super) fn check_node(&self, node: NodeId) {
+        if self.is_large_cluster() && !self.is_dead(node) {
+            self.probe_unwatched(node, false);
+        }
+    }
+
+    fn is_dead(&self, node: NodeId) -> bool {
+        self.health().dead.contains(&node)
+    }
+
+    /// Asks all live nodes to probe `suspect`. Does not wait for them.
+    fn report_suspect(self: &Arc<Self>, suspect: NodeId) {
+        let (peers, mut nodes) = (self.clone(), self.others());
+        nodes.retain(|node| *node != suspect && !self.is_dead(*node));
+        let frame = rpc::write_request(&RequestRow::Probe { node: suspect }, &[]);
+        drop(C::spawn(async move {
+            let mut calls = Vec::new();
+            for node in nodes {
+                calls.push(peers.call(node, Class::Vote, frame.clone(), TIMEOUT));
+            }
+            join_all(calls).await;
+        }));
+    }
 }
 
-async fn probe_loop<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, probe_guard: Weak<()>) {
-    let liveness_timeout = Duration::from_millis(LIVENESS_TIMEOUT_MS);
-    let mut last_reply_at = C::now();
-    // The time before the first reply is start-up and is not recorded as silence.
-    let mut silence_histogram: Option<metrics::Histogram> = None;
-    loop {
-        let Some(peers) = peers.upgrade() else { return };
-        if probe_guard.strong_count() == 0 {
-            return peers.clear_health(node);
+/// The task that probes one node.
+struct Prober<C: GroupTypes> {
+    node: NodeId,
+    state: Arc<Watched<ProbeState>>,
+    /// The last reply. Of the pause after it, at most one interval counts as silence.
+    silent_since: InstantOf<C>,
+    /// Whether the last probe was answered.
+    is_answering: bool,
+    /// Set by the first reply. The time before it is start-up and is not recorded as silence.
+    silence_histogram: Option<metrics::Histogram>,
+    /// When this node last reported the other as a suspect.
+    suspected_at: Option<InstantOf<C>>,
+    /// The longest pause after a slow reply. It doubles with each, so that one slow reply does not make a node seem distant for long.
+    slow_reply_pause: Duration,
+}
+
+impl<C: GroupTypes> Prober<C> {
+    async fn run(mut self, weak_peers: Weak<Peers<C>>) {
+        loop {
+            let Some(peers) = weak_peers.upgrade() else { return };
+            let due = self.state.borrow().begin_probe();
+            if due.is_removed {
+                return peers.clear_health(self.node);
+            }
+            let reports_suspicion = due.role == Role::Watched && peers.is_large_cluster();
+            self.probe(&peers, due.is_suspected, reports_suspicion).await;
+            let is_dead = self.update_health(&peers, reports_suspicion);
+            let is_done = self.is_answering && self.ask_for_probe(&peers).await;
+            let role = self.state.borrow().role;
+            let pause = match (is_done, is_dead) {
+                (true, _) => self.pause_after_reply(&peers, role),
+                (false, true) => role.pause_while_dead(peers.health().dead.len()),
+                (false, false) => RETRY_DELAY,
+            };
+            drop(peers);
+            let _ = C::timeout(pause, self.state.wait_for(|state| state.is_due)).await;
         }
-        let frame = peers.liveness_frame(&peers.health());
+    }
+
+    /// Sends one probe, and records its reply.
+    async fn probe(&mut self, peers: &Arc<Peers<C>>, is_suspected: bool, reports_suspicion: bool) {
+        let mut timeout = TIMEOUT;
+        if self.is_answering {
+            let silence = self.silent_since.elapsed().min(INTERVAL);
+            self.silent_since = C::now() - silence;
+            if is_suspected {
+                // The watcher has waited for that long already.
+                timeout -= silence;
+            }
+        }
         let (sent_at, sent_ms) = (C::now(), peers.timeline.mono_ms());
-        if let Ok(reply) = peers.call(node, Class::Vote, frame.clone(), liveness_timeout).await {
-            match &silence_histogram {
-                Some(silence_histogram) => silence_histogram.record(last_reply_at.elapsed().as_secs_f64()),
-                None => {
-                    silence_histogram =
-                        Some(metrics::histogram!("holdfast_node_silence_seconds", "node" => node.to_string()))
-                }
+        let frame = peers.liveness_frame();
+        let mut call = pin!(peers.send(self.node, Class::Vote, frame, timeout));
+        let mut early_reply = None;
+        if reports_suspicion {
+            early_reply = C::timeout(INTERVAL, call.as_mut()).await.ok();
+            if !matches!(early_reply, Some(Ok(_))) {
+                self.suspect(peers);
             }
-            last_reply_at = C::now();
-            if let Ok((ReplyRow::Alive { clock_ms }, _)) = rpc::read_reply(&reply) {
-                peers.timeline.record_peer_time(node, sent_ms, clock_ms);
-            }
-            peers.round_trips.borrow().insert(node, sent_at.elapsed());
-        } else {
-            peers.round_trips.borrow().remove(&node);
         }
-        let stays_dead = silence_histogram.is_none() && peers.health().dead.contains(&node);
-        let is_dead = stays_dead || last_reply_at.elapsed() >= liveness_timeout;
+        let reply = match early_reply {
+            Some(reply) => reply,
+            None => call.await,
+        };
+        self.is_answering = reply.is_ok();
+        let Ok(reply) = reply else {
+            peers.round_trips.borrow().remove(&self.node);
+            return;
+        };
+        if let Ok((ReplyRow::Alive { clock_ms }, _)) = rpc::read_reply(&reply) {
+            peers.timeline.record_peer_time(self.node, sent_ms, clock_ms);
+        }
+        peers.round_trips.borrow().insert(self.node, sent_at.elapsed());
+        self.record_reply(peers);
+    }
+
+    /// Tells all nodes that the node is late, unless they were told recently. A busy node is late often.
+    fn suspect(&mut self, peers: &Arc<Peers<C>>) {
+        let interval = Duration::from_millis(SUSPICION_INTERVAL_MS);
+        if self.suspected_at.is_none_or(|at| at.elapsed() >= interval) {
+            self.suspected_at = Some(C::now());
+            peers.report_suspect(self.node);
+        }
+    }
+
+    fn record_reply(&mut self, peers: &Peers<C>) {
+        if let Some(histogram) = &self.silence_histogram {
+            histogram.record(self.silent_since.elapsed().as_secs_f64());
+        } else {
+            let node = self.node.to_string();
+            self.silence_histogram = Some(metrics::histogram!("holdfast_node_silence_seconds", "node" => node));
+        }
+        self.silent_since = C::now();
+        let query_ms = if peers.is_dead(self.node) {
+            RETURNED_NODE_QUERY_MS
+        } else {
+            2 * PROBE_TURN_MS
+        };
+        let until = peers.timeline.uptime() + Duration::from_millis(query_ms);
+        let mut state = self.state.borrow();
+        state.queried_until = state.queried_until.max(until);
+    }
+
+    /// Records and returns whether the node is dead.
+    fn update_health(&self, peers: &Arc<Peers<C>>, reports_suspicion: bool) -> bool {
+        let node = self.node;
+        let is_dead = !self.is_answering && (peers.is_dead(node) || self.silent_since.elapsed() >= TIMEOUT);
         if peers.health.modify(|health| health.set_dead(node, is_dead)) {
             if is_dead {
                 tracing::warn!(%node, "node does not answer");
             } else {
                 tracing::info!(%node, "node answers again");
             }
+            if is_dead && reports_suspicion {
+                // The first report may have been lost or left out.
+                peers.report_suspect(node);
+            }
+            peers.assign_roles();
         }
-        // Report a shelf failure immediately, because failover of its groups depends on it.
-        let frame_changed = peers.health.wait_for(|health| peers.liveness_frame(health) != frame);
-        let _ = C::timeout(Duration::from_millis(LIVENESS_INTERVAL_MS), frame_changed).await;
+        is_dead
+    }
+
+    /// Asks the node to probe this one, if that is needed. Returns false if the request has to be repeated.
+    async fn ask_for_probe(&self, peers: &Peers<C>) -> bool {
+        let is_needed = peers.is_large_cluster() && std::mem::take(&mut self.state.borrow().needs_probe_back);
+        if !is_needed {
+            return true;
+        }
+        let frame = rpc::write_request(&RequestRow::Probe { node: peers.node }, &[]);
+        let is_answered = peers.send(self.node, Class::Vote, frame, TIMEOUT).await.is_ok();
+        self.state.borrow().needs_probe_back |= !is_answered;
+        is_answered
+    }
+
+    fn pause_after_reply(&mut self, peers: &Peers<C>, role: Role) -> Duration {
+        let mut pause = role.pause_after_reply(peers.timeline.uptime());
+        if role == Role::Watched {
+            return pause;
+        }
+        if peers.has_low_latency(self.node) {
+            self.slow_reply_pause = INTERVAL;
+        } else {
+            pause = pause.min(self.slow_reply_pause);
+            self.slow_reply_pause = self.slow_reply_pause.saturating_mul(2);
+        }
+        // Without a sample of its wrong clock, the node would be chosen as a leader.
+        if peers.timeline.skewed_nodes(peers.node).contains(&self.node) {
+            pause = pause.min(Duration::from_millis(CLOCK_SAMPLE_TTL_MS / 2));
+        }
+        pause
     }
 }

@@ -18,10 +18,12 @@ mod deadline;
 mod health;
 mod liveness;
 mod others;
+mod schedule;
 mod shared_frames;
 mod timeline;
 
 use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 use std::time::Duration;
 
@@ -31,10 +33,11 @@ use openraft::type_config::TypeConfigExt;
 use placement::FreeSpaceClass;
 
 use self::others::OtherNodes;
+use self::schedule::Role;
 use self::shared_frames::AppendQueues;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
-use crate::limits::SHARED_FRAME_RTT_MS_MAX;
+use crate::limits::{LIVENESS_INTERVAL_MS, LONG_POLL_TIMEOUT_MS, SHARED_FRAME_RTT_MS_MAX};
 use crate::transport::{Class, Handler, Transport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;
@@ -49,7 +52,9 @@ pub(crate) struct Peers<C: GroupTypes> {
     transport: OnceLock<Arc<dyn Transport>>,
     /// This node's request handler.
     local_handler: OnceLock<Weak<dyn Handler>>,
+    /// Lock this before `health`, never after it.
     other_nodes: Mutex<OtherNodes>,
+    is_large_cluster: AtomicBool,
     health: Watched<Health>,
     timeline: Timeline<C>,
     append_queues: AppendQueues,
@@ -65,6 +70,7 @@ impl<C: GroupTypes> Peers<C> {
             transport: OnceLock::new(),
             local_handler: OnceLock::new(),
             other_nodes: Mutex::default(),
+            is_large_cluster: AtomicBool::new(false),
             health: Watched::default(),
             timeline: Timeline::new(clock, other_node_count),
             append_queues: AppendQueues::default(),
@@ -102,7 +108,12 @@ impl<C: GroupTypes> Peers<C> {
         node == self.node || self.round_trip(node) <= Duration::from_millis(SHARED_FRAME_RTT_MS_MAX)
     }
 
-    /// Sends a request to a node, which may be this one.
+    /// The time until the next probes of the watched nodes. A task that waits for this long wakes together with them.
+    pub(crate) fn until_next_probes(&self) -> Duration {
+        Role::Watched.pause_after_reply(self.timeline.uptime())
+    }
+
+    /// Sends a request to a node, which may be this one. A node that does not answer is probed.
     pub(crate) async fn call(
         &self,
         to: NodeId,
@@ -110,6 +121,11 @@ impl<C: GroupTypes> Peers<C> {
         frame: Bytes,
         timeout: Duration,
     ) -> Result<Bytes, TransportError> {
+        let reply = self.send(to, class, frame, timeout).await;
+        reply.inspect_err(|_| self.check_node(to))
+    }
+
+    async fn send(&self, to: NodeId, class: Class, frame: Bytes, timeout: Duration) -> Result<Bytes, TransportError> {
         let unreachable = TransportError::Unreachable(to);
         if to == self.node {
             let handler = self.local_handler.get().and_then(Weak::upgrade).ok_or(unreachable)?;
@@ -130,10 +146,19 @@ impl<C: GroupTypes> Peers<C> {
         frame: Bytes,
         timeout: Duration,
     ) -> Result<Bytes, TransportError> {
+        let failed = async {
+            let has_failed = || self.health.wait_for(move |health| health.is_bad(place));
+            // A long poll is slow by design.
+            if self.is_large_cluster() && timeout < Duration::from_millis(LONG_POLL_TIMEOUT_MS) {
+                let _ = C::timeout(Duration::from_millis(LIVENESS_INTERVAL_MS), has_failed()).await;
+                self.check_node(place.node);
+            }
+            has_failed().await;
+        };
         tokio::select! {
             biased;
             answer = self.call(place.node, class, frame, timeout) => answer,
-            () = self.health.wait_for(|health| health.is_bad(place)) => {
+            () = failed => {
                 Err(TransportError::NoReply(place.node, "its node or shelf has failed".to_owned()))
             }
         }
@@ -151,20 +176,27 @@ impl<C: GroupTypes> Peers<C> {
 
     /// Records which local shelves are low on space.
     pub(crate) fn set_low_space_shelves(&self, shelves: Vec<(ShelfId, FreeSpaceClass)>) {
-        self.health.modify(|health| health.set_low_space(self.node, shelves));
+        self.report_shelves(|health| health.set_low_space(self.node, shelves));
     }
 
     /// Records which local shelves should not lead.
     pub(crate) fn set_unfit_shelves(&self, shelves: Vec<ShelfId>) {
-        self.health.modify(|health| health.set_unfit(self.node, shelves));
+        self.report_shelves(|health| health.set_unfit(self.node, shelves));
     }
 
     /// Records whether a local shelf is usable.
     pub(crate) fn set_local_shelf_failed(&self, shelf: ShelfId, is_bad: bool) {
-        self.health.modify(|health| match is_bad {
+        self.report_shelves(|health| match is_bad {
             true => health.local_bad_shelves.insert(shelf),
             false => health.local_bad_shelves.remove(&shelf),
         });
+    }
+
+    /// Changes the status of local shelves. All nodes are told at once, because failover depends on it.
+    fn report_shelves(&self, change: impl FnOnce(&mut Health) -> bool) {
+        if self.health.modify(change) {
+            self.probe_all();
+        }
     }
 
     /// A predicate for locations that should not lead because of their clock, shelf or node.

@@ -1,6 +1,7 @@
 //! Drives the timers of local replicas. All leaders send heartbeats at the same instant. openraft's own timers, which tick ten
 //! times a second per group, run only for replicas that have not heard from a leader (`Replica::tick`). For quiescent groups, one
-//! roll call (a batched liveness check of the followers) per node replaces the heartbeats (`replica/quiescence.rs`).
+//! roll call (a batched liveness check of the followers) per node replaces the heartbeats (`replica/quiescence.rs`). A large
+//! cluster leaves out most roll calls, but never a group's first, from which its followers learn to wait for the next.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -13,7 +14,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::replica::LeaderTick;
 use super::{Replica, Replicas};
-use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_TIMEOUT_MS};
+use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, LARGE_CLUSTER_ROLL_CALL_HEARTBEATS, ROLL_CALL_TIMEOUT_MS};
 use crate::record::LogIdRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -29,7 +30,10 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// One heartbeat tick for all replicas.
-    async fn tick(self: Arc<Self>) {
+    async fn tick(self: Arc<Self>, number: u64) {
+        self.peers.set_level(self.plans.cluster_level());
+        let is_roll_call_due =
+            !self.peers.is_large_cluster() || number.is_multiple_of(LARGE_CLUSTER_ROLL_CALL_HEARTBEATS);
         let replicas = self.all();
         let mut heartbeats = Vec::new();
         let mut entries_by_node = BTreeMap::<NodeId, Vec<RollCallEntry<'_, C>>>::new();
@@ -37,6 +41,7 @@ impl<C: GroupTypes> Replicas<C> {
             match replica.tick() {
                 None => {}
                 Some(LeaderTick::Heartbeat) => heartbeats.push(replica.send_heartbeats()),
+                Some(LeaderTick::RollCall(_)) if !is_roll_call_due && !replica.is_newly_quiescent() => {}
                 Some(LeaderTick::RollCall(last)) => {
                     for (id, place) in replica.membership().nodes().filter(|(id, _)| **id != replica.id()) {
                         entries_by_node
@@ -93,9 +98,9 @@ impl<C: GroupTypes> Replicas<C> {
 
 async fn run_heartbeats<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
     let interval = Duration::from_millis(HEARTBEAT_MS);
-    loop {
+    for number in 0_u64.. {
         let Some(replicas) = replicas.upgrade() else { return };
         // A stuck replica queues thousands of heartbeats and then blocks. The timeout keeps it from delaying the other replicas.
-        let _ = join(C::timeout(interval, replicas.tick()), C::sleep(interval)).await;
+        let _ = join(C::timeout(interval, replicas.tick(number)), C::sleep(interval)).await;
     }
 }

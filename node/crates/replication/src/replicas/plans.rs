@@ -51,6 +51,11 @@ impl Plans {
         })
     }
 
+    /// A level that the cluster has reached: that of its first group.
+    pub(crate) fn cluster_level(&self) -> Level {
+        self.read().values().next().map(|plan| plan.level).unwrap_or_default()
+    }
+
     /// The level of a group.
     pub(crate) fn level(&self, group: GroupId) -> Level {
         self.read().get(&group).map(|plan| plan.level).unwrap_or_default()

@@ -100,7 +100,7 @@ impl<C: GroupTypes> Replicas<C> {
         let ids = running_replicas.iter().map(|replica| replica.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.extend(self.peers.others());
-        nodes.retain(|node| !self.peers.health().dead.contains(node));
+        self.peers.retain_queried(&mut nodes);
         self.request_seen(nodes, ids, true).await;
         // Stop them concurrently, so that a hung disk cannot keep replicas on other shelves running.
         let retired = running_replicas

@@ -2,11 +2,11 @@
 //!
 //! | class of connection | requests |
 //! |---|---|
-//! | vote | `Vote`, `Transfer`, `ReadIndex`, `LogEnd`, `Liveness`, `Seen`; `Append` and `Shared` without entries; from level 4 on, `Confirm` and `RollCall` |
+//! | vote | `Vote`, `Transfer`, `ReadIndex`, `LogEnd`, `Liveness`, `Seen`; `Append` and `Shared` without entries; from level 4 on, `Confirm` and `RollCall`; from `Level::BOUNDED_PROBES` on, `Probe` |
 //! | log | `Append`, `Shared` (to one shelf), `Propose`, `Query`, `Follow`, `SnapshotInstall`, `Digest`, `Admit` |
 //! | bulk | `Blob`, and all other steps of a snapshot |
 
-use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, ReplicaId, ShelfId};
+use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
 use placement::FreeSpaceClass;
 
@@ -245,6 +245,12 @@ pub(crate) enum RequestRow {
         /// Followers, each with the last entry of its leader.
         #[n(0)]
         followers: Vec<(ReplicaId, LogIdRow)>,
+    },
+    /// Asks the receiver to probe a node now: one that the sender suspects, or the sender itself (`peers/liveness.rs`).
+    #[n(800)]
+    Probe {
+        #[n(0)]
+        node: NodeId,
     },
 }
 

@@ -82,6 +82,11 @@ impl<C: GroupTypes> Replica<C> {
         self.quiescence().tick(log_end, has_quorum)
     }
 
+    /// Whether the group became quiescent at the last tick.
+    pub(crate) fn is_newly_quiescent(&self) -> bool {
+        self.quiescence().idle_ticks == QUIESCE_DELAY_HEARTBEATS
+    }
+
     /// Resumes heartbeats at the next tick.
     pub(crate) fn end_quiescence(&self) {
         self.quiescence().idle_ticks = 0;
@@ -105,7 +110,8 @@ impl<C: GroupTypes> Replica<C> {
             leader_id: last.leader_id,
             committed: true,
         };
-        let is_present = self.follows(leader) && self.applied().0 >= last.index && !self.has_stopped();
+        let is_following = self.follows(leader) || (self.awaits_roll_call() && self.last_vote() == Some(leader));
+        let is_present = is_following && self.applied().0 >= last.index && !self.has_stopped();
         if is_present {
             *self.last_leader_contact() = Some(C::now());
             self.quiescence().roll_call_leader = Some(leader);
