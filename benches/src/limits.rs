@@ -178,6 +178,33 @@ pub(crate) const MANY_GROUPS_SETTLE_TIME: Duration = Duration::from_secs(35);
 /// Settling time of a node with one group before its CPU time is measured.
 pub(crate) const ONE_GROUP_SETTLE_TIME: Duration = Duration::from_secs(6);
 
+/// Mail groups of the parts of `scale` in which they do not grow: about two for each of 30 nodes.
+pub(crate) const SCALE_GROUPS: u16 = 64;
+/// Accounts with which each of its clusters starts, and the most that it imports.
+pub(crate) const SCALE_FIRST_ACCOUNTS: u64 = 640;
+pub(crate) const SCALE_ACCOUNTS_MAX: u64 = 2_000_000;
+/// Groups that are added one by one, in the part that judges that time.
+pub(crate) const SCALE_ADDED_GROUPS: u32 = 3;
+/// Time for leaders to be balanced before idle nodes are measured.
+pub(crate) const SCALE_SETTLE_TIME: Duration = Duration::from_secs(15);
+/// Time for groups to become quiescent before their leader is killed.
+pub(crate) const SCALE_QUIESCE_TIME: Duration = Duration::from_secs(3);
+/// Messages whose delivery is measured, and the connections that carry them.
+pub(crate) const SCALE_MESSAGES: u64 = 5_000;
+pub(crate) const SCALE_CONNECTIONS: usize = 60;
+/// Concurrent clients that log in, and how often each does.
+pub(crate) const SCALE_LOGIN_CLIENTS: usize = 30;
+pub(crate) const SCALE_LOGINS_PER_CLIENT: usize = 100;
+/// The nodes have finished their work after one quiet interval. It is longer than the delay before they begin to index.
+pub(crate) const SCALE_QUIET_INTERVAL: Duration = Duration::from_millis(1_500);
+/// Maximum wait for that.
+pub(crate) const SCALE_QUIET_TIMEOUT: Duration = Duration::from_secs(30);
+/// A command runs this often, unless its runs have taken the duration already.
+pub(crate) const SCALE_REPEATS: usize = 9;
+pub(crate) const SCALE_REPEAT_DURATION: Duration = Duration::from_secs(2);
+/// Timeout for one command.
+pub(crate) const SCALE_COMMAND_TIMEOUT: Duration = Duration::from_secs(90);
+
 /// Maximum run time of one cell, in seconds: the written data must fit on the disk.
 pub(crate) const SECONDS_MAX: u64 = 60;
 /// Maximum number of rounds.

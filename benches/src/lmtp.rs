@@ -39,6 +39,8 @@ pub(crate) enum Recipients {
     Accounts(usize),
     /// One account, different for each message, of the half of the accounts that begins with this number.
     HalfOfAccounts(usize),
+    /// One of this many accounts. Those of consecutive messages are far apart.
+    OneOf(u64),
     /// One account, different for each message, over SMTP as from a remote site.
     AccountOverSmtp,
     /// One remote address, round-robin over this many domains. Its local part is a [`Stamp`], whose time is relative to this
@@ -50,7 +52,7 @@ impl Recipients {
     fn count(self) -> usize {
         match self {
             Self::Accounts(count) => count,
-            Self::HalfOfAccounts(_) | Self::AccountOverSmtp | Self::Remote(..) => 1,
+            Self::HalfOfAccounts(_) | Self::OneOf(_) | Self::AccountOverSmtp | Self::Remote(..) => 1,
         }
     }
 
@@ -60,6 +62,8 @@ impl Recipients {
                 format!("user{}@demo.test", (number + recipient_index) % ACCOUNTS as u64 + 1)
             }
             Self::HalfOfAccounts(first) => format!("user{}@demo.test", number % (ACCOUNTS as u64 / 2) + first as u64),
+            // The factor is a prime, so every account has its turn.
+            Self::OneOf(count) => format!("user{}@demo.test", number % count * 7_919 % count + 1),
             Self::Remote(domains, began) => {
                 format!("{number}.{}@d{}.test", began.elapsed().as_millis(), number % domains)
             }
@@ -139,7 +143,9 @@ impl Client {
         };
         client.expect("220").await?;
         let hello = match recipients {
-            Recipients::Accounts(_) | Recipients::HalfOfAccounts(_) => b"LHLO bench.sender.test\r\n",
+            Recipients::Accounts(_) | Recipients::HalfOfAccounts(_) | Recipients::OneOf(_) => {
+                b"LHLO bench.sender.test\r\n"
+            }
             Recipients::AccountOverSmtp | Recipients::Remote(..) => b"EHLO bench.sender.test\r\n",
         };
         client.send(hello).await?;

@@ -44,6 +44,7 @@ mod rebuild;
 mod report;
 mod resolver;
 mod restart;
+mod scale;
 mod screening;
 mod search;
 mod senders;
@@ -131,6 +132,8 @@ enum Benchmark {
     Move(account_move::Options),
     /// CPU usage of many idle groups
     IdleGroups(idle_groups::Options),
+    /// How costs grow with nodes, accounts and groups. Needs root, so it is not part of all
+    Scale(scale::Options),
     /// Instruction counts of the hot paths, compared with the baseline
     Micro(micro::Options),
 }
@@ -157,6 +160,7 @@ fn main() -> ExitCode {
         Benchmark::Import(options) => import::run(&arguments.dir, options),
         Benchmark::Move(options) => account_move::run(&arguments.dir, options),
         Benchmark::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
+        Benchmark::Scale(options) => scale::run(&arguments.dir, options),
         Benchmark::Micro(options) => micro::run(options),
         Benchmark::Comeback(options) => comeback::run(&arguments.dir, options),
         Benchmark::Jmap(options) => jmap::run(&arguments.dir, options),

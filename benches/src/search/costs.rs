@@ -10,7 +10,7 @@ use super::query::Query;
 use crate::memory;
 use crate::reading::{self, Answer};
 use crate::report::format_number;
-use crate::server::Server;
+use crate::server::{Server, StopMode};
 use crate::statistics::ratio;
 use crate::turns::retry_until_success;
 
@@ -86,7 +86,7 @@ pub(super) fn search_after_failover(
     warm_duration: Duration,
 ) -> anyhow::Result<Answer> {
     server.restart(true)?;
-    server.kill_first_node()?;
+    server.stop_node(1, StopMode::Killed)?;
     let (address, killed_at) = (server.imap[1], Instant::now());
     let mut client = retry_until_success(runtime, killed_at, async || open_inbox(address).await)?;
     let failover_seconds = killed_at.elapsed().as_secs_f64();

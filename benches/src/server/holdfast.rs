@@ -217,6 +217,14 @@ impl Launcher for Nodes {
         self.wait_ready(processes)
     }
 
+    fn launch_node(&self, node: u16) -> anyhow::Result<Process> {
+        start_node(&self.build, &self.dir, node)
+    }
+
+    fn tool(&self, arguments: &[&str]) -> anyhow::Result<Command> {
+        Ok(tool_command(&self.build, &self.dir, arguments))
+    }
+
     fn run_tool(&self, arguments: &[&str]) -> anyhow::Result<Value> {
         let stdout = run_checked(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
         serde_json::from_slice(&stdout).context("parse the tool's output")

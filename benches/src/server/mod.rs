@@ -16,6 +16,7 @@ pub(crate) mod xapian;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -111,6 +112,16 @@ trait Launcher: Send {
     /// Returns the output of `holdfast index status --json`, or `None` if there is no such command.
     fn index_status(&self) -> anyhow::Result<Option<Value>> {
         Ok(None)
+    }
+
+    /// Starts one node of a cluster.
+    fn launch_node(&self, _: u16) -> anyhow::Result<Process> {
+        bail!("this server is not a cluster")
+    }
+
+    /// See [`Server::tool`].
+    fn tool(&self, _: &[&str]) -> anyhow::Result<Command> {
+        bail!("this server is not a cluster")
     }
 
     /// See [`Server::run_tool`].
@@ -296,10 +307,18 @@ impl Server {
         stopped.with_context(|| format!("stop {}", self.name))
     }
 
-    /// Kills the first node of a cluster that has been restarted, and so runs without the demo.
-    pub(crate) fn kill_first_node(&mut self) -> anyhow::Result<()> {
-        let first = self.processes.first_mut().context("the cluster is not running")?;
-        process::stop_all(std::slice::from_mut(first), StopMode::Killed)
+    /// Stops one node of a cluster that has been restarted, and so runs without the demo. Nodes are numbered from 1.
+    pub(crate) fn stop_node(&mut self, node: u16, mode: StopMode) -> anyhow::Result<()> {
+        let process = self.processes.get_mut(usize::from(node) - 1);
+        process::stop_all(std::slice::from_mut(process.context("the node is not running")?), mode)
+    }
+
+    /// Starts a node after [`Self::stop_node`]. It may take a while to serve.
+    pub(crate) fn start_node(&mut self, node: u16) -> anyhow::Result<()> {
+        let (index, process) = (usize::from(node) - 1, self.launcher.launch_node(node)?);
+        self.roots[index] = process.child.id();
+        self.processes[index] = process;
+        Ok(())
     }
 
     /// Evicts a stopped server's files from the page cache.
@@ -338,6 +357,14 @@ impl Server {
         let added = self.launcher.add_node(&mut self.processes);
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
         added.with_context(|| format!("add a node to {}", self.name))
+    }
+
+    /// Returns the command that runs `holdfast` with these arguments.
+    ///
+    /// # Errors
+    /// When the server is not a cluster.
+    pub(crate) fn tool(&self, arguments: &[&str]) -> anyhow::Result<Command> {
+        self.launcher.tool(arguments)
     }
 
     /// Returns the output of `holdfast --json` with these arguments.
