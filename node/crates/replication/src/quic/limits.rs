@@ -150,12 +150,20 @@ pub const BACKOFF_MIN: Duration = Duration::from_millis(50);
 /// ends the backoff.
 pub const BACKOFF_MAX: Duration = Duration::from_secs(1);
 
-/// Idle timeout of a connection. The layer above detects failures much earlier. This timeout only frees a dead peer's resources
-/// and fails calls with long deadlines.
+/// Idle timeout of a log or bulk connection. The layer above detects failures much earlier. This timeout only frees a dead peer's
+/// resources and fails calls with long deadlines.
 pub const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Keep-alive interval. Three probes may be lost.
+/// Keep-alive interval of a log or bulk connection. Three probes may be lost.
 pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Idle timeout of a vote connection, which has no keep-alives.
+pub const VOTE_IDLE_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// Interval between checks for unused connections. A log or bulk connection closes after a whole interval without a call.
+pub const UNUSED_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// The number of such intervals after which a vote connection closes.
+pub const VOTE_UNUSED_INTERVALS: u32 = 9;
 
 /// Timeout for a request header after its stream opens.
 pub const REQUEST_HEAD_TIMEOUT: Duration = Duration::from_secs(5);
@@ -199,6 +207,9 @@ const _: () = assert!(256 * HEARTBEATS_PER_FRAME_MAX < VOTE.request_bytes_max);
 // Votes never exhaust the byte budget.
 const _: () = assert!(VOTE.request_bytes_max * VOTE.calls_max <= VOTE.bytes_max);
 const _: () = assert!(KEEP_ALIVE_INTERVAL.as_millis() * 4 <= IDLE_TIMEOUT.as_millis());
+// The caller closes first. Otherwise a call could be sent just as the other side forgets the connection.
+const _: () =
+    assert!((VOTE_UNUSED_INTERVALS as u64 + 1) * UNUSED_CHECK_INTERVAL.as_secs() < VOTE_IDLE_TIMEOUT.as_secs());
 const _: () = assert!(BACKOFF_MIN.as_millis() <= BACKOFF_MAX.as_millis());
 // QUIC's probe timeout (PTO) is three times the initial RTT, then doubles: 300 ms, 900 ms.
 const _: () = assert!(INITIAL_RTT.as_millis() * 9 < DIAL_TIMEOUT.as_millis());
@@ -212,5 +223,6 @@ mail_model::limits_table!("replication: quic":
     ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX, BACKOFF_MIN as "BACK_OFF_MIN", BACKOFF_MAX as "BACK_OFF_MAX",
     IDLE_TIMEOUT as "IDLE_MAX", KEEP_ALIVE_INTERVAL as "KEEP_ALIVE", REQUEST_HEAD_TIMEOUT as "REQUEST_HEAD_MAX",
     HANDLER_TIMEOUT as "HANDLE_MAX", CLOSE_NOTIFY_TIMEOUT as "FAREWELL_MAX", SOCKET_BUFFER_BYTES, DATAGRAM_BYTES_MAX,
+    VOTE_IDLE_TIMEOUT, UNUSED_CHECK_INTERVAL, VOTE_UNUSED_INTERVALS,
     LOG_PACKETS_PER_ACK, LOG_INITIAL_WINDOW_BYTES,
 );

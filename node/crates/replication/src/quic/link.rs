@@ -6,7 +6,7 @@
 //! |---------|----------------------------------------------------------------|-------------------------------------|
 //! | Down    | starts a dial; during backoff it fails immediately          | the first call after backoff      |
 //! | Dialing | waits for the end of the dial, which ends the call if it fails | the dial's end: Up or Down          |
-//! | Up      | opens a stream                                                 | loss, or an address no longer listed |
+//! | Up      | opens a stream                                                 | loss, silence, disuse, or an address no longer listed |
 //!
 //! During backoff a call fails immediately and is not queued, so that the caller can try another node.
 //!
@@ -18,7 +18,7 @@
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -31,8 +31,11 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::frame::{Budget, Code, FrameError, VERSION, label, read_reply, request_head, total_len};
 use super::identity::{peer_of, server_name};
-use super::limits::{ATTEMPTS_PER_CALL_MAX, BACKOFF_MAX, BACKOFF_MIN, CALLS_WAITING_MAX, ClassLimits};
+use super::limits::{
+    ATTEMPTS_PER_CALL_MAX, BACKOFF_MAX, BACKOFF_MIN, CALLS_WAITING_MAX, ClassLimits, VOTE_UNUSED_INTERVALS,
+};
 use super::peers::{PeerTable, Refusal};
+use super::silence::Silence;
 use crate::transport::{Class, TransportError};
 
 /// Links to every peer that was called.
@@ -44,6 +47,8 @@ pub(super) struct Links {
     pub(super) peers: PeerTable,
     /// Connect timeout per address.
     dial_timeout: Duration,
+    /// How long a vote connection may receive nothing after a call has timed out.
+    silence_timeout: Duration,
     links: Mutex<HashMap<(NodeId, Class), Arc<Link>>>,
 }
 
@@ -54,6 +59,7 @@ impl Links {
         configs: HashMap<Class, quinn::ClientConfig>,
         peers: PeerTable,
         dial_timeout: Duration,
+        silence_timeout: Duration,
     ) -> Self {
         Self {
             endpoint,
@@ -61,6 +67,7 @@ impl Links {
             configs,
             peers,
             dial_timeout,
+            silence_timeout,
             links: Mutex::default(),
         }
     }
@@ -96,6 +103,12 @@ impl Links {
     pub(super) fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         links.values().for_each(|link| link.retire(&predicate));
+    }
+
+    /// Closes the connections that have had no calls for a while. Call it at every `UNUSED_CHECK_INTERVAL`.
+    pub(super) fn close_unused(&self) {
+        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        links.values().for_each(|link| link.close_if_unused());
     }
 
     /// Clears the backoff for `node`, which is alive because it has just connected to this node.
@@ -143,6 +156,9 @@ pub(super) struct Link {
     queue_permits: Semaphore,
     reply_budget: Budget,
     state: Mutex<State>,
+    /// The number of checks for unused connections since the last call.
+    unused_checks: AtomicU32,
+    silence: Mutex<Silence>,
 }
 
 impl Link {
@@ -157,6 +173,8 @@ impl Link {
             queue_permits: Semaphore::new(CALLS_WAITING_MAX),
             reply_budget: Budget::new(limits.bytes_max),
             state: Mutex::new(State::initial()),
+            unused_checks: AtomicU32::new(0),
+            silence: Mutex::default(),
         }
     }
 
@@ -179,6 +197,27 @@ impl Link {
         }
     }
 
+    fn close_if_unused(&self) {
+        let intervals = match self.class {
+            Class::Vote => VOTE_UNUSED_INTERVALS,
+            Class::Log | Class::Bulk => 1,
+        };
+        if self.call_permits.available_permits() < self.limits.calls_max {
+            self.unused_checks.store(0, Ordering::Relaxed);
+        } else if self.unused_checks.fetch_add(1, Ordering::Relaxed) >= intervals {
+            self.retire(|_| true);
+        }
+    }
+
+    /// Gives up a connection that has gone silent. Call it when a call that began at `began_at` has timed out.
+    fn close_if_silent(&self, began_at: Instant, silence_timeout: Duration) {
+        self.retire(|connection| {
+            let received = (connection.stable_id(), connection.stats().udp_rx.datagrams);
+            let mut silence = self.silence.lock().unwrap_or_else(PoisonError::into_inner);
+            silence.record_timeout(received, began_at, Instant::now(), silence_timeout)
+        });
+    }
+
     /// Performs one call. The request is the concatenation of its parts.
     pub(super) async fn call(
         self: &Arc<Self>,
@@ -186,8 +225,13 @@ impl Link {
         request: &[Bytes],
         deadline: Instant,
     ) -> Result<Bytes, TransportError> {
-        let is_sent = AtomicBool::new(false);
-        match timeout_at(deadline, self.exchange(links, request, deadline, &is_sent)).await {
+        let (is_sent, began_at) = (AtomicBool::new(false), Instant::now());
+        self.unused_checks.store(0, Ordering::Relaxed);
+        let outcome = timeout_at(deadline, self.exchange(links, request, deadline, &is_sent)).await;
+        if outcome.is_err() && self.class == Class::Vote {
+            self.close_if_silent(began_at, links.silence_timeout);
+        }
+        match outcome {
             Ok(reply) => reply,
             Err(_) if is_sent.load(Ordering::Relaxed) => Err(self.no_reply("the deadline passed")),
             Err(_) => Err(self.unreachable("the deadline passed")),

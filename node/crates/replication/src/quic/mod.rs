@@ -12,9 +12,13 @@
 //! need no tie-break.
 //!
 //! # Time
-//! A call ends at its deadline whatever the network does. The layer above detects dead nodes with liveness frames every 100 ms.
-//! The transport drops a connection after two idle seconds only to free resources. A restarted node answers packets of old
-//! connections with stateless resets, so its peers redial within a round trip.
+//! A call ends at its deadline whatever the network does. The layer above detects dead nodes with liveness frames.
+//! The transport drops a connection to a silent peer after about two seconds, so that a later call dials again. A restarted node
+//! answers packets of old connections with stateless resets, so its peers redial within a round trip.
+//!
+//! Unused connections cost no packets. Calls of the log and bulk classes may take long, so their callers send keep-alives, and
+//! close a connection that is no longer used. Calls of the vote class are short and must not wait for a handshake, so their
+//! connections stay open for longer, without keep-alives (`silence.rs`).
 //!
 //! Invariants
 //! - The peer is the node it claims to be: a call reaches only the holder of a certificate for the id that was called,
@@ -33,6 +37,7 @@ mod link;
 mod peers;
 mod server;
 mod settings;
+mod silence;
 
 use std::collections::HashMap;
 use std::io;
@@ -160,6 +165,7 @@ impl QuicTransport {
             clients,
             config.peers,
             config.timeouts.dial,
+            config.timeouts.idle / 2,
         ));
         let refusal_counter = Arc::new(AtomicU64::new(0));
         let (closing, is_closing) = watch::channel(false);

@@ -20,13 +20,13 @@ use mail_model::NodeId;
 use quinn::crypto::rustls::HandshakeData;
 use quinn::{Connection, ConnectionError, Endpoint, Incoming, RecvStream, SendStream, VarInt};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit, watch};
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout, timeout_at};
 
 use super::frame::{Budget, Code, FrameError, VERSION, class_of, label, read_bytes, read_request_head, reply_head};
 use super::identity::peer_of;
 use super::limits::{
     CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, FORMER_KEY_GRACE, HANDLER_TIMEOUT, HANDSHAKES_MAX,
-    HANDSHAKES_RESERVED, REQUEST_HEAD_TIMEOUT, SERVER_CONCURRENCY_FACTOR,
+    HANDSHAKES_RESERVED, REQUEST_HEAD_TIMEOUT, SERVER_CONCURRENCY_FACTOR, UNUSED_CHECK_INTERVAL,
 };
 use super::link::{Links, close_as_removed, close_for_former_key};
 use crate::transport::{Class, Handler};
@@ -78,6 +78,8 @@ impl Server {
         let mut barred = self.links.peers.barred.subscribe();
         let mut keys = self.links.peers.key_check.subscribe();
         let mut own_key = self.links.peers.own_key_changes.subscribe();
+        let mut unused_checks = interval(UNUSED_CHECK_INTERVAL);
+        unused_checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 incoming = endpoint.accept() => match incoming {
@@ -87,6 +89,7 @@ impl Server {
                 Ok(()) = barred.changed() => self.close_barred(),
                 Ok(()) = keys.changed() => self.close_former_keys(),
                 Ok(()) = own_key.changed() => self.links.retire(|_| true),
+                _ = unused_checks.tick() => self.links.close_unused(),
             }
         }
     }

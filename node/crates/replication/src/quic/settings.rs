@@ -26,7 +26,7 @@ use super::frame::{CLASSES, protocol};
 use super::limits::{
     ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, HANDSHAKE_BYTES_MAX,
     HANDSHAKES_MAX, INITIAL_RTT, INITIAL_STREAMS_MAX, KEEP_ALIVE_INTERVAL, LOG_INITIAL_WINDOW_BYTES,
-    LOG_PACKETS_PER_ACK, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES,
+    LOG_PACKETS_PER_ACK, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, VOTE_IDLE_TIMEOUT,
 };
 use crate::transport::Class;
 
@@ -76,14 +76,15 @@ impl ConnectionIdGenerator for RandomIds {
     }
 }
 
-/// The server configuration. Windows and stream limits are raised once the connection's class is known.
+/// The server configuration. Windows and stream limits are raised once the connection's class is known. The shorter
+/// idle timeout of the two ends applies, so the caller sets it.
 pub(super) fn server(mut tls: rustls::ServerConfig, idle_timeout: Duration) -> Result<quinn::ServerConfig, QuicError> {
     tls.alpn_protocols = CLASSES.map(|class| protocol(class).to_vec()).to_vec();
     tls.session_storage = Arc::new(NoServerSessionStorage {});
     tls.send_tls13_tickets = 0;
     tls.max_early_data_size = 0;
     let tls = QuicServerConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
-    let mut transport = transport(ClassLimits::of(Class::Vote), idle_timeout);
+    let mut transport = transport(ClassLimits::of(Class::Vote), idle_timeout.max(VOTE_IDLE_TIMEOUT));
     transport.max_concurrent_bidi_streams(VarInt::from_u32(INITIAL_STREAMS_MAX));
     transport.max_concurrent_uni_streams(VarInt::from_u32(0));
     let mut config = quinn::ServerConfig::with_crypto(Arc::new(tls));
@@ -104,7 +105,12 @@ pub(super) fn client(
     tls.resumption = Resumption::disabled();
     tls.enable_early_data = false;
     let tls = QuicClientConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
+    let (idle_timeout, keep_alive_interval) = match class {
+        Class::Vote => (idle_timeout.max(VOTE_IDLE_TIMEOUT), None),
+        Class::Log | Class::Bulk => (idle_timeout, Some(KEEP_ALIVE_INTERVAL)),
+    };
     let mut transport = transport(ClassLimits::of(class), idle_timeout);
+    transport.keep_alive_interval(keep_alive_interval);
     transport.max_concurrent_bidi_streams(VarInt::from_u32(0));
     transport.max_concurrent_uni_streams(VarInt::from_u32(1));
     if class == Class::Log {
@@ -133,7 +139,6 @@ fn transport(limits: ClassLimits, idle_timeout: Duration) -> TransportConfig {
     config.stream_receive_window(VarInt::from_u32(STREAM_WINDOW_BYTES));
     let idle_ms = u32::try_from(idle_timeout.as_millis()).unwrap_or(u32::MAX);
     config.max_idle_timeout(Some(VarInt::from_u32(idle_ms).into()));
-    config.keep_alive_interval(Some(KEEP_ALIVE_INTERVAL));
     config.initial_rtt(INITIAL_RTT);
     config.crypto_buffer_size(HANDSHAKE_BYTES_MAX);
     config.datagram_receive_buffer_size(None);
