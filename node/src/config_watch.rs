@@ -7,10 +7,10 @@ use async_trait::async_trait;
 use cluster_config::ClusterConfig;
 use cluster_config::admin::ConfigState;
 use cluster_config::compare::table_digests;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
-use tokio::time::sleep;
 
 use crate::config_syntax::SYNTAX;
 use crate::limits::CONFIG_CHECK_INTERVAL;
@@ -75,7 +75,7 @@ impl Worker for ConfigWatch {
 
     async fn work(&self) {
         loop {
-            sleep(CONFIG_CHECK_INTERVAL).await;
+            next_poll(CONFIG_CHECK_INTERVAL).await;
             self.refresh().await;
         }
     }

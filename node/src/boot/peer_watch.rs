@@ -11,6 +11,7 @@ use cluster_directory::{Directory, Read, Subject};
 use mail_model::NodeId;
 use membership::context::NodeContext;
 use node_base::events::EventKind;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::time::sleep;
 
@@ -122,7 +123,7 @@ impl Worker for PeerWatch {
                     }
                 }
             }
-            sleep(PEER_WATCH_INTERVAL).await;
+            next_poll(PEER_WATCH_INTERVAL).await;
         }
     }
 }

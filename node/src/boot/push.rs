@@ -9,8 +9,8 @@ use jmap_server::PushService;
 use mail_model::Level;
 use membership::context::NodeContext;
 use net::public_https::{PublicClient, SystemConnector};
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
-use tokio::time::sleep;
 
 use crate::limits::PUSH_KEY_CHECK_INTERVAL;
 
@@ -49,7 +49,7 @@ impl Worker for VapidKeyFollower {
                 }
                 Err(error) => tracing::debug!(%error, "failed to read the secret for push messages, will retry"),
             }
-            sleep(PUSH_KEY_CHECK_INTERVAL).await;
+            next_poll(PUSH_KEY_CHECK_INTERVAL).await;
         }
     }
 }

@@ -10,6 +10,7 @@ use mail_model::{AccountId, GroupId, Level};
 use mailstore::StoreError;
 use mailstore::front::ErrorClass;
 use mailstore::limits::COMMAND_TIMEOUT;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
@@ -41,7 +42,7 @@ impl Worker for MoveWorker {
     async fn work(&self) {
         loop {
             while !self.is_in_charge() {
-                sleep(MOVE_POLL_INTERVAL).await;
+                next_poll(MOVE_POLL_INTERVAL).await;
             }
             tokio::select! {
                 () = self.run_moves() => {}
@@ -92,7 +93,7 @@ impl MoveWorker {
                     running.remove(&account);
                     retries.insert(account, retry);
                 }
-                () = sleep(MOVE_POLL_INTERVAL) => {}
+                () = next_poll(MOVE_POLL_INTERVAL) => {}
             }
         }
     }

@@ -23,6 +23,7 @@ use metrics::counter;
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
 use node_base::limits::DROP_REPORT_INTERVAL;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::time::{Instant, sleep};
 
@@ -81,7 +82,7 @@ impl DeletedMailWorker {
             if let Ok(policy) = self.directory.policy(Read::Local).await {
                 self.store.set_retain_deleted(undelete_days(&policy) > 0);
             }
-            sleep(UNDELETE_POLICY_POLL_INTERVAL).await;
+            next_poll(UNDELETE_POLICY_POLL_INTERVAL).await;
         }
     }
 

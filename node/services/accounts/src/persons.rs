@@ -9,8 +9,9 @@ use cluster_directory::{AccountState, AccountSummary, Directory, PersonChange, R
 use futures::{StreamExt, stream};
 use mail_model::{AccountId, Level};
 use mailstore::Mailstore;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use crate::limits::{PERSON_CONCURRENCY, PERSON_GRACE, PERSON_POLL_INTERVAL, PERSON_RESCAN_INTERVAL};
@@ -40,7 +41,7 @@ impl Worker for PersonCreator {
             // Only a scan from the start finds a restored account.
             let (mut scan, started) = (Scan::default(), Instant::now());
             while started.elapsed() < PERSON_RESCAN_INTERVAL {
-                sleep(PERSON_POLL_INTERVAL).await;
+                next_poll(PERSON_POLL_INTERVAL).await;
                 if let Err(error) = self.round(&mut scan, Instant::now()).await {
                     tracing::debug!(%error, "failed to find the accounts without a uid, will retry");
                 }

@@ -16,6 +16,7 @@ use mailstore::{Mailstore, StoreError};
 use membership::context::NodeContext;
 use membership::shelves::DerivedSpace;
 use node_base::lock;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::time::{Instant, sleep};
 
@@ -118,7 +119,7 @@ impl Indexer {
         lock(&self.jobs).retry();
         self.request_pass(Instant::now(), Depth::Purge);
         while self.report().is_checking {
-            sleep(POLL_INTERVAL).await;
+            next_poll(POLL_INTERVAL).await;
         }
         let shelves = self.shelves();
         for shelf in shelves.accessible() {
@@ -163,7 +164,7 @@ impl Indexer {
     async fn follow_changes(&self) {
         loop {
             let since = Instant::now();
-            sleep(POLL_INTERVAL).await;
+            next_poll(POLL_INTERVAL).await;
             let (activity, requests) = (self.local.replicator.take_activity(), self.index.take_requests());
             let changes: u64 = activity.iter().map(|(_, activity)| activity.events).sum();
             let changes_per_second = (changes as f64 / since.elapsed().as_secs_f64()) as u64;
@@ -214,13 +215,13 @@ impl Indexer {
                     .map(|shelf| check_shelf(shelf, listed.contains(&shelf.id))),
             );
             listed = join_all(checks).await.into_iter().flatten().collect();
-            sleep(SHELF_CHECK_INTERVAL).await;
+            next_poll(SHELF_CHECK_INTERVAL).await;
         }
     }
 
     async fn begin_passes(&self) {
         loop {
-            sleep(POLL_INTERVAL).await;
+            next_poll(POLL_INTERVAL).await;
             let Some(depth) = self.take_due_pass() else { continue };
             if let Err(error) = self.queue_pass(depth).await {
                 tracing::debug!(%error, "failed to list the accounts to index, will retry");

@@ -17,7 +17,7 @@ pub const MEMBERS_PER_ENTRY: usize = 250;
 pub const CONFLICT_ATTEMPTS_MAX: usize = 10;
 
 /// How often a leader looks for lists that have work.
-pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
+pub const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Lists that a node works on at once.
 pub const LIST_CONCURRENCY: usize = 4;
 /// Delay after a failure.

@@ -16,11 +16,12 @@ use mail_transfer::Mirror;
 use mailstore::Mailstore;
 use membership::context::NodeContext;
 use node_base::clock::now_ms;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::job::{self, JobContext};
 use crate::limits::{
@@ -163,7 +164,7 @@ impl Worker for MigrationWorker {
                 tracing::debug!(%error, "failed to read the migrating accounts, will retry");
             }
             self.publish(&Schedule::default());
-            sleep(MIGRATION_LEADER_CHECK_INTERVAL).await;
+            next_poll(MIGRATION_LEADER_CHECK_INTERVAL).await;
         }
     }
 }

@@ -8,6 +8,7 @@ pub mod events;
 pub mod limits;
 mod mutex;
 pub mod names;
+pub mod poll;
 pub mod replicator;
 pub mod settings;
 pub mod share_reporter;

@@ -15,6 +15,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 use crate::events::{EventKind, Journal};
+use crate::poll::next_poll;
 use crate::time_zone::limits::{TIME_ZONE_POLL_INTERVAL, TIME_ZONE_STARTUP_POLL_INTERVAL};
 use crate::worker::Worker;
 
@@ -121,7 +122,7 @@ impl Worker for ZoneFollower {
             if let Ok(policy) = self.directory.policy(Read::Local).await {
                 self.update_zone(policy.time_zone, &mut reported_missing).await;
             }
-            sleep(TIME_ZONE_POLL_INTERVAL).await;
+            next_poll(TIME_ZONE_POLL_INTERVAL).await;
         }
     }
 }

@@ -11,6 +11,7 @@ use delivery::{DeliveryContext, Notifier};
 use mailstore::front::QueueKind;
 use membership::context::NodeContext;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
@@ -83,7 +84,7 @@ impl<P: OutboundEnv> Dispatcher<P> {
         let view = loop {
             match env.sender_view().await {
                 Some(initial_view) => break watch::Sender::new(initial_view),
-                None => sleep(SENDER_VIEW_REFRESH_INTERVAL).await,
+                None => next_poll(SENDER_VIEW_REFRESH_INTERVAL).await,
             }
         };
         let mut started = BTreeSet::new();
@@ -94,7 +95,7 @@ impl<P: OutboundEnv> Dispatcher<P> {
                     runners.spawn(runner.run(view.subscribe()));
                 }
             }
-            sleep(SENDER_VIEW_REFRESH_INTERVAL).await;
+            next_poll(SENDER_VIEW_REFRESH_INTERVAL).await;
             if let Some(Err(error)) = runners.try_join_next() {
                 // The supervisor reports the panic and restarts all queue runners.
                 std::panic::resume_unwind(

@@ -4,6 +4,7 @@ use async_trait::async_trait;
 use cluster_directory::{AuditBody, AuditEntry, Unavailable};
 use node_base::clock::now_ms;
 use node_base::lock;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use serde_json::{Value, json};
 use tokio::time::sleep;
@@ -32,7 +33,7 @@ impl AuditLog {
                 Err(error) => {
                     tracing::debug!(%error, "failed to send audit records, will retry");
                     self.stall().await;
-                    sleep(AUDIT_POLL_INTERVAL).await;
+                    next_poll(AUDIT_POLL_INTERVAL).await;
                 }
             }
         }
@@ -44,7 +45,7 @@ impl AuditLog {
             if let Err(error) = self.log_new_entries(&mut logged).await {
                 tracing::debug!(%error, "failed to read the audit log, will retry");
             }
-            sleep(AUDIT_POLL_INTERVAL).await;
+            next_poll(AUDIT_POLL_INTERVAL).await;
         }
     }
 

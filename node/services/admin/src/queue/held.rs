@@ -15,8 +15,9 @@ use mail_model::GroupId;
 use mailstore::StoreError;
 use mailstore::front::QueueKind;
 use node_base::events::{EventKind, Journal};
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::scan::Scan;
 use crate::limits::{HELD_MAIL_CHECK_INTERVAL, HELD_MAIL_RESCAN_INTERVAL};
@@ -84,7 +85,7 @@ impl Worker for HeldMailMonitor {
             }
             let rows = counts.values().flat_map(HeldCounts::rows).collect();
             *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
-            sleep(HELD_MAIL_CHECK_INTERVAL).await;
+            next_poll(HELD_MAIL_CHECK_INTERVAL).await;
         }
     }
 }

@@ -20,10 +20,11 @@ use mailstore::record::{
 };
 use mailstore::{DeliveryId, DeliveryKey, Rejection, StoreError, derive_id};
 use node_base::clock::now_ms;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use replication::Token;
 use screening::Content;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::{Arrival, Runner, StoredMessage};
 use crate::limits::{QUEUE_CONCURRENCY, REPLY_CONCURRENCY, REPLY_POLL_INTERVAL, REPLY_RETRY_DELAY};
@@ -54,7 +55,7 @@ impl Worker for ReplyWorker {
     async fn work(&self) {
         let mut states: BTreeMap<GroupId, GroupState> = BTreeMap::new();
         loop {
-            sleep(REPLY_POLL_INTERVAL).await;
+            next_poll(REPLY_POLL_INTERVAL).await;
             let mut groups = self.context.store.led_groups();
             groups.retain(|group| self.context.store.supports_scripts(*group));
             let rounds = Vec::from_iter(

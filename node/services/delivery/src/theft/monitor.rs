@@ -17,9 +17,10 @@ use mailstore::limits::FIRST_TIME_RECIPIENTS_MAX;
 use mailstore::record::SuspicionReason;
 use node_base::clock::now_ms;
 use node_base::events::{EventKind, Journal};
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::TheftDetector;
 use super::queue::QueueRule;
@@ -56,7 +57,7 @@ impl Worker for SuspicionMonitor {
             if let Err(error) = self.run_round(&mut passes).await {
                 tracing::debug!(%error, "failed to read the suspicions, will retry");
             }
-            sleep(SUSPICION_POLL_INTERVAL).await;
+            next_poll(SUSPICION_POLL_INTERVAL).await;
         }
     }
 }

@@ -20,6 +20,7 @@ use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::clock::now_ms;
 use node_base::events::{EventKind, Journal};
 use node_base::limits::DROP_REPORT_INTERVAL;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
@@ -72,7 +73,7 @@ impl UndeliverableExpiry {
             gauge!("holdfast_undeliverable_messages").set(total.messages as f64);
             gauge!("holdfast_undeliverable_bytes").set(total.bytes as f64);
             self.total.send_replace(total);
-            sleep(UNDELIVERABLE_COUNT_INTERVAL).await;
+            next_poll(UNDELIVERABLE_COUNT_INTERVAL).await;
         }
     }
 

@@ -18,6 +18,7 @@ use mailstore::command::{Operation, Outcome, SubmissionStep};
 use mailstore::front::QueueKind;
 use node_base::clock::now_ms;
 use node_base::lock;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::time::sleep;
 
@@ -59,7 +60,7 @@ impl SubmissionWorker {
     async fn keep_sending(&self) {
         let mut idle = BTreeMap::<GroupId, IdleUntil>::new();
         loop {
-            sleep(JMAP_SUBMISSION_POLL_INTERVAL).await;
+            next_poll(JMAP_SUBMISSION_POLL_INTERVAL).await;
             let groups = self.0.store.led_groups().into_iter();
             let groups = Vec::from_iter(groups.filter(|group| self.0.store.supports_change_log(*group)));
             let polled = join_all(groups.iter().map(|group| self.poll(*group, idle.get(group).copied()))).await;

@@ -37,6 +37,7 @@ use mailstore::front::Freshness;
 use mailstore::record::ListSchedule;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::clock::now_ms;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use replication::Token;
 use tokio::sync::Semaphore;
@@ -68,7 +69,7 @@ impl Worker for ListWorker {
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<AccountId, AbortHandle>::new());
         let (mut known, mut woken_groups) = (BTreeMap::new(), BTreeSet::new());
         loop {
-            sleep(POLL_INTERVAL).await;
+            next_poll(POLL_INTERVAL).await;
             while let Some(ended) = tasks.try_join_next() {
                 if let Err(error) = ended {
                     tracing::error!(%error, "the task of a mailing list has failed, will retry");

@@ -14,12 +14,13 @@ use cluster_directory::Subject;
 use mail_model::ShelfId;
 use node_base::clock::now_ms;
 use node_base::events::Journal;
+use node_base::poll::next_poll_at;
 use replication::FreeSpaceClass;
 use shelf::limits::REPAIRS_PER_DAY_MAX;
 use shelf::{ErrorClass, Incident, RecoveryEvent, ScrubReport, Shelf, ShelfConfig, Verdict};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
-use tokio::time::{MissedTickBehavior, interval, timeout};
+use tokio::time::{MissedTickBehavior, interval_at, timeout};
 
 use super::calls::{CallLatency, CallMonitor};
 use super::condition::ShelfConditions;
@@ -153,7 +154,7 @@ impl ShelfSupervisor {
             space_updates: watch_space(&self.config),
             failed_space_checks: 0,
         };
-        let mut ticker = interval(CALL_CHECK_INTERVAL);
+        let mut ticker = interval_at(next_poll_at(CALL_CHECK_INTERVAL), CALL_CHECK_INTERVAL);
         ticker.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             let open_shelf = self.in_use();
