@@ -299,6 +299,13 @@ pub trait GroupClient: Send + Sync + 'static {
     /// Whether this node currently leads the group. A group's background work runs on its leader.
     fn leads(&self, group: GroupId) -> bool;
 
+    /// The mail groups that this node currently leads, in the order of [`Self::mail_groups`].
+    fn led_mail_groups(&self) -> Vec<GroupId> {
+        let mut groups = self.mail_groups();
+        groups.retain(|group| self.leads(*group));
+        groups
+    }
+
     /// The group's level as known to this node, possibly too low. Commands are encoded for this level.
     fn level(&self, group: GroupId) -> Level {
         let _ = group;

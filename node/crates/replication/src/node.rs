@@ -541,6 +541,17 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         self.node.replicas.leader_of(group).is_some()
     }
 
+    /// Several workers call this every second, so it reads only the local replicas, not all groups.
+    fn led_mail_groups(&self) -> Vec<GroupId> {
+        let replicas = &self.node.replicas;
+        let leaders = replicas.all().into_iter().filter(|replica| replica.leads());
+        let mut groups = Vec::from_iter(leaders.map(|replica| replica.group()));
+        groups.retain(|group| *group != GroupId::SYSTEM && replicas.plans.contains(*group));
+        groups.sort_unstable();
+        groups.dedup();
+        groups
+    }
+
     fn level(&self, group: GroupId) -> Level {
         self.node.replicas.level(group)
     }

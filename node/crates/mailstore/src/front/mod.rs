@@ -21,6 +21,7 @@ mod change_log;
 mod closer;
 mod contacts;
 mod copy;
+mod create_accounts;
 mod delete;
 mod deleted;
 mod deliver;
@@ -290,9 +291,7 @@ impl Mailstore {
     /// The mail groups that this node leads now.
     #[must_use]
     pub fn led_groups(&self) -> Vec<GroupId> {
-        let client = self.client();
-        let groups = client.mail_groups().into_iter();
-        groups.filter(|group| client.leads(*group)).collect()
+        self.client().led_mail_groups()
     }
 
     /// Whether this node leads a group now.

@@ -41,6 +41,11 @@ impl Plans {
         self.read().keys().copied().collect()
     }
 
+    /// Whether a group has a plan.
+    pub(crate) fn contains(&self, group: GroupId) -> bool {
+        self.read().contains_key(&group)
+    }
+
     /// The planned members of a group, with their locations.
     pub(crate) fn members(&self, group: GroupId) -> MemberList {
         let to_members =

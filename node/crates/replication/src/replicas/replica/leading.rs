@@ -33,7 +33,7 @@ impl<C: GroupTypes> Replica<C> {
     /// The replica named by the current vote, and whether it leads. That replica is only a candidate if this replica does not
     /// know the election's outcome yet.
     pub(crate) fn leader_or_candidate(&self) -> Option<(ReplicaId, ReplicaPlace, bool)> {
-        // Borrow only briefly, because every group is polled ten times a second.
+        // Borrow only briefly, because during a failure every group is polled ten times a second.
         let metrics = self.raft.server_metrics();
         let metrics = metrics.borrow_watched();
         let voted_for = metrics.vote.leader_id.node_id;
