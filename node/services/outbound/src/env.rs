@@ -75,13 +75,6 @@ impl NodeOutboundEnv {
         !self.fitness.addresses().is_empty()
     }
 
-    fn configured_senders(&self) -> BTreeSet<NodeId> {
-        let inventory = self.node.machines.current();
-        let senders = self.node.config.nodes.iter().filter(|node| node.sender.is_some());
-        let entries = senders.filter_map(|node| inventory.node(node.name.as_str()));
-        entries.map(|entry| entry.id).collect()
-    }
-
     /// Whether this node is a sender that has just started and awaits its first address check. Such a node must not hand its mail
     /// to other nodes, because retries would then come from a different address.
     fn awaits_first_check(&self) -> bool {
@@ -135,16 +128,13 @@ impl OutboundEnv for NodeOutboundEnv {
             (*as_of, *undrained) = (applied, undrained_nodes(&topology));
         }
         let relays_all = !self.client.has_mx_routes();
-        let mut view = (relays_all || !self.awaits_first_check()).then(|| SenderView {
+        let is_mx_sender = !relays_all && self.has_fit_address();
+        (relays_all || !self.awaits_first_check()).then(|| SenderView {
             node: self.node.id,
             healthy_nodes: &*undrained - &replicator.health().dead,
-            can_reach_all_hosts: relays_all || self.has_fit_address(),
-            senders: BTreeSet::new(),
-        })?;
-        if !relays_all {
-            view.senders = &self.configured_senders() & &view.healthy_nodes;
-        }
-        Some(view)
+            can_reach_all_hosts: relays_all || is_mx_sender,
+            is_mx_sender,
+        })
     }
 
     fn now_ms(&self) -> u64 {

@@ -41,11 +41,9 @@ pub const SETTLE_GRACE_PERIOD: Duration = Duration::from_secs(2);
 /// Longest sleep of a worker while mail waits, in case the wall clock jumps.
 pub const SLEEP_MAX: Duration = Duration::from_secs(60);
 
-/// Sender nodes that follow a group's queue although they may have no replica, for the mail that its replicas' nodes cannot send.
-pub const STANDBY_SENDERS: usize = 2;
-/// How often a node checks whether it has become responsible for a queue that it does not follow. This sends no request.
+/// How often a node checks whether it has received a replica of a group whose queue it does not follow. This sends no request.
 pub const QUEUE_ROLE_CHECK_INTERVAL: Duration = Duration::from_secs(5);
-/// How often a node reads the summary of such a queue, in case the responsible nodes cannot send.
+/// How often a node reads the summary of such a queue, in case a proposal that it gave up has committed later.
 pub const UNFOLLOWED_QUEUE_READ_INTERVAL: Duration = Duration::from_secs(120);
 
 /// How often a node checks which groups exist, and which nodes can send.
@@ -94,6 +92,6 @@ mail_model::limits_table!("node: outbound":
     SENDER_VIEW_REFRESH_INTERVAL as "ROSTER_EVERY", QUEUE_GAUGE_INTERVAL as "COUNTED_EVERY",
     FIRST_SENDER_CHECK_TIMEOUT as "FIRST_CHECK_AWAITED", DSN_CONCURRENCY as "NOTICES_AT_ONCE",
     SHUTDOWN_REPLY_TIMEOUT as "REPLIES_END_WITHIN", SHUTDOWN_CLAIMS_TIMEOUT as "CLAIMS_END_WITHIN",
-    UNQUEUED_SIGN_TIMEOUT, REROUTE_RETRY_DELAY, REROUTE_WAIT_MS_MAX, STANDBY_SENDERS, QUEUE_ROLE_CHECK_INTERVAL,
+    UNQUEUED_SIGN_TIMEOUT, REROUTE_RETRY_DELAY, REROUTE_WAIT_MS_MAX, QUEUE_ROLE_CHECK_INTERVAL,
     UNFOLLOWED_QUEUE_READ_INTERVAL,
 );

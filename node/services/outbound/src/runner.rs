@@ -5,8 +5,8 @@
 //! - Each loop has at most one log entry in flight. Work that arrives meanwhile is batched into the next entry.
 //! - A result is retained until the group has accepted it.
 //! - The node releases its claims only while no send task runs.
-//! - The nodes with a replica of the group, and its standby senders, are *responsible*: they always follow the queue. Another node
-//!   follows it only while it may have mail to send there, so a message costs the same in any size of cluster.
+//! - The nodes with a replica of the group are *responsible*: they always follow the queue. So is each node that can send to MX
+//!   hosts, since no node knows whether another one can. Any other node follows the queue only while it has mail to send there.
 //! - Only a responsible node takes over. Another may not have noticed an outage, and would not wait for late results.
 
 use std::collections::VecDeque;
@@ -105,7 +105,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
     }
 
     fn is_responsible(&self, view: &SenderView) -> bool {
-        self.context.env.has_replica(self.queue.group()) || view.is_standby(self.queue.group())
+        view.is_mx_sender || self.context.env.has_replica(self.queue.group())
     }
 
     /// Held mail counts, because an administrator may release it to this node at any time.
@@ -116,10 +116,15 @@ impl<P: OutboundEnv> QueueRunner<P> {
     /// Waits, without following the queue, until this node may have to claim from it. Cancel safe.
     async fn wait_until_concerned(&self, view: &watch::Receiver<SenderView>) {
         let becomes_responsible = async {
+            let mut view = view.clone();
             loop {
-                sleep(QUEUE_ROLE_CHECK_INTERVAL).await;
-                if self.is_responsible(&view.borrow()) {
+                let is_responsible = self.is_responsible(&view.borrow_and_update());
+                if is_responsible {
                     break;
+                }
+                tokio::select! {
+                    () = sleep(QUEUE_ROLE_CHECK_INTERVAL) => {}
+                    Ok(()) = view.changed() => {}
                 }
             }
         };

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{GroupId, NodeId};
+use mail_model::NodeId;
 use mailstore::record::{OutboundSummary, SubQueue, SubQueueSummary};
 
-use super::limits::{DRAINED_CLAIM_DELAY_MS, STALLED_TAKEOVER_DELAY_MS, STANDBY_SENDERS, TAKEOVER_DELAY_MS};
+use super::limits::{DRAINED_CLAIM_DELAY_MS, STALLED_TAKEOVER_DELAY_MS, TAKEOVER_DELAY_MS};
 
 /// Which nodes can send, as this node sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,8 +17,8 @@ pub(super) struct SenderView {
     pub(super) healthy_nodes: BTreeSet<NodeId>,
     /// Whether this node can send to every host: it has a fit address, or a smarthost relays all mail.
     pub(super) can_reach_all_hosts: bool,
-    /// The healthy nodes that are configured to send to MX hosts. Empty if a smarthost relays all mail, as every node can then send.
-    pub(super) senders: BTreeSet<NodeId>,
+    /// Whether mail goes to MX hosts, and this node has a fit address. It may then be the only node that can send.
+    pub(super) is_mx_sender: bool,
 }
 
 /// The next claim of this node in a group.
@@ -37,12 +37,6 @@ impl SenderView {
         let claims = queue.sub_queues.iter().map(|summary| self.claim_for(summary));
         let claims = claims.filter(|claim| may_take_over || !claim.is_takeover);
         claims.min_by_key(|claim| claim.due_ms)
-    }
-
-    /// Whether this node is one of the [`STANDBY_SENDERS`] of a group.
-    pub(super) fn is_standby(&self, group: GroupId) -> bool {
-        let position = self.senders.iter().position(|node| *node == self.node);
-        position.is_some_and(|position| (position + group.0 as usize) % self.senders.len() < STANDBY_SENDERS)
     }
 
     fn claim_for(&self, summary: &SubQueueSummary) -> NextClaim {
@@ -78,23 +72,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_group_has_the_same_number_of_standby_senders() {
-        for count in [0, 1, 30] {
-            let senders = BTreeSet::from_iter((0..count).map(|number| NodeId([number; 16])));
-            let view = |number| SenderView {
-                node: NodeId([number; 16]),
-                healthy_nodes: senders.clone(),
-                can_reach_all_hosts: true,
-                senders: senders.clone(),
-            };
-            for group in (1..40).map(GroupId) {
-                let standbys = (0..40_u8).filter(|number| view(*number).is_standby(group));
-                assert_eq!(standbys.count(), STANDBY_SENDERS.min(senders.len()));
-            }
-        }
-    }
-
-    #[test]
     fn sub_queue_stays_with_its_node_while_it_is_healthy_and_active() {
         let (first_ms, served_ms) = (1_000, 5_000);
         for (sub_queue, healthy_nodes, reaches_all, due_ms) in [
@@ -115,7 +92,7 @@ mod tests {
                 node: N1,
                 healthy_nodes: healthy_nodes.iter().copied().collect(),
                 can_reach_all_hosts: reaches_all,
-                senders: BTreeSet::new(),
+                is_mx_sender: false,
             };
             let summary = SubQueueSummary {
                 sub_queue,

@@ -380,3 +380,24 @@ async fn only_a_responsible_node_takes_over() {
     world.advance_clocks(1).await;
     assert_eq!(world.calls().await.len(), 2);
 }
+
+#[tokio::test(start_paused = true)]
+async fn mx_sender_without_a_replica_takes_shared_mail_at_once() {
+    let mut world = World::new().await;
+    let _nodes = (world.node(N1, false), world.mx_sender(N2));
+    world.advance_clocks(10).await;
+    world.send(mail()).await;
+    world.advance_clocks(1).await;
+    assert_eq!(world.call().await.node, N2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn mx_sender_without_a_replica_takes_over_from_a_dead_node() {
+    let mut world = World::new().await;
+    world.well.lock().unwrap().remove(&N1);
+    let _node = world.mx_sender(N2);
+    world.advance_clocks(10).await;
+    world.send(mail()).await;
+    world.advance_clocks(TAKEOVER_DELAY_MS / 1_000 + 2).await;
+    assert_eq!(world.call().await.node, N2);
+}

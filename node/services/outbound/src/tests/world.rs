@@ -80,10 +80,18 @@ impl Call {
     }
 }
 
+/// Why a node follows the queues, if it does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    Replica,
+    MxSender,
+    Front,
+}
+
 struct ScriptedEnv {
     own: NodeId,
     is_sender: bool,
-    has_replicas: bool,
+    role: Role,
     well: Arc<Mutex<BTreeSet<NodeId>>>,
     rerouted: Arc<Mutex<BTreeMap<String, Rerouting>>>,
     counted_refusals: Arc<Mutex<Vec<String>>>,
@@ -126,7 +134,7 @@ impl OutboundEnv for ScriptedEnv {
     }
 
     fn has_replica(&self, _: GroupId) -> bool {
-        self.has_replicas
+        self.role == Role::Replica
     }
 
     async fn sender_view(&self) -> Option<SenderView> {
@@ -134,7 +142,7 @@ impl OutboundEnv for ScriptedEnv {
             node: self.own,
             healthy_nodes: self.well.lock().unwrap().clone(),
             can_reach_all_hosts: self.is_sender,
-            senders: BTreeSet::new(),
+            is_mx_sender: self.role == Role::MxSender,
         })
     }
 
@@ -228,15 +236,20 @@ impl World {
     }
 
     pub(super) fn node(&self, node_id: NodeId, is_sender: bool) -> Node {
-        self.start(node_id, is_sender, true, self.cluster.other_node())
+        self.start(node_id, is_sender, Role::Replica, self.cluster.other_node())
     }
 
-    /// A sender without replicas. It is the node at which [`Self::send`] queues mail.
+    /// A node with a fit address and without replicas.
+    pub(super) fn mx_sender(&self, node_id: NodeId) -> Node {
+        self.start(node_id, true, Role::MxSender, self.cluster.other_node())
+    }
+
+    /// A node that has a smarthost and no replicas. It is the node at which [`Self::send`] queues mail.
     pub(super) fn front_node(&self, node_id: NodeId) -> Node {
-        self.start(node_id, true, false, self.cluster.mailstore().clone())
+        self.start(node_id, true, Role::Front, self.cluster.mailstore().clone())
     }
 
-    fn start(&self, node_id: NodeId, is_sender: bool, has_replicas: bool, store: Mailstore) -> Node {
+    fn start(&self, node_id: NodeId, is_sender: bool, role: Role, store: Mailstore) -> Node {
         let (stop, stopping) = watch::channel(false);
         let config = OutboundConfig {
             relay_from: Networks::default(),
@@ -251,7 +264,7 @@ impl World {
             env: ScriptedEnv {
                 own: node_id,
                 is_sender,
-                has_replicas,
+                role,
                 well: self.well.clone(),
                 rerouted: self.rerouted.clone(),
                 counted_refusals: self.counted_refusals.clone(),
