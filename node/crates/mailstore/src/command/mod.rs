@@ -21,6 +21,7 @@ mod close_deliveries;
 mod complete_replies;
 mod contacts;
 mod copy;
+mod create_accounts;
 mod create_mailbox;
 mod delete_mailbox;
 mod deliver;
@@ -41,6 +42,7 @@ mod pop3_quit;
 mod prepare_import;
 mod purge_deleted;
 mod queue;
+mod queueing;
 mod reader_choices;
 mod record_imported_grants;
 mod record_sending;
@@ -87,6 +89,7 @@ pub use contacts::{
     PutCard, Tags,
 };
 pub use copy::{Copied, CopyMessages, CopyStep};
+pub use create_accounts::CreateAccounts;
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
 pub use deliver::{CrossGroupDelivery, Deliver, DeliverTo, Delivered, RecipientOutcome};
@@ -268,6 +271,7 @@ impl AnyCommand {
             Self::ChangeShareNotifications(command) => command.added.is_some(),
             Self::SetSubscription(command) => command.subscribed,
             Self::EnsureAccount(_)
+            | Self::CreateAccounts(_)
             | Self::AbortUpload(_)
             | Self::MoveMessages(_)
             | Self::StoreFlags(_)
@@ -322,6 +326,7 @@ impl AnyCommand {
 
 commands! {
     0 EnsureAccount
+    840 CreateAccounts
     1 Deliver
     2 AppendMessages
     3 UploadPiece

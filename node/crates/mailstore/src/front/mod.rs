@@ -44,9 +44,9 @@ mod objects;
 mod outbound;
 mod outgoing;
 mod preferences;
+mod propose;
 mod push;
 mod queue;
-mod queue_signals;
 mod queued;
 mod redeliver;
 mod rename;
@@ -79,7 +79,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
 use mail_model::{AccountId, GroupId, MailboxId};
-use replication::{Command, GroupClient, Token};
+use replication::{GroupClient, Token};
 
 pub use account::Account;
 pub use account_move::AccountCopy;
@@ -120,7 +120,7 @@ pub use watch::{AccountWatch, Change};
 use self::routing::AccountState;
 use self::shared_list::{ListVersion, SharedList};
 use crate::codec;
-use crate::command::{Answer, AnyCommand, EraseAccount, GroupCommand};
+use crate::command::{Answer, EraseAccount, GroupCommand};
 use crate::limits::{CHECK_TIMEOUT, COMMAND_TIMEOUT, ERASE_BATCH_ROWS, READ_TIMEOUT, SAVED_VIEW_MESSAGES_MIN};
 use crate::query::{AnyQuery, BodiesReport, CheckBodies, GroupQuery, MailboxInfo};
 
@@ -136,7 +136,7 @@ struct Inner {
     accounts: Mutex<HashMap<AccountId, Weak<AccountState>>>,
     pending_closes: closer::PendingCloses,
     empty_queues: empty_queues::EmptyQueues,
-    queue_signals: queue_signals::QueueSignals,
+    queue_signals: propose::QueueSignals,
     /// Whether the policy retains deleted mail.
     retains_deleted: AtomicBool,
     copies: Copies,
@@ -200,7 +200,7 @@ impl Mailstore {
             accounts: Mutex::default(),
             pending_closes: closer::PendingCloses::default(),
             empty_queues: empty_queues::EmptyQueues::default(),
-            queue_signals: queue_signals::QueueSignals::default(),
+            queue_signals: propose::QueueSignals::default(),
             retains_deleted: AtomicBool::new(true),
             copies,
             list_cache: list_cache::ListCache::default(),
@@ -257,29 +257,9 @@ impl Mailstore {
         blob: Option<Bytes>,
         timeout: Duration,
     ) -> Result<(C::Reply, Token), StoreError> {
-        let (may_queue, command) = {
-            let command: AnyCommand = command.into();
-            let may_queue = queue_signals::may_queue_outbound(&command);
-            (may_queue, self.encode_command(group, &command, blob)?)
-        };
-        let outcome = self.client().propose(group, command, timeout).await;
-        // A proposal with an unknown outcome may have queued mail, too.
-        if may_queue {
-            self.inner.queue_signals.of(group).notify_one();
-        }
-        let applied = outcome?;
+        let proposal = self.encode_command(group, &command.into(), blob)?;
+        let applied = self.propose(group, proposal, timeout).await?;
         Ok((decode_answer(&applied.reply)?, Token(applied.index.0)))
-    }
-
-    fn encode_command(&self, group: GroupId, command: &AnyCommand, blob: Option<Bytes>) -> Result<Command, StoreError> {
-        if command.stores_wildcards() && self.client().level(group) < command.level() {
-            return Err(StoreError::WildcardsNotEnabled);
-        }
-        Ok(Command {
-            payload: Bytes::from(codec::encode(command)),
-            blob,
-            level: command.level(),
-        })
     }
 
     /// All mail groups that this node knows, in ascending order.

@@ -11,10 +11,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{AccountId, GroupId};
-use replication::{Command, Token};
+use replication::Token;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
+use super::propose::Proposal;
 use super::{Account, Body, Copies, Freshness, StoreError, decode_answer, encode_query, watch};
 use crate::command::{AnyCommand, GroupCommand, rejection_in};
 use crate::limits::{COMMAND_TIMEOUT, READ_TIMEOUT, REDIRECT_DELAY};
@@ -156,18 +157,15 @@ impl Account {
 
     async fn propose(
         &self,
-        command: Command,
+        mut proposal: Proposal,
         is_bound: bool,
         bodies: &[&Body],
         timeout: Duration,
     ) -> Result<Bytes, StoreError> {
-        let command = match self.reader() {
-            Some(reader) => {
-                let group_level = self.store().client().level(self.group());
-                reader.wrap_command(self.id(), command, group_level).await?
-            }
-            None => command,
-        };
+        if let Some(reader) = self.reader() {
+            let group_level = self.store().client().level(self.group());
+            proposal.command = reader.wrap_command(self.id(), proposal.command, group_level).await?;
+        }
         let (mut request, mut prepared_groups) = (self.begin_request(is_bound, timeout)?, Vec::new());
         loop {
             let group = request.route.group;
@@ -175,7 +173,7 @@ impl Account {
                 Box::pin(self.store().copy_uploads(bodies, group)).await?;
                 prepared_groups.push(group);
             }
-            let applied = self.store().client().propose(group, command.clone(), timeout).await?;
+            let applied = self.store().propose(group, proposal.clone(), timeout).await?;
             let answer = (&applied.reply[..], Token(applied.index.0));
             if self.is_final(answer, &mut request).await? {
                 return Ok(applied.reply);
