@@ -34,10 +34,12 @@ export function FolderItem({
   const countsAll = role === 'drafts' || role === 'snoozed';
   const count = countsAll ? mailbox.totalEmails : role === 'trash' ? 0 : mailbox.unreadEmails;
   const { isOver, listeners } = useDropTarget(!isCurrent && mailbox.myRights.mayAddItems ? mailbox : undefined);
+  const classes = ['folder', hasChildren && 'has-children', isOver && 'drop-target'];
   return (
-    <li class={isOver ? 'folder drop-target' : 'folder'} style={{ '--depth': depth }} {...listeners}>
+    <li class={classes.filter(Boolean).join(' ')} style={{ '--depth': depth }} {...listeners}>
       <Link
         to={{ view: 'mail', accountId, mailboxId: role === 'inbox' ? undefined : mailbox.id }}
+        class="folder-link"
         isCurrent={isCurrent}
         title={folder.path}
       >

@@ -50,7 +50,7 @@ function LabelItem({ label, isCurrent }: { label: string; isCurrent: boolean }) 
   ];
   return (
     <li class={isOver ? 'folder drop-target' : 'folder'} {...listeners}>
-      <Link to={{ view: 'search', query: labelQuery(label) }} isCurrent={isCurrent} title={name}>
+      <Link class="folder-link" to={{ view: 'search', query: labelQuery(label) }} isCurrent={isCurrent} title={name}>
         <span class="lucide label-dot" style={{ '--hue': labelHue(label) }} />
         <bdi class="truncate">{name}</bdi>
         {unread > 0 && (

@@ -132,7 +132,7 @@ export function Toasts() {
     <div class="toasts" aria-live="polite">
       {toasts.value.map((toast) => (
         <div key={toast.channel ?? ''} class={toast.channel === ERROR_CHANNEL ? 'toast error' : 'toast'}>
-          <span class="user-text">{toast.message}</span>
+          <span class="toast-text user-text">{toast.message}</span>
           <SignInLink error={toast.error} />
           <div class="toast-buttons">
             {toast.error instanceof ReloadNeeded && (
