@@ -1,5 +1,6 @@
 // Builds webmail into the directory that the first argument names: index.html, the service worker, the app's icons, and assets
 // with a hash in their names.
+import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
@@ -11,6 +12,9 @@ import { pdfAssetLicences, writePdfAssets } from './pdf-assets.js';
 
 /** The first load, with gzip: the page, the styles, the code that shows the inbox, and the largest catalogue. */
 const COMPRESSED_BYTES_MAX = 160_000;
+
+/** Makes Chromium compile a file in the background while it loads, and not each function at its first call. */
+const COMPILE_HINT = Buffer.from('//# allFunctionsCalledOnLoad\n');
 
 const [MAIN, START, CATALOGUE] = ['src/main.ts', 'src/start.tsx', /^src\/text\/\w+\/index\.ts$/];
 
@@ -101,7 +105,9 @@ function writeAsset(path, contents) {
   writeFileSync(`${path}.br`, brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }));
   sizes.set(basename(path), gzipped.length);
 }
-for (const { path, contents } of files) writeAsset(path, contents);
+const code = withImports(entries((entry) => entry === MAIN || entry === START));
+for (const { path, contents } of files)
+  writeAsset(path, code.includes(basename(path)) ? Buffer.concat([COMPILE_HINT, contents]) : contents);
 const pdfNames = writePdfAssets(assets, writeAsset);
 // What a device stores in order to start without a connection. It has no attachments, and so needs no PDF viewer.
 const appFiles = JSON.stringify(names.filter((name) => !name.includes('pdf')).sort());
@@ -110,16 +116,20 @@ writeAsset(join(assets, appList), appFiles);
 const bytesOf = (some) => some.reduce((sum, name) => sum + sizes.get(name), 0);
 
 const named = names.filter((name) => /^(main|icon)-/.test(name));
-const code = withImports(entries((entry) => entry === MAIN || entry === START));
 const urlOf = (_, extension) => `/assets/${[...named, appList].find((name) => name.endsWith(`.${extension}`))}`;
 // Without a preload, the browser would learn of each import a round trip later.
 const preloads = code
   .filter((name) => !named.includes(name))
   .map((name) => `<link rel="modulepreload" href="/assets/${name}" />`);
+const catalogues = entries((entry) => CATALOGUE.test(entry));
+// The node turns the link for the language of the request into a preload.
+const catalogueLinks = catalogues.map(
+  (name) => `<link data-catalogue="${outputs.get(name).entryPoint.split('/')[2]}" href="/assets/${name}" />`,
+);
 const index = readFileSync('src/index.html', 'utf8')
   .replace(/\/assets\/\*\.(\w+)/g, urlOf)
-  .replace('<!--preloads-->', preloads.join(''));
-const [firstLoad] = entries((entry) => CATALOGUE.test(entry))
+  .replace('<!--preloads-->', [...preloads, ...catalogueLinks].join(''));
+const [firstLoad] = catalogues
   .map((catalogue) => [...new Set([...named, ...code, ...withImports([catalogue])])])
   .sort((a, b) => bytesOf(b) - bytesOf(a));
 const compressedBytes = index.length + bytesOf(firstLoad);

@@ -29,8 +29,8 @@ export function ownDeviceKey(owner: string): string {
 }
 
 export function readStored(key: string): unknown {
-  const read = (area: Area) => attempt(area, (storage) => JSON.parse(storage.getItem(key) ?? '') as unknown);
-  return read('sessionStorage') ?? read('localStorage');
+  const read = (area: Area) => attempt(area, (storage) => JSON.parse(storage.getItem(key) ?? 'null') as unknown);
+  return read('sessionStorage') ?? read('localStorage') ?? undefined;
 }
 
 /** Returns whether the value is stored. `owner` is for a value of an account whose key has no address. */

@@ -36,6 +36,14 @@ let fallback: Fallback | undefined;
 /** The requests under way that change something else than emails and drafts, which keep track of their own. */
 export let unansweredChanges = 0;
 
+/** The responses to requests that were sent ahead, by the bodies of those. */
+const sentAhead = new Map<string, Promise<string>>();
+
+/** Forgets the responses of `sendAhead` that no batch has taken, before they are outdated. */
+export function dropSentAhead(): void {
+  sentAhead.clear();
+}
+
 /** It gets the requests with `allowsCopy`. */
 export function setFallback(chosen: Fallback): void {
   fallback = chosen;
@@ -80,11 +88,25 @@ export class Batch {
     }
   }
 
+  /** Only for reads. The next batch with the same calls takes the outcome as that of its first attempt. */
+  sendAhead(): void {
+    const body = this.body();
+    const response = fetchText(session().apiUrl, body);
+    response.catch(() => undefined);
+    sentAhead.set(body, response);
+  }
+
+  private body(): string {
+    return JSON.stringify({ using: Object.keys(session().capabilities), methodCalls: this.calls });
+  }
+
   private async attempt(allowsPartial: boolean): Promise<Invocation[]> {
-    const body = JSON.stringify({ using: Object.keys(session().capabilities), methodCalls: this.calls });
+    const body = this.body();
+    const ahead = sentAhead.get(body);
+    sentAhead.delete(body);
     let text;
     try {
-      text = await fetchText(session().apiUrl, body);
+      text = await (ahead ?? fetchText(session().apiUrl, body));
     } catch (error) {
       // A stored session may name a capability that is gone, and only a new one shows why the account is refused.
       const state = session().state;

@@ -29,6 +29,11 @@ export interface Row {
   emailId: Id;
 }
 
+interface RowRange {
+  position: number;
+  limit: number;
+}
+
 export interface Page {
   queryState: string;
   position: number;
@@ -37,14 +42,8 @@ export interface Page {
   rows: Row[];
 }
 
-/** Reads rows into the cache. With `isRefresh`, it expects most of them to be there, and asks only for what can change. */
-export async function readPage(
-  account: MailAccount,
-  query: EmailQuery,
-  window: { position: number; limit: number },
-  { isRefresh, signal }: { isRefresh: boolean; signal: AbortSignal },
-): Promise<Page> {
-  const [batch, sentAt] = [new Batch(account.id), performance.now()];
+/** Adds the calls of `readPage` to a batch. */
+export function addPage(batch: Batch, query: EmailQuery, window: RowRange, isRefresh: boolean) {
   const found = batch.add<QueryResponse>('Email/query', { ...query, ...window, calculateTotal: true });
   const properties = withSnoozed(isRefresh ? STATE_PROPERTIES : SUMMARY_PROPERTIES);
   const heads = batch.add<GetResponse<CachedEmail>>('Email/get', { '#ids': found.ref('/ids'), properties });
@@ -52,10 +51,22 @@ export async function readPage(
     query.collapseThreads === false
       ? undefined
       : batch.add<GetResponse<Thread>>('Thread/get', { '#ids': heads.ref('/list/*/threadId') });
-  const members = threads && addMembers(account, batch, threads, isRefresh ? STATE_PROPERTIES : MEMBER_PROPERTIES);
+  const members = threads && addMembers(batch, threads, isRefresh ? STATE_PROPERTIES : MEMBER_PROPERTIES);
+  return { found, heads, threads, members };
+}
+
+/** Reads rows into the cache. With `isRefresh`, it expects most of them to be there, and asks only for what can change. */
+export async function readPage(
+  account: MailAccount,
+  query: EmailQuery,
+  window: RowRange,
+  { isRefresh, signal }: { isRefresh: boolean; signal: AbortSignal },
+): Promise<Page> {
+  const [batch, sentAt] = [new Batch(account.id), performance.now()];
+  const { found, heads, threads, members } = addPage(batch, query, window, isRefresh);
   await batch.send({ ...OR_COPY, signal });
   const { queryState, position, total = 0, ids, 'holdfast.invalid:unreadable': unreadable = 0 } = found.result();
-  const emails = [...(members ? await members() : []), ...heads.result().list];
+  const emails = [...(members ? await members(account) : []), ...heads.result().list];
   if (isRefresh) emails.push(...(await readMissing(account, ids, emails)));
   signal.throwIfAborted();
   account.emails.storeResponse(sentAt, emails, threads?.result().list ?? ids.map(singleThread));
@@ -75,16 +86,15 @@ function singleThread(emailId: Id): Thread {
 
 /** Asks for the emails of `threads`. The returned function gives them, once the batch is sent. */
 function addMembers(
-  account: MailAccount,
   batch: Batch,
   threads: Call<GetResponse<Thread>>,
   properties: string[],
-): () => Promise<CachedEmail[]> {
+): (account: MailAccount) => Promise<CachedEmail[]> {
   const members = batch.add<GetResponse<CachedEmail>>('Email/get', {
     '#ids': threads.ref('/list/*/emailIds'),
     properties: withSnoozed(properties),
   });
-  return async () => {
+  return async (account) => {
     try {
       return members.result().list;
     } catch (error) {
@@ -126,9 +136,9 @@ export async function readThread(account: MailAccount, id: Id): Promise<void> {
     return;
   }
   const threads = batch.add<GetResponse<Thread>>('Thread/get', { ids: [id] });
-  const members = addMembers(account, batch, threads, MEMBER_PROPERTIES);
+  const members = addMembers(batch, threads, MEMBER_PROPERTIES);
   await batch.send(OR_COPY);
-  account.emails.storeResponse(sentAt, await members(), [threads.result().list[0] ?? { id, emailIds: [] }]);
+  account.emails.storeResponse(sentAt, await members(account), [threads.result().list[0] ?? { id, emailIds: [] }]);
 }
 
 /** The states of `count` results from `position` on. They bypass the cache. */

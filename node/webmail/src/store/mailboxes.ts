@@ -7,6 +7,7 @@ import type { GetResponse, Id, Mailbox, Patch, Role, SetResponse } from '../jmap
 import { text } from '../text';
 import { compareText } from '../text/locale';
 import { coalesced } from './coalesced';
+import { expectedInboxId } from './first-requests';
 
 export interface Folder {
   mailbox: Mailbox;
@@ -108,11 +109,6 @@ export class Mailboxes {
     checked(await call<SetResponse>('Mailbox/set', { accountId: this.account, ...args }, { retry }));
     await this.load();
   }
-}
-
-/** The id that a node gives the inbox of an account. Were it another, the list would take a second request. */
-function expectedInboxId(account: Id): Id {
-  return `F${account.slice(1)}-1`;
 }
 
 /** The folder of templates has no role. Thunderbird and others know it by this name. */

@@ -4,9 +4,8 @@ import { onChange } from '../jmap/push';
 import type { Id } from '../jmap/types';
 import type { MailAccount } from './accounts';
 import { readPage, type EmailQuery, type Page, type Row } from './email-reads';
+import { FIRST_ROWS } from './first-requests';
 
-/** The first request fills a large screen. */
-const FIRST_ROWS = 24;
 const PAGE_ROWS = 50;
 /** Rows beyond the screen that are loaded before they are needed. */
 const LOOKAHEAD_ROWS = 25;

@@ -20,7 +20,7 @@ const full = dateFormatter({
   minute: '2-digit',
 });
 
-/** Creates the formats of a row. Call it while the first rows are on their way. */
+/** Creates the formats of a row. Call it once the locale is set, while the code and the first rows are on their way. */
 export function prepareDateFormats(): void {
   for (const format of [timeOfDay, day, dayWithYear, full]) format(new Date());
 }

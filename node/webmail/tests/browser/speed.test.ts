@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { message } from '../support/mail';
 import { row, useSite } from '../support/site';
+import { waitUntil } from '../support/wait';
 
 const html = (Subject: string) => message({ Subject, 'Content-Type': 'text/html' }, `<p>Text of ${Subject}</p>`);
 
@@ -18,6 +19,25 @@ describe('speed', () => {
     await page.goto(site.url);
     await row(page, 'First').waitFor();
     assert.equal(await page.locator('.folder').count(), 0);
+  });
+
+  it('the first screen uses the responses to requests that have not waited for its code', async () => {
+    await site.account(3).deliver(html('Early'));
+    const page = await (await site.signIn(3)).context().newPage();
+    const bodies: string[] = [];
+    page.on('request', (request) => bodies.push(request.postData() ?? ''));
+    const counts = () =>
+      [/"Preference\/get".*"Mailbox\/get"/, /"Email\/query".*"limit":24\b/].map(
+        (pattern) => bodies.filter((body) => pattern.test(body)).length,
+      );
+    await page.route('**/assets/start-*', async (route) => {
+      await waitUntil('both requests are sent', () => counts().every(Boolean));
+      await route.continue();
+    });
+    await page.goto(site.url, { waitUntil: 'commit' });
+    await row(page, 'Early').waitFor();
+    await page.locator('.folder').first().waitFor();
+    assert.deepEqual(counts(), [1, 1]);
   });
 
   it('each HTML message gets an empty frame that has loaded before', async () => {
