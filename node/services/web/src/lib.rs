@@ -196,9 +196,10 @@ impl Site {
             .merge(mta_sts::routes(service.mta_sts.as_ref()))
             .with_state(Arc::new(self));
         let client = webmail::routes(service.webmail_dir.as_deref(), branding, jmap_routes);
+        let webmail_account = webmail::prefetch_at_sign_in(account.of_webmail, service.webmail_dir.as_deref());
         let routes = hosts::split_by_host(
             service.webmail_names.clone(),
-            client.merge(account.of_webmail).merge(shared.clone()),
+            client.merge(webmail_account).merge(shared.clone()),
             site.merge(account.of_site).merge(shared),
         );
         let routes = language::apply_to(routes, site_language);

@@ -10,6 +10,7 @@
 mod files;
 mod manifest;
 mod policy;
+mod preload;
 #[cfg(test)]
 mod tests;
 
@@ -28,6 +29,8 @@ use inspect::selftest::MISSING_FILE_HEADER;
 use self::files::{Files, ICONS, JAVASCRIPT, SERVICE_WORKER};
 use self::manifest::{MANIFEST, manifest};
 use self::policy::{Policies, REMOTE_FRAME_POLICY, UNSUBSCRIBE_FRAME_POLICY};
+pub(super) use self::preload::prefetch_at_sign_in;
+use self::preload::with_catalogue;
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
 use crate::jmap::JmapRoutes;
@@ -110,7 +113,7 @@ async fn page(State(client): State<Arc<Client>>, visitor: Visitor, request: Part
         language,
         session,
     };
-    let html = index.replacen(SITE_PLACEHOLDER, &render(&tags), 1);
+    let html = with_catalogue(&index, visitor.language).replacen(SITE_PLACEHOLDER, &render(&tags), 1);
     let isolation = [("cross-origin-opener-policy", "same-origin")];
     ([(header::CONTENT_SECURITY_POLICY, policy)], isolation, Html(html)).into_response()
 }

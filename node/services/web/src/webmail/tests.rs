@@ -174,6 +174,27 @@ async fn page_names_the_language_of_the_cookie_or_else_of_the_browser() {
 }
 
 #[tokio::test]
+async fn page_preloads_and_sign_in_form_prefetches_the_catalogue_of_the_request() {
+    let directory = installed();
+    let index = r#"<link rel="icon" href="/assets/icon.svg" /><link rel="stylesheet" href="/assets/a.css" />
+        <script type="module" src="/assets/b.js"></script>
+        <link data-catalogue="en" href="/assets/en.js" /><link data-catalogue="de" href="/assets/de.js" />"#;
+    fs::write(directory.path().join("index.html"), index).unwrap();
+    let german = |path: &str| request(path).header("accept-language", "de");
+    let page = send(&directory, german("/").header("cookie", "__Host-session=x")).await;
+    let expected = index.replace("data-catalogue=\"de\"", "rel=\"modulepreload\"");
+    assert_eq!(String::from_utf8_lossy(&page.body), expected);
+
+    let links = "</assets/a.css>; rel=prefetch, </assets/b.js>; rel=prefetch, </assets/de.js>; rel=prefetch";
+    for (path, expected) in [("/account/sign-in", links), ("/account", "")] {
+        let account: Router = Router::new().route(path, get(async || "form"));
+        let service = TowerToHyperService::new(prefetch_at_sign_in(account, Some(directory.path())));
+        let response = service.call(german(path).body(Body::empty()).unwrap()).await.unwrap();
+        assert_eq!(Answer::read(response).await.header("link"), expected);
+    }
+}
+
+#[tokio::test]
 async fn other_names_do_not_serve_the_client() {
     for path in [
         "/",
