@@ -5,7 +5,7 @@
 //!
 //! Must not know: sessions.
 
-use mail_model::{AccountId, GroupId};
+use mail_model::{AccountId, GroupId, Level};
 use minicbor::{Decode, Encode};
 use replication::{Feed, FeedEvent, StateTxn};
 
@@ -26,6 +26,14 @@ struct AccessEvent {
 /// Emits an event that the sessions of `account` may have to be closed.
 pub(super) fn emit_access_event(txn: &mut StateTxn<'_>, account: AccountId) {
     txn.emit(ACCESS_TOPIC, record::encode(&AccessEvent { account }));
+}
+
+/// Emits that event for a changed account. From level 27 on, an account that is being created gets none: it has no sessions, and a
+/// batch would overflow every feed.
+pub(super) fn emit_change(txn: &mut StateTxn<'_>, level: Level, id: AccountId, account: &record::Account) {
+    if level < Level::ACCOUNT_BATCHES || account.state != record::AccountState::Creating {
+        emit_access_event(txn, id);
+    }
 }
 
 /// An item of the [`AccessFeed`].

@@ -10,6 +10,7 @@ mod account_moves;
 mod account_recovery;
 mod audit;
 mod backup;
+mod batches;
 mod capacity;
 mod codec;
 mod holder;
@@ -407,6 +408,10 @@ impl Directory {
     /// When the directory cannot answer.
     pub async fn accounts(&self, after: Option<AccountId>, read: Read) -> Result<Page<AccountSummary>, Unavailable> {
         let limit = page_row_limit();
+        if after.is_some() {
+            // Reading cached rows never yields, and a loop over all pages would occupy its thread for seconds.
+            tokio::task::yield_now().await;
+        }
         match self.query(&Request::Accounts { after, limit }, read).await? {
             Reply::Accounts(page) => Ok(page),
             other => Err(unexpected_reply(&other)),

@@ -45,6 +45,7 @@ pub use command::RenameAccount;
 pub use command::RevokeSessions;
 pub use command::TrackVersions;
 pub use command::{AccountMoveStep, ChangeAccountMove};
+pub use command::{AccountStep, ChangeAccounts};
 pub use command::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, AppendEvents,
     BeginErasure, BootstrapCluster, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount,

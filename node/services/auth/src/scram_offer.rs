@@ -1,14 +1,14 @@
 //! Whether SCRAM may be offered: only while every active account has keys for it (incident i20).
 //!
 //! From [`Level::APP_PASSWORDS`] on, every release creates such keys with each password. So a node reads all accounts once, and
-//! then tracks only those that lacked keys or have changed: an import or a migration brings accounts without keys. A connection reads
-//! one flag.
+//! then tracks only those that lacked keys, are new or have changed: an import or a migration brings accounts without keys. It reads
+//! no further while one of them prevents the offer. A connection reads one flag.
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use cluster_directory::{Account, AccountSummary, Directory, Read, Stage, Unavailable};
+use cluster_directory::{Account, AccountState, AccountSummary, Directory, Read, Stage, Unavailable};
 use mail_model::{AccountId, Level};
 
 use super::scram::{Salt, lacks_keys};
@@ -19,6 +19,15 @@ pub(super) struct ScramOffer {
     /// A secret shared by all nodes and unknown to clients. Set once the cluster has reached [`Level::APP_PASSWORDS`].
     secret: OnceLock<String>,
     is_enabled: AtomicBool,
+}
+
+/// What a node knows about the accounts without keys.
+#[derive(Default)]
+pub struct Lacking {
+    /// Those that lacked keys, have changed, or were still being created.
+    pub(super) accounts: BTreeSet<AccountId>,
+    /// Accounts with higher ids are yet to be read.
+    last_read: Option<AccountId>,
 }
 
 impl ScramOffer {
@@ -41,7 +50,7 @@ impl ScramOffer {
     pub(super) async fn refresh(
         &self,
         directory: &Directory,
-        lacking: &mut Option<BTreeSet<AccountId>>,
+        lacking: &mut Option<Lacking>,
     ) -> Result<bool, Unavailable> {
         if lacking.is_none() {
             let Some(cluster) = directory.cluster(Read::Local).await? else {
@@ -53,9 +62,8 @@ impl ScramOffer {
             // The authority key is sealed with random bytes, and never changes.
             let sealed = directory.sealed_authority_key(Read::Local).await?.unwrap_or_default();
             self.secret.get_or_init(|| format!("{}{sealed}", cluster.id));
-            *lacking = Some(all_without_scram(directory).await?);
         }
-        let is_blocked = any_active_lacks_keys(directory, lacking.get_or_insert_default()).await?;
+        let is_blocked = finds_blocker(directory, lacking.get_or_insert_default()).await?;
         self.is_enabled.store(!is_blocked, Ordering::Relaxed);
         Ok(true)
     }
@@ -73,7 +81,7 @@ fn cannot_use_scram(account: &Account) -> bool {
 async fn any_active_lacks_keys(directory: &Directory, lacking: &mut BTreeSet<AccountId>) -> Result<bool, Unavailable> {
     let mut next = lacking.last().copied();
     while let Some(id) = next {
-        match directory.account(id, Read::Local).await?.filter(cannot_use_scram) {
+        match directory.account(id, Read::Local).await?.filter(is_tracked) {
             Some(account) if account.allows_sessions(node_base::clock::now_ms()) => return Ok(true),
             Some(_) => {}
             None => drop(lacking.remove(&id)),
@@ -83,17 +91,29 @@ async fn any_active_lacks_keys(directory: &Directory, lacking: &mut BTreeSet<Acc
     Ok(false)
 }
 
-async fn all_without_scram(directory: &Directory) -> Result<BTreeSet<AccountId>, Unavailable> {
-    let (mut accounts, mut after) = (BTreeSet::new(), None);
+/// An account that is being created may still get a password without keys, and no event reports that.
+fn is_tracked(account: &Account) -> bool {
+    account.state == AccountState::Creating || cannot_use_scram(account)
+}
+
+/// Whether any account may log in and lacks keys.
+async fn finds_blocker(directory: &Directory, lacking: &mut Lacking) -> Result<bool, Unavailable> {
+    if any_active_lacks_keys(directory, &mut lacking.accounts).await? {
+        return Ok(true);
+    }
     loop {
-        let page = directory.account_records(after, Read::Local).await?;
-        let found = page.rows.iter().filter(|(_, account)| cannot_use_scram(account));
-        accounts.extend(found.map(|(id, _)| *id));
-        after = page.rows.last().map(|(id, _)| *id);
-        if !page.has_more {
-            return Ok(accounts);
+        let page = directory.account_records(lacking.last_read, Read::Local).await?;
+        let (now_ms, mut is_found) = (node_base::clock::now_ms(), false);
+        for (id, account) in &page.rows {
+            lacking.last_read = Some(*id);
+            if is_tracked(account) {
+                lacking.accounts.insert(*id);
+                is_found |= account.allows_sessions(now_ms);
+            }
         }
-        // Reading cached rows never yields.
+        if is_found || !page.has_more {
+            return Ok(is_found);
+        }
         tokio::task::yield_now().await;
     }
 }
@@ -114,4 +134,34 @@ pub async fn without_scram(
         }
     }
     Ok((found, next))
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_directory::testing::{Replica, address, credential, update_account};
+    use cluster_directory::{ActivateAccount, AddAccount, FirstPassword};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn imported_password_without_keys_ends_the_offer_without_an_event() {
+        let directory = Directory::new(Replica::with_domain_at("a.org", Level::ACCOUNT_BATCHES).into_group());
+        let mut lacking = Lacking::default();
+        assert_eq!(finds_blocker(&directory, &mut lacking).await, Ok(false));
+        let added = directory.add_account(AddAccount {
+            address: address("ann@a.org"),
+            credentials: Vec::new(),
+            quota_bytes: None,
+        });
+        let account = added.await.unwrap().account;
+        assert_eq!(finds_blocker(&directory, &mut lacking).await, Ok(false));
+        let mut update = update_account(account, &[]);
+        update.first_password = Some(FirstPassword {
+            credentials: vec![credential("old hash")],
+            must_change: false,
+        });
+        directory.change(update).await.unwrap();
+        directory.change(ActivateAccount { account }).await.unwrap();
+        assert_eq!(finds_blocker(&directory, &mut lacking).await, Ok(true));
+    }
 }

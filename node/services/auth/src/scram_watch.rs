@@ -18,7 +18,7 @@ impl Worker for ScramWatch {
     const NAME: &'static str = "scram";
 
     async fn work(&self) {
-        let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None);
+        let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None::<crate::scram_offer::Lacking>);
         let mut feed = directory.subscribe_access();
         while offer.refresh(directory, &mut lacking).await != Ok(true) {
             sleep(SCRAM_STARTUP_CHECK_INTERVAL).await;
@@ -26,7 +26,7 @@ impl Worker for ScramWatch {
         loop {
             match (timeout(SCRAM_CHECK_INTERVAL, feed.next()).await, &mut lacking) {
                 (Ok(None), _) => return,
-                (Ok(Some(AccessUpdate::Account(account))), Some(lacking)) => drop(lacking.insert(account)),
+                (Ok(Some(AccessUpdate::Account(account))), Some(lacking)) => drop(lacking.accounts.insert(account)),
                 (Ok(Some(AccessUpdate::RecheckAll)), _) => lacking = None,
                 _ => {}
             }

@@ -67,11 +67,7 @@ impl Signer {
 
 impl Authenticator {
     /// Runs one round of the SCRAM worker. `lacking` is its state between rounds.
-    pub async fn refresh_scram_offer(
-        &self,
-        directory: &Directory,
-        lacking: &mut Option<std::collections::BTreeSet<AccountId>>,
-    ) {
+    pub async fn refresh_scram_offer(&self, directory: &Directory, lacking: &mut Option<crate::scram_offer::Lacking>) {
         assert_eq!(self.scram.refresh(directory, lacking).await, Ok(true));
     }
 

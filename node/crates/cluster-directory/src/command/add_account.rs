@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{AccountId, Address, Domain, GroupId};
+use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
@@ -57,7 +57,7 @@ impl AddSharedAccount {
             credentials: Vec::new(),
             quota_bytes: self.quota_bytes,
         };
-        account.add(txn, applied, AccountKind::Shared)
+        account.add(txn, applied, AccountKind::Shared, &mut None)
     }
 }
 
@@ -68,16 +68,23 @@ impl AddMailingList {
             credentials: Vec::new(),
             quota_bytes: Some(0),
         };
-        account.add(txn, applied, AccountKind::List)
+        account.add(txn, applied, AccountKind::List, &mut None)
     }
 }
 
 impl AddAccount {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        self.add(txn, applied, AccountKind::Person)
+        self.add(txn, applied, AccountKind::Person, &mut None)
     }
 
-    fn add(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt, kind: AccountKind) -> Result<ChangeReply, CommandError> {
+    /// `groups` caches the open groups for a following call.
+    pub(super) fn add(
+        &self,
+        txn: &mut StateTxn<'_>,
+        applied: &AppliedAt,
+        kind: AccountKind,
+        groups: &mut Option<OpenGroups>,
+    ) -> Result<ChangeReply, CommandError> {
         let cluster = require_cluster(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         ensure_credentials(&self.credentials)?;
@@ -86,7 +93,12 @@ impl AddAccount {
         }
         ensure_address_unused(txn, &self.address)?;
         let account = cluster.next_account;
-        let (group, mut record) = choose_group(txn, account, self.address.domain())?;
+        let open = match groups.take() {
+            Some(open) => open,
+            None => OpenGroups::read(txn)?,
+        };
+        let class: Option<String> = rows::read(txn, &key::domain_class(self.address.domain()))?;
+        let (group, record) = groups.insert(open).choose(account, class.as_deref())?;
         // 2^64 accounts are unreachable in practice; fail rather than reuse an id.
         let next_account = account.0.checked_add(1).map(AccountId).ok_or(Rejection::NoMailGroup)?;
         rows::write(
@@ -98,7 +110,7 @@ impl AddAccount {
             },
         );
         record.accounts = record.accounts.saturating_add(1);
-        rows::write(txn, key::group(group), &record);
+        rows::write(txn, key::group(group), &*record);
         assign_address(txn, &self.address, account)?;
         rows::write(txn, key::account(account), &self.new_record(group, applied, kind));
         if kind.is_list() {
@@ -161,27 +173,40 @@ impl AddAccount {
     }
 }
 
-/// Below level 20 there are neither classes nor measurements, so this is the open mail group with the fewest accounts.
-fn choose_group(rows: &dyn Rows, account: AccountId, domain: &Domain) -> Result<(GroupId, Group), CommandError> {
-    let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), 1 + MAIL_GROUPS_MAX)?;
-    let numbered = groups
-        .into_iter()
-        .filter_map(|(row, group)| Some((GroupId(key::last_u32(&row)?), group)));
-    let forming = rows::seats(rows)?.forming;
-    let mail_groups = numbered.filter(|(id, _)| *id != GroupId::SYSTEM && !forming.contains(id));
-    let mut mail_groups = BTreeMap::from_iter(mail_groups);
-    let classes = rows::group_classes(rows)?;
-    let free_tenths: BTreeMap<GroupId, u8> = rows::read(rows, key::GROUP_SPACE)?.unwrap_or_default();
-    let candidates = mail_groups.iter().map(|(id, group)| Candidate {
-        id: *id,
-        accounts: group.accounts,
-        class: classes.get(id).map(String::as_str),
-        free_tenths: free_tenths.get(id).copied(),
-    });
-    let class: Option<String> = rows::read(rows, &key::domain_class(domain))?;
-    let best = group_choice::choose(&Vec::from_iter(candidates), class.as_deref(), account.0);
-    best.and_then(|id| mail_groups.remove_entry(&id))
-        .ok_or_else(|| Rejection::NoMailGroup.into())
+/// The rows that decide in which group a new account is placed.
+pub(super) struct OpenGroups {
+    groups: BTreeMap<GroupId, Group>,
+    classes: BTreeMap<GroupId, String>,
+    free_tenths: BTreeMap<GroupId, u8>,
+}
+
+impl OpenGroups {
+    fn read(rows: &dyn Rows) -> Result<Self, CommandError> {
+        let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), 1 + MAIL_GROUPS_MAX)?;
+        let numbered = groups
+            .into_iter()
+            .filter_map(|(row, group)| Some((GroupId(key::last_u32(&row)?), group)));
+        let forming = rows::seats(rows)?.forming;
+        let mail_groups = numbered.filter(|(id, _)| *id != GroupId::SYSTEM && !forming.contains(id));
+        Ok(Self {
+            groups: mail_groups.collect(),
+            classes: rows::group_classes(rows)?,
+            free_tenths: rows::read(rows, key::GROUP_SPACE)?.unwrap_or_default(),
+        })
+    }
+
+    /// Below level 20 there are neither classes nor measurements, so this is the open mail group with the fewest accounts.
+    fn choose(&mut self, account: AccountId, class: Option<&str>) -> Result<(GroupId, &mut Group), CommandError> {
+        let candidates = self.groups.iter().map(|(id, group)| Candidate {
+            id: *id,
+            accounts: group.accounts,
+            class: self.classes.get(id).map(String::as_str),
+            free_tenths: self.free_tenths.get(id).copied(),
+        });
+        let best = group_choice::choose(&Vec::from_iter(candidates), class, account.0);
+        let id = best.ok_or(Rejection::NoMailGroup)?;
+        Ok((id, self.groups.get_mut(&id).ok_or(Rejection::NoMailGroup)?))
+    }
 }
 
 #[cfg(test)]

@@ -20,6 +20,7 @@ into_command!(
     RemoveDomainAlias,
     AddAccount,
     AddMailingList,
+    ChangeAccounts,
     AddSharedAccount,
     ConvertAccount,
     SetShare,

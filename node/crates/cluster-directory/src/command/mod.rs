@@ -21,6 +21,7 @@ mod applications;
 mod audit;
 mod backup;
 mod bootstrap;
+mod change_accounts;
 mod change_seats;
 mod checks;
 mod classes;
@@ -101,6 +102,7 @@ pub use backup::{
     BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
 };
 pub use bootstrap::{BootstrapCluster, InitialPolicy, NewNode, NewReplica, NewShelf};
+pub use change_accounts::{AccountStep, ChangeAccounts};
 pub use change_seats::ChangeSeats;
 pub use classes::SetClass;
 pub use disable_account::DisableAccount;
@@ -391,6 +393,8 @@ pub enum DirectoryCommand {
     RecordSync(#[n(0)] RecordSync),
     #[n(160)]
     AddMailingList(#[n(0)] AddMailingList),
+    #[n(840)]
+    ChangeAccounts(#[n(0)] ChangeAccounts),
 }
 
 /// The result of a command.
@@ -433,6 +437,9 @@ pub enum ChangeReply {
     /// must exit.
     #[n(4)]
     AtLevel(#[n(0)] LevelMark),
+    /// For each sequence of [`ChangeAccounts`], the encoded reply of the last step that ran.
+    #[n(840)]
+    Sequences(#[n(0)] Vec<minicbor::bytes::ByteVec>),
 }
 
 impl ChangeReply {
@@ -456,6 +463,7 @@ impl DirectoryCommand {
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
+            Self::ChangeAccounts(command) => command.level(),
             Self::AddMailingList(_) => Level::MAILING_LISTS,
             Self::RenameAccount(_) => Level::ACCOUNT_ITEMS,
             Self::AddSharedAccount(_) | Self::ConvertAccount(_) | Self::SetShare(_) | Self::RemoveShare(_) => {
@@ -724,6 +732,7 @@ impl DirectoryCommand {
             Self::RecordSourcePassword(command) => command.apply(txn, applied),
             Self::RecordSync(command) => command.apply(txn),
             Self::AddMailingList(command) => command.apply(txn, applied),
+            Self::ChangeAccounts(command) => command.apply(txn, applied),
         }
     }
 }

@@ -121,7 +121,7 @@ impl SyncAccount {
         }
         if record != before {
             rows::write(txn, key::account(self.account), &record);
-            access::emit_access_event(txn, self.account);
+            access::emit_change(txn, applied.level, self.account, &record);
         }
         Ok(ChangeReply::Done)
     }

@@ -115,6 +115,25 @@ pub(super) fn accounts(
     )
 }
 
+/// Whole accounts, with their credentials.
+pub(super) fn account_records(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+) -> Result<Page<(AccountId, Account)>, ShelfError> {
+    page(
+        rows,
+        key::ACCOUNTS,
+        after.map(key::account),
+        u32::MAX,
+        |row, account| Some((AccountId(key::last_u64(row)?), account)),
+    )
+}
+
+/// Those of `ids` that exist and fit into a page, in their order.
+pub(super) fn summaries(rows: &dyn Rows, level: Level, ids: &[AccountId]) -> Result<Page<AccountSummary>, ShelfError> {
+    page_of_ids(rows, level, ids.iter().copied(), |_| true)
+}
+
 /// The accounts that have no address outside `domains`. It reads the addresses of these domains, and no other account.
 pub(super) fn accounts_in(
     rows: &dyn Rows,
@@ -128,9 +147,18 @@ pub(super) fn accounts_in(
         let owners = rows::list::<AddressOwner>(rows, &range, usize::MAX)?.into_iter();
         ids.extend(owners.map(|(_, owner)| owner.account).filter(|id| Some(*id) > after));
     }
+    page_of_ids(rows, level, ids.into_iter(), |account| is_within(account, domains))
+}
+
+fn page_of_ids(
+    rows: &dyn Rows,
+    level: Level,
+    ids: impl Iterator<Item = AccountId>,
+    is_wanted: impl Fn(&Account) -> bool,
+) -> Result<Page<AccountSummary>, ShelfError> {
     let (mut found, mut bytes, mut has_more) = (Vec::new(), 0, false);
     for id in ids {
-        let Some(account) = rows::account(rows, id)?.filter(|account| is_within(account, domains)) else {
+        let Some(account) = rows::account(rows, id)?.filter(&is_wanted) else {
             continue;
         };
         if found.len() == PAGE_ROWS_MAX || bytes >= PAGE_BYTES_MAX {

@@ -57,8 +57,8 @@ pub use roles::LimitedDomain;
 pub use search::AddressSearch;
 pub use shares::{ShareSummary, Standing};
 pub use teams::{Membership, Memberships, TeamOutline, TeamSummary};
-pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
+pub(crate) use topology::{topology, topology_of_group};
 pub(crate) use topology_update::TopologyUpdate;
 pub use transfers::TransferSummary;
 
@@ -343,6 +343,15 @@ pub(super) enum Request {
     SyncReport,
     #[n(160)]
     MailingLists(#[n(0)] Option<AccountId>),
+    /// This and the next three queries exist from level 27 on.
+    #[n(840)]
+    Owners(#[n(0)] Vec<Identifier>),
+    #[n(841)]
+    AccountsOf(#[n(0)] Vec<Address>),
+    #[n(842)]
+    Summaries(#[n(0)] Vec<AccountId>),
+    #[n(843)]
+    AccountRecords(#[n(0)] Option<AccountId>),
 }
 
 /// A reply, with one variant per kind of query.
@@ -506,6 +515,12 @@ pub(super) enum Reply {
     SyncReport(#[n(0)] Option<record::SyncReport>),
     #[n(160)]
     MailingLists(#[n(0)] Page<(AccountId, Account)>),
+    #[n(840)]
+    Owners(#[n(0)] Vec<Option<Owner>>),
+    #[n(841)]
+    AccountsOf(#[n(0)] Vec<Option<AccountId>>),
+    #[n(843)]
+    AccountRecords(#[n(0)] Page<(AccountId, Account)>),
 }
 
 /// Answers an encoded request with an encoded reply.
@@ -527,6 +542,10 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Account(id) => Reply::Account(rows::account(view, *id)?),
         Request::AccountOf(address) => Reply::AccountOf(login::owner_of(view, address)?),
         Request::Holdings(addresses) => Reply::Holdings(holder::holdings(view, addresses)?),
+        Request::Owners(identifiers) => Reply::Owners(owner::owners(view, identifiers)?),
+        Request::AccountsOf(addresses) => Reply::AccountsOf(owner::accounts_of(view, addresses)?),
+        Request::Summaries(ids) => Reply::Accounts(listing::summaries(view, level, ids)?),
+        Request::AccountRecords(after) => Reply::AccountRecords(listing::account_records(view, *after)?),
         Request::FirstErased => Reply::FirstErased(holder::first_erased(view)?),
         Request::Accounts { after, limit } => Reply::Accounts(listing::accounts(view, level, *after, *limit)?),
         Request::Domains { after, limit } => Reply::Domains(listing::domains(view, after.as_ref(), *limit)?),

@@ -4,11 +4,13 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
 
+use super::login::owner_of;
 use crate::key;
+use crate::limits::PAGE_ROWS_MAX;
 use crate::rows::{self, Rows};
 
 /// A value that has at most one owner.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub enum Identifier {
     /// Exactly this address: domain aliases, details and catch-alls are not considered.
     #[n(0)]
@@ -40,4 +42,16 @@ pub(super) fn owner(rows: &dyn Rows, identifier: &Identifier) -> Result<Option<O
         Identifier::Uuid(uuid) => key::uuid(uuid),
     };
     Ok(rows::indexed_account(rows, &index)?.map(Owner::Account))
+}
+
+/// One item for each of the first [`PAGE_ROWS_MAX`] identifiers.
+pub(super) fn owners(rows: &dyn Rows, identifiers: &[Identifier]) -> Result<Vec<Option<Owner>>, ShelfError> {
+    let identifiers = identifiers.iter().take(PAGE_ROWS_MAX);
+    identifiers.map(|identifier| owner(rows, identifier)).collect()
+}
+
+/// One item for each of the first [`PAGE_ROWS_MAX`] addresses, which may be in a domain alias.
+pub(super) fn accounts_of(rows: &dyn Rows, addresses: &[Address]) -> Result<Vec<Option<AccountId>>, ShelfError> {
+    let addresses = addresses.iter().take(PAGE_ROWS_MAX);
+    addresses.map(|address| owner_of(rows, address)).collect()
 }

@@ -59,7 +59,7 @@ impl AnyCommand {
             Self::Pop3QuitRetaining(command) => command.0.account,
             Self::DeleteMailboxRetaining(command) => command.0.account,
             // These check each of their accounts themselves.
-            Self::Deliver(_) | Self::CloseDeliveries(_) | Self::ChangeMove(_) => return None,
+            Self::Deliver(_) | Self::CloseDeliveries(_) | Self::ChangeMove(_) | Self::CreateAccounts(_) => return None,
             Self::UploadPiece(_)
             | Self::AbortUpload(_)
             | Self::Sweep(_)
