@@ -5,6 +5,7 @@
 //! The directory first assigns the id, in state Creating. The group then creates the mailboxes, and the account becomes active.
 //! After a crash in between, mail to the account is deferred, and repeating the call completes the creation.
 
+pub mod bulk;
 mod deleted;
 mod erase;
 mod folder_expiry;
@@ -82,18 +83,24 @@ pub async fn activate(
     // The mail group does not know the policy, so it gets the effective quota.
     let default_bytes = directory.policy(Read::Fresh).await?.default_quota_bytes;
     let quota_bytes = quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
-    let mailboxes = async {
-        let handle = store.account(account, group);
-        match handle.ensure(quota_bytes).await? {
-            true => Ok(()),
-            // An earlier attempt may have set a different quota.
-            false => handle.set_quota(quota_bytes).await,
-        }
-    };
-    let created = mailboxes.await;
+    let created = ensure_mailboxes(store, account, group, quota_bytes).await;
     created.map_err(|source| CreateError::Mailboxes { account, source })?;
     directory.change(ActivateAccount { account }).await?;
     Ok(())
+}
+
+async fn ensure_mailboxes(
+    store: &Mailstore,
+    account: AccountId,
+    group: GroupId,
+    quota_bytes: Option<u64>,
+) -> Result<(), StoreError> {
+    let handle = store.account(account, group);
+    match handle.ensure(quota_bytes).await? {
+        true => Ok(()),
+        // An earlier attempt may have set a different quota.
+        false => handle.set_quota(quota_bytes).await,
+    }
 }
 
 #[cfg(test)]

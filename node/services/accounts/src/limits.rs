@@ -20,8 +20,8 @@ pub const PERSON_POLL_INTERVAL: Duration = Duration::from_secs(2);
 pub const PERSON_GRACE: Duration = Duration::from_secs(10);
 /// Interval at which it checks all accounts again.
 pub const PERSON_RESCAN_INTERVAL: Duration = Duration::from_secs(600);
-/// Accounts that get their uid concurrently, so that they share writes to the log.
-pub const PERSON_CONCURRENCY: usize = 32;
+/// Commands or queries of an import that run concurrently, so that they share writes to the logs.
+pub const BULK_CONCURRENCY: usize = 64;
 
 /// How long a sign-in waits for the code of its second factor.
 pub const PENDING_WEB_SESSION_TTL: Duration = Duration::from_secs(600);
@@ -47,7 +47,7 @@ pub const GRANTS_READ_CONCURRENCY: usize = 32;
 mail_model::limits_table!("node":
     SPACE_PURGE_INTERVAL as "DROPPED_EVERY", SPACE_PURGE_PERMILLE as "DROPPED_PERMILLE",
     SPACE_PURGE_BYTES_MAX as "DROPPED_BYTES_MAX", UNDELETE_POLICY_POLL_INTERVAL as "UNDELETE_POLICY_EVERY",
-    FOLDER_EXPIRY_INTERVAL, PERSON_POLL_INTERVAL, PERSON_GRACE, PERSON_RESCAN_INTERVAL, PERSON_CONCURRENCY,
+    FOLDER_EXPIRY_INTERVAL, PERSON_POLL_INTERVAL, PERSON_GRACE, PERSON_RESCAN_INTERVAL, BULK_CONCURRENCY as "IMPORT_CONCURRENCY",
     PENDING_WEB_SESSION_TTL, WEB_SESSION_TTL, PERSISTENT_WEB_SESSION_TTL, RECENT_SIGN_IN_AGE, WEB_SESSION_USE_PRECISION,
     WEB_SESSION_TIMEOUT,
     GRANTS_TIMEOUT, GRANTS_READ_CONCURRENCY,

@@ -2,11 +2,10 @@
 //!
 //! Invariant: a new account is left alone for [`PERSON_GRACE`], in which the command that creates it sets its own uid and UUID.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
-use cluster_directory::{AccountState, AccountSummary, Directory, PersonChange, Read, Unavailable, UpdateAccount};
-use futures::{StreamExt, stream};
+use cluster_directory::{AccountState, AccountStep, Directory, PersonChange, Read, Unavailable, UpdateAccount};
 use mail_model::{AccountId, Level};
 use mailstore::Mailstore;
 use node_base::poll::next_poll;
@@ -14,7 +13,8 @@ use node_base::worker::Worker;
 use tokio::time::Instant;
 use uuid::Uuid;
 
-use crate::limits::{PERSON_CONCURRENCY, PERSON_GRACE, PERSON_POLL_INTERVAL, PERSON_RESCAN_INTERVAL};
+use crate::bulk::change_each;
+use crate::limits::{PERSON_GRACE, PERSON_POLL_INTERVAL, PERSON_RESCAN_INTERVAL};
 
 /// The worker that creates missing persons. It runs only if the cluster file has `[ldap]`.
 pub struct PersonCreator {
@@ -56,23 +56,30 @@ impl PersonCreator {
             return Ok(());
         }
         self.read_new_accounts(scan, now).await?;
-        let (led_groups, mut due) = (self.store.led_groups(), Vec::new());
         let is_due = |(account, seen): (&AccountId, &Instant)| (*seen + PERSON_GRACE <= now).then_some(*account);
-        for account in Vec::from_iter(scan.lacking.iter().filter_map(is_due)) {
-            match self.directory.account_summary(account, Read::Local).await? {
-                Some(AccountSummary {
-                    person: None,
-                    state,
-                    group,
-                    ..
-                }) => {
-                    due.extend((state != AccountState::Creating && led_groups.contains(&group)).then_some(account));
+        let due = Vec::from_iter(scan.lacking.iter().filter_map(is_due));
+        for ids in due.chunks(cluster_directory::limits::PAGE_ROWS_MAX) {
+            let summaries = self.directory.account_summaries(ids, Read::Local).await?;
+            let (led_groups, mut settled) = (self.store.led_groups(), BTreeSet::from_iter(ids.iter().copied()));
+            let (mut accounts, mut sequences) = (Vec::new(), Vec::new());
+            for summary in summaries.into_iter().filter(|summary| summary.person.is_none()) {
+                settled.remove(&summary.account);
+                if summary.state != AccountState::Creating && led_groups.contains(&summary.group) {
+                    accounts.push(summary.account);
+                    sequences.push(vec![creation(summary.account)]);
                 }
-                _ => drop(scan.lacking.remove(&account)),
+            }
+            // These have a person now, or were removed.
+            for account in settled {
+                scan.lacking.remove(&account);
+            }
+            let results = change_each(&self.directory, sequences).await;
+            for (account, result) in accounts.into_iter().zip(results) {
+                if let Err(error) = result {
+                    tracing::debug!(%account, %error, "failed to give an account a uid, will retry");
+                }
             }
         }
-        let creations = stream::iter(due).for_each_concurrent(PERSON_CONCURRENCY, |account| self.create(account));
-        creations.await;
         Ok(())
     }
 
@@ -90,22 +97,19 @@ impl PersonCreator {
             }
         }
     }
+}
 
-    /// Changes nothing if the account has got a person meanwhile.
-    async fn create(&self, account: AccountId) {
-        let command = UpdateAccount {
-            account,
-            login_changes: Vec::new(),
-            person: Some(PersonChange {
-                uuid: Uuid::new_v4().into_bytes(),
-                ..PersonChange::default()
-            }),
-            first_password: None,
-        };
-        if let Err(error) = self.directory.change(command).await {
-            tracing::debug!(%account, %error, "failed to give an account a uid, will retry");
-        }
-    }
+/// Changes nothing if the account has got a person meanwhile.
+fn creation(account: AccountId) -> AccountStep {
+    AccountStep::Update(Box::new(UpdateAccount {
+        account,
+        login_changes: Vec::new(),
+        person: Some(PersonChange {
+            uuid: Uuid::new_v4().into_bytes(),
+            ..PersonChange::default()
+        }),
+        first_password: None,
+    }))
 }
 
 #[cfg(test)]

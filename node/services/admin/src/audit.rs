@@ -9,11 +9,14 @@ mod arguments;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+
 use admin_api::mailing_lists::{ListMembers, MarkImported};
 use admin_api::{
     Call, CallInfo, CallKind, ChangeCards, FailureCode, FailureKind, Place, ReadCards, ReadDeletedCards,
     ReadDeletedEntries, ReadDeletedMail, SUPERSEDED_TRANSFER_PATH, without_secrets,
 };
+use cluster_directory::limits::PAGE_ROWS_MAX;
 use cluster_directory::{AuditArguments, AuditBody, AuditId, AuditItem, AuditKind, AuditOutcome, AuditRecord, Read};
 use mail_model::AccountId;
 use node_base::events::{EventKind, Journal};
@@ -271,13 +274,24 @@ fn outcome_item(id: AuditId, code: &str, created: Vec<AccountId>) -> AuditItem {
 
 /// Collects the accounts that now have an address which the call named, and which was free before.
 async fn find_created(node: &CallContext, created: &mut Vec<AccountId>) -> Result<(), ApiError> {
-    let mut read = Read::Fresh;
+    let mut free = Vec::new();
     for (address, owner) in node.checked.owners.iter().take(AUDIT_ACCOUNTS_MAX) {
         if owner.is_none() {
-            let id = node.directory.account_of(address, read).await?;
-            created.extend(id.filter(|id| !node.checked.accounts.contains(id)));
-            read = Read::Local;
+            free.push(address.clone());
         }
+    }
+    let known = BTreeSet::from_iter(node.checked.accounts.iter().copied());
+    let mut read = Read::Fresh;
+    // Single queries keep their results if the time runs out.
+    let chunk_len = if node.directory.supports_batches() {
+        PAGE_ROWS_MAX
+    } else {
+        1
+    };
+    for addresses in free.chunks(chunk_len) {
+        let owners = node.directory.accounts_of(addresses, read).await?;
+        created.extend(owners.into_iter().flatten().filter(|id| !known.contains(id)));
+        read = Read::Local;
     }
     Ok(())
 }

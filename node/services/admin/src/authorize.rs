@@ -7,7 +7,7 @@
 //! - An account or a domain outside the caller's domains gets the answer of a missing one. That answer repeats only the request.
 //! - The check of a certificate needs no quorum, and never fails for a subject.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use admin_api::{CallInfo, FailureKind, Permission, Privileges, Scope, Subject, Subjects};
@@ -49,7 +49,9 @@ pub(crate) fn authorize<'a>(
             seen: BTreeSet::new(),
             recipients: Vec::new(),
             members: AliasMembers::new(&node.directory),
+            prefetched: BTreeMap::new(),
         };
+        Box::pin(check.prefetch(subjects)).await;
         let outcome = if node.caller.is_certificate() {
             check.for_certificate(subjects).await;
             Ok(())
@@ -111,9 +113,31 @@ struct Check<'a> {
     /// The accounts, addresses and teams whose privileges the caller must cover.
     recipients: Vec<Target>,
     members: AliasMembers<'a>,
+    /// The owner and the holder of addresses that were read together.
+    prefetched: BTreeMap<Address, (Option<AccountId>, Option<AccountId>)>,
 }
 
 impl Check<'_> {
+    /// Reads the addresses of a call that has several, such as an import, with two queries. After an error, each is read by itself.
+    async fn prefetch(&mut self, subjects: &Subjects) {
+        if !self.directory.supports_batches() {
+            return;
+        }
+        let mut addresses = Vec::new();
+        for subject in subjects.as_slice() {
+            if let Subject::Address(text) = subject {
+                addresses.extend(address(text).ok());
+            }
+        }
+        if addresses.len() > 1
+            && let Ok(owners) = self.directory.accounts_of(&addresses, Read::Local).await
+            && let Ok(holdings) = self.directory.holdings(&addresses, Read::Local).await
+        {
+            let holders = holdings.into_iter().map(|holding| holding.account());
+            self.prefetched = addresses.into_iter().zip(owners.into_iter().zip(holders)).collect();
+        }
+    }
+
     /// Resolves the subjects only for the audit record, as far as the directory answers.
     async fn for_certificate(&mut self, subjects: &Subjects) {
         (self.privileges, self.checked.allows_any_account) = (None, true);
@@ -269,7 +293,10 @@ impl Check<'_> {
             self.recipients.push(Target::Address(address.clone()));
             // Whoever changes an alias or a tagged address of an account gets that account's mail.
             let holder = match self.resolve(&address).await? {
-                None => self.directory.holder_of(&address, Read::Local).await?,
+                None => match self.prefetched.get(&address) {
+                    Some((_, holder)) => *holder,
+                    None => self.directory.holder_of(&address, Read::Local).await?,
+                },
                 owner => owner,
             };
             if let Some(id) = holder
@@ -406,7 +433,10 @@ impl Check<'_> {
         if let Some(owner) = self.checked.owners.get(address) {
             return Ok(*owner);
         }
-        let owner = self.directory.account_of(address, Read::Local).await?;
+        let owner = match self.prefetched.get(address) {
+            Some((owner, _)) => *owner,
+            None => self.directory.account_of(address, Read::Local).await?,
+        };
         self.checked.owners.insert(address.clone(), owner);
         Ok(owner)
     }

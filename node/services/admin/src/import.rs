@@ -5,30 +5,29 @@
 //!   restrictions and its addresses. It can be disabled only after that.
 //! - An import never replaces a password, and never removes an address or an account.
 
+mod apply;
+
 use std::collections::{BTreeMap, BTreeSet};
 
+use accounts::bulk::concurrently;
 use admin_api::{
     AccountDetails, AccountSettings, CheckImport, Failure, Forwarding, ImportAccounts, ImportPlan, ImportRow,
 };
 use cluster_config::limits::IMPORT_ROWS_PER_CALL;
 use cluster_directory::limits::{ACCOUNT_ADDRESSES_MAX, FORWARDING_TARGETS_MAX};
 use cluster_directory::{
-    AccountState, AccountSummary, AddAccount, AddAddress, Credential, DisableAccount, DomainKind, EnableAccount,
-    FirstPassword, Identifier, NewAccount, OutboundSettings, Owner, PosixTrial, Read, Rejection, SetForwarding,
-    SetQuota, Target,
+    AccountState, AccountSummary, Credential, DomainKind, Identifier, OutboundSettings, Owner, PosixTrial, Read,
+    Rejection, Target,
 };
-use delivery::security_notice::SecurityChange;
-use futures::{StreamExt, stream};
-use mail_model::{AccountId, Address, Domain, Level, Secret};
+use futures::FutureExt;
+use mail_model::{AccountId, Address, Domain, Level};
 use tokio::sync::Mutex;
 
-use super::accounts::{set_store_quota, summary};
+use super::accounts::summary;
 use super::aliases::{format_target, parse_members};
 use super::failure::{ApiError, address, new_address};
 use super::level::ensure_level;
-use super::limits::IMPORT_CONCURRENCY;
-use super::owner_notice::tell_owner;
-use super::persons::{Difference, details};
+use super::persons::{Difference, details, parse_uuid};
 use super::{CallContext, domain_limits, weak_passwords};
 
 type Results = Vec<Result<ImportPlan, Failure>>;
@@ -49,6 +48,9 @@ struct Importer {
     domains: BTreeMap<Domain, DomainKind>,
     /// Passwords are hashed one at a time, so that logins do not queue behind the import.
     hashing: Mutex<()>,
+    /// What was read for all rows at once. Anything else is read when a row needs it.
+    owners: BTreeMap<Identifier, Option<Owner>>,
+    summaries: BTreeMap<AccountId, AccountSummary>,
 }
 
 /// The changes that one row needs.
@@ -85,40 +87,71 @@ impl Importer {
             is_dry_run,
             domains,
             hashing: Mutex::new(()),
+            owners: BTreeMap::new(),
+            summaries: BTreeMap::new(),
         })
     }
 
-    async fn run(&self, rows: Vec<ImportRow>) -> Result<Results, ApiError> {
+    async fn run(mut self, rows: Vec<ImportRow>) -> Result<Results, ApiError> {
         if rows.len() > IMPORT_ROWS_PER_CALL {
             return Err(ApiError::refused(format_args!(
                 "one call imports at most {IMPORT_ROWS_PER_CALL} accounts"
             )));
         }
-        let results = stream::iter(rows)
-            .map(|row| Box::pin(self.import_row(row)))
-            .buffered(IMPORT_CONCURRENCY);
-        Ok(results
-            .map(|result| result.map_err(ApiError::into_failure))
-            .collect()
-            .await)
+        if self.node.directory.supports_batches() {
+            Box::pin(self.prefetch(&rows)).await?;
+        }
+        let mut comparisons = Vec::with_capacity(rows.len());
+        for row in &rows {
+            comparisons.push(self.compare(row).boxed());
+        }
+        let compared = concurrently(comparisons).await;
+        let outcomes = if self.is_dry_run {
+            compared
+        } else {
+            Box::pin(self.apply(rows, compared)).await
+        };
+        let result = |outcome: Result<Changes, ApiError>| match outcome {
+            Ok(changes) => Ok(changes.plan),
+            Err(error) => Err(error.into_failure()),
+        };
+        Ok(outcomes.into_iter().map(result).collect())
     }
 
-    async fn import_row(&self, row: ImportRow) -> Result<ImportPlan, ApiError> {
-        let changes = self.compare(&row).await?;
-        if !self.is_dry_run {
-            self.apply(&row, &changes).await?;
-            let ImportPlan { is_new, changes, .. } = &changes.plan;
-            if *is_new || !changes.is_empty() {
-                tracing::info!(address = row.address, is_new, ?changes, "account imported");
+    /// Reads the owners of the rows' addresses, uids and UUIDs, and the accounts among them.
+    async fn prefetch(&mut self, rows: &[ImportRow]) -> Result<(), ApiError> {
+        let mut identifiers = Vec::new();
+        for row in rows {
+            identifiers.extend(Address::new(&row.address).ok().map(Identifier::Address));
+            for alias in row.aliases.iter().take(ACCOUNT_ADDRESSES_MAX) {
+                identifiers.extend(Address::new(alias).ok().map(Identifier::Address));
+            }
+            identifiers.extend(row.settings.uid.clone().map(Identifier::Uid));
+            if let Ok(Some(uuid)) = parse_uuid(row.settings.uuid.as_deref()) {
+                identifiers.push(Identifier::Uuid(uuid.into_bytes()));
             }
         }
-        Ok(changes.plan)
+        let owners = self.node.directory.owners(&identifiers, Read::Fresh).await?;
+        let mut ids = BTreeSet::new();
+        for (identifier, owner) in identifiers.into_iter().zip(owners) {
+            if let Some(Owner::Account(id)) = owner {
+                ids.insert(id);
+            }
+            self.owners.insert(identifier, owner);
+        }
+        let ids = Vec::from_iter(ids);
+        let summaries = self.node.directory.account_summaries(&ids, Read::Fresh).await?;
+        self.summaries = summaries.into_iter().map(|found| (found.account, found)).collect();
+        Ok(())
     }
 
     async fn compare(&self, row: &ImportRow) -> Result<Changes, ApiError> {
         let (node, address) = (&self.node, self.own_address(&row.address)?);
         let stored = match self.owner(Identifier::Address(address.clone())).await? {
-            Some(Owner::Account(id)) => Some(summary(node, id).await?),
+            Some(Owner::Account(id)) => match self.summaries.get(&id) {
+                Some(found) => Some(found.clone()),
+                None => Some(summary(node, id).await?),
+            },
             Some(Owner::Alias) => return Err(ApiError::refused(format_args!("{address} is an alias, not an account"))),
             None => new_address(&row.address).map(|_| None)?,
         };
@@ -150,7 +183,9 @@ impl Importer {
             ..row.settings.clone()
         };
         let settings = Difference::between(zone, &current, &wanted)?;
-        settings.ensure_level(node).await?;
+        if (settings.person.as_ref()).is_some_and(|person| self.known_level < person.level()) {
+            settings.ensure_level(node).await?;
+        }
         self.ensure_person_is_unique(id, &settings).await?;
         self.ensure_posix_is_accepted(id, &address, &current, &settings).await?;
         let known_addresses = stored
@@ -206,6 +241,9 @@ impl Importer {
     }
 
     async fn owner(&self, identifier: Identifier) -> Result<Option<Owner>, ApiError> {
+        if let Some(owner) = self.owners.get(&identifier) {
+            return Ok(*owner);
+        }
         Ok(self.node.directory.owner(identifier, Read::Fresh).await?)
     }
 
@@ -325,74 +363,6 @@ impl Importer {
         Ok((!is_same).then(|| (wanted.targets.clone(), keeps_copy)))
     }
 
-    async fn apply(&self, row: &ImportRow, changes: &Changes) -> Result<(), ApiError> {
-        let (node, directory) = (&self.node, &self.node.directory);
-        let first_password = self.first_password(row, &changes.plan).await?;
-        let quota_bytes = changes.quota_bytes;
-        let current = changes.existing.as_ref().map_or(&[][..], |stored| &stored.addresses);
-        let _reservation = Box::pin(domain_limits::reserve(node, current, &changes.addresses)).await?;
-        let (account, group) = match &changes.existing {
-            Some(stored) => (stored.account, stored.group),
-            None => {
-                let command = AddAccount {
-                    address: changes.address.clone(),
-                    credentials: Vec::new(),
-                    quota_bytes,
-                };
-                let NewAccount { account, group, .. } = directory.add_account(command).await?;
-                (account, group)
-            }
-        };
-        let (has_password, has_owner) = (first_password.is_some(), changes.existing.is_some());
-        if has_password || !changes.settings.names.is_empty() {
-            let mut command = changes.settings.to_command(account);
-            command.first_password = first_password;
-            directory.change(command).await?;
-        }
-        if has_password && has_owner {
-            tell_owner(node, account, SecurityChange::Password).await;
-        }
-        for address in changes.new_aliases.iter().cloned() {
-            directory.change(AddAddress { account, address }).await?;
-        }
-        if let Some((targets, keeps_copy)) = changes
-            .forwarding
-            .as_ref()
-            .filter(|_| changes.plan.missing_targets.is_empty())
-        {
-            let command = SetForwarding {
-                account,
-                targets: parse_members(node, targets).await?,
-                keeps_copy: *keeps_copy,
-            };
-            directory.change(command).await?;
-            if has_owner && !targets.is_empty() {
-                tell_owner(node, account, SecurityChange::Forwarding(targets.clone())).await;
-            }
-        }
-        match &changes.existing {
-            None => accounts::activate(directory, &node.store, account, group, quota_bytes).await?,
-            Some(stored) if row.quota.is_some() && stored.quota_bytes != quota_bytes => {
-                directory.change(SetQuota { account, quota_bytes }).await?;
-            }
-            Some(_) => {}
-        }
-        // Also if the directory has the quota already: an earlier attempt may have stopped before this step.
-        if changes.plan.is_new || row.quota.is_some() {
-            set_store_quota(&node.directory, &node.store, account).await?;
-        }
-        let was_disabled = changes
-            .existing
-            .as_ref()
-            .is_some_and(|stored| stored.state == AccountState::Disabled);
-        match row.is_disabled {
-            Some(true) if !was_disabled => drop(directory.change(DisableAccount { account }).await?),
-            Some(false) if was_disabled => drop(directory.change(EnableAccount { account }).await?),
-            _ => {}
-        }
-        Ok(())
-    }
-
     async fn hashed_password(&self, row: &ImportRow) -> Result<Option<Credential>, ApiError> {
         let Some(hash) = &row.password_hash else {
             return Ok(None);
@@ -403,25 +373,5 @@ impl Importer {
             ensure_level(&self.node, level).await?;
         }
         Ok(Some(credential))
-    }
-
-    async fn first_password(&self, row: &ImportRow, plan: &ImportPlan) -> Result<Option<FirstPassword>, ApiError> {
-        let credentials = match (&row.password, self.hashed_password(row).await?) {
-            _ if plan.had_password => return Ok(None),
-            (Some(password), _) => {
-                let _turn = self.hashing.lock().await;
-                self.node
-                    .auth
-                    .make_credentials(&Secret::new(password.0.clone()))
-                    .await?
-            }
-            (None, Some(hashed)) => vec![hashed],
-            (None, None) => return Ok(None),
-        };
-        let must_change = row.settings.must_change == Some(true);
-        Ok(Some(FirstPassword {
-            credentials,
-            must_change,
-        }))
     }
 }

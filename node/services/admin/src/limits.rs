@@ -37,8 +37,8 @@ pub const COMPARISON_TIMEOUT: Duration = Duration::from_secs(80);
 pub const NEW_SHELF_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for the check of whether a node could start again.
 pub const STARTUP_CHECK_TIMEOUT: Duration = Duration::from_secs(60);
-/// Accounts of one import call that are processed concurrently, so that they share writes to the logs.
-pub const IMPORT_CONCURRENCY: usize = 64;
+/// Passwords that an import hashes before it stores their accounts. An interrupted call loses the work on that many.
+pub const IMPORT_HASHED_ROWS_MAX: usize = 16;
 
 /// Timeout for reading one kind of an account's items. All kinds are read concurrently.
 pub const ITEMS_READ_TIMEOUT: Duration = Duration::from_secs(30);
@@ -248,7 +248,7 @@ mail_model::limits_table!("node":
     SCHEDULED_MAIL_HOLD_TIMEOUT,
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
-    NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_CONCURRENCY,
+    NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_HASHED_ROWS_MAX,
     ITEMS_READ_TIMEOUT, SHARE_END_BACKDATING_MS, EVENT_STEPS_TIMEOUT,
     MESSAGE_ACCOUNT_CONCURRENCY, MESSAGE_SEARCH_STEP, MESSAGE_ROWS_MAX, MESSAGE_SEARCH_STEPS_TIMEOUT,
     MESSAGE_CALL_TIMEOUT, AUDIT_ADDRESSES_PER_LINE,

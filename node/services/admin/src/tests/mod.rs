@@ -2,6 +2,7 @@
 
 mod domain_limits;
 mod every_call;
+mod import;
 mod listings;
 mod malformed;
 mod notices;
