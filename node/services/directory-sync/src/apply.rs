@@ -14,11 +14,13 @@ use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use accounts::CreateError;
+use accounts::bulk::{Unfinished, activate_each, change_each, concurrently};
 use anyhow::Context;
 use cluster_config::admin::SyncChange;
 use cluster_directory::{
-    AccountState, AddAccount, AddAlias, ChangeError, ChangeTeam, Directory, DirectoryCommand, NumberChange,
-    PersonChange, PosixRejection, Rejection, RemoveAlias, RemoveTeam, SourceEntry, SourceStatus, SyncAccount, Target,
+    AccountState, AccountStep, AddAccount, AddAlias, ChangeError, ChangeReply, ChangeTeam, Directory, DirectoryCommand,
+    NumberChange, PersonChange, PosixRejection, Read, Rejection, RemoveAlias, RemoveTeam, SourceEntry, SourceStatus,
+    SyncAccount, Target,
 };
 use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, TryStreamExt, stream};
@@ -26,7 +28,7 @@ use mail_model::AccountId;
 use mailstore::Mailstore;
 use replication::ProposeError;
 
-use crate::limits::SYNC_CONCURRENCY;
+use crate::limits::{SYNC_BATCH_PEOPLE, SYNC_CONCURRENCY};
 use crate::plan::{PersonStep, Plan, TeamStep};
 use crate::schema::SourceId;
 use crate::tally::Tally;
@@ -40,7 +42,9 @@ pub(crate) async fn apply(directory: &Directory, store: &Mailstore, plan: &Plan,
     };
     each(&plan.people, |step| applier.release_addresses(step)).await?;
     each(&plan.teams, |step| applier.remove_aliases(step)).await?;
-    each(&plan.people, |step| applier.copy_person(step)).await?;
+    for steps in plan.people.chunks(SYNC_BATCH_PEOPLE) {
+        applier.copy_people(steps).boxed().await?;
+    }
     each(&plan.teams, |step| applier.copy_team(step)).await?;
     each(&plan.teams, |step| applier.add_teams_and_aliases(step)).await?;
     each(&plan.teams, |step| applier.remove_team(step)).await
@@ -85,29 +89,99 @@ impl Applier<'_> {
         Ok(())
     }
 
-    async fn copy_person(&self, step: &PersonStep) -> anyhow::Result<()> {
-        let (account, group, quota_bytes, state) = match &step.account {
-            Some(stored) => (stored.account, stored.group, stored.quota_bytes, stored.state),
-            None => {
-                let command = AddAccount {
-                    address: step
-                        .entry
-                        .addresses
-                        .first()
-                        .context("a new account has no address")?
-                        .clone(),
-                    credentials: Vec::new(),
-                    quota_bytes: None,
-                };
-                let added = self.directory.add_account(command).await;
-                let Some(new) = self.unless_rejected(&step.change, added)? else {
-                    return Ok(());
-                };
-                self.created().insert(step.entry.id, new.account);
-                (new.account, new.group, None, AccountState::Creating)
+    /// The people of one batch are added together, then linked, then activated.
+    async fn copy_people(&self, steps: &[PersonStep]) -> anyhow::Result<()> {
+        let people = self.add_accounts(steps).await?;
+        let default_bytes = self.directory.policy(Read::Fresh).await?.default_quota_bytes;
+        let mut sequences = Vec::new();
+        for (step, target, _) in &people {
+            sequences.push(vec![AccountStep::Sync(Box::new(sync_command(target.account, step)))]);
+        }
+        let results = change_each(self.directory, sequences).await;
+        let mut settling = Vec::new();
+        for ((step, target, _), result) in people.iter().zip(results) {
+            settling.push(self.settle_person(target.account, step, result).boxed());
+        }
+        let mut outcomes = concurrently(settling).await;
+        let (mut indexes, mut unfinished) = (Vec::new(), Vec::new());
+        for (index, (step, target, state)) in people.iter().enumerate() {
+            let is_new = *state == AccountState::Creating && step.entry.status != SourceStatus::Removed;
+            if is_new && matches!(outcomes[index], Ok(true)) {
+                let quota_bytes = target.quota_bytes.or(default_bytes);
+                indexes.push(index);
+                unfinished.push(Unfinished { quota_bytes, ..*target });
             }
-        };
-        let mut is_done = self.sync_account(account, step).await?;
+        }
+        let results = activate_each(self.directory, self.store, &unfinished).await;
+        for (index, result) in indexes.into_iter().zip(results) {
+            outcomes[index] = match result {
+                Ok(()) => Ok(true),
+                Err(CreateError::Directory(error)) => {
+                    let step = people[index].0;
+                    self.unless_rejected::<()>(&step.change, Err(error)).map(|_| false)
+                }
+                Err(error) => Err(anyhow::anyhow!("{error}")),
+            };
+        }
+        for ((step, ..), outcome) in people.iter().zip(&outcomes) {
+            if matches!(outcome, Ok(true)) {
+                self.tally.changed(&step.change);
+            }
+        }
+        outcomes.into_iter().try_for_each(|outcome| outcome.map(drop))
+    }
+
+    /// Adds the missing accounts. Returns the steps that have one then, with its state.
+    async fn add_accounts<'s>(
+        &self,
+        steps: &'s [PersonStep],
+    ) -> anyhow::Result<Vec<(&'s PersonStep, Unfinished, AccountState)>> {
+        let mut sequences = Vec::new();
+        for step in steps.iter().filter(|step| step.account.is_none()) {
+            let address = step.entry.addresses.first().context("a new account has no address")?;
+            sequences.push(vec![AccountStep::Add(AddAccount {
+                address: address.clone(),
+                credentials: Vec::new(),
+                quota_bytes: None,
+            })]);
+        }
+        let mut results = change_each(self.directory, sequences).await.into_iter();
+        let mut people = Vec::new();
+        for step in steps {
+            let (account, group, quota_bytes, state) = match &step.account {
+                Some(stored) => (stored.account, stored.group, stored.quota_bytes, stored.state),
+                None => {
+                    let added = results
+                        .next()
+                        .context("the directory has not answered for an account")?;
+                    let Some(reply) = self.unless_rejected(&step.change, added)? else {
+                        continue;
+                    };
+                    let ChangeReply::AccountAdded { account, group, .. } = reply else {
+                        anyhow::bail!("unexpected reply to adding an account: {reply:?}");
+                    };
+                    self.created().insert(step.entry.id, account);
+                    (account, group, None, AccountState::Creating)
+                }
+            };
+            let target = Unfinished {
+                account,
+                group,
+                quota_bytes,
+            };
+            people.push((step, target, state));
+        }
+        Ok(people)
+    }
+
+    /// Deals with the `result` of a person's command. Returns whether the person is copied.
+    async fn settle_person(
+        &self,
+        account: AccountId,
+        step: &PersonStep,
+        result: Result<ChangeReply, ChangeError>,
+    ) -> anyhow::Result<bool> {
+        let is_done = result.is_ok() || self.retry_reduced(account, step, result).await?;
         // A problem with addresses or names must not keep a person from being blocked.
         if let Some(link) = step
             .account
@@ -127,38 +201,18 @@ impl Applier<'_> {
             };
             self.propose(&step.change, command.into()).await?;
         }
-        if is_done && state == AccountState::Creating && step.entry.status != SourceStatus::Removed {
-            match Box::pin(accounts::activate(
-                self.directory,
-                self.store,
-                account,
-                group,
-                quota_bytes,
-            ))
-            .await
-            {
-                Ok(()) => {}
-                Err(CreateError::Directory(error)) => {
-                    is_done = self.unless_rejected::<()>(&step.change, Err(error))?.is_some()
-                }
-                Err(error) => anyhow::bail!("{error}"),
-            }
-        }
-        if is_done {
-            self.tally.changed(&step.change);
-        }
-        Ok(())
+        Ok(is_done)
     }
 
     /// If the POSIX numbers or a name on Unix machines are rejected, the rest is copied without them.
-    async fn sync_account(&self, account: AccountId, step: &PersonStep) -> anyhow::Result<bool> {
-        let mut command = SyncAccount {
-            account,
-            entry: Some(step.entry.clone()),
-            person: step.names.clone(),
-        };
+    async fn retry_reduced(
+        &self,
+        account: AccountId,
+        step: &PersonStep,
+        mut result: Result<ChangeReply, ChangeError>,
+    ) -> anyhow::Result<bool> {
+        let mut command = sync_command(account, step);
         loop {
-            let result = self.directory.change(command.clone()).await;
             let is_reduced = match (&result, &mut command.person) {
                 (Err(ChangeError::Rejected(Rejection::Posix(rejection))), Some(names)) => {
                     leave_out(names, rejection, step)
@@ -169,6 +223,7 @@ impl Applier<'_> {
             if !is_reduced {
                 return Ok(is_done);
             }
+            result = self.directory.change(command.clone()).await;
         }
     }
 
@@ -234,6 +289,14 @@ impl Applier<'_> {
 
     fn created(&self) -> MutexGuard<'_, HashMap<SourceId, AccountId>> {
         self.created.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn sync_command(account: AccountId, step: &PersonStep) -> SyncAccount {
+    SyncAccount {
+        account,
+        entry: Some(step.entry.clone()),
+        person: step.names.clone(),
     }
 }
 

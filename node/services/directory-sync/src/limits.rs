@@ -28,6 +28,8 @@ pub const SOURCE_RANGE_VALUES: usize = 1_000;
 
 /// Accounts or teams that a copy changes concurrently, so that they share writes to the logs.
 pub const SYNC_CONCURRENCY: usize = 64;
+/// People that a copy adds, changes and activates together.
+pub const SYNC_BATCH_PEOPLE: usize = 500;
 /// Memberships, and likewise addresses, that a copy may always remove, whatever share of all they are.
 pub const SYNC_LOSSES_FREE: usize = 20;
 /// How often a node reads the report of the latest copy, and checks whether it has to run the next.
@@ -53,6 +55,7 @@ const _: () = assert!(3 * SYNC_LINES_MAX * (2 * SYNC_LINE_BYTES_MAX + 200) < clu
 mail_model::limits_table!("directory-sync":
     SOURCE_CONNECT_TIMEOUT, SOURCE_BIND_TIMEOUT, SOURCE_CHECK_TIMEOUT, SOURCE_CHECK_CONCURRENCY, SOURCE_PROBE_INTERVAL,
     SOURCE_PROBE_RETRY_DELAY, START_TLS_REPLY_BYTES_MAX, SOURCE_PAGE_TIMEOUT, SOURCE_PAGE_ENTRIES, SOURCE_PAGES_MAX,
-    SOURCE_RANGE_VALUES, SYNC_CONCURRENCY, SYNC_LOSSES_FREE, SYNC_POLL_INTERVAL, SYNC_RETRY_DELAY, SYNC_STALE_AFTER,
+    SOURCE_RANGE_VALUES, SYNC_CONCURRENCY,
+    SYNC_BATCH_PEOPLE, SYNC_LOSSES_FREE, SYNC_POLL_INTERVAL, SYNC_RETRY_DELAY, SYNC_STALE_AFTER,
     SYNC_LINES_MAX, SYNC_LINE_BYTES_MAX, SYNC_REASONS_KEPT,
 );
