@@ -85,6 +85,8 @@ pub const DEMO_LOG_LINES: usize = 5;
 pub const SHEET_BYTES_MAX: u64 = 256 << 20;
 /// Attempts to import a batch of accounts after a temporary failure, or an unknown outcome.
 pub const IMPORT_ATTEMPTS_MAX: usize = 4;
+/// Batches of accounts that each node gets at a time, so that it works on one while the others wait for a commit.
+pub const IMPORT_CALLS_PER_NODE: usize = 3;
 /// Delay before a batch of accounts is sent again. A failover takes about this long.
 pub const IMPORT_RETRY_DELAY: Duration = Duration::from_secs(3);
 /// Errors of an import that are shown as text; further ones are only counted.
@@ -239,7 +241,7 @@ mail_model::limits_table!("cli":
     LEADER_TRANSFER_POLL_INTERVAL as "HAND_OVER_LOOK_EVERY", POLL_INTERVAL as "LOOK_EVERY",
     RENEWAL_TIMEOUT as "RENEWAL_WITHIN", CERTIFICATE_EXPIRY_WARNING_PERIOD as "CERTIFICATE_ENDS_SOON",
     SSH_TIMEOUT, CLOCK_OFFSET_MAX, NEW_CLUSTER_TIMEOUT, TEST_MESSAGE_TIMEOUT,
-    SCRIPT_ERROR_LINES, SHEET_BYTES_MAX, IMPORT_ATTEMPTS_MAX, IMPORT_RETRY_DELAY,
+    SCRIPT_ERROR_LINES, SHEET_BYTES_MAX, IMPORT_ATTEMPTS_MAX, IMPORT_CALLS_PER_NODE, IMPORT_RETRY_DELAY,
     IMPORT_ERRORS_SHOWN_MAX, GENERATED_PASSWORD_GROUPS,
     CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, TRANSFER_JOBS_DEFAULT, TRANSFER_JOBS_MAX, IMPORT_RENEW_INTERVAL,
     IMPORT_RIGHTS_PER_CALL,

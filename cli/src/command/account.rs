@@ -365,7 +365,8 @@ pub(crate) async fn fetch_all_with_lists(client: &AdminClient) -> anyhow::Result
         after: last.map(|row| row.account),
     };
     let mut accounts = client.call_pages(page).await?;
-    accounts.sort_by(|left, right| sort_key(left).cmp(&sort_key(right)));
+    // Rows are large, and this moves each only once. NUL sorts before every character of a domain.
+    accounts.sort_by_cached_key(|row: &AccountRow| sort_key(row).map(|(domain, local)| format!("{domain}\0{local}")));
     Ok(accounts)
 }
 

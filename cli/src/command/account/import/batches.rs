@@ -1,29 +1,36 @@
 //! Sends the rows of an import to the nodes in batches, and repeats those that fail temporarily.
 
+use std::borrow::Borrow;
+
 use admin_api::{Call, Failure, FailureKind, ImportPlan, ImportRow};
 use cluster_config::limits::{CALL_BYTES_MAX, IMPORT_ROWS_PER_CALL};
 use futures::{StreamExt, stream};
 use tokio::time::sleep;
 
 use crate::admin_client::{AdminClient, CallError};
-use crate::limits::{IMPORT_ATTEMPTS_MAX, IMPORT_RETRY_DELAY};
+use crate::limits::{IMPORT_ATTEMPTS_MAX, IMPORT_CALLS_PER_NODE, IMPORT_RETRY_DELAY};
 use crate::progress::Progress;
 
 pub(super) type RowResult = Result<ImportPlan, Failure>;
 
-/// Returns the result of each row, in order. Each node gets one batch at a time, so that all of them hash passwords.
+/// Returns the result of each row, in order. All nodes get batches. With passwords to hash, each gets one at a time.
 pub(super) async fn send<C: Call<Reply = Vec<RowResult>>>(
     client: &AdminClient,
     (progress, activity): (&Progress, &str),
-    rows: &[ImportRow],
+    rows: &[impl Borrow<ImportRow>],
     to_call: fn(Vec<ImportRow>) -> C,
 ) -> Result<Vec<RowResult>, CallError> {
     if rows.is_empty() {
         return Ok(Vec::new());
     }
-    let batches = stream::iter(split(rows).into_iter().enumerate());
-    let calls = batches.map(|(number, batch)| send_batch(client, number, batch, to_call));
-    let mut replies = calls.buffered(client.config().nodes.len());
+    let has_passwords = rows
+        .iter()
+        .any(|row| Borrow::<ImportRow>::borrow(row).password.is_some());
+    let calls_per_node = if has_passwords { 1 } else { IMPORT_CALLS_PER_NODE };
+    let chunks = rows.chunks(IMPORT_ROWS_PER_CALL);
+    let batches = stream::iter(chunks.flat_map(split).enumerate());
+    let calls = batches.map(|(number, batch)| send_batch(client, number, to_call(batch)));
+    let mut replies = calls.buffered(calls_per_node * client.config().nodes.len());
     let mut results = Vec::with_capacity(rows.len());
     progress.set_count(activity, 0, rows.len());
     while let Some(reply) = replies.next().await {
@@ -33,29 +40,29 @@ pub(super) async fn send<C: Call<Reply = Vec<RowResult>>>(
     Ok(results)
 }
 
-/// Splits the rows so that each batch fits into a call.
-fn split(mut rows: &[ImportRow]) -> Vec<&[ImportRow]> {
-    let mut batches = Vec::new();
-    while !rows.is_empty() {
-        let mut bytes = 0;
-        let fitting = rows.iter().take(IMPORT_ROWS_PER_CALL).take_while(|row| {
-            bytes += serde_json::to_vec(row).map_or(0, |json| json.len());
-            bytes <= CALL_BYTES_MAX / 2
-        });
-        let (batch, rest) = rows.split_at(fitting.count().max(1));
-        batches.push(batch);
-        rows = rest;
+/// Copies the rows into batches that each fit into a call.
+fn split<R: Borrow<ImportRow>>(rows: &[R]) -> Vec<Vec<ImportRow>> {
+    let (mut batches, mut batch, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for row in rows {
+        let row: &ImportRow = row.borrow();
+        let row_bytes = serde_json::to_vec(row).map_or(0, |json| json.len());
+        if bytes + row_bytes > CALL_BYTES_MAX / 2 && !batch.is_empty() {
+            batches.push(std::mem::take(&mut batch));
+            bytes = 0;
+        }
+        bytes += row_bytes;
+        batch.push(row.clone());
     }
+    batches.push(batch);
     batches
 }
 
 async fn send_batch<C: Call<Reply = Vec<RowResult>>>(
     client: &AdminClient,
     number: usize,
-    batch: &[ImportRow],
-    to_call: fn(Vec<ImportRow>) -> C,
+    call: C,
 ) -> Result<Vec<RowResult>, CallError> {
-    let (nodes, call) = (&client.config().nodes, to_call(batch.to_vec()));
+    let nodes = &client.config().nodes;
     let is_final = |result: &RowResult| {
         result
             .as_ref()

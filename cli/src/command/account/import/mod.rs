@@ -255,7 +255,7 @@ fn counted_note((what, lines): &(&str, Vec<usize>)) -> Option<String> {
 
 /// Asks the cluster what each row would change, and finds all errors of the file.
 fn check(global: &Global, client: &AdminClient, mut table: Table) -> anyhow::Result<Checked> {
-    let rows: Vec<_> = table.entries.iter().map(|entry| entry.row.clone()).collect();
+    let rows: Vec<&ImportRow> = table.entries.iter().map(|entry| &entry.row).collect();
     let progress = global.progress();
     let mut results = block_on(
         &progress,
@@ -369,8 +369,11 @@ fn settle_passwords(import: &Import, planned: &mut [Planned]) -> anyhow::Result<
 /// the same file is set in a last pass, when that account exists.
 fn apply(global: &Global, client: &AdminClient, planned: &[Planned]) -> anyhow::Result<Vec<LineError>> {
     let progress = global.progress();
+    // The check cannot see whether an interrupted import has passed a quota on to the mail group.
+    let has_work = |(entry, plan): &&Planned| plan.is_new || !plan.changes.is_empty() || entry.row.quota.is_some();
     let (with_number, rest): (Vec<_>, Vec<_>) = planned
         .iter()
+        .filter(has_work)
         .partition(|(entry, _)| matches!(entry.row.settings.posix.uid_number, Some(PosixNumber::Given(_))));
     let has_uid = |(entry, _): &&Planned| entry.row.settings.uid.is_some();
     let (with_both, with_number): (Vec<_>, Vec<_>) = with_number.into_iter().partition(has_uid);
@@ -385,7 +388,7 @@ fn apply(global: &Global, client: &AdminClient, planned: &[Planned]) -> anyhow::
     ];
     let mut errors: Vec<LineError> = Vec::new();
     for (activity, entries, is_last) in passes {
-        let rows: Vec<ImportRow> = entries.iter().map(|(entry, _)| entry.row.clone()).collect();
+        let rows: Vec<&ImportRow> = entries.iter().map(|(entry, _)| &entry.row).collect();
         let sending = batches::send(client, (&progress, activity), &rows, |rows| ImportAccounts { rows });
         let results =
             block_on(&progress, sending)?.context("the import stopped partway; run it again to complete it")?;
