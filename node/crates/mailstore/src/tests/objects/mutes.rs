@@ -1,17 +1,20 @@
 //! New mail of a muted thread goes to Archive, for as long as one of its messages has `$muted`.
 
-use mail_model::{Level, MailboxId, Rights, SystemFlags};
+use mail_model::{EmailId, Level, MailboxId, Rights, SystemFlags};
 
 use super::Group;
 use super::builders::{change, file, filter_into, mute};
-use crate::command::{AppendItem, ChangeGrants, Operation, Outcome, Retaining, StoreMode};
+use crate::command::{
+    AppendItem, ChangeGrants, Operation, Outcome, RestoreMailbox, RestoreMessages, RestoredFolderOptions, RestoredItem,
+    Retaining, StoreMode,
+};
 use crate::limits::SWEEP_ROWS;
-use crate::state::INBOX;
+use crate::state::{INBOX, cold_row};
 use crate::tables::AccountTable;
-use crate::testing::{ANN, ARCHIVE, SENT, TRASH, flags, uid};
+use crate::testing::{ANN, ARCHIVE, DATE, SENT, TRASH, flags, name, uid};
 use crate::tests::golden::builders::{append, create, delete, inline, item, move_to, store};
 use crate::tests::sharing::{bob_with, grant_to_bob};
-use crate::{Rejection, ThreadKey};
+use crate::{Rejection, RestoreStep, Snapshot, ThreadKey};
 
 const JUNK: MailboxId = MailboxId(4);
 
@@ -103,6 +106,45 @@ fn a_deleted_mailbox_mutes_nothing_even_before_it_is_swept() {
     let tables = [AccountTable::MutedThread, AccountTable::MutedMessage];
     assert_eq!(tables.map(|table| group.count(table)), [1, 1]);
     group.check();
+}
+
+#[test]
+fn restored_mail_mutes_its_thread_unless_it_is_in_a_restored_mailbox() {
+    let options = RestoredFolderOptions {
+        snapshot: Snapshot([1; 16]),
+        lifetime_ms: 3_600_000,
+        is_visible: false,
+    };
+    for (restored_folder, expected) in [(Some(options), INBOX), (None, ARCHIVE)] {
+        let mut group = Group::new();
+        group.receive("a");
+        let thread = cold_row(&group.replica.view(), ANN, INBOX, uid(1)).unwrap().thread;
+        let mailbox = group.run(RestoreMailbox {
+            account: ANN,
+            name: name("R/a"),
+            subscribes: false,
+            restored_folder,
+        });
+        let muted = RestoredItem {
+            source: inline("old"),
+            prefix: Vec::new(),
+            flags: flags(SystemFlags::NONE, &["$muted"]),
+            date: DATE,
+            email: EmailId([1; 16]),
+            thread,
+            downgraded_size: None,
+            snooze: None,
+        };
+        group.run(RestoreMessages {
+            account: ANN,
+            mailbox,
+            previous_step: None,
+            step: RestoreStep([1; 16]),
+            messages: vec![muted],
+        });
+        assert_eq!(group.receive("a").0, expected);
+        group.check();
+    }
 }
 
 #[test]

@@ -12,16 +12,16 @@ use crate::command::{
     SetMetadata, SetQuota, StoreMode, Sweep, Undelete,
 };
 use crate::front::{Freshness, Sweeper};
-use crate::limits::{SNOOZE_RETRY_MS, SNOOZED_PER_ACCOUNT};
+use crate::limits::{CHARGED_BYTES_MIN, SNOOZE_RETRY_MS, SNOOZED_PER_ACCOUNT};
 use crate::query::ListSnoozed;
-use crate::record::{DataKind, DeletedItemId};
+use crate::record::{DataKind, DeletedItemId, Pop3Identity};
 use crate::rejection::Rejection;
-use crate::state::{INBOX, cold_row, mailbox_row};
+use crate::state::{INBOX, cold_row, hot_row, mailbox_row};
 use crate::tables::{AccountTable, DUE};
 use crate::testing::{ANN, ARCHIVE, Cluster, Fault, MailReplica, ONE, TRASH, flags, name, uid};
 use crate::tests::golden::builders::{copy, create, delete, expunge, move_to, rename, store};
 use crate::tests::sharing::bob_with;
-use crate::{UidSet, codec};
+use crate::{UidSet, codec, key};
 
 const HOUR_MS: u64 = 3_600_000;
 
@@ -93,6 +93,46 @@ fn snoozed_mail_returns_once_at_its_time_unread_and_marked_also_to_a_full_accoun
     group.operate(file(email, &[ARCHIVE]));
     assert_eq!(group.head().state(DataKind::Delivery), arrival);
     assert_eq!(group.woken_after(HOUR_MS), 0);
+}
+
+#[test]
+fn the_place_that_woken_mail_leaves_counts_against_the_retention_allowance() {
+    let mut group = Group::with_snoozed_mailbox();
+    let (_, email) = group.receive("a");
+    group.operate(snooze(email, SNOOZED, 0, None));
+    let retained = |group: &Group| {
+        let bytes = group.account_row().retained.map_or(0, |total| total.bytes);
+        (group.count(AccountTable::RetainedBody), bytes)
+    };
+    let (rows, bytes) = retained(&group);
+    assert_eq!(group.woken_after(0), 1);
+    assert_eq!(retained(&group), (rows + 1, bytes + CHARGED_BYTES_MIN));
+}
+
+#[test]
+fn woken_mail_has_no_imported_uidl() {
+    let mut group = Group::with_snoozed_mailbox();
+    group.snoozed_email("a", None);
+    // Snoozing drops such a UIDL already, so no command writes these rows.
+    let mut hot = hot_row(&group.replica.view(), ANN, SNOOZED, uid(1)).unwrap().unwrap();
+    let mut cold = cold_row(&group.replica.view(), ANN, SNOOZED, uid(1)).unwrap();
+    hot.has_pop3_identity = true;
+    cold.pop3 = Some(Pop3Identity {
+        uidl: "old".to_owned(),
+        order: None,
+    });
+    for (row_key, row) in [
+        (key::hot(ANN, SNOOZED, uid(1)), hot.to_bytes()),
+        (key::cold(ANN, SNOOZED, uid(1)), codec::encode(&cold)),
+        (key::uidl(ANN, SNOOZED, "old"), codec::encode(&uid(1))),
+    ] {
+        group.replica.damage(row_key, Some(row));
+    }
+    assert_eq!(group.woken_after(HOUR_MS), 1);
+    let hot = hot_row(&group.replica.view(), ANN, INBOX, uid(2)).unwrap().unwrap();
+    let cold = cold_row(&group.replica.view(), ANN, INBOX, uid(2)).unwrap();
+    assert_eq!((hot.has_pop3_identity, cold.pop3), (false, None));
+    assert_eq!(group.count(AccountTable::Uidl), 0);
 }
 
 #[test]
@@ -339,7 +379,7 @@ fn an_erased_account_leaves_no_time_behind() {
         rows: 100,
     }) {}
     let is_snooze = |row_key: &[u8]| {
-        let due = codec::decode("due row", crate::key::due_of(row_key));
+        let due = codec::decode("due row", key::due_of(row_key));
         row_key[0] == DUE && matches!(due, Ok(crate::record::Due::Snoozed(..)))
     };
     assert!(!group.replica.rows().iter().any(|(row_key, _)| is_snooze(row_key)));
