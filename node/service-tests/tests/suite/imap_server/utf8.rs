@@ -155,6 +155,24 @@ async fn sizes_parts_and_ranges_fit_the_form_that_a_client_gets() {
     }
 }
 
+#[tokio::test]
+async fn pop3_sends_the_downgraded_form_of_messages_that_it_reads_ahead() {
+    let (node, mut client) = node_and_client().await;
+    raise_level(&node).await;
+    for from in ["<ann@a.example> SMTPUTF8", "<jörg@a.example> SMTPUTF8"] {
+        deliver(&node, from, SHORT_MESSAGE).await;
+    }
+    let (mut pop, connection) = pair(Peer::Ip([127, 0, 0, 1].into()), None);
+    tokio::spawn(pop3_server::serve(connection, pop3_context(&node.services)));
+    pop.run(&format!("C: USER user1@demo.test\nC: PASS {PASSWORD}\nS# 3"))
+        .await;
+    for number in 1..=2 {
+        let ascii = fetch_whole(&mut client, number).await.into_bytes();
+        pop.ask(&format!("RETR {number}")).await;
+        assert!(ascii.is_ascii() && pop.message().await == ascii, "{number}");
+    }
+}
+
 fn smtp_context(services: &TestServices) -> Arc<SmtpContext> {
     Arc::new(SmtpContext {
         session: services.session.clone(),
