@@ -25,9 +25,10 @@ pub const COPY_BYTES_MAX: usize = 1 << 20;
 
 /// Maximum rows per snapshot transfer step.
 pub const COPY_ROWS_MAX: usize = 1_024;
-/// Number of blobs that one transfer step checks for on the receiver. The receiver reads those that it has, which is a few
-/// megabytes.
+/// Number of blobs that a receiver checks for at a time. It reads those that it has, which is a few megabytes.
 pub const COPY_BLOBS_MAX: usize = 64;
+/// Missing blobs at which the reply of a receiver that reads none is full. That many small messages fill a transfer step.
+pub const COPY_MISSING_BLOBS_MAX: usize = 256;
 
 /// Bytes that transfers move to or from a shelf before they yield to user traffic.
 pub const TRANSFER_BYTES_PER_YIELD: usize = 1 << 20;
@@ -285,7 +286,8 @@ pub const HAND_OVER_TIMEOUT_MS: u64 = 2_000;
 
 mail_model::limits_table!("replication":
     PAYLOAD_BYTES_MAX, BLOB_BYTES_MAX, REPLICATE_BYTES_MAX, READ_BYTES_MAX, APPLY_ENTRIES_MAX, APPLY_BYTES_MAX,
-    COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, TRANSFER_BYTES_PER_YIELD as "PACED_BYTES", PACE_PAUSE_FACTOR,
+    COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, COPY_MISSING_BLOBS_MAX,
+    TRANSFER_BYTES_PER_YIELD as "PACED_BYTES", PACE_PAUSE_FACTOR,
     PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX, USER_TRAFFIC_WINDOW_MS as "USERS_PRESENT_MS",
     COPY_STEP_CONCURRENCY as "COPY_STEPS_AT_ONCE", FEED_EVENTS_MAX, SNAPSHOT_STEP_TIMEOUT_MS as "SNAPSHOT_STEP_MS",
     HEARTBEAT_MS, LEADER_SILENCE_TIMEOUT_MS as "LEADER_MISSED_MS", ELECTION_TIMEOUT_MS_MIN, ELECTION_TIMEOUT_MS_MAX,

@@ -5,7 +5,7 @@ use mail_model::LogIndex;
 use shelf::piece::PieceError;
 use shelf::{ShelfError, Staging, piece};
 
-use crate::limits::COPY_BLOBS_MAX;
+use crate::limits::{COPY_BLOBS_MAX, COPY_MISSING_BLOBS_MAX};
 use crate::raft::machine::{GroupSnapshot, GroupSnapshotMeta, Machine, RaftSnapshot};
 use crate::raft::pieces::intact_record;
 use crate::record::Record;
@@ -71,9 +71,25 @@ impl Machine {
         staged.ok_or(SnapshotError::Superseded(LogIndex(last.index)))
     }
 
-    /// One page of the missing blobs that the staged state refers to.
+    /// One page of the missing blobs that the staged state refers to. It is longer if the shelf has nothing to read for it.
     fn missing_blobs(&self, last: LogId, from: LogIndex) -> Result<MissingBlobs, SnapshotError> {
-        let staging = self.staging_for(last)?;
+        let (staging, applied) = (self.staging_for(last)?, self.applied().borrow().0);
+        let mut page = self.check_blobs(&staging, from)?;
+        while let Some(next) = page.next
+            && next.0 > applied
+            && page.read_bytes == 0
+            && !page.may_reuse
+            && page.blobs.len() < COPY_MISSING_BLOBS_MAX
+        {
+            let more = self.check_blobs(&staging, next)?;
+            let blobs = [page.blobs, more.blobs].concat();
+            page = MissingBlobs { blobs, ..more };
+        }
+        Ok(page)
+    }
+
+    /// Checks for [`COPY_BLOBS_MAX`] blobs, and stages those that the replica has.
+    fn check_blobs(&self, staging: &Staging<'_>, from: LogIndex) -> Result<MissingBlobs, SnapshotError> {
         let live_indexes = self.app().live_blobs(&staging.view()?, from, COPY_BLOBS_MAX)?;
         let next = live_indexes
             .last()
@@ -97,7 +113,7 @@ impl Machine {
                 false => None,
             };
             match local_record {
-                Some(record) => read_bytes += self.stage_blobs(&staging, vec![(index, record)], Source::Shelf)?,
+                Some(record) => read_bytes += self.stage_blobs(staging, vec![(index, record)], Source::Shelf)?,
                 None => blobs.push(index),
             }
         }
@@ -370,6 +386,30 @@ mod tests {
         assert!(!may_reuse());
         machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
         assert!(may_reuse());
+    }
+
+    #[test]
+    fn page_of_missing_blobs_is_long_only_while_the_shelf_reads_nothing() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let other = replica(&shelf, 1);
+        let store = shelf.create_replica(ReplicaId(2), GroupId(1)).unwrap();
+        let (machine, last) = (machine(store, Vec::from_iter(1..=300).leak()), log_id_at(300));
+        let page = |from| {
+            let page = machine.missing_blobs(last, LogIndex(from)).unwrap();
+            let blobs = Vec::from_iter(page.blobs.iter().map(|index| index.0));
+            (blobs, page.next.map(|next| next.0))
+        };
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        assert_eq!(page(0), (Vec::from_iter(1..=256), Some(257)));
+        assert_eq!(page(257), (Vec::from_iter(257..=300), None));
+
+        let sent = [(LogIndex(128), rpc::len_u32(&record("x")))];
+        machine.receive_blobs(last, &sent, record("x")).unwrap();
+        assert_eq!(page(0), (Vec::from_iter(1..=127), Some(129)));
+
+        shelf.retire_replica(other.id()).unwrap();
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        assert_eq!(page(0), (Vec::from_iter(1..=64), Some(65)));
     }
 
     #[test]

@@ -38,9 +38,9 @@ impl StateMachine for BlobReferences {
         Ok(Vec::new())
     }
 
-    fn live_blobs(&self, _: &StateView, from: LogIndex, _: usize) -> Result<Vec<LogIndex>, ShelfError> {
+    fn live_blobs(&self, _: &StateView, from: LogIndex, limit: usize) -> Result<Vec<LogIndex>, ShelfError> {
         let live = self.0.iter().copied().map(LogIndex);
-        Ok(live.filter(|index| *index >= from).collect())
+        Ok(live.filter(|index| *index >= from).take(limit).collect())
     }
 }
 
