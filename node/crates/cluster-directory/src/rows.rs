@@ -93,6 +93,16 @@ pub(super) fn list<T: for<'b> Decode<'b, ()>>(
     decode_error.map_or(Ok(decoded_rows), Err)
 }
 
+/// The number of rows whose keys start with `prefix`.
+pub(super) fn count(rows: &dyn Rows, prefix: &[u8]) -> Result<usize, ShelfError> {
+    let mut count = 0;
+    rows.scan_rows(&KeyRange::prefix(prefix), &mut |_, _| {
+        count += 1;
+        std::ops::ControlFlow::Continue(())
+    })?;
+    Ok(count)
+}
+
 /// The first key that starts with `prefix`.
 pub(super) fn first_key(rows: &dyn Rows, prefix: &[u8]) -> Result<Option<Vec<u8>>, ShelfError> {
     let mut first = None;

@@ -27,18 +27,25 @@ pub(super) async fn fresh_topology(node: &CallContext) -> Result<Topology, ApiEr
 
 /// Like [`fresh_topology`], but fails unless nodes and shelves can be changed.
 pub(super) async fn changeable_topology(node: &CallContext) -> Result<Topology, ApiError> {
-    let (topology, required_level) = (fresh_topology(node).await?, Level::GROWTH);
+    let topology = fresh_topology(node).await?;
+    ensure_changeable(&topology)?;
+    Ok(topology)
+}
+
+/// Fails unless nodes, shelves and groups can be changed.
+pub(super) fn ensure_changeable(topology: &Topology) -> Result<(), ApiError> {
+    let required_level = Level::GROWTH;
     if topology.cluster.level < required_level {
         return Err(ApiError::refused(format_args!(
             "this needs level {required_level}: holdfast upgrade status says how to get there"
         )));
     }
-    if !can_change(&topology) {
+    if !can_change(topology) {
         return Err(ApiError::unavailable(format_args!(
             "the system group is still taking up level {required_level}"
         )));
     }
-    Ok(topology)
+    Ok(())
 }
 
 /// Makes a change, and returns the resulting inventory.

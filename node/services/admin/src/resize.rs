@@ -6,7 +6,7 @@ use admin_api::{ResizeGroups, SeatGoalRow};
 use cluster_config::excessive_replicas_per_node;
 use cluster_config::limits::REPLICAS_PER_NODE_MAX;
 use cluster_directory::limits::{BOOTSTRAP_ROWS_MAX, MAIL_GROUPS_MAX};
-use cluster_directory::{ChangeError, Rejection, SetSeats, Topology};
+use cluster_directory::{ChangeError, Read, Rejection, SetSeats, Topology};
 use mail_model::{GroupId, Level};
 use membership::limits::PLACEMENT_INTERVAL;
 use placement::{SeatGoal, voter_count};
@@ -21,7 +21,9 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
         ensure_level(&node, Level::LARGE_CLUSTERS).await?;
     }
     let directory = &node.directory;
-    let topology = inventory::changeable_topology(&node).await?;
+    let topology = directory.shared_topology(Read::Fresh).await?;
+    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not bootstrapped yet"))?;
+    inventory::ensure_changeable(&topology)?;
     let (requested, current_goal) = (call.goal, topology.seats.goal);
     let voters = current_goal
         .directory
@@ -87,8 +89,8 @@ fn ensure_enough_nodes(topology: &Topology, goal: SeatGoal) -> Result<(), ApiErr
 
 #[cfg(test)]
 mod tests {
+    use cluster_directory::Directory;
     use cluster_directory::testing::{empty_group, large_bootstrap_command};
-    use cluster_directory::{Directory, Read};
 
     use super::*;
 

@@ -26,10 +26,13 @@ pub struct ChangeSeats {
 impl ChangeSeats {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         ensure_growth_level(applied)?;
-        let mut topology = query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?;
-        self.check(&topology)?;
-        let (group, mut old_assignments) = (self.group, topology.assignments());
-        old_assignments.retain(|row| row.group == group);
+        let group = self.group;
+        let (mut topology, replica_count) = query::topology_of_group(txn, group)?.ok_or(Rejection::NotBootstrapped)?;
+        // The system group is one of the counted rows.
+        let is_missing = matches!(self.step, SeatStep::Found(_))
+            && Some(rows::count(txn, key::GROUPS)?) <= topology.seats.goal.groups;
+        self.check(&topology, replica_count, is_missing)?;
+        let old_assignments = topology.assignments();
         let mut new_assignments = old_assignments.clone();
         let mut seating = Seating {
             group,
@@ -58,8 +61,9 @@ impl ChangeSeats {
         Rejection::BadSeatStep { group, reason }
     }
 
-    /// Checks the conditions that depend on more than the group's replicas.
-    fn check(&self, topology: &Topology) -> Result<(), Rejection> {
+    /// Checks the conditions that depend on more than the group's replicas. `topology` lists no other group. `is_missing`: the
+    /// step founds a group, and the goal asks for one more.
+    fn check(&self, topology: &Topology, replica_count: usize, is_missing: bool) -> Result<(), Rejection> {
         let group = self.group;
         if let SeatStep::Found(place) | SeatStep::Add(place) = self.step {
             if topology.shelves.iter().all(|info| info.id != place.shelf) {
@@ -68,14 +72,13 @@ impl ChangeSeats {
             if topology.is_drained(place.shelf) {
                 return Err(self.rejection("that shelf is drained"));
             }
-            if topology.replicas.len() >= REPLICAS_MAX {
+            if replica_count >= REPLICAS_MAX {
                 return Err(Rejection::too_many("replicas", REPLICAS_MAX));
             }
         }
         let is_next = group == topology.cluster.next_group && group.0 < u32::MAX;
         match self.step {
-            // The system group is one of these rows.
-            SeatStep::Found(_) if is_next && Some(topology.groups.len()) <= topology.seats.goal.groups => Ok(()),
+            SeatStep::Found(_) if is_next && is_missing => Ok(()),
             SeatStep::Found(_) => Err(self.rejection("it is not the next group to add")),
             _ if topology.groups.iter().all(|info| info.id != group) => Err(Rejection::NoSuchGroup { group }),
             SeatStep::Open if topology.groups_below_level().contains(&group) => {
@@ -213,6 +216,15 @@ mod tests {
         });
         directory.apply_ok(step(3, SeatStep::Found(PLACE)));
         directory
+    }
+
+    #[test]
+    fn step_decodes_no_other_group() {
+        let mut directory = with_forming_group();
+        directory.memory.damage(key::group(GroupId(1)), Some(Vec::new()));
+        directory.apply_ok(step(3, SeatStep::Discard));
+        directory.apply_ok(step(4, SeatStep::Found(PLACE)));
+        directory.apply_rejected(step(5, SeatStep::Found(PLACE)));
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! The complete topology of the cluster.
 
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 
 use mail_model::{GroupId, Level, NodeId, RaiseLevelError, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
@@ -218,6 +219,34 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         Some(ReplicaInfo { id, record })
     })?;
     Ok(Some(topology))
+}
+
+/// The topology with only one group and its replicas, and the number of all replicas. Replicas have no index by group, so all are
+/// visited, but only these are kept.
+pub(crate) fn topology_of_group(rows: &dyn Rows, id: GroupId) -> Result<Option<(Topology, usize)>, ShelfError> {
+    let Some(mut topology) = without_groups(rows)? else {
+        return Ok(None);
+    };
+    let group = rows::group(rows, id)?;
+    topology.groups.extend(group.map(|record| GroupInfo { id, record }));
+    let (mut count, mut failure) = (0, None);
+    rows.scan_rows(&KeyRange::prefix(key::REPLICAS), &mut |row, value| {
+        match (key::last_u64(row).map(ReplicaId), rows::decode::<Replica>(row, value)) {
+            (Some(replica), Ok(record)) if record.group == id => {
+                topology.replicas.push(ReplicaInfo { id: replica, record });
+            }
+            (Some(_), Ok(_)) => {}
+            (None, _) => failure = Some(record::damaged_row_error(row, "key of another shape")),
+            (_, Err(error)) => failure = Some(error),
+        }
+        count += 1;
+        if failure.is_none() && count < REPLICAS_MAX {
+            ControlFlow::Continue(())
+        } else {
+            ControlFlow::Break(())
+        }
+    })?;
+    failure.map_or(Ok(Some((topology, count))), Err)
 }
 
 /// The topology with empty lists of groups and replicas. Each table that it reads belongs to [`crate::Part::Topology`].
