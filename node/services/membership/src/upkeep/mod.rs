@@ -128,13 +128,14 @@ impl Upkeep {
         loop {
             // Debounce: changes often come in bursts.
             sleep(PLACEMENT_INTERVAL_MIN.saturating_sub(pass_started.elapsed())).await;
-            let _ = timeout(PLACEMENT_INTERVAL, follower.changed()).await;
+            let has_changed = timeout(PLACEMENT_INTERVAL, follower.changed()).await.is_ok();
             pass_started = Instant::now();
             // This also stops retired replicas of the directory. Otherwise this node would act on a stale directory.
             self.replicator.stop_retired().await;
-            // The topology is large, so it is read only after a change.
+            // The topology is large, so it is read only after a change. The follower may see one before the applied index rises.
             let applied = self.replicator.applied(GroupId::SYSTEM);
-            let needs_reload = applied.is_none()
+            let needs_reload = has_changed
+                || applied.is_none()
                 || applied != read_token
                 || !topology.as_ref().is_some_and(|cached| self.is_newest(cached));
             let previous = topology.clone();
