@@ -80,24 +80,29 @@ impl Upkeep {
         }
     }
 
-    /// Raises a group that this node leads to the next level, if the cluster is at a higher level, and records the new level in
-    /// the directory.
+    /// Raises a group that this node leads to the cluster's level, one level at a time. Records only the last level in the
+    /// directory: a new group starts at level 0, and each record makes all nodes read the topology.
     pub(super) async fn raise_group_level(&self, group: GroupId, levels: &Levels) {
         if !levels.is_behind(group) {
             return;
         }
         let recorded = levels.group_level(group);
-        let outcome = match self.replicator.raise_level(group, levels.cluster).await {
-            Ok(Some(level)) if level > recorded => {
-                tracing::info!(%group, %level, "raised the level of a group");
-                let record_result = self.directory.record_group_level(group, level).await;
-                record_result.map_err(|error| error.to_string())
+        let mut level = recorded;
+        while level < levels.cluster {
+            match self.replicator.raise_level(group, levels.cluster).await {
+                Ok(Some(reached)) if reached > level => level = reached,
+                Ok(_) => break,
+                Err(reason) => {
+                    tracing::debug!(%group, reason, "cannot raise the level of a group yet");
+                    break;
+                }
             }
-            Ok(_) => Ok(()),
-            Err(reason) => Err(reason),
-        };
-        if let Err(reason) = outcome {
-            tracing::debug!(%group, reason, "cannot raise the level of a group yet");
+        }
+        if level > recorded {
+            tracing::info!(%group, %level, "raised the level of a group");
+            if let Err(error) = self.directory.record_group_level(group, level).await {
+                tracing::debug!(%group, %error, "failed to record the level of a group, will retry");
+            }
         }
     }
 }
