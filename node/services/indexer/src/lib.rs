@@ -11,6 +11,7 @@ mod error;
 mod jobs;
 pub mod limits;
 mod mailbox_update;
+mod passes;
 mod plan;
 mod shelves;
 mod throttle;

@@ -17,7 +17,7 @@ pub const FILE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Interval between passes over all accounts, which remove erased mail from the files. A pass that takes longer than this is no
 /// longer throttled.
 pub const PASS_INTERVAL: Duration = Duration::from_hours(8);
-/// How long after startup, or after its replicas have changed, a node makes a pass.
+/// How long after startup a node makes a pass. After its replicas have changed, it makes one over their groups.
 pub const PASS_DELAY: Duration = Duration::from_secs(10);
 /// How long a node keeps the unused files of an account of which it has no replica.
 pub const UNUSED_FILES_TTL: Duration = Duration::from_hours(7 * 24);

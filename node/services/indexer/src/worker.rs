@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use cluster_config::admin::IndexReport;
 use cluster_directory::{Directory, Read, Unavailable};
 use futures::future::join_all;
-use mail_model::{AccountId, GroupId, ShelfId};
+use mail_model::{AccountId, GroupId, Level, ShelfId};
 use mailbox::Index;
 use mailbox::index::{AccountKey, FileError};
 use mailbox::limits::INDEX_READ_TIMEOUT;
@@ -24,6 +24,7 @@ use crate::jobs::Jobs;
 use crate::limits::{
     FILE_TIMEOUT, PASS_DELAY, PASS_INTERVAL, POLL_INTERVAL, REST, RETRY_DELAY, SHELF_CHECK_INTERVAL, TIME_SLICE,
 };
+use crate::passes::{Passes, Placement, Scope};
 use crate::shelves::{LocalShelf, LocalShelves};
 use crate::{Depth, UpdateError, Updater};
 
@@ -31,6 +32,7 @@ use crate::{Depth, UpdateError, Updater};
 pub struct Indexer {
     index: Index,
     updater: Updater,
+    store: Mailstore,
     directory: Directory,
     local: Arc<NodeContext>,
     shelves: Mutex<Arc<LocalShelves>>,
@@ -38,17 +40,6 @@ pub struct Indexer {
     passes: Mutex<Passes>,
     /// Cloned by each caller that waits for a pass. Such a pass is not throttled.
     waiters: Arc<()>,
-}
-
-#[derive(Default)]
-struct Passes {
-    /// When the next pass begins early, and its depth.
-    requested: Option<(Instant, Depth)>,
-    /// Whether the accounts of a pass are being queued.
-    is_queueing: bool,
-    last_begun: Option<Instant>,
-    /// Since when there have been purges to do.
-    purging_since: Option<Instant>,
 }
 
 #[async_trait]
@@ -72,7 +63,8 @@ impl Indexer {
     pub fn new(index: Index, store: Mailstore, directory: Directory, local: Arc<NodeContext>) -> Self {
         let indexer = Self {
             index,
-            updater: Updater::new(store),
+            updater: Updater::new(store.clone()),
+            store,
             directory,
             local,
             shelves: Mutex::default(),
@@ -80,7 +72,7 @@ impl Indexer {
             passes: Mutex::default(),
             waiters: Arc::default(),
         };
-        indexer.request_pass(Instant::now() + PASS_DELAY, Depth::Purge);
+        indexer.request_pass(Instant::now() + PASS_DELAY, Depth::Purge, Scope::All);
         indexer
     }
 
@@ -91,7 +83,7 @@ impl Indexer {
         let (waiting_accounts, waiting_messages) = jobs.waiting();
         IndexReport {
             is_enabled: self.local.config.search_index,
-            is_checking: passes.requested.is_some() || passes.is_queueing || jobs.has_purges(),
+            is_checking: passes.is_pending() || jobs.has_purges(),
             waiting_accounts,
             waiting_messages,
             last_error: jobs.last_error(),
@@ -103,7 +95,7 @@ impl Indexer {
     pub fn rebuild(&self, account: Option<(AccountId, GroupId)>) {
         match account {
             Some((account, group)) => self.queue([AccountKey { group, account }], Depth::Rebuild),
-            None => self.request_pass(Instant::now(), Depth::Rebuild),
+            None => self.request_pass(Instant::now(), Depth::Rebuild, Scope::All),
         }
     }
 
@@ -117,7 +109,7 @@ impl Indexer {
         fresh.map_err(|error| error.to_string())?;
         let _waiter = self.waiters.clone();
         lock(&self.jobs).retry();
-        self.request_pass(Instant::now(), Depth::Purge);
+        self.request_pass(Instant::now(), Depth::Purge, Scope::All);
         while self.report().is_checking {
             next_poll(POLL_INTERVAL).await;
         }
@@ -155,9 +147,8 @@ impl Indexer {
         }
     }
 
-    fn request_pass(&self, at: Instant, depth: Depth) {
-        let requested = &mut lock(&self.passes).requested;
-        *requested = Some((at, requested.map_or(depth, |(_, earlier)| earlier.max(depth))));
+    fn request_pass(&self, at: Instant, depth: Depth, scope: Scope) {
+        lock(&self.passes).request(at, depth, scope);
     }
 
     /// Queues changed and requested accounts, and throttles the jobs by the rate of changes.
@@ -194,7 +185,7 @@ impl Indexer {
 
     /// Tells the readers which shelves are in use, and deletes the index of a shelf that fills up.
     async fn watch_shelves(&self) {
-        let (mut placement, mut listed) = (Vec::new(), BTreeSet::<ShelfId>::new());
+        let (mut placement, mut listed) = (Placement::new(), BTreeSet::<ShelfId>::new());
         loop {
             let shelves = Arc::new(self.shelves().refreshed(&self.local));
             self.index
@@ -206,8 +197,9 @@ impl Indexer {
                     .map(|shelf| (shelf.id, shelf.space == DerivedSpace::Grow, shelf.groups.clone())),
             );
             if placement != current {
+                let scope = Scope::between(&placement, &current);
                 placement = current;
-                self.request_pass(Instant::now() + PASS_DELAY, Depth::Purge);
+                self.request_pass(Instant::now() + PASS_DELAY, Depth::Purge, scope);
             }
             let checks = Vec::from_iter(
                 shelves
@@ -222,58 +214,73 @@ impl Indexer {
     async fn begin_passes(&self) {
         loop {
             next_poll(POLL_INTERVAL).await;
-            let Some(depth) = self.take_due_pass() else { continue };
-            if let Err(error) = self.queue_pass(depth).await {
+            let Some((depth, scope)) = lock(&self.passes).take_due(Instant::now()) else {
+                continue;
+            };
+            if let Err(error) = self.queue_pass(depth, &scope).await {
                 tracing::debug!(%error, "failed to list the accounts to index, will retry");
-                self.request_pass(Instant::now() + RETRY_DELAY, depth);
+                self.request_pass(Instant::now() + RETRY_DELAY, depth, scope);
             }
             lock(&self.passes).is_queueing = false;
         }
     }
 
-    fn take_due_pass(&self) -> Option<Depth> {
-        let (mut passes, now) = (lock(&self.passes), Instant::now());
-        // Shelves that keep changing do not postpone the regular pass.
-        let is_regular_due = now >= *passes.last_begun.get_or_insert(now) + PASS_INTERVAL;
-        let requested = passes.requested.take_if(|(at, _)| is_regular_due || *at <= now);
-        let depth = requested
-            .map(|(_, depth)| depth)
-            .or(is_regular_due.then_some(Depth::Purge))?;
-        (passes.last_begun, passes.is_queueing) = (Some(now), true);
-        Some(depth)
-    }
-
-    /// Queues all accounts that have files or a replica on this node.
-    async fn queue_pass(&self, depth: Depth) -> Result<(), Unavailable> {
-        // A write may have recreated files while they were deleted.
+    /// Queues the accounts of `scope` that have files on this node, or mail in one of its replicas.
+    async fn queue_pass(&self, depth: Depth, scope: &Scope) -> Result<(), Unavailable> {
         let shelves = self.shelves();
-        join_all(Vec::from_iter(
-            shelves.accessible().map(|shelf| check_shelf(shelf, false)),
-        ))
-        .await;
+        if *scope == Scope::All {
+            // A write may have recreated files while they were deleted.
+            let checks = Vec::from_iter(shelves.accessible().map(|shelf| check_shelf(shelf, false)));
+            join_all(checks).await;
+        }
         if !self.local.config.search_index {
             return Ok(());
         }
-        let with_files = shelves
-            .in_use()
-            .flat_map(|shelf| shelf.files.accounts())
-            .collect::<BTreeSet<_>>();
-        with_files
-            .iter()
-            .for_each(|account| lock(&self.jobs).add(*account, depth));
-        let mut after = None;
-        loop {
-            let page = self.directory.accounts(after, Read::Local).await?;
-            let accounts = page.rows.iter().map(|row| AccountKey {
-                group: row.group,
-                account: row.account,
-            });
-            self.queue(accounts.filter(|account| !with_files.contains(account)), Depth::Purge);
-            after = page.rows.last().map(|row| row.account);
-            if !page.has_more {
-                return Ok(());
-            }
+        let (mut with_files, mut groups) = (BTreeSet::new(), BTreeSet::new());
+        for shelf in shelves.in_use() {
+            let accounts = shelf.files.accounts().into_iter();
+            with_files.extend(accounts.filter(|account| scope.contains(account.group)));
+            groups.extend(shelf.groups.iter().copied().filter(|group| scope.contains(*group)));
         }
+        for account in &with_files {
+            lock(&self.jobs).add(*account, depth);
+        }
+        while let Some(&group) = groups.first()
+            && self.local.machines.has_reached(Level::CAPACITY)
+            && let Ok(sizes) = Box::pin(self.store.account_sizes(group)).await
+        {
+            for (account, bytes) in sizes {
+                let key = AccountKey { group, account };
+                if bytes > 0 && !with_files.contains(&key) && self.is_home(key).await? {
+                    self.queue([key], Depth::Purge);
+                }
+            }
+            groups.remove(&group);
+            tokio::task::yield_now().await;
+        }
+        // These groups cannot list their accounts, or follow one that has no leader. Each would wait for a timeout.
+        let (mut after, mut has_more) = (None, !groups.is_empty());
+        while has_more {
+            let page = self.directory.accounts(after, Read::Local).await?;
+            for row in &page.rows {
+                let (group, account) = (row.group, row.account);
+                let key = AccountKey { group, account };
+                self.queue(
+                    (groups.contains(&group) && !with_files.contains(&key)).then_some(key),
+                    Depth::Purge,
+                );
+            }
+            (after, has_more) = (page.rows.last().map(|row| row.account), page.has_more);
+        }
+        Ok(())
+    }
+
+    /// Whether an account is in use in this group. A group also has rows of removed and moving accounts.
+    async fn is_home(&self, key: AccountKey) -> Result<bool, Unavailable> {
+        // Reading a cached row never yields.
+        tokio::task::yield_now().await;
+        let record = self.directory.account(key.account, Read::Local).await?;
+        Ok(record.is_some_and(|record| record.group == key.group))
     }
 
     async fn run_jobs(&self) {
