@@ -5,6 +5,7 @@
 //! - Mail is expunged as a mail client would do it, so undelete retains it.
 //! - Nothing is deleted on a stale policy, by a node that doubts its clock, or in INBOX.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -20,6 +21,7 @@ use node_base::worker::Worker;
 use tokio::time::{Instant, sleep};
 
 use crate::limits::FOLDER_EXPIRY_INTERVAL;
+use crate::scan_interval::scan_interval;
 
 /// The worker that deletes old mail in Junk and Trash.
 pub struct FolderExpiry {
@@ -47,7 +49,7 @@ impl Worker for FolderExpiry {
 
     /// Runs a round each interval, and soon after the policy changes. Cancel safe: the next round completes an interrupted one.
     async fn work(&self) {
-        let mut last_round: Option<(Retention, Instant)> = None;
+        let mut next_round: Option<(Retention, Instant)> = None;
         loop {
             sleep(SWEEP_INTERVAL).await;
             let Ok(current) = self
@@ -58,7 +60,7 @@ impl Worker for FolderExpiry {
             else {
                 continue;
             };
-            let is_due = last_round.is_none_or(|(used, at)| used != current || at.elapsed() >= FOLDER_EXPIRY_INTERVAL);
+            let is_due = next_round.is_none_or(|(used, at)| used != current || Instant::now() >= at);
             if !is_due || current.iter().all(|(_, days)| days.is_none()) {
                 continue;
             }
@@ -67,19 +69,26 @@ impl Worker for FolderExpiry {
                 continue;
             }
             match run_round(&self.store, &self.directory, now_ms).await {
-                Ok(()) => last_round = Some((current, Instant::now())),
+                Ok(accounts) => {
+                    next_round = Some((
+                        current,
+                        Instant::now() + scan_interval(FOLDER_EXPIRY_INTERVAL, accounts),
+                    ));
+                }
                 Err(error) => tracing::debug!(%error, "failed to expire mail in Junk and Trash, will retry"),
             }
         }
     }
 }
 
-async fn run_round(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
-    let mut after = None;
+/// Returns the number of accounts in the cluster.
+async fn run_round(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<usize, Unavailable> {
+    let (mut after, mut accounts) = (None, 0);
     loop {
         let retention = retention(&directory.policy(Read::Fresh).await?);
         let page = directory.accounts(after, Read::Local).await?;
-        let led_groups = store.led_groups();
+        accounts += page.rows.len();
+        let led_groups = BTreeSet::from_iter(store.led_groups());
         for summary in &page.rows {
             if summary.state == AccountState::Creating || !led_groups.contains(&summary.group) {
                 continue;
@@ -101,7 +110,7 @@ async fn run_round(store: &Mailstore, directory: &Directory, now_ms: u64) -> Res
         }
         after = page.rows.last().map(|summary| summary.account);
         if !page.has_more {
-            return Ok(());
+            return Ok(accounts);
         }
     }
 }

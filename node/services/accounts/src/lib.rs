@@ -11,6 +11,7 @@ mod erase;
 mod folder_expiry;
 pub mod limits;
 mod persons;
+mod scan_interval;
 pub mod shares;
 pub mod web_sessions;
 

@@ -20,6 +20,10 @@ pub const PERSON_POLL_INTERVAL: Duration = Duration::from_secs(2);
 pub const PERSON_GRACE: Duration = Duration::from_secs(10);
 /// Interval at which it checks all accounts again.
 pub const PERSON_RESCAN_INTERVAL: Duration = Duration::from_secs(600);
+/// For each this many accounts, the rounds of expiry and the checks for a uid are one more interval apart.
+pub const SCANNED_ACCOUNTS_PER_INTERVAL: usize = 100_000;
+/// The longest interval between two such scans.
+pub const ACCOUNT_SCAN_INTERVAL_MAX: Duration = Duration::from_hours(12);
 /// Commands or queries of an import that run concurrently, so that they share writes to the logs.
 pub const BULK_CONCURRENCY: usize = 64;
 
@@ -50,5 +54,5 @@ mail_model::limits_table!("node":
     FOLDER_EXPIRY_INTERVAL, PERSON_POLL_INTERVAL, PERSON_GRACE, PERSON_RESCAN_INTERVAL, BULK_CONCURRENCY as "IMPORT_CONCURRENCY",
     PENDING_WEB_SESSION_TTL, WEB_SESSION_TTL, PERSISTENT_WEB_SESSION_TTL, RECENT_SIGN_IN_AGE, WEB_SESSION_USE_PRECISION,
     WEB_SESSION_TIMEOUT,
-    GRANTS_TIMEOUT, GRANTS_READ_CONCURRENCY,
+    GRANTS_TIMEOUT, GRANTS_READ_CONCURRENCY, SCANNED_ACCOUNTS_PER_INTERVAL, ACCOUNT_SCAN_INTERVAL_MAX,
 );

@@ -15,6 +15,7 @@ use uuid::Uuid;
 
 use crate::bulk::change_each;
 use crate::limits::{PERSON_GRACE, PERSON_POLL_INTERVAL, PERSON_RESCAN_INTERVAL};
+use crate::scan_interval::scan_interval;
 
 /// The worker that creates missing persons. It runs only if the cluster file has `[ldap]`.
 pub struct PersonCreator {
@@ -28,6 +29,7 @@ pub struct PersonCreator {
 #[derive(Default)]
 struct Scan {
     last_read: Option<AccountId>,
+    read_count: usize,
     /// The accounts without a person, and when each was first seen.
     lacking: BTreeMap<AccountId, Instant>,
 }
@@ -40,7 +42,7 @@ impl Worker for PersonCreator {
         loop {
             // Only a scan from the start finds a restored account.
             let (mut scan, started) = (Scan::default(), Instant::now());
-            while started.elapsed() < PERSON_RESCAN_INTERVAL {
+            while started.elapsed() < scan_interval(PERSON_RESCAN_INTERVAL, scan.read_count) {
                 next_poll(PERSON_POLL_INTERVAL).await;
                 if let Err(error) = self.round(&mut scan, Instant::now()).await {
                     tracing::debug!(%error, "failed to find the accounts without a uid, will retry");
@@ -91,6 +93,7 @@ impl PersonCreator {
                 .iter()
                 .filter(|summary| summary.person.is_none() && !summary.kind.is_list());
             scan.lacking.extend(lacking.map(|summary| (summary.account, now)));
+            scan.read_count += page.rows.len();
             scan.last_read = page.rows.last().map(|summary| summary.account).or(scan.last_read);
             if !page.has_more {
                 return Ok(());
