@@ -5,20 +5,23 @@
 //! client waits for. To Raft this is only network delay, so no safety rule depends on it.
 //!
 //! Invariants
+//! - Entries are deferred only among three voters. With a learner or a joint membership, a commit may need a certain follower.
 //! - No entry is deferred for both followers.
 //! - An entry is never deferred for the node that proposed it, which may read it next.
 //! - A request is deferred only while the other follower is prompt and lacks no earlier entry. So a follower that fails or slows
 //!   down delays one write of each group, by [`DEFER_ENTRIES_MS`](crate::limits::DEFER_ENTRIES_MS).
+//! - A follower gets its deferred entries before it is asked to lead. Without them it would lose the election.
 
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use mail_model::NodeId;
 use openraft::EntryPayload;
+use openraft::type_config::TypeConfigExt;
 
-use crate::limits::PROMPT_FOLLOWER_MS;
-use crate::types::{CommandKind, Entry};
+use crate::limits::{DEFERRED_CATCH_UP_MS, PROMPT_FOLLOWER_MS};
+use crate::types::{CommandKind, Entry, GroupTypes, Membership};
 
 /// One follower, as its leader sees it.
 pub(crate) struct Follower {
@@ -63,29 +66,76 @@ impl Follower {
     }
 }
 
+/// While it exists, a leader defers nothing.
+pub(crate) struct Suspension(Arc<AtomicUsize>);
+
+impl Drop for Suspension {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
 /// The followers of one leader. Clones share the set.
 #[derive(Clone, Default)]
-pub(crate) struct Followers(Arc<Mutex<Vec<Weak<Follower>>>>);
+pub(crate) struct Followers {
+    registered: Arc<Mutex<Vec<Weak<Follower>>>>,
+    has_three_voters: Arc<AtomicBool>,
+    suspensions: Arc<AtomicUsize>,
+}
 
 impl Followers {
+    fn lock(&self) -> MutexGuard<'_, Vec<Weak<Follower>>> {
+        self.registered.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Records the group's current members.
+    pub(crate) fn set_membership(&self, membership: &Membership) {
+        let has_three_voters = matches!(membership.get_joint_config().as_slice(), [voters] if voters.len() == 3);
+        self.has_three_voters.store(has_three_voters, Ordering::Relaxed);
+    }
+
+    /// Defers no further request until the result is dropped.
+    pub(crate) fn suspend_deferral(&self) -> Suspension {
+        self.suspensions.fetch_add(1, Ordering::Relaxed);
+        Suspension(self.suspensions.clone())
+    }
+
+    /// Waits until a follower on `node` has acknowledged `index`, but no longer than a deferral can delay that.
+    pub(crate) async fn wait_for_deferred<C: GroupTypes>(&self, node: NodeId, index: u64) {
+        for _ in 0..DEFERRED_CATCH_UP_MS {
+            if self.has_acknowledged(node, index) {
+                return;
+            }
+            C::sleep(Duration::from_millis(1)).await;
+        }
+    }
+
+    fn has_acknowledged(&self, node: NodeId, index: u64) -> bool {
+        let has_entry = |follower: Arc<Follower>| follower.node == node && follower.acked_index() >= index;
+        self.lock().iter().filter_map(Weak::upgrade).any(has_entry)
+    }
+
     /// Registers a follower on `node` until the result is dropped.
     pub(crate) fn register(&self, node: NodeId) -> Arc<Follower> {
         let follower = Follower::new(node);
-        let mut followers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut followers = self.lock();
         followers.retain(|follower| follower.strong_count() > 0);
         followers.push(Arc::downgrade(&follower));
         follower
     }
 
     pub(crate) fn all_acknowledged(&self, index: u64) -> bool {
-        let followers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let followers = self.lock();
         let has_entry = |follower: Arc<Follower>| follower.acked_index() >= index;
         followers.iter().filter_map(Weak::upgrade).all(has_entry)
     }
 
     /// Whether the request that brings `entries` to `follower` can be deferred.
     pub(crate) fn can_defer(&self, follower: &Arc<Follower>, entries: &[Entry]) -> bool {
-        let followers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if !self.has_three_voters.load(Ordering::Relaxed) || self.suspensions.load(Ordering::Relaxed) > 0 {
+            return false;
+        }
+        let followers = self.lock();
         let running = followers.iter().filter_map(Weak::upgrade);
         let mut others = running.filter(|other| !Arc::ptr_eq(other, follower));
         let (Some(first), Some(other), None) = (entries.first(), others.next(), others.next()) else {
@@ -103,7 +153,18 @@ mod tests {
     use mail_model::ReplicaId;
 
     use super::*;
-    use crate::types::{Incarnation, LeaderId, LogCommand, LogId, RequestId};
+    use crate::types::{Incarnation, LeaderId, LogCommand, LogId, RequestId, TokioTypes};
+
+    /// The followers of a group with these sets of voters.
+    fn followers_among(voter_sets: &[&[u64]]) -> Followers {
+        let configs = voter_sets
+            .iter()
+            .map(|voters| voters.iter().copied().map(ReplicaId).collect())
+            .collect();
+        let followers = Followers::default();
+        followers.set_membership(&Membership::new_with_defaults(configs, []));
+        followers
+    }
 
     /// Entries from index 10, proposed by these nodes.
     fn entries(proposers: &[u8]) -> Vec<Entry> {
@@ -136,7 +197,7 @@ mod tests {
 
     #[test]
     fn entries_are_deferred_for_one_follower_at_most_and_never_for_their_proposer() {
-        let followers = Followers::default();
+        let followers = followers_among(&[&[1, 2, 3]]);
         let (second, third) = (caught_up(&followers, 2), caught_up(&followers, 3));
         let deferred =
             |proposers: &[u8]| [&second, &third].map(|follower| followers.can_defer(follower, &entries(proposers)));
@@ -150,11 +211,44 @@ mod tests {
     }
 
     #[test]
+    fn nothing_is_deferred_for_a_voter_that_every_commit_needs() {
+        let with_learner = followers_among(&[&[1, 3]]);
+        let joint = followers_among(&[&[1, 3], &[1, 2, 3]]);
+        for followers in [with_learner, joint] {
+            let (_second, third) = (caught_up(&followers, 2), caught_up(&followers, 3));
+            assert!(!followers.can_defer(&third, &entries(&[1])));
+        }
+    }
+
+    #[test]
+    fn deferral_resumes_after_a_suspension() {
+        let followers = followers_among(&[&[1, 2, 3]]);
+        let (_second, third) = (caught_up(&followers, 2), caught_up(&followers, 3));
+        let suspension = followers.suspend_deferral();
+        assert!(!followers.can_defer(&third, &entries(&[1])));
+        drop(suspension);
+        assert!(followers.can_defer(&third, &entries(&[1])));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn wait_for_deferred_entries_is_bounded_and_concerns_one_node() {
+        let followers = Followers::default();
+        let (second, _third) = (caught_up(&followers, 2), caught_up(&followers, 3));
+        second.record_acknowledged(10);
+        for (node, expected_ms) in [(2, 0), (3, DEFERRED_CATCH_UP_MS)] {
+            let started_at = tokio::time::Instant::now();
+            followers.wait_for_deferred::<TokioTypes>(NodeId([node; 16]), 10).await;
+            let expected = Duration::from_millis(expected_ms);
+            assert!((expected..=expected * 2).contains(&started_at.elapsed()), "{node}");
+        }
+    }
+
+    #[test]
     fn nothing_is_deferred_unless_the_other_follower_will_commit_it_soon() {
         let slow = Duration::from_millis(PROMPT_FOLLOWER_MS + 1);
         let fast = Some(Duration::ZERO);
         for (acked_index, latency) in [(8, fast), (10, fast), (9, Some(slow)), (9, None)] {
-            let followers = Followers::default();
+            let followers = followers_among(&[&[1, 2, 3]]);
             let third = caught_up(&followers, 3);
             assert!(!followers.can_defer(&third, &entries(&[1])), "it is the only follower");
             let second = followers.register(NodeId([2; 16]));

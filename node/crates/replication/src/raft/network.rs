@@ -49,6 +49,11 @@ impl<C> PeerFactory<C> {
         }
     }
 
+    /// The followers that this factory's clients record.
+    pub(crate) fn followers(&self) -> Followers {
+        self.followers.clone()
+    }
+
     fn peer(&self, target: ReplicaId, place: ReplicaPlace, follower: Arc<Follower>) -> Peer<C> {
         Peer {
             target,
@@ -262,6 +267,9 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         request: TransferLeaderRequest<C>,
         option: RPCOption,
     ) -> Result<openraft::raft::TransferLeaderResponse<C>, RPCError<C>> {
+        if let Some(last) = request.last_log_id().filter(|_| *request.to_node_id() == self.target) {
+            self.followers.wait_for_deferred::<C>(self.place.node, last.index).await;
+        }
         let row = RequestRow::Transfer {
             to: self.target,
             from: VoteRow::from(request.from_leader()),
