@@ -206,8 +206,13 @@ pub const COMMIT_NOTIFY_CHECK_INTERVAL_MS: u64 = 20;
 /// waits this long.
 pub const COMMIT_NOTIFY_CHECKS: u32 = 3;
 
-/// How long a follower delays entries that no local reader waits for, to apply them in one batch, in milliseconds.
-pub const APPLY_BATCH_DELAY_MS: u64 = 80;
+/// How long a follower delays entries that no local reader waits for, to apply them in one batch, in milliseconds. It counts from their
+/// arrival.
+pub const APPLY_BATCH_DELAY_MS: u64 = 70;
+
+// A push to a client at a third node takes at most 100 ms.
+const _: () = assert!(DEFERRED_CATCH_UP_MS + APPLY_BATCH_DELAY_MS < 100);
+const _: () = assert!(COMMIT_NOTIFY_CHECK_INTERVAL_MS * COMMIT_NOTIFY_CHECKS as u64 <= APPLY_BATCH_DELAY_MS);
 
 const _: () =
     assert!(COMMIT_NOTIFY_CHECK_INTERVAL_MS * COMMIT_NOTIFY_CHECKS as u64 + APPLY_BATCH_DELAY_MS <= LOCAL_WAIT_MS);

@@ -19,6 +19,7 @@
 //! - A replica accepts a commit index from a reply only if it comes from the leader that it follows and is in contact with. A
 //!   commit is never undone.
 //! - An entry that a local caller waits for is applied immediately.
+//! - A pause counts from the arrival of the last entries, so it does not add to the time for which they waited for their commit.
 //! - openraft receives a commit index only under the vote of the leader that announced it, or of a later leader.
 
 use std::time::Duration;

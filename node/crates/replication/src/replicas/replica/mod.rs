@@ -137,6 +137,8 @@ pub(crate) struct Replica<C: GroupTypes> {
     running_comparison: Mutex<Option<(LogIndex, MemberList)>>,
     /// When a leader's message was last accepted.
     last_leader_contact: Mutex<Option<InstantOf<C>>>,
+    /// When a request with entries last arrived.
+    last_entries_at: Mutex<Option<InstantOf<C>>>,
     commit_tracker: Mutex<CommitTracker>,
     followers: Followers,
     quiescence: Mutex<Quiescence>,
@@ -172,6 +174,7 @@ impl<C: GroupTypes> Replica<C> {
             last_free_check: Mutex::default(),
             running_comparison: Mutex::default(),
             last_leader_contact: Mutex::default(),
+            last_entries_at: Mutex::default(),
             commit_tracker: Mutex::default(),
             followers,
             quiescence: Mutex::default(),
