@@ -3,20 +3,24 @@
 //! Invariants
 //! - Either all messages are appended or none (RFC 3502), because one entry adds them. An entry has one blob, which carries the
 //!   last message's body. Earlier bodies are uploaded while the next ones arrive.
-//! - Uploads in flight hold at most [`APPEND_BYTES_IN_FLIGHT`] of memory, in addition to one body writer.
+//! - Small bodies wait while earlier ones are in flight, and then start together, so that they share packets, syncs and wake-ups.
+//! - Uploads in flight hold at most [`APPEND_BYTES_IN_FLIGHT`] of memory, and waiting ones [`APPEND_BATCH_BYTES`], in addition to
+//!   one body writer.
 //! - The metadata of all messages fits into one entry: at most [`MESSAGES_PER_APPEND`] messages and [`APPEND_BYTES_MAX`].
 
 use bytes::Bytes;
+use futures::StreamExt;
 use futures::future::BoxFuture;
+use futures::stream::FuturesUnordered;
 use mail_model::{FlagSet, InternalDate, Level, MailboxId};
-use tokio::task::JoinSet;
+use tokio::task::{JoinError, JoinSet};
 
 use super::{Account, Body, BodyWriter, Freshness, MailboxView, SelectMode, StoreError};
 use crate::command::{AppendItem, AppendMessages, AppendToSelected, Appended, GroupCommand};
 use crate::id::IdSeed;
 use crate::limits::{
-    APPEND_BYTES_IN_FLIGHT, APPEND_BYTES_MAX, APPEND_ITEM_BYTES, APPENDS_IN_FLIGHT, COMMAND_TIMEOUT,
-    MESSAGES_PER_APPEND,
+    APPEND_BATCH_BYTES, APPEND_BATCH_MESSAGES, APPEND_BYTES_IN_FLIGHT, APPEND_BYTES_MAX, APPEND_ITEM_BYTES,
+    APPENDS_IN_FLIGHT, COMMAND_TIMEOUT, MESSAGES_PER_APPEND,
 };
 use crate::query::{FitsSentAllowance, Quota};
 use crate::record::{Amount, Pop3Identity};
@@ -60,6 +64,25 @@ pub(super) fn flag_bytes(flags: &FlagSet) -> usize {
     flags.keywords.iter().map(|keyword| keyword.as_str().len() + 4).sum()
 }
 
+/// The number of uploads, and the memory that they hold.
+#[derive(Clone, Copy, Default)]
+struct BatchSize {
+    messages: usize,
+    bytes: usize,
+}
+
+type Upload = BoxFuture<'static, Result<(), StoreError>>;
+type BatchOutcome = (BatchSize, Result<(), StoreError>);
+
+/// Runs uploads concurrently in one task, until all have ended. Returns the first error.
+async fn run_batch(size: BatchSize, mut batch: FuturesUnordered<Upload>) -> BatchOutcome {
+    let mut outcome = Ok(());
+    while let Some(uploaded) = batch.next().await {
+        outcome = outcome.and(uploaded);
+    }
+    (size, outcome)
+}
+
 /// An APPEND in progress. No message is added before [`PendingAppend::finish`]. [`PendingAppend::abort`] frees the uploads; otherwise a
 /// sweep does after an hour.
 pub struct PendingAppend {
@@ -68,9 +91,11 @@ pub struct PendingAppend {
     messages: Vec<NewMessage>,
     /// The size of their metadata in the entry.
     entry_bytes: usize,
-    uploads: JoinSet<(usize, Result<(), StoreError>)>,
-    /// Bytes held by `uploads`.
-    bytes_in_flight: usize,
+    /// The messages from this position on wait for the next batch.
+    first_waiting: usize,
+    uploads: JoinSet<BatchOutcome>,
+    /// The sum of the batches in `uploads`.
+    in_flight: BatchSize,
 }
 
 impl Account {
@@ -82,8 +107,9 @@ impl Account {
             mailbox,
             messages: Vec::new(),
             entry_bytes: 0,
+            first_waiting: 0,
             uploads: JoinSet::new(),
-            bytes_in_flight: 0,
+            in_flight: BatchSize::default(),
         }
     }
 
@@ -129,13 +155,21 @@ impl PendingAppend {
     ///
     /// # Errors
     /// `Limit(Messages)` if the messages do not fit into one command; otherwise the error of a failed upload.
-    pub async fn push(&mut self, mut message: NewMessage) -> Result<(), StoreError> {
-        let upload = message.body.make_upload(self.account.group());
+    pub async fn push(&mut self, message: NewMessage) -> Result<(), StoreError> {
         self.add_message(message)?;
-        match upload {
-            Some((bytes, upload)) => self.upload(bytes, upload).await,
-            None => Ok(()),
+        while let Some(joined) = self.uploads.try_join_next() {
+            self.end_batch(joined)?;
         }
+        if self.uploads.is_empty() || self.is_batch_full() {
+            self.start_batch().await?;
+        }
+        Ok(())
+    }
+
+    fn is_batch_full(&self) -> bool {
+        let waiting = &self.messages[self.first_waiting..];
+        let bytes: u64 = waiting.iter().map(|message| message.body.facts().size).sum();
+        waiting.len() >= APPEND_BATCH_MESSAGES || bytes >= APPEND_BATCH_BYTES
     }
 
     fn add_message(&mut self, message: NewMessage) -> Result<(), StoreError> {
@@ -147,30 +181,48 @@ impl PendingAppend {
         Ok(())
     }
 
-    async fn upload(
-        &mut self,
-        bytes: usize,
-        upload: BoxFuture<'static, Result<(), StoreError>>,
-    ) -> Result<(), StoreError> {
-        while self.bytes_in_flight + bytes > APPEND_BYTES_IN_FLIGHT || self.uploads.len() >= APPENDS_IN_FLIGHT {
+    /// Starts the uploads of all waiting messages, once there is room for them.
+    async fn start_batch(&mut self) -> Result<(), StoreError> {
+        let group = self.account.group();
+        let (mut size, batch) = (BatchSize::default(), FuturesUnordered::new());
+        for message in &mut self.messages[self.first_waiting..] {
+            if let Some((bytes, upload)) = message.body.make_upload(group) {
+                size.messages += 1;
+                size.bytes += bytes;
+                batch.push(upload);
+            }
+        }
+        self.first_waiting = self.messages.len();
+        if batch.is_empty() {
+            return Ok(());
+        }
+        while self.in_flight.bytes + size.bytes > APPEND_BYTES_IN_FLIGHT
+            || self.in_flight.messages + size.messages > APPENDS_IN_FLIGHT
+        {
             if !self.wait_for_upload().await? {
                 break;
             }
         }
-        self.bytes_in_flight += bytes;
-        self.uploads.spawn(async move { (bytes, upload.await) });
+        self.in_flight.messages += size.messages;
+        self.in_flight.bytes += size.bytes;
+        self.uploads.spawn(run_batch(size, batch));
         Ok(())
     }
 
-    /// Waits for one upload; `false` when there is none.
+    /// Waits for one batch of uploads; `false` when there is none.
     async fn wait_for_upload(&mut self) -> Result<bool, StoreError> {
-        let Some(joined) = self.uploads.join_next().await else {
-            return Ok(false);
-        };
-        let (bytes, outcome) =
+        match self.uploads.join_next().await {
+            Some(joined) => self.end_batch(joined).map(|()| true),
+            None => Ok(false),
+        }
+    }
+
+    fn end_batch(&mut self, joined: Result<BatchOutcome, JoinError>) -> Result<(), StoreError> {
+        let (size, outcome) =
             joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))?;
-        self.bytes_in_flight -= bytes;
-        outcome.map(|()| true).map_err(StoreError::into_upload_error)
+        self.in_flight.messages -= size.messages;
+        self.in_flight.bytes -= size.bytes;
+        outcome.map_err(StoreError::into_upload_error)
     }
 
     async fn wait_for_all_uploads(&mut self) -> Result<(), StoreError> {
@@ -212,7 +264,8 @@ impl PendingAppend {
     where
         C::Reply: Send,
     {
-        let ready = match self.add_message(last) {
+        let started = self.start_batch().await;
+        let ready = match self.add_message(last).and(started) {
             Ok(()) => self.wait_for_all_uploads().await,
             Err(error) => Err(error),
         };
@@ -320,6 +373,7 @@ mod tests {
         assert_eq!(error.rejection(), Some(Rejection::Limit(LimitKind::Messages)));
         assert!(accepted_count > 5, "{accepted_count}");
         appending.messages.pop();
+        appending.start_batch().await.unwrap();
         let (command, _) = appending.command().unwrap();
         let sealed = codec::encode(&AnyCommand::from(command)).len();
         assert!(sealed <= PAYLOAD_BYTES_MAX, "{sealed}");
@@ -351,10 +405,10 @@ mod tests {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         let inbox = inbox.unwrap().info.id;
-        for (len, max_uploads) in [(200_000, 3), (10, APPENDS_IN_FLIGHT)] {
+        for (len, concurrent_uploads) in [(200_000, 3), (10, 1 + APPEND_BATCH_MESSAGES)] {
             let mut appending = ann.begin_append(inbox);
             let mut peak_uploads = 0;
-            for _ in 0..2 * APPENDS_IN_FLIGHT {
+            for count in 1..=2 * APPENDS_IN_FLIGHT {
                 let message = NewMessage {
                     body: cluster.body(&[ONE], &incompressible_bytes(len)).await,
                     flags: flags(SystemFlags::NONE, &[]),
@@ -362,13 +416,15 @@ mod tests {
                     pop3: None,
                 };
                 appending.push(message).await.unwrap();
-                assert!(appending.bytes_in_flight <= APPEND_BYTES_IN_FLIGHT);
-                assert!(appending.uploads.len() <= APPENDS_IN_FLIGHT);
-                peak_uploads = peak_uploads.max(appending.uploads.len());
+                assert!(appending.in_flight.bytes <= APPEND_BYTES_IN_FLIGHT);
+                assert!(appending.in_flight.messages <= APPENDS_IN_FLIGHT);
+                assert!(count - appending.first_waiting < APPEND_BATCH_MESSAGES);
+                assert!(appending.uploads.len() <= 3, "small uploads share tasks");
+                peak_uploads = peak_uploads.max(appending.in_flight.messages);
             }
-            assert_eq!(peak_uploads, max_uploads);
+            assert!(peak_uploads >= concurrent_uploads, "{peak_uploads}");
             appending.wait_for_all_uploads().await.unwrap();
-            assert_eq!(appending.bytes_in_flight, 0);
+            assert_eq!((appending.in_flight.messages, appending.in_flight.bytes), (0, 0));
             appending.abort().await;
         }
         cluster.check(ONE, &[ANN]);
