@@ -120,7 +120,7 @@ pub const HANDSHAKES_MAX: usize = 64;
 /// Additional handshakes, reserved for callers with the validated address of a node.
 pub const HANDSHAKES_RESERVED: usize = 64;
 
-/// Server-side timeout for one handshake.
+/// Server-side timeout for one handshake. A caller that has had an answer waits as long for the rest.
 pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Bytes buffered per connection attempt until it is accepted or refused.
@@ -131,7 +131,7 @@ pub const ATTEMPTS_BYTES_MAX: u64 = 4 << 20;
 /// Length of connection ids, long enough to avoid random collisions.
 pub const CONNECTION_ID_BYTES: usize = 8;
 
-/// Connect timeout per address. With [`INITIAL_RTT`], a lost first datagram is retransmitted twice within this time.
+/// Timeout for the first answer from an address. With [`INITIAL_RTT`], a lost first datagram is retransmitted twice within this time.
 pub const DIAL_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// The initial round-trip estimate. Nodes are assumed to be in one building or one town.

@@ -32,7 +32,8 @@ use tokio::time::{Instant, timeout, timeout_at};
 use super::frame::{Budget, Code, FrameError, VERSION, label, read_reply, request_head, total_len};
 use super::identity::{peer_of, server_name};
 use super::limits::{
-    ATTEMPTS_PER_CALL_MAX, BACKOFF_MAX, BACKOFF_MIN, CALLS_WAITING_MAX, ClassLimits, VOTE_UNUSED_INTERVALS,
+    ATTEMPTS_PER_CALL_MAX, BACKOFF_MAX, BACKOFF_MIN, CALLS_WAITING_MAX, ClassLimits, HANDSHAKE_TIMEOUT,
+    VOTE_UNUSED_INTERVALS,
 };
 use super::peers::{PeerTable, Refusal};
 use super::silence::Silence;
@@ -45,7 +46,7 @@ pub(super) struct Links {
     runtime: Handle,
     configs: HashMap<Class, quinn::ClientConfig>,
     pub(super) peers: PeerTable,
-    /// Connect timeout per address.
+    /// Timeout for the first answer from an address.
     dial_timeout: Duration,
     /// How long a vote connection may receive nothing after a call has timed out.
     silence_timeout: Duration,
@@ -360,7 +361,8 @@ impl Link {
         ConnectionLookup::Dial(dial_ended)
     }
 
-    /// Tries each address for `dial_timeout`, and sets the resulting state.
+    /// Tries each address, and sets the resulting state. An address that answers within `dial_timeout` gets more time: when many
+    /// nodes start together, handshakes that are given up and repeated would keep all of them from finishing.
     async fn dial(
         &self,
         endpoint: &Endpoint,
@@ -371,7 +373,8 @@ impl Link {
     ) {
         let key_changes_at_start = *peers.own_key_changes.borrow();
         for address in addresses {
-            let error = match timeout(dial_timeout, self.connect(endpoint, peers, *address)).await {
+            let connect = self.connect(endpoint, peers, *address, dial_timeout);
+            let error = match timeout(dial_timeout + HANDSHAKE_TIMEOUT, connect).await {
                 Ok(Ok(connection)) => {
                     tracing::debug!(to = %self.node, class = label(self.class), %address, "connected");
                     *self.state() = State::Up(connection);
@@ -385,7 +388,7 @@ impl Link {
                     break;
                 }
                 Ok(Err(e)) => e.to_string(),
-                Err(_) => "no answer".to_owned(),
+                Err(_) => "the handshake took too long".to_owned(),
             };
             // Warn only once per outage of a peer.
             if failures == 0 {
@@ -407,10 +410,14 @@ impl Link {
         endpoint: &Endpoint,
         peers: &PeerTable,
         address: SocketAddr,
+        answer_timeout: Duration,
     ) -> Result<Connection, DialError> {
-        let connection = endpoint
-            .connect_with(self.config.clone(), address, &server_name(self.node))?
-            .await?;
+        let mut connecting = endpoint.connect_with(self.config.clone(), address, &server_name(self.node))?;
+        // If the handshake has failed, awaiting the connection returns the error.
+        if timeout(answer_timeout, connecting.handshake_data()).await.is_err() {
+            return Err(DialError::NoAnswer);
+        }
+        let connection = connecting.await?;
         if peer_of(connection.peer_identity()) != Some(self.node) {
             connection.close(Code::NotServed.number(), b"another node");
             return Err(DialError::OtherNode);
@@ -484,6 +491,8 @@ enum DialError {
     Connect(#[from] quinn::ConnectError),
     #[error(transparent)]
     Connection(#[from] quinn::ConnectionError),
+    #[error("no answer")]
+    NoAnswer,
     #[error("no greeting: {0}")]
     Greeting(#[from] quinn::ReadExactError),
     #[error("the certificate belongs to another node")]
