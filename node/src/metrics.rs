@@ -227,7 +227,7 @@ impl Metrics {
         );
         describe_histogram!(
             "holdfast_node_silence_seconds",
-            "time between two responses from another node; normally a quarter of a second"
+            "time between two responses from another node; normally a tenth of a second, or a quarter among more than seven nodes"
         );
         describe_limits();
         describe_shelves();

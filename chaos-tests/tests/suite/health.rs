@@ -10,7 +10,7 @@ use chaos_tests::sim::network::Network;
 use chaos_tests::sim::world::{World, correct_time_ms};
 use chaos_tests::sim::{Shape, client, nemesis};
 use futures::future::join_all;
-use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use mail_model::{GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use replication::simulation::{self, SimTypes};
 use replication::{
     Class, Clock, GroupClient, GroupPlan, Incarnation, ReplicaPlace, Replicator, ReplicatorConfig, Token,
@@ -126,8 +126,41 @@ fn idle_node_makes_as_few_calls_among_sixty_nodes_as_among_ten() {
 fn all_nodes_watch_each_other_until_the_level_is_raised() {
     simulation::run(2, async {
         let cluster = Cluster::start(10, Level(Level::BOUNDED_PROBES.0 - 1)).await;
-        assert_eq!(call_rate(&cluster.network, 10).await, 9 * 4);
+        let rate = call_rate(&cluster.network, 10).await;
+        assert!((88..=92).contains(&rate), "{rate} calls a second");
     });
+}
+
+#[test]
+fn starting_nodes_watch_few_others_until_they_have_read_an_older_level() {
+    simulation::run(10, async {
+        let cluster = Cluster::start(10, Level::FIRST).await;
+        cluster.nodes.iter().for_each(|node| node.expect_level());
+        sleep_ms(500).await;
+        assert!(call_rate(&cluster.network, 10).await <= 13);
+        let older = LevelMark::of(Level(Level::BOUNDED_PROBES.0 - 1));
+        cluster.nodes.iter().for_each(|node| node.record_level(&older));
+        assert!(call_rate(&cluster.network, 10).await >= 88);
+        // The groups are still at the first level.
+        let bounded = LevelMark::of(Level::BOUNDED_PROBES);
+        cluster.nodes.iter().for_each(|node| node.record_level(&bounded));
+        sleep_ms(500).await;
+        assert!(call_rate(&cluster.network, 10).await <= 13);
+    });
+}
+
+#[test]
+fn silent_node_is_dead_for_all_after_900_ms_in_clusters_of_any_size() {
+    // A probe is answered just before 2,510 ms, whatever the interval. Among 20 nodes, one has its turn just before the report.
+    for (size, pause_ms) in [(3, 410), (3, 480), (20, 410), (20, 600)] {
+        simulation::run(11, async move {
+            let cluster = Cluster::start(size, Level::BOUNDED_PROBES).await;
+            sleep_ms(pause_ms).await;
+            cluster.isolate(1);
+            sleep_ms(910).await;
+            assert_eq!(cluster.nodes_that_miss(1).len(), usize::from(size) - 1);
+        });
+    }
 }
 
 #[test]
@@ -147,11 +180,11 @@ fn all_nodes_learn_that_a_node_is_silent_and_that_it_is_back() {
 fn a_node_that_fails_with_all_its_watchers_is_found() {
     simulation::run(4, async {
         let cluster = Cluster::start(20, Level::BOUNDED_PROBES).await;
-        (2..=5).for_each(|number| cluster.isolate(number));
-        sleep_ms(1_900).await;
-        let missing = cluster.nodes_that_miss(5);
+        (2..=11).for_each(|number| cluster.isolate(number));
+        sleep_ms(1_200).await;
+        let missing = cluster.nodes_that_miss(11);
         assert!(
-            (0..2).chain(6..20).all(|number| missing.contains(&number)),
+            (0..2).chain(12..20).all(|number| missing.contains(&number)),
             "{missing:?}"
         );
     });

@@ -229,9 +229,9 @@ fn idle_groups_keep_their_leaders_and_share_frames() {
         let (initial_leaders, calls) = (leaders(&world), world.network.calls(Class::Vote));
         simulation::sleep(Duration::from_secs(10)).await;
         assert_eq!((initial_leaders.len(), &initial_leaders), (60, &leaders(&world)));
-        // 240 of the calls are liveness messages, and 120 are roll calls. Together they replace 2,400 heartbeats.
+        // About 600 of the calls are liveness messages, and 120 are roll calls. Together they replace 2,400 heartbeats.
         let calls = world.network.calls(Class::Vote) - calls;
-        assert!((300..450).contains(&calls), "{calls} calls in ten seconds");
+        assert!((600..800).contains(&calls), "{calls} calls in ten seconds");
     });
 }
 

@@ -93,6 +93,7 @@ pub(crate) fn start_maintenance(
     directory: &Directory,
     workers: &Supervisor,
 ) {
+    replicator.expect_level();
     replicator.watch_peers();
     replicator.start_log_retention(LOG_RETENTION_BYTES);
     workers.start(Bootstrapper(setup.clone(), directory.clone()));

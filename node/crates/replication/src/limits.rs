@@ -144,30 +144,37 @@ pub const ADMIT_QUEUED_BYTES_MAX: usize = 64 << 20;
 
 const _: () = assert!(ADMIT_QUEUED_BYTES_MAX < shelf::limits::QUEUE_BYTES_MAX);
 
-/// Interval between liveness frames to a watched node, in milliseconds. In a large cluster, all nodes are told of a node that takes
+/// Interval between liveness frames to a watched node of a large cluster, in milliseconds. All nodes are told of a node that takes
 /// longer to reply.
-pub const LIVENESS_INTERVAL_MS: u64 = 250;
-/// Delay before an unanswered liveness frame is repeated, and between checks for failover while anything is unhealthy, in
-/// milliseconds.
-pub const LIVENESS_RETRY_MS: u64 = 100;
+pub const WATCH_INTERVAL_MS: u64 = 250;
+/// Interval between liveness frames to one node of a small cluster, in milliseconds. In any cluster, it is the delay before an
+/// unanswered frame is repeated, and between checks for failover while anything is unhealthy.
+pub const LIVENESS_INTERVAL_MS: u64 = 100;
 /// The largest cluster in which every node watches all others.
 pub const SMALL_CLUSTER_NODES_MAX: usize = 7;
 /// The number of nodes that a node of a larger cluster watches.
 pub const WATCHED_NODES: usize = 3;
 /// Interval at which a node probes one of the nodes that it does not watch, in milliseconds.
 pub const PROBE_TURN_MS: u64 = 1_000;
-/// Minimum interval between two reports that a watched node is late, in milliseconds.
+/// Maximum interval between probes of a dead node, in milliseconds.
+pub const DEAD_PROBE_INTERVAL_MS_MAX: u64 = 3_000;
+/// Minimum interval between two reports that a watched node is late, in milliseconds. It doubles while the reports recur.
 pub const SUSPICION_INTERVAL_MS: u64 = 3_000;
+/// The limit for that doubling, in milliseconds.
+pub const SUSPICION_INTERVAL_MS_MAX: u64 = 48_000;
 /// How long a node that was dead is asked for retired replicas like a watched node, in milliseconds.
 pub const RETURNED_NODE_QUERY_MS: u64 = 10_000;
 /// Silence after which a node counts as dead, in milliseconds. It tolerates a busy machine, because a false positive costs an
 /// election.
 pub const LIVENESS_TIMEOUT_MS: u64 = 800;
+/// The time after its last reply at which a watched node counts as dead at the latest, in milliseconds. It is the same in clusters
+/// of every size: the longer the pause before a probe, the shorter its timeout.
+pub const DETECTION_MS_MAX: u64 = LIVENESS_INTERVAL_MS + LIVENESS_TIMEOUT_MS;
 /// Interval between failover attempts for the groups of a dead leader, in milliseconds. An election takes less.
 pub const FAILOVER_RETRY_INTERVAL_MS: u64 = 400;
 
-const _: () = assert!(LIVENESS_RETRY_MS < LIVENESS_INTERVAL_MS && LIVENESS_INTERVAL_MS * 3 <= LIVENESS_TIMEOUT_MS);
-const _: () = assert!(LIVENESS_INTERVAL_MS + LIVENESS_TIMEOUT_MS < ELECTION_TIMEOUT_MS_MIN);
+const _: () = assert!(LIVENESS_INTERVAL_MS < WATCH_INTERVAL_MS && WATCH_INTERVAL_MS * 3 <= LIVENESS_TIMEOUT_MS);
+const _: () = assert!(DETECTION_MS_MAX < ELECTION_TIMEOUT_MS_MIN && PROBE_TURN_MS <= DEAD_PROBE_INTERVAL_MS_MAX);
 const _: () = assert!(WATCHED_NODES < SMALL_CLUSTER_NODES_MAX && READ_SHELVES_TIMEOUT_MS <= RETURNED_NODE_QUERY_MS);
 
 /// Maximum clock offset from the median, in milliseconds. Beyond it, the node does not lead (DESIGN D5).
@@ -306,8 +313,9 @@ mail_model::limits_table!("replication":
     SHARED_READ_TIMEOUT_MS as "SHARED_READ_MS", CONFIRM_TIMEOUT_MS as "CONFIRM_WITHIN_MS",
     QUIESCE_DELAY_HEARTBEATS as "REST_AFTER_BEATS", QUIESCENT_HEARTBEATS_MAX as "REST_BEATS_MAX",
     ROLL_CALL_TIMEOUT_MS as "ROLL_CALL_MS", REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX,
-    LIVENESS_RETRY_MS, SMALL_CLUSTER_NODES_MAX, WATCHED_NODES, PROBE_TURN_MS, SUSPICION_INTERVAL_MS,
-    RETURNED_NODE_QUERY_MS, LARGE_CLUSTER_ROLL_CALL_HEARTBEATS,
+    WATCH_INTERVAL_MS, SMALL_CLUSTER_NODES_MAX, WATCHED_NODES, PROBE_TURN_MS, SUSPICION_INTERVAL_MS,
+    RETURNED_NODE_QUERY_MS, LARGE_CLUSTER_ROLL_CALL_HEARTBEATS, DEAD_PROBE_INTERVAL_MS_MAX, SUSPICION_INTERVAL_MS_MAX,
+    DETECTION_MS_MAX,
     LIVENESS_INTERVAL_MS as "LIVENESS_MS", LIVENESS_TIMEOUT_MS as "DEAD_AFTER_MS",
     FAILOVER_RETRY_INTERVAL_MS as "HAND_OVER_RETRY_MS", CLOCK_OFFSET_MS_MAX as "CLOCK_OFF_MS", CLOCK_JUMP_MS,
     CLOCK_TRUST_DELAY_MS as "CLOCK_ACCEPT_MS", CLOCK_SAMPLE_TTL_MS as "CLOCK_SAMPLE_MS", CLOCK_ROUND_TRIP_MS,

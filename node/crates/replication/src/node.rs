@@ -414,9 +414,16 @@ impl<C: Runtime> Replicator<C> {
         self.node.groups.raise_level(group, cluster_level).await
     }
 
+    /// Announces a call of [`Self::record_level`]. Until then, a node of a large cluster watches only a few others.
+    pub fn expect_level(&self) {
+        self.node.peers.set_level_pending(true);
+    }
+
     /// Records a level that the cluster has reached.
     pub fn record_level(&self, mark: &LevelMark) {
         self.node.replicas.levels.record_if_unsupported(mark);
+        self.node.peers.set_level(mark.level);
+        self.node.peers.set_level_pending(false);
     }
 
     /// Waits until this node encounters a level that its release does not support: as the cluster's level, in a message, or on a

@@ -18,7 +18,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
 use super::clock_watch::ClockWatch;
-use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LIVENESS_RETRY_MS};
+use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LIVENESS_INTERVAL_MS};
 use crate::record::VoteRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -68,7 +68,7 @@ pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
         let pause = if last_health.is_all_healthy() && !clock.is_skewed() {
             groups.peers.until_next_probes()
         } else {
-            Duration::from_millis(LIVENESS_RETRY_MS)
+            Duration::from_millis(LIVENESS_INTERVAL_MS)
         };
         let _ = C::timeout(pause, groups.peers.wait_for_change(&last_health)).await;
     }

@@ -4,13 +4,15 @@
 //! | whom | when |
 //! |---|---|
 //! | all nodes | the status of one of its shelves changes |
-//! | a suspected node | a watcher of that node has waited [`LIVENESS_INTERVAL_MS`] for a reply, and tells all nodes |
+//! | all nodes | so many nodes are suspected at once that another may have failed with its watchers (`suspicions.rs`) |
+//! | a suspected node | a watcher of that node has waited [`WATCH_INTERVAL_MS`] for a reply, and tells all nodes |
 //! | a node that it calls | the call fails, or a request to a group is slow. This finds a partition between only these two |
 //! | a node that asks for it | that node has started, or its clock has changed |
 //! | a dead node | that node's own probe arrives |
 //!
 //! Invariants
 //! - A node counts as dead only after this node's own probes have failed. A suspicion alone changes nothing.
+//! - A node that stops answering its watchers is dead for all nodes [`DETECTION_MS_MAX`] after its last reply, if it is reported.
 //! - A probe is repeated until it is answered, so a change of a shelf reaches every node that can be reached.
 
 use std::pin::pin;
@@ -27,17 +29,18 @@ use placement::FreeSpaceClass;
 use super::Peers;
 use super::others::ProbeState;
 use super::schedule::Role;
+use super::suspicions::Throttle;
 use crate::limits::{
-    CLOCK_SAMPLE_TTL_MS, LIVENESS_INTERVAL_MS, LIVENESS_RETRY_MS, LIVENESS_TIMEOUT_MS, PROBE_TURN_MS,
-    RETURNED_NODE_QUERY_MS, SUSPICION_INTERVAL_MS,
+    CLOCK_SAMPLE_TTL_MS, DETECTION_MS_MAX, LIVENESS_INTERVAL_MS, LIVENESS_TIMEOUT_MS, PROBE_TURN_MS,
+    RETURNED_NODE_QUERY_MS, WATCH_INTERVAL_MS,
 };
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, InstantOf};
 use crate::watched::Watched;
 
-const INTERVAL: Duration = Duration::from_millis(LIVENESS_INTERVAL_MS);
-const RETRY_DELAY: Duration = Duration::from_millis(LIVENESS_RETRY_MS);
+const INTERVAL: Duration = Duration::from_millis(WATCH_INTERVAL_MS);
+const RETRY_DELAY: Duration = Duration::from_millis(LIVENESS_INTERVAL_MS);
 const TIMEOUT: Duration = Duration::from_millis(LIVENESS_TIMEOUT_MS);
 
 impl<C: GroupTypes> Peers<C> {
@@ -49,7 +52,7 @@ impl<C: GroupTypes> Peers<C> {
             silent_since: C::now(),
             is_answering: false,
             silence_histogram: None,
-            suspected_at: None,
+            reports: Throttle::default(),
             slow_reply_pause: INTERVAL,
         };
         drop(C::spawn(prober.run(Arc::downgrade(self))));
@@ -94,8 +97,11 @@ impl<C: GroupTypes> Peers<C> {
 
     /// Probes `node`, which either is the sender or is suspected by the sender.
     pub(crate) fn handle_probe_request(&self, from: NodeId, node: NodeId) -> Bytes {
-        if node == from || !self.is_dead(node) {
-            self.probe_unwatched(node, node != from);
+        if node == from {
+            self.probe_unwatched(node, false);
+        } else if !self.is_dead(node) {
+            self.probe_unwatched(node, true);
+            self.record_suspect(node);
         }
         rpc::write_reply(&ReplyRow::Done, &[])
     }
@@ -113,6 +119,7 @@ impl<C: GroupTypes> Peers<C> {
 
     /// Asks all live nodes to probe `suspect`. Does not wait for them.
     fn report_suspect(self: &Arc<Self>, suspect: NodeId) {
+        self.record_suspect(suspect);
         let (peers, mut nodes) = (self.clone(), self.others());
         nodes.retain(|node| *node != suspect && !self.is_dead(*node));
         let frame = rpc::write_request(&RequestRow::Probe { node: suspect }, &[]);
@@ -130,14 +137,14 @@ impl<C: GroupTypes> Peers<C> {
 struct Prober<C: GroupTypes> {
     node: NodeId,
     state: Arc<Watched<ProbeState>>,
-    /// The last reply. Of the pause after it, at most one interval counts as silence.
+    /// The last reply. Of the pause after it, at most one interval counts as silence, or two for a suspected node.
     silent_since: InstantOf<C>,
     /// Whether the last probe was answered.
     is_answering: bool,
     /// Set by the first reply. The time before it is start-up and is not recorded as silence.
     silence_histogram: Option<metrics::Histogram>,
-    /// When this node last reported the other as a suspect.
-    suspected_at: Option<InstantOf<C>>,
+    /// Limits the reports that the node is late. A busy node is late often.
+    reports: Throttle,
     /// The longest pause after a slow reply. It doubles with each, so that one slow reply does not make a node seem distant for long.
     slow_reply_pause: Duration,
 }
@@ -150,14 +157,25 @@ impl<C: GroupTypes> Prober<C> {
             if due.is_removed {
                 return peers.clear_health(self.node);
             }
-            let reports_suspicion = due.role == Role::Watched && peers.is_large_cluster();
-            self.probe(&peers, due.is_suspected, reports_suspicion).await;
+            let reports_suspicion = due.role == Role::Watched && peers.requests_probes();
+            // A suspicion replaces a probe in flight with one that has a shorter timeout.
+            let (state, silent_since) = (self.state.clone(), self.silent_since);
+            let is_replaceable = self.is_answering && !due.is_suspected;
+            let is_replaced = tokio::select! {
+                biased;
+                () = self.probe(&peers, due.is_suspected, reports_suspicion) => false,
+                () = state.wait_for(|state| state.is_suspected), if is_replaceable => true,
+            };
+            if is_replaced {
+                self.silent_since = silent_since;
+                continue;
+            }
             let is_dead = self.update_health(&peers, reports_suspicion);
             let is_done = self.is_answering && self.ask_for_probe(&peers).await;
             let role = self.state.borrow().role;
             let pause = match (is_done, is_dead) {
                 (true, _) => self.pause_after_reply(&peers, role),
-                (false, true) => role.pause_while_dead(peers.health().dead.len()),
+                (false, true) => role.pause_while_dead(self.silent_since.elapsed(), peers.health().dead.len()),
                 (false, false) => RETRY_DELAY,
             };
             drop(peers);
@@ -169,12 +187,11 @@ impl<C: GroupTypes> Prober<C> {
     async fn probe(&mut self, peers: &Arc<Peers<C>>, is_suspected: bool, reports_suspicion: bool) {
         let mut timeout = TIMEOUT;
         if self.is_answering {
-            let silence = self.silent_since.elapsed().min(INTERVAL);
+            // A watcher reports a node after one interval of pause, and one of waiting.
+            let intervals: u32 = if is_suspected { 2 } else { 1 };
+            let silence = self.silent_since.elapsed().min(peers.probe_interval() * intervals);
             self.silent_since = C::now() - silence;
-            if is_suspected {
-                // The watcher has waited for that long already.
-                timeout -= silence;
-            }
+            timeout = timeout.min(Duration::from_millis(DETECTION_MS_MAX).saturating_sub(silence));
         }
         let (sent_at, sent_ms) = (C::now(), peers.timeline.mono_ms());
         let frame = peers.liveness_frame();
@@ -182,8 +199,8 @@ impl<C: GroupTypes> Prober<C> {
         let mut early_reply = None;
         if reports_suspicion {
             early_reply = C::timeout(INTERVAL, call.as_mut()).await.ok();
-            if !matches!(early_reply, Some(Ok(_))) {
-                self.suspect(peers);
+            if !matches!(early_reply, Some(Ok(_))) && self.reports.admit(peers.timeline.uptime()) {
+                peers.report_suspect(self.node);
             }
         }
         let reply = match early_reply {
@@ -200,15 +217,6 @@ impl<C: GroupTypes> Prober<C> {
         }
         peers.round_trips.borrow().insert(self.node, sent_at.elapsed());
         self.record_reply(peers);
-    }
-
-    /// Tells all nodes that the node is late, unless they were told recently. A busy node is late often.
-    fn suspect(&mut self, peers: &Arc<Peers<C>>) {
-        let interval = Duration::from_millis(SUSPICION_INTERVAL_MS);
-        if self.suspected_at.is_none_or(|at| at.elapsed() >= interval) {
-            self.suspected_at = Some(C::now());
-            peers.report_suspect(self.node);
-        }
     }
 
     fn record_reply(&mut self, peers: &Peers<C>) {
@@ -250,7 +258,7 @@ impl<C: GroupTypes> Prober<C> {
 
     /// Asks the node to probe this one, if that is needed. Returns false if the request has to be repeated.
     async fn ask_for_probe(&self, peers: &Peers<C>) -> bool {
-        let is_needed = peers.is_large_cluster() && std::mem::take(&mut self.state.borrow().needs_probe_back);
+        let is_needed = peers.requests_probes() && std::mem::take(&mut self.state.borrow().needs_probe_back);
         if !is_needed {
             return true;
         }
@@ -261,7 +269,7 @@ impl<C: GroupTypes> Prober<C> {
     }
 
     fn pause_after_reply(&mut self, peers: &Peers<C>, role: Role) -> Duration {
-        let mut pause = role.pause_after_reply(peers.timeline.uptime());
+        let mut pause = role.pause_after_reply(peers.timeline.uptime(), peers.probe_interval());
         if role == Role::Watched {
             return pause;
         }

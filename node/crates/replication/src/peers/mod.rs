@@ -20,6 +20,7 @@ mod liveness;
 mod others;
 mod schedule;
 mod shared_frames;
+mod suspicions;
 mod timeline;
 
 use std::collections::BTreeMap;
@@ -37,7 +38,7 @@ use self::schedule::Role;
 use self::shared_frames::AppendQueues;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
-use crate::limits::{LIVENESS_INTERVAL_MS, LONG_POLL_TIMEOUT_MS, SHARED_FRAME_RTT_MS_MAX};
+use crate::limits::{LIVENESS_INTERVAL_MS, LONG_POLL_TIMEOUT_MS, SHARED_FRAME_RTT_MS_MAX, WATCH_INTERVAL_MS};
 use crate::transport::{Class, Handler, Transport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;
@@ -110,7 +111,16 @@ impl<C: GroupTypes> Peers<C> {
 
     /// The time until the next probes of the watched nodes. A task that waits for this long wakes together with them.
     pub(crate) fn until_next_probes(&self) -> Duration {
-        Role::Watched.pause_after_reply(self.timeline.uptime())
+        Role::Watched.pause_after_reply(self.timeline.uptime(), self.probe_interval())
+    }
+
+    /// The interval between probes of a watched node.
+    fn probe_interval(&self) -> Duration {
+        Duration::from_millis(if self.is_large_cluster() {
+            WATCH_INTERVAL_MS
+        } else {
+            LIVENESS_INTERVAL_MS
+        })
     }
 
     /// Sends a request to a node, which may be this one. A node that does not answer is probed.
@@ -150,7 +160,7 @@ impl<C: GroupTypes> Peers<C> {
             let has_failed = || self.health.wait_for(move |health| health.is_bad(place));
             // A long poll is slow by design.
             if self.is_large_cluster() && timeout < Duration::from_millis(LONG_POLL_TIMEOUT_MS) {
-                let _ = C::timeout(Duration::from_millis(LIVENESS_INTERVAL_MS), has_failed()).await;
+                let _ = C::timeout(Duration::from_millis(WATCH_INTERVAL_MS), has_failed()).await;
                 self.check_node(place.node);
             }
             has_failed().await;

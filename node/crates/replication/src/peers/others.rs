@@ -11,7 +11,8 @@ use mail_model::{Level, NodeId};
 
 use super::Peers;
 use super::schedule::{Role, roles};
-use crate::limits::SMALL_CLUSTER_NODES_MAX;
+use super::suspicions::Suspects;
+use crate::limits::{PROBE_TURN_MS, SMALL_CLUSTER_NODES_MAX};
 use crate::types::GroupTypes;
 use crate::watched::Watched;
 
@@ -29,9 +30,20 @@ pub(super) struct ProbeState {
     pub(super) needs_probe_back: bool,
     /// The uptime until which the node is asked for retired replicas, if it is not watched.
     pub(super) queried_until: Duration,
+    /// The uptime before which it is not asked again, if it is not watched.
+    pub(super) next_query_at: Duration,
 }
 
 impl ProbeState {
+    /// Whether the node is asked for retired replicas now. If so, it counts as asked.
+    fn begin_query(&mut self, uptime: Duration) -> bool {
+        let is_due = self.role == Role::Watched || (self.next_query_at..self.queried_until).contains(&uptime);
+        if is_due {
+            self.next_query_at = uptime + Duration::from_millis(PROBE_TURN_MS);
+        }
+        is_due
+    }
+
     /// Returns the state, and clears the requests that the next probe fulfils.
     pub(super) fn begin_probe(&mut self) -> Self {
         let before = *self;
@@ -56,6 +68,9 @@ pub(super) struct OtherNodes {
     is_watching: bool,
     /// A level that the cluster has reached.
     level: Level,
+    /// The node has started, and has not read the cluster's level yet.
+    is_level_pending: bool,
+    suspects: Suspects,
     unknown: BTreeSet<NodeId>,
     round_robin: usize,
 }
@@ -95,9 +110,36 @@ impl<C: GroupTypes> Peers<C> {
 
     /// Records a level that the cluster has reached.
     pub(crate) fn set_level(&self, level: Level) {
-        let previous = std::mem::replace(&mut self.lock_other_nodes().level, level);
-        if previous != level {
+        let mut others = self.lock_other_nodes();
+        let previous = others.level;
+        others.level = previous.max(level);
+        drop(others);
+        if previous < Level::BOUNDED_PROBES && level >= Level::BOUNDED_PROBES {
             self.assign_roles();
+            // The requests for a probe had to wait for this level.
+            self.exchange_clocks();
+        }
+    }
+
+    /// Records whether the cluster's level is yet to be read. Until then, a node of a large cluster watches only a few others,
+    /// whatever the level: nodes that start together would overload each other before they could read it.
+    pub(crate) fn set_level_pending(&self, is_pending: bool) {
+        let was_pending = std::mem::replace(&mut self.lock_other_nodes().is_level_pending, is_pending);
+        if was_pending != is_pending {
+            self.assign_roles();
+        }
+    }
+
+    /// Whether this node asks others to probe: the cluster is large, and all its nodes understand that request.
+    pub(super) fn requests_probes(&self) -> bool {
+        self.is_large_cluster() && self.lock_other_nodes().level >= Level::BOUNDED_PROBES
+    }
+
+    /// Records that a watcher has reported a node as late. Probes all nodes if others may have failed with their watchers.
+    pub(super) fn record_suspect(&self, node: NodeId) {
+        let needs_full_check = self.lock_other_nodes().suspects.record(node, self.timeline.uptime());
+        if needs_full_check {
+            self.probe_all();
         }
     }
 
@@ -110,7 +152,8 @@ impl<C: GroupTypes> Peers<C> {
     pub(super) fn assign_roles(&self) {
         let others = self.lock_other_nodes();
         let nodes = Vec::from_iter(others.nodes.keys().copied());
-        let is_large = others.level >= Level::BOUNDED_PROBES && nodes.len() >= SMALL_CLUSTER_NODES_MAX;
+        let is_bounded = others.is_level_pending || others.level >= Level::BOUNDED_PROBES;
+        let is_large = is_bounded && nodes.len() >= SMALL_CLUSTER_NODES_MAX;
         self.is_large_cluster.store(is_large, Ordering::Relaxed);
         let assigned = if is_large {
             roles(self.node, &nodes, &self.health().dead)
@@ -136,7 +179,7 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
-    /// Probes all nodes now, so that they learn the status of this node's shelves.
+    /// Probes all nodes now. That also tells them the status of this node's shelves.
     pub(super) fn probe_all(&self) {
         for probe in self.lock_other_nodes().nodes.values() {
             wake(probe, |_| {});
@@ -154,13 +197,16 @@ impl<C: GroupTypes> Peers<C> {
     }
 
     /// Keeps those `nodes` that are asked for retired replicas now: the live ones that are watched, that have just had their
-    /// turn, or that have recently returned.
+    /// turn, or that have recently returned. The last two kinds may be all nodes, so they are asked at most once a second.
     pub(crate) fn retain_queried(&self, nodes: &mut BTreeSet<NodeId>) {
         let (others, uptime) = (self.lock_other_nodes(), self.timeline.uptime());
         nodes.retain(|node| {
-            let state = others.nodes.get(node).map(|probe| *probe.borrow());
-            let is_queried = state.is_none_or(|state| state.role == Role::Watched || uptime < state.queried_until);
-            is_queried && !self.health().dead.contains(node)
+            let is_dead = self.health().dead.contains(node);
+            !is_dead
+                && others
+                    .nodes
+                    .get(node)
+                    .is_none_or(|probe| probe.borrow().begin_query(uptime))
         });
     }
 

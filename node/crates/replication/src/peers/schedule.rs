@@ -5,10 +5,10 @@
 //!
 //! | other node | last probe | next probe |
 //! |---|---|---|
-//! | watched | answered | every [`LIVENESS_INTERVAL_MS`] |
-//! | watched, or not yet dead | unanswered | after [`LIVENESS_RETRY_MS`] |
+//! | watched | answered | every [`LIVENESS_INTERVAL_MS`]; in a large cluster, every [`WATCH_INTERVAL_MS`] |
+//! | watched, or not yet dead | unanswered | after [`LIVENESS_INTERVAL_MS`] |
 //! | not watched | answered | in turn with the others, one node every [`PROBE_TURN_MS`] |
-//! | not watched, dead | unanswered | after [`PROBE_TURN_MS`], or later if many nodes are dead |
+//! | not watched, dead | unanswered | soon at first, then after [`PROBE_TURN_MS`], or later if many nodes are dead |
 //!
 //! Invariant: every live node of a large cluster has [`WATCHED_NODES`] live watchers, once the deaths are known.
 //!
@@ -19,7 +19,9 @@ use std::time::Duration;
 
 use mail_model::NodeId;
 
-use crate::limits::{LIVENESS_INTERVAL_MS, LIVENESS_RETRY_MS, PROBE_TURN_MS, WATCHED_NODES};
+use crate::limits::{
+    DEAD_PROBE_INTERVAL_MS_MAX, LIVENESS_INTERVAL_MS, PROBE_TURN_MS, WATCH_INTERVAL_MS, WATCHED_NODES,
+};
 
 /// How this node probes another node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -47,20 +49,26 @@ pub(super) fn roles(local: NodeId, others: &[NodeId], dead: &BTreeSet<NodeId>) -
 
 impl Role {
     /// The pause after an answered probe. Timers end at multiples of the interval, so that they wake the node together.
-    pub(super) fn pause_after_reply(self, uptime: Duration) -> Duration {
+    pub(super) fn pause_after_reply(self, uptime: Duration, interval: Duration) -> Duration {
         match self {
-            Self::Watched => until_multiple(uptime, Duration::from_millis(LIVENESS_INTERVAL_MS)),
+            Self::Watched => until_multiple(uptime, interval),
             Self::InTurn { turn, turns } => {
                 until_multiple(uptime + times(PROBE_TURN_MS, turn), times(PROBE_TURN_MS, turns.max(1)))
             }
         }
     }
 
-    /// The pause after an unanswered probe of a dead node, while `dead_count` nodes are dead.
-    pub(super) fn pause_while_dead(self, dead_count: usize) -> Duration {
+    /// The pause after an unanswered probe of a dead node, while `dead_count` nodes are dead. It grows with the node's `silence`,
+    /// so that a node that only stalled is soon used again.
+    pub(super) fn pause_while_dead(self, silence: Duration, dead_count: usize) -> Duration {
+        let shortest = Duration::from_millis(LIVENESS_INTERVAL_MS);
+        let longest = times(WATCH_INTERVAL_MS, dead_count).clamp(
+            Duration::from_millis(PROBE_TURN_MS),
+            Duration::from_millis(DEAD_PROBE_INTERVAL_MS_MAX),
+        );
         match self {
-            Self::Watched => Duration::from_millis(LIVENESS_RETRY_MS),
-            Self::InTurn { .. } => times(LIVENESS_INTERVAL_MS, dead_count).max(Duration::from_millis(PROBE_TURN_MS)),
+            Self::Watched => shortest,
+            Self::InTurn { .. } => (silence / 8).clamp(shortest, longest),
         }
     }
 }
@@ -101,9 +109,22 @@ mod tests {
     }
 
     #[test]
+    fn dead_node_is_probed_soon_at_first_and_never_rarely() {
+        let role = Role::InTurn { turn: 0, turns: 299 };
+        let pause_ms = |silence_ms, dead| {
+            role.pause_while_dead(Duration::from_millis(silence_ms), dead)
+                .as_millis()
+        };
+        assert_eq!(
+            [pause_ms(800, 150), pause_ms(60_000, 1), pause_ms(60_000, 150)],
+            [100, 1_000, 3_000]
+        );
+    }
+
+    #[test]
     fn each_turn_has_a_time_of_its_own() {
         let uptime = Duration::from_millis(7 * PROBE_TURN_MS);
-        let pauses = (0..30).map(|turn| Role::InTurn { turn, turns: 30 }.pause_after_reply(uptime));
+        let pauses = (0..30).map(|turn| Role::InTurn { turn, turns: 30 }.pause_after_reply(uptime, Duration::MAX));
         let expected = (1..=30).map(|count| times(PROBE_TURN_MS, count));
         assert_eq!(BTreeSet::from_iter(pauses), BTreeSet::from_iter(expected));
     }

@@ -42,7 +42,7 @@ use self::levels::KnownLevels;
 use self::retired::RetiredReplicas;
 use self::running::RunningReplicas;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
-use crate::limits::{HAND_OVER_TIMEOUT_MS, LIVENESS_RETRY_MS};
+use crate::limits::{HAND_OVER_TIMEOUT_MS, LIVENESS_INTERVAL_MS};
 use crate::peers::Peers;
 use crate::raft::log_store::BlobSource;
 use crate::raft::seen::SeenTable;
@@ -253,7 +253,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
         let transfers_done = async {
             while self.all().iter().any(|replica| replica.leads()) {
-                C::sleep(Duration::from_millis(LIVENESS_RETRY_MS)).await;
+                C::sleep(Duration::from_millis(LIVENESS_INTERVAL_MS)).await;
             }
         };
         // A leader that is alone in its group, or has no majority, cannot transfer leadership.
