@@ -679,6 +679,10 @@ impl Directory {
     }
 }
 
+fn search_row_limit() -> usize {
+    super::limits::SEARCH_ROWS_MAX
+}
+
 fn page_row_limit() -> u32 {
     u32::try_from(PAGE_ROWS_MAX).unwrap_or(u32::MAX)
 }

@@ -166,6 +166,9 @@ pub(super) const APPLICATIONS: &[u8] = &[0x51];
 /// The log index of the last change to anything that LDAP shows. It exists once a node with `[ldap]` has proposed
 /// `TrackPeople`. From level 15 on.
 pub(super) const PEOPLE_VERSION: &[u8] = &[0x52];
+/// The latest of those changes, oldest first. From level 27 on.
+/// Value: a list of `PeopleChange`.
+pub(super) const PEOPLE_CHANGES: &[u8] = &[0x55];
 /// The rules for POSIX numbers. From level 24 on.
 /// Value: `PosixSettings`.
 pub(super) const POSIX_SETTINGS: &[u8] = &[0xB3];

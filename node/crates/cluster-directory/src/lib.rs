@@ -103,7 +103,7 @@ pub use record::{
     Account, AccountState, Announcement, AppPassword, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node,
     Policy, RemovedAccount, Replica, SendAs, SendAsState, Shelf, Subject, Target,
 };
-pub use record::{AccountKind, Share};
+pub use record::{AccountKind, PeopleChange, Share};
 pub use record::{AccountMove, MoveStage};
 pub use record::{AccountRecovery, RecoveryLink};
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};

@@ -613,7 +613,7 @@ impl DirectoryCommand {
             crate::shares::notify_readers(txn, owner)?;
         }
         if changes_people {
-            track_people::advance_version(txn, applied)?;
+            track_people::advance_version(txn, applied, self)?;
         }
         if let Some(before) = before {
             before.record(txn, applied)?;

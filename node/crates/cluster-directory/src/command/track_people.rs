@@ -1,11 +1,16 @@
 //! The version of what LDAP shows, by which each node knows when to reload its copy.
 //!
-//! Invariant: once [`TrackPeople`] has created the row, every command that can change an entry stores its log index there.
+//! Invariants
+//! - Once [`TrackPeople`] has created the row, every command that can change an entry stores its log index there.
+//! - From level 27 on, it also appends itself to the list of the latest changes. That list has no gap, and a recovery empties it.
 
+use mail_model::Level;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, ShelfError, StateTxn};
 
-use super::ChangeReply;
+use super::{ChangeReply, DirectoryCommand};
+use crate::limits::PEOPLE_CHANGES_MAX;
+use crate::record::PeopleChange;
 use crate::rows::Rows;
 use crate::{key, rows};
 
@@ -20,9 +25,33 @@ impl TrackPeople {
     }
 }
 
-pub(super) fn advance_version(txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<(), ShelfError> {
-    if txn.row(key::PEOPLE_VERSION)?.is_some() {
-        TrackPeople::apply(txn, applied);
+pub(super) fn advance_version(
+    txn: &mut StateTxn<'_>,
+    applied: &AppliedAt,
+    command: &DirectoryCommand,
+) -> Result<(), ShelfError> {
+    if txn.row(key::PEOPLE_VERSION)?.is_none() {
+        return Ok(());
     }
+    TrackPeople::apply(txn, applied);
+    if applied.level < Level::ACCOUNT_BATCHES {
+        return Ok(());
+    }
+    let mut changes: Vec<PeopleChange> = rows::read(txn, key::PEOPLE_CHANGES)?.unwrap_or_default();
+    if matches!(
+        command,
+        DirectoryCommand::RecoverFromReplica(_) | DirectoryCommand::RebootstrapCluster(_)
+    ) {
+        changes.clear();
+    }
+    if changes.len() >= PEOPLE_CHANGES_MAX {
+        changes.remove(0);
+    }
+    changes.push(PeopleChange {
+        index: applied.index.0,
+        time_ms: applied.log_time_ms,
+        account: super::modifications::account_of(command),
+    });
+    rows::write(txn, key::PEOPLE_CHANGES.to_vec(), &changes);
     Ok(())
 }

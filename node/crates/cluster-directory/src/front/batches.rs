@@ -6,7 +6,7 @@ use replication::ProposeError;
 use super::{ChangeError, Directory, Read, Unavailable, codec, page_row_limit, unexpected_reply};
 use crate::command::{AccountStep, ChangeAccounts, ChangeReply};
 use crate::query::{AccountSummary, Identifier, Owner, Page, Reply, Request};
-use crate::record::Account;
+use crate::record::{Account, PeopleChange};
 
 impl Directory {
     /// Whether the directory is known to be at [`Level::ACCOUNT_BATCHES`].
@@ -100,6 +100,20 @@ impl Directory {
             summaries.extend(page.rows);
         }
         Ok(summaries)
+    }
+
+    /// The latest changes that have moved [`Self::people_version`], oldest first. Empty below [`Level::ACCOUNT_BATCHES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn people_changes(&self, read: Read) -> Result<Vec<PeopleChange>, Unavailable> {
+        if !self.supports_batches() {
+            return Ok(Vec::new());
+        }
+        match self.query(&Request::PeopleChanges, read).await? {
+            Reply::PeopleChanges(changes) => Ok(changes),
+            other => Err(unexpected_reply(&other)),
+        }
     }
 
     /// A page of whole accounts by id, after `after`, at any level.

@@ -2,7 +2,7 @@
 
 use mail_model::{AccountId, Address, Domain};
 
-use super::{Directory, Read, Unavailable, unexpected_reply};
+use super::{Directory, Read, Unavailable, search_row_limit, unexpected_reply};
 use crate::query::{AccountSummary, AddressSearch, AliasSummary, Page, Reply, Request};
 
 impl Directory {
@@ -12,12 +12,24 @@ impl Directory {
     /// When the directory cannot answer.
     pub async fn search_accounts(
         &self,
-        search: AddressSearch,
+        mut search: AddressSearch,
         read: Read,
     ) -> Result<Page<(Address, AccountId)>, Unavailable> {
-        match self.query(&Request::SearchAccounts(Box::new(search)), read).await? {
-            Reply::FoundAccounts(page) => Ok(page),
-            other => Err(unexpected_reply(&other)),
+        let mut found = empty_page();
+        loop {
+            let request = if self.supports_batches() {
+                Request::SearchAccountsStep(Box::new(search.clone()))
+            } else {
+                Request::SearchAccounts(Box::new(search.clone()))
+            };
+            search.after = match self.query(&request, read).await? {
+                Reply::FoundAccounts(page) => add_step(&mut found, page, None),
+                Reply::FoundAccountsStep((page, stopped_at)) => add_step(&mut found, page, stopped_at),
+                other => return Err(unexpected_reply(&other)),
+            };
+            if search.after.is_none() {
+                return Ok(found);
+            }
         }
     }
 
@@ -44,12 +56,24 @@ impl Directory {
     pub async fn shared_accounts(
         &self,
         domains: Option<Vec<Domain>>,
-        after: Option<AccountId>,
+        mut after: Option<AccountId>,
         read: Read,
     ) -> Result<Page<AccountId>, Unavailable> {
-        match self.query(&Request::SharedAccounts(after, domains), read).await? {
-            Reply::SharedAccounts(page) => Ok(page),
-            other => Err(unexpected_reply(&other)),
+        let mut found = empty_page();
+        loop {
+            let request = if self.supports_batches() {
+                Request::SharedAccountsStep(after, domains.clone())
+            } else {
+                Request::SharedAccounts(after, domains.clone())
+            };
+            after = match self.query(&request, read).await? {
+                Reply::SharedAccounts(page) => add_step(&mut found, page, None),
+                Reply::SharedAccountsStep((page, stopped_at)) => add_step(&mut found, page, stopped_at),
+                other => return Err(unexpected_reply(&other)),
+            };
+            if after.is_none() {
+                return Ok(found);
+            }
         }
     }
 
@@ -63,4 +87,19 @@ impl Directory {
             other => Err(unexpected_reply(&other)),
         }
     }
+}
+
+fn empty_page<T>() -> Page<T> {
+    Page {
+        rows: Vec::new(),
+        has_more: false,
+    }
+}
+
+/// Adds the rows of one step of a scan. Returns where the scan continues, unless it has ended or the page is full.
+fn add_step<T, Key>(found: &mut Page<T>, step: Page<T>, stopped_at: Option<Key>) -> Option<Key> {
+    found.rows.extend(step.rows);
+    found.has_more = step.has_more || found.rows.len() > search_row_limit();
+    found.rows.truncate(search_row_limit());
+    stopped_at.filter(|_| !found.has_more)
 }

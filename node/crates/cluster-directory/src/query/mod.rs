@@ -62,6 +62,7 @@ pub(crate) use topology::{topology, topology_of_group};
 pub(crate) use topology_update::TopologyUpdate;
 pub use transfers::TransferSummary;
 
+use super::limits::SEARCH_STEP_ROWS;
 use super::record::{
     self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, RuleName, SecretName,
     SendAsState,
@@ -343,7 +344,7 @@ pub(super) enum Request {
     SyncReport,
     #[n(160)]
     MailingLists(#[n(0)] Option<AccountId>),
-    /// This and the next three queries exist from level 27 on.
+    /// This and the next six queries exist from level 27 on.
     #[n(840)]
     Owners(#[n(0)] Vec<Identifier>),
     #[n(841)]
@@ -352,6 +353,12 @@ pub(super) enum Request {
     Summaries(#[n(0)] Vec<AccountId>),
     #[n(843)]
     AccountRecords(#[n(0)] Option<AccountId>),
+    #[n(844)]
+    SearchAccountsStep(#[n(0)] Box<AddressSearch>),
+    #[n(845)]
+    SharedAccountsStep(#[n(0)] Option<AccountId>, #[n(1)] Option<Vec<Domain>>),
+    #[n(846)]
+    PeopleChanges,
 }
 
 /// A reply, with one variant per kind of query.
@@ -521,6 +528,12 @@ pub(super) enum Reply {
     AccountsOf(#[n(0)] Vec<Option<AccountId>>),
     #[n(843)]
     AccountRecords(#[n(0)] Page<(AccountId, Account)>),
+    #[n(844)]
+    FoundAccountsStep(#[n(0)] search::Step<(Address, AccountId), Address>),
+    #[n(845)]
+    SharedAccountsStep(#[n(0)] search::Step<AccountId, AccountId>),
+    #[n(846)]
+    PeopleChanges(#[n(0)] Vec<record::PeopleChange>),
 }
 
 /// Answers an encoded request with an encoded reply.
@@ -567,9 +580,18 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         }
         Request::Suspicion(id) => Reply::Suspicion(rows::read(view, &key::suspicion(*id))?.unwrap_or_default()),
         Request::Suspicions(after) => Reply::Suspicions(listing::suspicions(view, *after)?),
-        Request::SearchAccounts(search) => Reply::FoundAccounts(search::accounts(view, search)?),
+        Request::SearchAccounts(search) => Reply::FoundAccounts(search::accounts(view, search, usize::MAX)?.0),
+        Request::SearchAccountsStep(search) => {
+            Reply::FoundAccountsStep(search::accounts(view, search, SEARCH_STEP_ROWS)?)
+        }
+        Request::SharedAccountsStep(after, domains) => Reply::SharedAccountsStep(search::shared_accounts(
+            view,
+            *after,
+            domains.as_deref(),
+            SEARCH_STEP_ROWS,
+        )?),
         Request::SharedAccounts(after, domains) => {
-            Reply::SharedAccounts(search::shared_accounts(view, *after, domains.as_deref())?)
+            Reply::SharedAccounts(search::shared_accounts(view, *after, domains.as_deref(), usize::MAX)?.0)
         }
         Request::AccountsInDomains(after, domains) => {
             Reply::Accounts(listing::accounts_in(view, level, *after, domains)?)
@@ -609,6 +631,7 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::AccountMoves(after) => Reply::AccountMoves(account_moves::list(view, *after)?),
         Request::AccountPlace(account) => Reply::AccountPlace(account_moves::place(view, *account)?),
         Request::OldServer => Reply::OldServer(rows::old_server(view)?),
+        Request::PeopleChanges => Reply::PeopleChanges(rows::read(view, key::PEOPLE_CHANGES)?.unwrap_or_default()),
         Request::PeopleVersion => Reply::PeopleVersion(rows::read(view, key::PEOPLE_VERSION)?.unwrap_or(0)),
         Request::Team(name) => Reply::Team(teams::get(view, name)?),
         Request::Teams(after) => Reply::Teams(teams::list(view, after.as_deref())?),

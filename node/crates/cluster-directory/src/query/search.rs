@@ -1,5 +1,5 @@
 //! Finds accounts and aliases by a part of an address or of a name, and finds the shared accounts. Each search is one scan, which
-//! decodes as little as it can.
+//! decodes as little as it can. From level 27 on it runs in steps, so that no query of a large directory times out.
 
 use std::ops::ControlFlow::{Break, Continue};
 
@@ -28,20 +28,36 @@ pub struct AddressSearch {
     pub after: Option<Address>,
 }
 
-/// Lists each account once: under its primary address, or else under the first of its addresses that matches.
-pub(super) fn accounts(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<(Address, AccountId)>, ShelfError> {
+/// A page, and the last row that was examined if the scan has stopped there without filling the page.
+pub(crate) type Step<T, Key> = (Page<T>, Option<Key>);
+
+/// Lists each account once: under its primary address, or else under the first of its addresses that matches. It examines about
+/// `rows_max` addresses at most.
+pub(super) fn accounts(
+    rows: &dyn Rows,
+    search: &AddressSearch,
+    rows_max: usize,
+) -> Result<Step<(Address, AccountId), Address>, ShelfError> {
     let text = search.text.to_lowercase();
-    let named = if text.is_empty() {
+    // One scan of all persons is cheaper than a lookup for each address, but cannot be split into steps.
+    let is_large = rows::cluster(rows)?.is_some_and(|cluster| cluster.next_account.0 > rows_max as u64);
+    let looks_up_names = is_large && !text.is_empty();
+    let named = if text.is_empty() || is_large {
         Vec::new()
     } else {
         persons_named(rows, &text)?
     };
-    scan(rows, key::ADDRESSES, search, |row, value, has_text| {
-        if !has_text && named.is_empty() {
+    let rows_max = if is_large { rows_max } else { usize::MAX };
+    scan(rows, key::ADDRESSES, search, rows_max, |row, value, has_text| {
+        if !has_text && named.is_empty() && !looks_up_names {
             return Ok(None);
         }
         let id = rows::decode::<AddressOwner>(row, value)?.account;
-        let is_named = named.binary_search(&id.0).is_ok();
+        let is_named = if looks_up_names {
+            rows::read::<NamesOnly>(rows, &key::person(id))?.is_some_and(|person| person.contains(&text))
+        } else {
+            named.binary_search(&id.0).is_ok()
+        };
         if !has_text && !is_named {
             return Ok(None);
         }
@@ -67,13 +83,14 @@ pub(super) fn accounts(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<(
 }
 
 pub(super) fn aliases(rows: &dyn Rows, search: &AddressSearch) -> Result<Page<AliasSummary>, ShelfError> {
-    scan(rows, key::ALIASES, search, |row, value, has_text| {
+    let step = scan(rows, key::ALIASES, search, usize::MAX, |row, value, has_text| {
         let Some(address) = has_text.then(|| key::address_of(key::ALIASES, row)).flatten() else {
             return Ok(None);
         };
         let targets = rows::decode::<Alias>(row, value)?.targets;
         Ok(Some(AliasSummary { address, targets }))
-    })
+    });
+    Ok(step?.0)
 }
 
 /// The one field of an account that says what it is for. Decoding skips the others.
@@ -83,12 +100,13 @@ struct KindOnly {
     kind: Option<AccountKind>,
 }
 
-/// With `domains`, only those that have no address in another.
+/// With `domains`, only those that have no address in another. It examines `rows_max` accounts at most.
 pub(super) fn shared_accounts(
     rows: &dyn Rows,
     after: Option<AccountId>,
     domains: Option<&[Domain]>,
-) -> Result<Page<AccountId>, ShelfError> {
+    rows_max: usize,
+) -> Result<Step<AccountId, AccountId>, ShelfError> {
     let is_wanted = |row: &[u8], value: &[u8]| -> Result<bool, ShelfError> {
         let is_shared = rows::decode::<KindOnly>(row, value)?.kind == Some(AccountKind::Shared);
         Ok(match domains {
@@ -101,6 +119,7 @@ pub(super) fn shared_accounts(
         range.from = [key::account(after), vec![0]].concat();
     }
     let (mut found, mut has_more, mut failure) = (Vec::new(), false, None);
+    let (mut examined, mut stopped_at) = (0, None);
     rows.scan_rows(&range, &mut |row, value| {
         match is_wanted(row, value) {
             Ok(false) => {}
@@ -108,15 +127,29 @@ pub(super) fn shared_accounts(
             Ok(true) => found.extend(key::last_u64(row).map(AccountId)),
             Err(error) => failure = Some(error),
         }
-        if has_more { Break(()) } else { Continue(()) }
+        examined += 1;
+        if examined >= rows_max && !has_more {
+            stopped_at = key::last_u64(row).map(AccountId);
+        }
+        if has_more || stopped_at.is_some() {
+            Break(())
+        } else {
+            Continue(())
+        }
     })?;
-    failure.map_or(Ok(Page { rows: found, has_more }), Err)
+    failure.map_or(Ok((Page { rows: found, has_more }, stopped_at)), Err)
 }
 
 /// The fields of a person that a search compares, in lower case.
 struct NamesOnly {
     uid: String,
     name: String,
+}
+
+impl NamesOnly {
+    fn contains(&self, text: &str) -> bool {
+        contains(&self.name, text) || contains(&self.uid, text)
+    }
 }
 
 /// A derived decoder would also walk through all fields after the name.
@@ -150,7 +183,7 @@ fn persons_named(rows: &dyn Rows, text: &str) -> Result<Vec<u64>, ShelfError> {
     let (mut found, mut failure) = (Vec::new(), None);
     rows.scan_rows(&KeyRange::prefix(key::PERSONS), &mut |row, value| {
         match rows::decode::<NamesOnly>(row, value) {
-            Ok(person) if contains(&person.name, text) || contains(&person.uid, text) => {
+            Ok(person) if person.contains(text) => {
                 found.extend(key::last_u64(row));
             }
             Ok(_) => {}
@@ -166,8 +199,9 @@ fn scan<T>(
     rows: &dyn Rows,
     table: &[u8],
     search: &AddressSearch,
+    rows_max: usize,
     select: impl Fn(&[u8], &[u8], bool) -> Result<Option<T>, ShelfError>,
-) -> Result<Page<T>, ShelfError> {
+) -> Result<Step<T, Address>, ShelfError> {
     let text = search.text.to_lowercase();
     let prefixes = match &search.domains {
         None => vec![table.to_vec()],
@@ -179,10 +213,11 @@ fn scan<T>(
         .map(|after| [key::address_key(table, after), vec![0]].concat());
     let (mut found, mut bytes, mut has_more) = (Vec::new(), 0, false);
     let (mut address, mut failure) = (String::new(), None);
+    let (mut examined, mut stopped_at) = (0, None::<Address>);
     for prefix in prefixes {
         let mut range = KeyRange::prefix(&prefix);
         range.from = range.from.max(start.clone().unwrap_or_default());
-        if has_more || range.to.as_ref().is_some_and(|end| *end <= range.from) {
+        if has_more || stopped_at.is_some() || range.to.as_ref().is_some_and(|end| *end <= range.from) {
             continue;
         }
         rows.scan_rows(&range, &mut |row, value| {
@@ -203,20 +238,54 @@ fn scan<T>(
                 }
                 Err(error) => failure = Some(error),
             }
-            if has_more || failure.is_some() {
+            examined += 1;
+            if examined >= rows_max && !has_more {
+                stopped_at = key::address_of(table, row);
+            }
+            if has_more || stopped_at.is_some() || failure.is_some() {
                 Break(())
             } else {
                 Continue(())
             }
         })?;
     }
-    failure.map_or(Ok(Page { rows: found, has_more }), Err)
+    failure.map_or(Ok((Page { rows: found, has_more }, stopped_at)), Err)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{NamesOnly, contains};
+    use mail_model::Level;
+
+    use super::{AddressSearch, NamesOnly, accounts, contains};
+    use crate::command::PersonChange;
     use crate::record::{self, Person};
+    use crate::testing::{Replica, update_account};
+
+    #[test]
+    fn search_in_steps_finds_what_one_scan_finds() {
+        let mut replica = Replica::with_domain_at("a.org", Level::ACCOUNT_BATCHES);
+        let ids =
+            ["ann", "bob", "cem", "dan", "joanna"].map(|name| replica.add_active_account(&format!("{name}@a.org")));
+        let mut update = update_account(ids[2], &[]);
+        update.person = Some(PersonChange {
+            name: Some("Cem Mann".to_owned()),
+            ..PersonChange::default()
+        });
+        replica.apply_ok(update);
+        let mut search = AddressSearch {
+            text: "Ann".to_owned(),
+            ..AddressSearch::default()
+        };
+        let (view, mut found, mut steps) = (replica.view(), Vec::new(), 0);
+        let expected = accounts(&view, &search, usize::MAX).unwrap().0.rows;
+        while steps == 0 || search.after.is_some() {
+            let (page, stopped_at) = accounts(&view, &search, 2).unwrap();
+            found.extend(page.rows);
+            (search.after, steps) = (stopped_at, steps + 1);
+        }
+        assert_eq!((expected.len(), steps), (3, 3));
+        assert_eq!(found, expected);
+    }
 
     #[test]
     fn contains_agrees_with_the_standard_library() {
