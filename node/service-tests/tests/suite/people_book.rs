@@ -7,7 +7,7 @@ use cluster_directory::{
     LoginChange, PersonChange, Read, RemoveAccount, UpdateAccount,
 };
 use mail_model::{AccountId, Address, CardId};
-use node_testing::{TestNode, node_at_contacts_level};
+use node_testing::{TestNode, node_at_contacts_level, node_at_latest_level};
 use people_book::*;
 use vcard::VCard;
 
@@ -20,7 +20,10 @@ struct Site {
 
 impl Site {
     async fn new() -> Self {
-        let node = node_at_contacts_level(3).await;
+        Box::pin(Self::of(node_at_contacts_level(3).await)).await
+    }
+
+    async fn of(node: TestNode) -> Self {
         let directory = node.services.directory.clone();
         let rows = directory.accounts(None, Read::Fresh).await.unwrap().rows;
         let site = Self {
@@ -155,4 +158,48 @@ async fn person_without_a_full_name_is_shown_by_the_parts_of_the_name_or_by_uid(
     assert_eq!(site.names().await[0], "cat");
     site.describe(2, |person| person.surname = Some("Lee".to_owned())).await;
     assert_eq!(site.names().await[0], "Lee");
+}
+
+#[tokio::test]
+async fn books_follow_changes_without_reading_other_accounts() {
+    let site = Box::pin(Site::of(node_at_latest_level(3).await)).await;
+    let (directory, principals) = (&site.node.services.directory, PrincipalBook::default());
+    // The first load starts the list of changes, and the second finds its place in it.
+    for name in ["Ann A", "Ann B"] {
+        site.describe(0, |person| person.name = Some(name.to_owned())).await;
+        site.book.people().await.unwrap();
+        principals.principals(directory).await.unwrap();
+    }
+    let place_of_bob = site.book.people().await.unwrap().cards[0].vcard.as_ptr().addr();
+    let assert_as_loaded = async || {
+        let loaded = PeopleBook::new(directory.clone(), "Staff").people().await.unwrap();
+        assert_eq!(site.book.people().await.unwrap().tag, loaded.tag);
+        let loaded = PrincipalBook::default().principals(directory).await.unwrap();
+        let followed = principals.principals(directory).await.unwrap();
+        assert_eq!((followed.tag, &followed.list), (loaded.tag, &loaded.list));
+        assert!(
+            loaded
+                .list
+                .iter()
+                .all(|entry| followed.get(entry.grantee) == Some(entry))
+        );
+    };
+    site.describe(0, |person| person.name = Some("Zoe".to_owned())).await;
+    Box::pin(assert_as_loaded()).await;
+    let cards = site.book.people().await.unwrap();
+    assert_eq!(
+        cards.cards[0].vcard.as_ptr().addr(),
+        place_of_bob,
+        "his card was made again"
+    );
+    drop(cards);
+    let account = site.accounts[1];
+    site.change(DisableAccount { account }).await;
+    Box::pin(assert_as_loaded()).await;
+    // More changes than the directory lists.
+    site.change(EnableAccount { account }).await;
+    for number in 0..cluster_directory::limits::PEOPLE_CHANGES_MAX {
+        site.describe(0, |person| person.room = Some(number.to_string())).await;
+    }
+    Box::pin(assert_as_loaded()).await;
 }

@@ -5,6 +5,7 @@
 
 use std::collections::HashMap;
 
+use cluster_directory::limits::CACHED_ACCOUNTS_MAX;
 use cluster_directory::{
     AccountState, AccountSummary, Application, Directory, EntryKey, Modified, Page, Read, TeamSummary, Unavailable,
 };
@@ -32,18 +33,27 @@ impl Loaded {
             |after| directory.accounts(after, read),
             |row: &AccountSummary| row.account,
             |row| person(row, now_ms),
+            CACHED_ACCOUNTS_MAX,
         )
         .await?;
+        if persons.len() == CACHED_ACCOUNTS_MAX {
+            tracing::warn!(
+                limit = CACHED_ACCOUNTS_MAX,
+                "LDAP has reached its limit of persons, and omits newer ones"
+            );
+        }
         let teams = read_all(
             |after| directory.teams(after, read),
             |row: &TeamSummary| row.team.name.clone(),
             team,
+            usize::MAX,
         )
         .await?;
         let applications = read_all(
             |after| directory.applications(after, read),
             |row: &Application| row.name.clone(),
             application,
+            usize::MAX,
         )
         .await?;
         Ok(Self {
@@ -87,17 +97,19 @@ async fn read_changes(directory: &Directory) -> Result<Option<Changes>, Unavaila
         |after| directory.modifications(after, Read::Local),
         |row: &(EntryKey, Modified)| row.0.clone(),
         Some,
+        usize::MAX,
     )
     .await?;
     let entries = rows.into_iter().collect();
     Ok(Some(Changes { since_ms, entries }))
 }
 
-/// Reads all pages of a listing, and converts their rows.
+/// Reads the pages of a listing, and converts their rows, until it has `records_max`.
 async fn read_all<Row, Key, Record, Reading>(
     read_page: impl Fn(Option<Key>) -> Reading,
     key: fn(&Row) -> Key,
     convert: impl Fn(Row) -> Option<Record>,
+    records_max: usize,
 ) -> Result<Vec<Record>, Unavailable>
 where
     Reading: Future<Output = Result<Page<Row>, Unavailable>>,
@@ -107,7 +119,8 @@ where
         let page = read_page(after).await?;
         after = page.rows.last().filter(|_| page.has_more).map(key);
         records.extend(page.rows.into_iter().filter_map(&convert));
-        if after.is_none() {
+        if after.is_none() || records.len() >= records_max {
+            records.truncate(records_max);
             return Ok(records);
         }
         tokio::task::yield_now().await;

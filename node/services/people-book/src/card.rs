@@ -1,13 +1,14 @@
 //! The vCard of a person.
 
 use cluster_directory::{AccountState, AccountSummary};
-use mail_model::{CardId, CardTag};
+use mail_model::{AccountId, CardId, CardTag};
 use mailstore::command::PutCard;
 use vcard::{Property, VCard};
 
 /// A person of the site.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct PersonCard {
+    pub(crate) account: AccountId,
     /// The person's UUID.
     pub id: CardId,
     /// In version 3.0.
@@ -44,6 +45,7 @@ impl PersonCard {
         }
         let vcard = card.to_string();
         Some(Self {
+            account: account.account,
             id: CardId(person.uuid),
             tag: PutCard::tag_of(&vcard),
             vcard,

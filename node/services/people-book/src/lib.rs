@@ -17,11 +17,11 @@ use cluster_directory::{Directory, Unavailable};
 use mail_model::CardTag;
 use mailstore::derive_id;
 
-use self::cache::{Cache, load_accounts};
+use self::cache::{Cache, Follower, Update, load_accounts};
 pub use self::card::PersonCard;
 pub use self::principal::{Principal, PrincipalBook, PrincipalKind, Principals};
 
-/// Loads the book when a client asks for it, and keeps it until a person changes. Cheap to clone.
+/// Loads the book when a client asks for it, and then follows the changes to persons. Cheap to clone.
 #[derive(Clone)]
 pub struct PeopleBook {
     directory: Directory,
@@ -30,7 +30,7 @@ pub struct PeopleBook {
 }
 
 /// The book at one moment.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct People {
     /// Ordered by id.
     pub cards: Vec<PersonCard>,
@@ -66,9 +66,33 @@ impl PeopleBook {
     async fn load(&self) -> Result<People, Unavailable> {
         let mut cards = load_accounts(&self.directory, PersonCard::new).await?;
         cards.sort_unstable_by_key(|card| card.id);
-        let tags = Vec::from_iter(cards.iter().map(|card| &card.tag.0[..]));
-        let tag = CardTag(derive_id(&tags));
+        let tag = tag_of(&cards);
         Ok(People { cards, tag })
+    }
+}
+
+fn tag_of(cards: &[PersonCard]) -> CardTag {
+    let tags = Vec::from_iter(cards.iter().map(|card| &card.tag.0[..]));
+    CardTag(derive_id(&tags))
+}
+
+impl Follower for People {
+    const HAS_TEAMS: bool = false;
+
+    fn size(&self) -> usize {
+        self.cards.len()
+    }
+
+    fn apply(&mut self, update: Update) {
+        if update.ids.is_empty() {
+            return;
+        }
+        self.cards.retain(|card| !update.ids.contains(&card.account));
+        for card in update.accounts.iter().filter_map(PersonCard::new) {
+            let index = self.cards.partition_point(|other| other.id < card.id);
+            self.cards.insert(index, card);
+        }
+        self.tag = tag_of(&self.cards);
     }
 }
 

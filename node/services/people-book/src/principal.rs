@@ -2,15 +2,15 @@
 //!
 //! Invariant: the list depends only on the directory, so it has the same order and tag at every node.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use cluster_directory::{AccountState, AccountSummary, Directory, Read, TeamSummary, Unavailable};
+use cluster_directory::{AccountState, AccountSummary, Directory, TeamSummary, Unavailable};
 use mail_message::fold_ignoring_accents;
 use mail_model::{Address, Grantee};
 use mailstore::derive_id;
 
-use crate::cache::{Cache, load_accounts};
+use crate::cache::{Cache, Follower, Update, load_accounts, load_teams};
 
 /// What a principal is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub enum PrincipalKind {
 }
 
 /// One entry of the list.
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Principal {
     /// Who it is.
     pub grantee: Grantee,
@@ -72,6 +72,15 @@ impl Principal {
         })
     }
 
+    /// The tag of a list is the exclusive or of these, so a change need not hash the other entries.
+    fn hash(&self) -> u128 {
+        u128::from_be_bytes(derive_id(&[format!("{self:?}").as_bytes()]))
+    }
+
+    fn order(&self) -> (&str, Grantee) {
+        (self.folded_name.as_str(), self.grantee)
+    }
+
     fn of_team(TeamSummary { team, addresses, .. }: TeamSummary) -> Self {
         Self {
             description: team.description,
@@ -81,35 +90,35 @@ impl Principal {
 }
 
 /// The list at one moment.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Principals {
     /// Ordered by name.
     pub list: Vec<Principal>,
     /// The hash of the list.
     pub tag: [u8; 16],
-    indexes: BTreeMap<Grantee, usize>,
+    folded_names: BTreeMap<Grantee, String>,
+    teams: BTreeSet<Grantee>,
 }
 
 impl Principals {
     /// The entry of one grantee.
     #[must_use]
     pub fn get(&self, grantee: Grantee) -> Option<&Principal> {
-        self.list.get(*self.indexes.get(&grantee)?)
+        self.list.get(self.index_of(grantee)?)
+    }
+
+    fn index_of(&self, grantee: Grantee) -> Option<usize> {
+        let order = (self.folded_names.get(&grantee)?.as_str(), grantee);
+        Some(self.list.partition_point(|other| other.order() < order))
     }
 
     async fn load(directory: &Directory) -> Result<Self, Unavailable> {
-        let (mut list, mut after) = (load_accounts(directory, Principal::of_account).await?, None);
-        loop {
-            let page = directory.teams(after, Read::Local).await?;
-            after = page
-                .rows
-                .last()
-                .filter(|_| page.has_more)
-                .map(|row| row.team.name.clone());
-            list.extend(page.rows.into_iter().map(Principal::of_team));
-            if after.is_none() {
-                break;
-            }
+        let mut list = load_accounts(directory, Principal::of_account).await?;
+        let mut teams = BTreeSet::new();
+        for team in load_teams(directory).await? {
+            let principal = Principal::of_team(team);
+            teams.insert(principal.grantee);
+            list.push(principal);
         }
         let everyone = Principal::new(
             Grantee::Everyone,
@@ -118,17 +127,62 @@ impl Principals {
             Vec::new(),
         );
         list.push(everyone);
-        list.sort_by(|one, other| (&one.folded_name, one.grantee).cmp(&(&other.folded_name, other.grantee)));
-        let add = |tag: [u8; 16], principal: &Principal| derive_id(&[&tag[..], format!("{principal:?}").as_bytes()]);
+        list.sort_unstable_by(|one, other| one.order().cmp(&other.order()));
+        let tag = list.iter().fold(0_u128, |tag, principal| tag ^ principal.hash());
+        let folded_name = |principal: &Principal| (principal.grantee, principal.folded_name.clone());
         Ok(Self {
-            tag: list.iter().fold([0; 16], add),
-            indexes: list.iter().map(|principal| principal.grantee).zip(0..).collect(),
+            tag: tag.to_be_bytes(),
+            folded_names: list.iter().map(folded_name).collect(),
+            teams,
             list,
         })
     }
+
+    /// Adds, replaces or removes the entry of `grantee`.
+    fn set(&mut self, grantee: Grantee, new: Option<Principal>) {
+        if self.get(grantee) == new.as_ref() {
+            return;
+        }
+        let mut tag = u128::from_be_bytes(self.tag);
+        if let Some(index) = self.index_of(grantee) {
+            tag ^= self.list.remove(index).hash();
+            self.folded_names.remove(&grantee);
+        }
+        if let Some(principal) = new {
+            tag ^= principal.hash();
+            self.folded_names.insert(grantee, principal.folded_name.clone());
+            let index = self.list.partition_point(|other| other.order() < principal.order());
+            self.list.insert(index, principal);
+        }
+        self.tag = tag.to_be_bytes();
+    }
 }
 
-/// Loads the list when a client asks for it, and keeps it until a person or a team changes. Cheap to clone.
+impl Follower for Principals {
+    const HAS_TEAMS: bool = true;
+
+    fn size(&self) -> usize {
+        self.list.len()
+    }
+
+    fn apply(&mut self, update: Update) {
+        for id in update.ids {
+            let summary = update.accounts.iter().find(|summary| summary.account == id);
+            self.set(Grantee::Account(id), summary.and_then(Principal::of_account));
+        }
+        let mut removed = std::mem::take(&mut self.teams);
+        for principal in update.teams.into_iter().map(Principal::of_team) {
+            removed.remove(&principal.grantee);
+            self.teams.insert(principal.grantee);
+            self.set(principal.grantee, Some(principal));
+        }
+        for grantee in removed {
+            self.set(grantee, None);
+        }
+    }
+}
+
+/// Loads the list when a client asks for it, and then follows the changes to persons and teams. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct PrincipalBook(Arc<Cache<Principals>>);
 
