@@ -28,6 +28,7 @@ mod trust;
 mod usage;
 mod vacation;
 
+use std::collections::BTreeSet;
 use std::process::ExitCode;
 
 use admin_api::{
@@ -356,6 +357,21 @@ fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bo
 pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
     let mut accounts = fetch_all_with_lists(client).await?;
     accounts.retain(|account| !account.details.is_list && !account.details.is_shared);
+    Ok(accounts)
+}
+
+/// Fetches the accounts of people that have these numbers. It reads only the pages that have one of them.
+pub(crate) async fn fetch_numbered(client: &AdminClient, numbers: &BTreeSet<u64>) -> anyhow::Result<Vec<AccountRow>> {
+    let (mut accounts, mut next) = (Vec::new(), numbers.first().copied());
+    while let Some(number) = next {
+        let after = number.checked_sub(1);
+        let page = client.call_any(&ListAccounts { after }).await?;
+        let last = page.rows.last().filter(|_| page.more).map(|row| row.account);
+        next = last.and_then(|last| numbers.range(last + 1..).next().copied());
+        let is_wanted =
+            |row: &AccountRow| numbers.contains(&row.account) && !row.details.is_list && !row.details.is_shared;
+        accounts.extend(page.rows.into_iter().filter(is_wanted));
+    }
     Ok(accounts)
 }
 

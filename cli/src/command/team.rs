@@ -230,7 +230,8 @@ fn shown<'a>(team: &'a TeamRow, accounts: &HashMap<u64, &'a AccountRow>) -> Show
 }
 
 fn list(global: &Global, client: &AdminClient, teams: &[TeamRow]) -> anyhow::Result<()> {
-    let accounts = global.block_on(account::fetch_all(client))??;
+    let numbers = teams.iter().flat_map(|team| team.members.accounts.iter().copied());
+    let accounts = global.block_on(account::fetch_numbered(client, &numbers.collect()))??;
     let accounts = by_number(&accounts);
     let teams = Vec::from_iter(teams.iter().map(|team| shown(team, &accounts)));
     if global.json {
@@ -267,7 +268,8 @@ fn list(global: &Global, client: &AdminClient, teams: &[TeamRow]) -> anyhow::Res
 }
 
 fn show(global: &Global, client: &AdminClient, team: &TeamRow) -> anyhow::Result<()> {
-    let accounts = global.block_on(account::fetch_all(client))??;
+    let numbers = team.members.accounts.iter().copied();
+    let accounts = global.block_on(account::fetch_numbered(client, &numbers.collect()))??;
     let accounts = by_number(&accounts);
     if global.json {
         return output::json(&shown(team, &accounts));
