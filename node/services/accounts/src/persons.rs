@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use uuid::Uuid;
 
 use crate::bulk::change_each;
-use crate::limits::{PERSON_GRACE, PERSON_POLL_INTERVAL, PERSON_RESCAN_INTERVAL};
+use crate::limits::{PERSON_CONCURRENCY, PERSON_GRACE, PERSON_POLL_INTERVAL, PERSON_RESCAN_INTERVAL};
 use crate::scan_interval::scan_interval;
 
 /// The worker that creates missing persons. It runs only if the cluster file has `[ldap]`.
@@ -60,7 +60,12 @@ impl PersonCreator {
         self.read_new_accounts(scan, now).await?;
         let is_due = |(account, seen): (&AccountId, &Instant)| (*seen + PERSON_GRACE <= now).then_some(*account);
         let due = Vec::from_iter(scan.lacking.iter().filter_map(is_due));
-        for ids in due.chunks(cluster_directory::limits::PAGE_ROWS_MAX) {
+        let chunk_len = if self.directory.supports_batches() {
+            cluster_directory::limits::PAGE_ROWS_MAX
+        } else {
+            PERSON_CONCURRENCY
+        };
+        for ids in due.chunks(chunk_len) {
             let summaries = self.directory.account_summaries(ids, Read::Local).await?;
             let (led_groups, mut settled) = (self.store.led_groups(), BTreeSet::from_iter(ids.iter().copied()));
             let (mut accounts, mut sequences) = (Vec::new(), Vec::new());
