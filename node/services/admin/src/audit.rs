@@ -6,6 +6,7 @@
 //! - A call is omitted from the journal only if it certainly changed nothing.
 
 mod arguments;
+mod imports;
 #[cfg(test)]
 mod tests;
 
@@ -80,7 +81,10 @@ impl Audit {
                 AuditKind::Read
             };
             let text = match kind {
-                AuditKind::Change => text_of_change(node, &request, &summary)?,
+                AuditKind::Change => {
+                    let request = Box::pin(imports::shortened(node, info, request)).await;
+                    text_of_change(node, &request, &summary)?
+                }
                 _ => arguments::to_text(&summary),
             };
             record = Box::pin(write_record(node, new_record(node, kind, info.path), text)).await?;

@@ -207,6 +207,8 @@ pub const AUDIT_ACCOUNTS_MAX: usize = 20_000;
 pub const AUDIT_DOMAINS_MAX: usize = 100;
 /// Bytes of the arguments in the audit record of a change. A token or the console cannot make a larger one.
 pub const AUDIT_CHANGE_BYTES_MAX: usize = 256 << 10;
+/// How much of its bound in bytes the audit log may fill before large imports are recorded without their rows.
+pub const AUDIT_IMPORT_PERCENT: u64 = 25;
 /// Bytes of the arguments in other audit records.
 pub const AUDIT_ARGUMENTS_BYTES_MAX: usize = 8 << 10;
 /// Characters of one text among those arguments.
@@ -265,6 +267,7 @@ mail_model::limits_table!("node":
     AUDIT_TRIM_INTERVAL, AUDIT_WARNING_PERCENT, AUDIT_REPEAT_PERIOD, AUDIT_SIGN_IN_PERIOD, AUDIT_REFUSAL_BURST_MAX,
     AUDIT_REFUSAL_REFILL_PERIOD, AUDIT_ACCOUNTS_MAX, AUDIT_DOMAINS_MAX, AUDIT_ARGUMENTS_BYTES_MAX, AUDIT_TEXT_CHARS_MAX,
     AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX, AUDIT_ACCOUNTS_SHOWN_MAX, API_TOKEN_DAYS_DEFAULT,
+    AUDIT_IMPORT_PERCENT,
     AUDIT_CHANGE_BYTES_MAX, AUDIT_REPLY_BYTES_MAX, API_TOKEN_NAME_BYTES_MAX, API_TOKEN_USE_INTERVAL_MS,
     POSIX_ASSIGN_CONCURRENCY, JOURNAL_CATCH_UP_TIMEOUT,
 );

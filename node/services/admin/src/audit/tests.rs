@@ -226,6 +226,52 @@ async fn no_target_can_hide_in_a_long_list() {
 }
 
 #[tokio::test]
+async fn large_import_neither_displaces_older_records_nor_hides_a_change() {
+    let node = AdminNode::new().await;
+    let ann = node.person(ANN, &[(Role::DomainAdministrator, Scope::Cluster)]).await;
+    node.account("bob@demo.test").await;
+    let retention = cluster_directory::SetAuditRetention {
+        days: None,
+        bytes_max: Some(cluster_directory::limits::AUDIT_BYTES_MIN),
+    };
+    node.dispatcher.node.directory.change(retention).await.unwrap();
+    node.call(set_quota("bob@demo.test", 7)).await;
+    let row = |address: String| admin_api::ImportRow {
+        address,
+        // The row is refused, which keeps the test quick.
+        aliases: vec!["x".repeat(100)],
+        ..admin_api::ImportRow::default()
+    };
+    let mut rows = Vec::from_iter((0..150).map(|number| row(format!("user{number}@demo.test"))));
+    for _ in 0..5 {
+        node.call(admin_api::ImportAccounts { rows: rows.clone() }).await;
+    }
+    rows[50] = row("bob@demo.test".to_owned());
+    for row in &mut rows {
+        row.aliases = vec!["same@demo.test".to_owned()];
+    }
+    rows[70].forwarding = Some(admin_api::Forwarding {
+        targets: vec!["eve@example.net".to_owned()],
+        keeps_copy: None,
+    });
+    node.dispatcher
+        .call(&ann, &admin_api::ImportAccounts { rows })
+        .await
+        .unwrap();
+    assert_eq!(records(&node, "account/quota").await.len(), 1);
+    let imports = records(&node, "account/import").await;
+    let (newest, oldest) = (
+        imports[0].arguments.as_ref().unwrap(),
+        imports[5].arguments.as_ref().unwrap(),
+    );
+    assert!(oldest.contains("user60@") && !newest.contains("user60@"), "{newest}");
+    assert!(
+        newest.contains("bob@demo.test") && newest.contains("eve@example.net"),
+        "{newest}"
+    );
+}
+
+#[tokio::test]
 async fn repeated_reads_sign_ins_and_refusals_do_not_flood_the_log() {
     let node = AdminNode::new().await;
     node.account(ANN).await;
