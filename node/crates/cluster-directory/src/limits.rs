@@ -258,6 +258,8 @@ pub const PAGE_ROWS_MAX: usize = 500;
 pub const SEARCH_ROWS_MAX: usize = 50;
 /// Rows that one query of such a search examines, well within [`LOCAL_READ_TIMEOUT`].
 pub const SEARCH_STEP_ROWS: usize = 60_000;
+/// Addresses up to which the accounts of some domains are listed through their addresses. With more, all accounts are scanned.
+pub const DOMAIN_LISTING_ADDRESSES_MAX: usize = 10_000;
 /// The latest changes to people that the directory lists. A cache that has missed more is loaded again.
 pub const PEOPLE_CHANGES_MAX: usize = 64;
 /// Accounts in a node's LDAP tree, in its address book of people, and in its list of principals. Newer ones are left out. Each takes
@@ -384,7 +386,7 @@ mail_model::limits_table!("mailstore: directory":
     LIFETIME_SHELVES_MAX as "SHELVES_EVER_MAX", PUBLIC_ENTRIES_MAX, SEALED_KEY_BYTES_MAX,
     RELEASE_NAME_BYTES_MAX as "PROGRAM_BYTES_MAX", BOOTSTRAP_ROWS_MAX as "FOUND_ROWS_MAX",
     BOOTSTRAP_REPLICAS_MAX as "FOUND_REPLICAS_MAX", REPLICAS_MAX, RECOVERY_ID_GAP as "NUMBERS_SKIPPED", PAGE_ROWS_MAX,
-    SEARCH_ROWS_MAX, SEARCH_STEP_ROWS, PEOPLE_CHANGES_MAX, CACHED_ACCOUNTS_MAX,
+    SEARCH_ROWS_MAX, SEARCH_STEP_ROWS, DOMAIN_LISTING_ADDRESSES_MAX, PEOPLE_CHANGES_MAX, CACHED_ACCOUNTS_MAX,
     PAGE_BYTES_MAX, EVENTS_BATCH_MAX as "EVENTS_AT_ONCE_MAX", EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX,
     EVENT_EVIDENCE_MAX, DKIM_STEP_BYTES_MAX, DKIM_KEY_RETENTION_MS as "DKIM_KEPT_MS",
     JOURNAL_EVENTS_MAX as "EVENTS_KEPT", EVENT_DEDUP_WINDOW as "EVENTS_LOOKED_BACK",

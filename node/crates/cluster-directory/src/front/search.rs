@@ -40,12 +40,20 @@ impl Directory {
     pub async fn accounts_in(
         &self,
         domains: Vec<Domain>,
-        after: Option<AccountId>,
+        mut after: Option<AccountId>,
         read: Read,
     ) -> Result<Page<AccountSummary>, Unavailable> {
-        match self.query(&Request::AccountsInDomains(after, domains), read).await? {
-            Reply::Accounts(page) => Ok(page),
-            other => Err(unexpected_reply(&other)),
+        loop {
+            let request = if self.supports_batches() {
+                Request::AccountsInDomainsStep(after, domains.clone())
+            } else {
+                Request::AccountsInDomains(after, domains.clone())
+            };
+            after = match self.query(&request, read).await? {
+                Reply::Accounts(page) | Reply::AccountsStep((page, None)) => return Ok(page),
+                Reply::AccountsStep((_, stopped_at)) => stopped_at,
+                other => return Err(unexpected_reply(&other)),
+            };
         }
     }
 

@@ -6,6 +6,7 @@ use mail_model::{AccountId, Address, Domain, GroupId, Level};
 use minicbor::{Decode, Encode};
 use replication::{KeyRange, ShelfError};
 
+use super::search::Step;
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
 use crate::record::{
@@ -148,6 +149,47 @@ pub(super) fn accounts_in(
         ids.extend(owners.map(|(_, owner)| owner.account).filter(|id| Some(*id) > after));
     }
     page_of_ids(rows, level, ids.into_iter(), |account| is_within(account, domains))
+}
+
+/// Like [`accounts_in`], with bounded work. If the domains have over `addresses_max` addresses, it examines up to `rows_max`
+/// accounts instead.
+pub(super) fn accounts_in_step(
+    rows: &dyn Rows,
+    level: Level,
+    after: Option<AccountId>,
+    domains: &[Domain],
+    (addresses_max, rows_max): (usize, usize),
+) -> Result<Step<AccountSummary, AccountId>, ShelfError> {
+    if !has_more_addresses(rows, domains, addresses_max)? {
+        return Ok((accounts_in(rows, level, after, domains)?, None));
+    }
+    let (mut ids, mut last, mut examined, mut has_more) = (Vec::new(), after, 0, true);
+    while has_more && ids.len() < PAGE_ROWS_MAX && examined < rows_max {
+        let page = account_records(rows, last)?;
+        let wanted = page.rows.iter().filter(|(_, account)| is_within(account, domains));
+        ids.extend(wanted.map(|(id, _)| *id));
+        last = page.rows.last().map(|(id, _)| *id);
+        examined += page.rows.len();
+        has_more = page.has_more;
+    }
+    let mut found = summaries(rows, level, &ids)?;
+    found.has_more |= has_more;
+    // A caller continues after the last row, so only an empty page needs the position.
+    let stopped_at = last.filter(|_| has_more && ids.is_empty());
+    Ok((found, stopped_at))
+}
+
+fn has_more_addresses(rows: &dyn Rows, domains: &[Domain], limit: usize) -> Result<bool, ShelfError> {
+    use std::ops::ControlFlow::{Break, Continue};
+    let mut count = 0_usize;
+    for domain in domains {
+        let range = KeyRange::prefix(&key::domain_prefix(key::ADDRESSES, domain));
+        rows.scan_rows(&range, &mut |_, _| {
+            count += 1;
+            if count > limit { Break(()) } else { Continue(()) }
+        })?;
+    }
+    Ok(count > limit)
 }
 
 fn page_of_ids(
@@ -418,6 +460,32 @@ mod tests {
             }
         }
         assert_eq!(listed_ids, ids);
+    }
+
+    #[test]
+    fn large_domain_is_listed_in_bounded_steps() {
+        let level = mail_model::Level::ACCOUNT_BATCHES;
+        let mut replica = Replica::with_domain_at("a.org", level);
+        let domains = [crate::testing::domain("b.org")];
+        let domain = domains[0].clone();
+        replica.apply_ok(crate::AddDomain { domain });
+        let first = replica.add_account("first@b.org");
+        for number in 0..crate::limits::PAGE_ROWS_MAX {
+            replica.add_account(&format!("u{number}@a.org"));
+        }
+        let last = replica.add_account("last@b.org");
+        let view = replica.view();
+        let step = |after, addresses_max| {
+            let (page, stopped_at) =
+                super::accounts_in_step(&view, level, after, &domains, (addresses_max, 1)).unwrap();
+            let ids = Vec::from_iter(page.rows.iter().map(|row| row.account));
+            (ids, page.has_more, stopped_at)
+        };
+        assert_eq!(step(None, 2), (vec![first, last], false, None));
+        assert_eq!(step(None, 1), (vec![first], true, None));
+        let (ids, _, stopped_at) = step(Some(first), 1);
+        assert!(ids.is_empty() && stopped_at.is_some());
+        assert_eq!(step(stopped_at, 1), (vec![last], false, None));
     }
 
     #[test]

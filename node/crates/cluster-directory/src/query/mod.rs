@@ -62,7 +62,7 @@ pub(crate) use topology::{topology, topology_of_group};
 pub(crate) use topology_update::TopologyUpdate;
 pub use transfers::TransferSummary;
 
-use super::limits::SEARCH_STEP_ROWS;
+use super::limits::{DOMAIN_LISTING_ADDRESSES_MAX, SEARCH_STEP_ROWS};
 use super::record::{
     self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, RuleName, SecretName,
     SendAsState,
@@ -359,6 +359,9 @@ pub(super) enum Request {
     SharedAccountsStep(#[n(0)] Option<AccountId>, #[n(1)] Option<Vec<Domain>>),
     #[n(846)]
     PeopleChanges,
+    /// From level 27 on.
+    #[n(859)]
+    AccountsInDomainsStep(#[n(0)] Option<AccountId>, #[n(1)] Vec<Domain>),
 }
 
 /// A reply, with one variant per kind of query.
@@ -532,6 +535,8 @@ pub(super) enum Reply {
     FoundAccountsStep(#[n(0)] search::Step<(Address, AccountId), Address>),
     #[n(845)]
     SharedAccountsStep(#[n(0)] search::Step<AccountId, AccountId>),
+    #[n(859)]
+    AccountsStep(#[n(0)] search::Step<AccountSummary, AccountId>),
     #[n(846)]
     PeopleChanges(#[n(0)] Vec<record::PeopleChange>),
 }
@@ -592,6 +597,10 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         )?),
         Request::SharedAccounts(after, domains) => {
             Reply::SharedAccounts(search::shared_accounts(view, *after, domains.as_deref(), usize::MAX)?.0)
+        }
+        Request::AccountsInDomainsStep(after, domains) => {
+            let bounds = (DOMAIN_LISTING_ADDRESSES_MAX, SEARCH_STEP_ROWS);
+            Reply::AccountsStep(listing::accounts_in_step(view, level, *after, domains, bounds)?)
         }
         Request::AccountsInDomains(after, domains) => {
             Reply::Accounts(listing::accounts_in(view, level, *after, domains)?)
