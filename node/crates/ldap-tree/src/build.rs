@@ -1,31 +1,38 @@
-//! Builds a tree.
+//! Packs entries into a layer of a tree.
 //!
 //! The directory compares names in ASCII case only, so two of its names may fold to the same DN. The older entry then wins, and
 //! the other is left out.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
+use std::sync::Arc;
 
 use crate::column::Column;
-use crate::links::Links;
+use crate::numbering::{BASE, Numbering, OVERLAY};
 use crate::schema::{Field, Syntax};
 use crate::section::{Kind, Section};
-use crate::{Application, Contents, Layout, Person, Team, Tree, fold};
+use crate::{Application, Layout, Person, Team, fold};
 
-impl Tree {
-    /// Builds the tree of `contents`.
-    ///
-    /// # Panics
-    /// When the values of one attribute take 4 GiB.
-    #[must_use]
-    pub fn build(layout: &Layout, contents: &Contents) -> Self {
-        let mut omitted = Vec::new();
-        let entries = Entries {
-            persons: arrange(&contents.persons, &mut omitted),
-            teams: arrange(&contents.teams, &mut omitted),
-            applications: arrange(&contents.applications, &mut omitted),
-        };
-        let private_groups = private_groups(&entries);
+/// Packed entries. They have ids of their own, as if they were a whole tree.
+pub(crate) struct Layer {
+    /// Indexed by [`Kind`].
+    pub(crate) sections: Vec<Section>,
+    pub(crate) names: Arc<Column>,
+    /// Indexed by [`Field`].
+    pub(crate) columns: Vec<Arc<Column>>,
+    /// The account of each person, and whether the person is hidden.
+    persons: Vec<(u64, bool)>,
+    /// Each account with its entry, in ascending order.
+    accounts: Vec<(u64, u32)>,
+    /// The index in `persons` of the person of each private group.
+    group_owners: Vec<u32>,
+    /// The number of each private group with its entry, in ascending order.
+    pub(crate) group_numbers: Vec<(u32, u32)>,
+}
+
+impl Layer {
+    pub(crate) fn build(layout: &Layout, entries: &Entries<'_>) -> Self {
+        let private_groups = private_groups(entries);
         let sections = Section::all(
             layout,
             [entries.persons.len(), entries.teams.len(), entries.applications.len()],
@@ -59,35 +66,75 @@ impl Tree {
         };
         let mut accounts = Vec::from_iter(persons().map(|(id, person)| (person.account, id)));
         accounts.sort_unstable();
-        let memberships = memberships(&entries.teams, ids(Kind::Teams).start, &accounts);
+        let numbers = private_groups.iter().filter_map(|(_, group)| group.gid_number);
+        let mut group_numbers = Vec::from_iter(numbers.zip(ids(Kind::PrivateGroups)));
+        group_numbers.sort_unstable();
         Self {
-            names: Column::build(Syntax::Text, false, |add| {
+            names: Arc::new(Column::build(Syntax::Text, false, |add| {
                 all().for_each(|(id, entry)| add(id, entry.name()))
-            }),
-            columns: Field::ALL.map(column).into(),
-            parents: Links::new(memberships.iter().map(|&(team, member)| (member, team)).collect()),
-            members: Links::new(memberships),
+            })),
+            columns: Field::ALL.map(column).map(Arc::new).into(),
             persons: entries
                 .persons
                 .iter()
                 .map(|person| (person.account, person.is_hidden))
                 .collect(),
             accounts,
-            group_owners: private_groups
-                .iter()
-                .map(|(index, _)| ids(Kind::Persons).start + index)
-                .collect(),
-            omitted,
+            group_owners: private_groups.iter().map(|(index, _)| *index).collect(),
+            group_numbers,
             sections,
         }
+    }
+
+    pub(crate) fn ids(&self, kind: Kind) -> Range<u32> {
+        self.sections[kind as usize].ids.clone()
+    }
+
+    pub(crate) fn folded_name(&self, id: u32) -> &[u8] {
+        self.names.folded(id).next().unwrap_or_default()
+    }
+
+    /// The first id in a section whose folded name is not less than `name`, or the end of the section.
+    pub(crate) fn first_from(&self, kind: Kind, name: &[u8]) -> u32 {
+        let Range { mut start, mut end } = self.ids(kind);
+        while start < end {
+            let middle = start.midpoint(end);
+            match self.folded_name(middle) < name {
+                true => start = middle + 1,
+                false => end = middle,
+            }
+        }
+        start
+    }
+
+    /// The account of a person or of a private group, and whether the person is hidden.
+    pub(crate) fn owner(&self, id: u32) -> Option<(u64, bool)> {
+        let groups = self.ids(Kind::PrivateGroups);
+        let index = match groups.contains(&id) {
+            true => self.group_owners[(id - groups.start) as usize],
+            false => id.checked_sub(self.ids(Kind::Persons).start)?,
+        };
+        self.persons.get(index as usize).copied()
+    }
+
+    pub(crate) fn id_of(&self, account: u64) -> Option<u32> {
+        let row = self.accounts.binary_search_by_key(&account, |row| row.0).ok()?;
+        Some(self.accounts[row].1)
+    }
+
+    /// The id of the person of `account` in the tree of these layers.
+    pub(crate) fn id_in_tree(layers: &[Arc<Self>; 2], numbering: &Numbering, account: u64) -> Option<u32> {
+        [OVERLAY, BASE]
+            .into_iter()
+            .find_map(|layer| numbering.id(layer, layers[layer].id_of(account)?))
     }
 }
 
 /// The entries of each section, in the order of their ids.
-struct Entries<'a> {
-    persons: Vec<&'a Person>,
-    teams: Vec<&'a Team>,
-    applications: Vec<&'a Application>,
+pub(crate) struct Entries<'a> {
+    pub(crate) persons: Vec<&'a Person>,
+    pub(crate) teams: Vec<&'a Team>,
+    pub(crate) applications: Vec<&'a Application>,
 }
 
 fn numbered<'a>(ids: Range<u32>, records: &'a [&impl Record]) -> impl Iterator<Item = (u32, &'a dyn Record)> {
@@ -95,10 +142,10 @@ fn numbered<'a>(ids: Range<u32>, records: &'a [&impl Record]) -> impl Iterator<I
 }
 
 /// Orders records by their folded names. Leaves out those with a name of an older record, and adds their names to `omitted`.
-fn arrange<'a, R: Record>(records: &'a [R], omitted: &mut Vec<String>) -> Vec<&'a R> {
+pub(crate) fn arrange<'a, R: Record>(records: impl Iterator<Item = &'a R>, omitted: &mut Vec<String>) -> Vec<&'a R> {
     let mut by_age = Vec::from_iter(records);
     by_age.sort_by_key(|record| record.age());
-    let (mut taken, mut kept) = (HashSet::with_capacity(records.len()), Vec::with_capacity(records.len()));
+    let (mut taken, mut kept) = (HashSet::with_capacity(by_age.len()), Vec::with_capacity(by_age.len()));
     for record in by_age {
         let (name, other) = (
             fold::case_ignore(record.name()),
@@ -141,10 +188,9 @@ fn private_groups(entries: &Entries<'_>) -> Vec<(u32, Team)> {
 }
 
 /// The pairs of a team and a direct member.
-fn memberships(teams: &[&Team], first_id: u32, accounts: &[(u64, u32)]) -> Vec<(u32, u32)> {
+pub(crate) fn memberships(teams: &[&Team], first_id: u32, person: impl Fn(u64) -> Option<u32>) -> Vec<(u32, u32)> {
     // Exact names: a team that was left out must not pass its memberships to the team that has its DN.
     let team_ids: HashMap<&str, u32> = teams.iter().map(|team| team.name.as_str()).zip(first_id..).collect();
-    let person = |account: &u64| Some(accounts[accounts.binary_search_by_key(account, |row| row.0).ok()?].1);
     let mut pairs = Vec::new();
     for (team, id) in teams.iter().zip(first_id..) {
         let nested = team
@@ -154,7 +200,7 @@ fn memberships(teams: &[&Team], first_id: u32, accounts: &[(u64, u32)]) -> Vec<(
         pairs.extend(
             team.accounts
                 .iter()
-                .filter_map(person)
+                .filter_map(|account| person(*account))
                 .chain(nested)
                 .map(|member| (id, member)),
         );
@@ -163,7 +209,7 @@ fn memberships(teams: &[&Team], first_id: u32, accounts: &[(u64, u32)]) -> Vec<(
 }
 
 /// What an entry is built from.
-trait Record {
+pub(crate) trait Record {
     /// The value in the RDN.
     fn name(&self) -> &str;
 

@@ -1,4 +1,4 @@
-//! The LDAP tree of a site's persons, teams and applications, and its search. A [`Tree`] is built once and never changes.
+//! The LDAP tree of a site's persons, teams and applications, and its search. A [`Tree`] never changes. An update makes another.
 //!
 //! Invariants
 //! - No entry has a password or a hash.
@@ -18,10 +18,13 @@ mod filter_kind;
 mod fold;
 mod id_set;
 mod input;
+mod layered_column;
 pub mod limits;
 mod links;
 mod matching;
+mod numbering;
 mod order;
+mod overlay;
 mod plan;
 mod planner;
 mod schema;

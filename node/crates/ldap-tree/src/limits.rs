@@ -16,10 +16,12 @@ pub const SEARCH_STEPS_PER_ENTRY: usize = 3_000;
 pub const FIRST_BATCH_ENTRIES: u32 = 2_048;
 /// Entries up to which a filter lists the members of a team, or those with an indexed value. If there are more, it tests each entry.
 pub const LISTED_MEMBERS_MAX: usize = 1_024;
+/// Persons who may have changed since a tree was built. Each update packs them again; beyond this, the whole tree is built again.
+pub const OVERLAY_PERSONS_MAX: usize = 4_096;
 
 const _: () = assert!(ENTRIES_MAX < APPLICATION_ENTRIES_MAX && QUICK_STEPS_MAX < SEARCH_STEPS_MAX);
 
 mail_model::limits_table!("ldap-tree":
     DN_BYTES_MAX, ENTRIES_MAX, APPLICATION_ENTRIES_MAX, QUICK_STEPS_MAX, SEARCH_STEPS_MAX, SEARCH_STEPS_PER_ENTRY,
-    FIRST_BATCH_ENTRIES, LISTED_MEMBERS_MAX,
+    FIRST_BATCH_ENTRIES, LISTED_MEMBERS_MAX, OVERLAY_PERSONS_MAX,
 );

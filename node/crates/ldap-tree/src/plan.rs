@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use crate::budget::{Budget, Exhausted, Work};
-use crate::column::Column;
 use crate::id_set::IdSet;
-use crate::limits::LISTED_MEMBERS_MAX;
+use crate::layered_column::LayeredColumn;
 use crate::links::Links;
 use crate::matching::{Needle, Test};
 
@@ -28,7 +27,7 @@ pub(crate) enum Plan<'a> {
 
 /// A test of the values in a column.
 pub(crate) struct Scan<'a> {
-    column: &'a Column,
+    column: &'a LayeredColumn,
     test: Rc<Test>,
     needle: Option<Needle>,
 }
@@ -53,14 +52,13 @@ impl<'a> Plan<'a> {
 
     /// Selects the entries with a value in `column` that passes `test`, by the index if there is one. A value that many
     /// entries share, such as a primary group, is cheaper to test on the entries that other items leave.
-    pub(crate) fn values(column: &'a Column, test: Rc<Test>, budget: &mut Budget) -> Result<Self, Exhausted> {
+    pub(crate) fn values(column: &'a LayeredColumn, test: Rc<Test>, budget: &mut Budget) -> Result<Self, Exhausted> {
         if let Test::Equal(operand) | Test::Exact(operand, _) = &*test
             && let Some(candidates) = column.candidates(operand)
-            && candidates.len() <= LISTED_MEMBERS_MAX
         {
             budget.spend(Work::TestEntry, candidates.len())?;
             return Ok(Self::Among(IdSet::List(
-                candidates.filter(|id| passes(column, &test, *id)).collect(),
+                candidates.into_iter().filter(|id| passes(column, &test, *id)).collect(),
             )));
         }
         let needle = test.needle();
@@ -149,11 +147,8 @@ impl Scan<'_> {
             return self.test_each(within, budget);
         };
         budget.spend(Work::ScanWord, self.column.size(range) / 8)?;
-        let mut ids = Vec::new();
-        for id in self.column.containing(&needle.finder, range.clone()) {
-            budget.spend(Work::TestEntry, 1)?;
-            ids.push(id);
-        }
+        let ids = self.column.containing(&needle.finder, range.clone());
+        budget.spend(Work::TestEntry, ids.len())?;
         match needle.is_sufficient {
             true => Ok(IdSet::List(ids)),
             false => self.test_each(&IdSet::List(ids), budget),
@@ -182,7 +177,7 @@ impl Scan<'_> {
     }
 }
 
-fn passes(column: &Column, test: &Test, id: u32) -> bool {
+fn passes(column: &LayeredColumn, test: &Test, id: u32) -> bool {
     match test {
         Test::Exact(..) => column
             .folded(id)

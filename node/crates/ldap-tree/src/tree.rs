@@ -1,12 +1,16 @@
 //! The tree: finding entries by name, and who may see them.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use ldap_wire::{Code, Outcome};
 
-use crate::column::Column;
+use crate::build::Layer;
 use crate::dn::{Part, Rdn, push_escaped};
+use crate::layered_column::LayeredColumn;
 use crate::links::Links;
+use crate::numbering::Numbering;
+use crate::overlay::Difference;
 use crate::schema::Field;
 use crate::section::{Kind, Section};
 use crate::{Dn, fold};
@@ -16,19 +20,17 @@ pub struct Tree {
     /// Indexed by [`Kind`].
     pub(crate) sections: Vec<Section>,
     /// The values in the RDNs of persons, teams and applications. They ascend within each section.
-    pub(crate) names: Column,
+    pub(crate) names: LayeredColumn,
     /// Indexed by [`Field`].
-    pub(crate) columns: Vec<Column>,
+    pub(crate) columns: Vec<LayeredColumn>,
     /// From each team to its direct members.
     pub(crate) members: Links,
     /// From each entry to the teams that contain it directly.
     pub(crate) parents: Links,
-    /// The account of each person, and whether the person is hidden.
-    pub(crate) persons: Vec<(u64, bool)>,
-    /// Each account with its entry, in ascending order.
-    pub(crate) accounts: Vec<(u64, u32)>,
-    /// The entry of the person of each private group.
-    pub(crate) group_owners: Vec<u32>,
+    /// The base and the overlay.
+    pub(crate) layers: [Arc<Layer>; 2],
+    pub(crate) numbering: Arc<Numbering>,
+    pub(crate) difference: Difference,
     pub(crate) omitted: Vec<String>,
 }
 
@@ -114,15 +116,15 @@ impl Tree {
         let (uid, column) = (fold::case_ignore(uid), self.column(Field::Uid));
         let id = column
             .candidates(uid.as_bytes())?
+            .into_iter()
             .find(|id| column.folded(*id).any(|value| value == uid.as_bytes()))?;
-        self.person(id).map(|(account, _)| account)
+        self.owner(id).map(|(account, _)| account)
     }
 
     /// The DN of the person who owns `account`.
     #[must_use]
     pub fn person_dn(&self, account: u64) -> Option<String> {
-        let row = self.accounts.binary_search_by_key(&account, |row| row.0).ok()?;
-        Some(self.dn(self.accounts[row].1))
+        Layer::id_in_tree(&self.layers, &self.numbering, account).map(|id| self.dn(id))
     }
 
     /// The DN that an application of this name has.
@@ -143,7 +145,7 @@ impl Tree {
         0..self.section(Kind::Applications).ids.end
     }
 
-    pub(crate) fn column(&self, field: Field) -> &Column {
+    pub(crate) fn column(&self, field: Field) -> &LayeredColumn {
         &self.columns[field as usize]
     }
 
@@ -165,19 +167,14 @@ impl Tree {
         persons
     }
 
-    fn person(&self, id: u32) -> Option<(u64, bool)> {
-        self.persons
-            .get(id.checked_sub(self.section(Kind::Persons).ids.start)? as usize)
-            .copied()
+    /// See [`Layer::owner`].
+    fn owner(&self, id: u32) -> Option<(u64, bool)> {
+        let (layer, source) = self.numbering.source(id);
+        self.layers[layer].owner(source)
     }
 
     pub(crate) fn is_visible(&self, id: u32, viewer: Viewer) -> bool {
-        let groups = &self.section(Kind::PrivateGroups).ids;
-        let id = match groups.contains(&id) {
-            true => self.group_owners[(id - groups.start) as usize],
-            false => id,
-        };
-        match (viewer, self.person(id)) {
+        match (viewer, self.owner(id)) {
             (Viewer::Application, _) => true,
             (Viewer::Stranger, _) => id < self.section(Kind::Base).ids.start,
             (_, Some((account, is_hidden))) => !is_hidden || viewer == Viewer::Person(account),

@@ -6,3 +6,4 @@ mod posix;
 mod site;
 mod slapd;
 mod slapd_data;
+mod updates;

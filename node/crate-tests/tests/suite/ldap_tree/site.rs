@@ -8,14 +8,17 @@ use ldap_wire::{Decoder, Operation, Request, ResponseControl, Scope, Search, res
 pub(crate) const BASE: &str = "dc=lab,dc=test";
 pub(crate) const PEOPLE: &str = "ou=people,dc=lab,dc=test";
 
-pub(crate) fn build(contents: &Contents) -> Tree {
-    let layout = Layout {
+pub(crate) fn layout() -> Layout {
+    Layout {
         base: Dn::parse(BASE).unwrap(),
         people_ou: "people".to_owned(),
         teams_ou: "teams".to_owned(),
         applications_ou: "applications".to_owned(),
-    };
-    Tree::build(&layout, contents)
+    }
+}
+
+pub(crate) fn build(contents: &Contents) -> Tree {
+    Tree::build(&layout(), contents)
 }
 
 pub(crate) fn person(account: u64, uid: &str, name: &str) -> Person {
