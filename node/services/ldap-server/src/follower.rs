@@ -2,13 +2,14 @@
 //!
 //! The pages of a listing come from different moments. Each record is whole, and one that did not change is never missed, so the
 //! tree is served even if the directory changed meanwhile. It carries the version from before the first page, so that change
-//! causes another load.
+//! causes an update.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use cluster_directory::{Read, TrackModifications, TrackPeople};
+use cluster_directory::limits::CACHED_ACCOUNTS_MAX;
+use cluster_directory::{PeopleChange, Read, TrackModifications, TrackPeople};
 use ldap_tree::Tree;
 use mail_model::Level;
 use node_base::clock::now_ms;
@@ -18,9 +19,10 @@ use tokio::time::{Instant, sleep};
 
 use crate::context::{LdapContext, TreeState};
 use crate::limits::{RELOAD_PAUSE_FACTOR, RELOAD_PAUSE_MAX, TREE_POLL_INTERVAL};
-use crate::load::{Loaded, ServedTimes};
+use crate::load::{Baseline, Loaded};
+use crate::update::{Update, changes_after};
 
-/// Loads the tree, and loads it again when persons, teams or applications change, or an end date passes.
+/// Loads the tree, and updates it when persons, teams or applications change, or an end date passes.
 pub struct LdapFollower(pub Arc<LdapContext>);
 
 /// What the follower knows about the current tree.
@@ -28,7 +30,9 @@ pub struct LdapFollower(pub Arc<LdapContext>);
 struct Served {
     version: Option<u64>,
     next_expiry_ms: Option<u64>,
-    times: Arc<ServedTimes>,
+    /// The directory's last listed change from before the tree was read.
+    last_change: Option<PeopleChange>,
+    baseline: Baseline,
     /// Whether the directory is known to record the times of changes.
     is_tracked: bool,
 }
@@ -63,7 +67,8 @@ impl LdapFollower {
         }
         let version = directory.people_version(Read::Local).await?;
         let now_ms = now_ms();
-        if served.version == Some(version) && served.next_expiry_ms.is_none_or(|expiry_ms| now_ms < expiry_ms) {
+        let has_expired = served.next_expiry_ms.is_some_and(|expiry_ms| now_ms >= expiry_ms);
+        if served.version == Some(version) && !has_expired {
             // This comes after the first load, which must not wait for a quorum.
             self.start_tracking(served).await?;
             return Ok(Duration::ZERO);
@@ -72,23 +77,67 @@ impl LdapFollower {
             state.send_replace(TreeState::Loading);
         }
         let start = Instant::now();
-        let loaded = Loaded::read(directory, now_ms).await?;
-        let (layout, times, next_expiry_ms) = (self.0.layout.clone(), served.times.clone(), loaded.next_expiry_ms);
-        let build = move || {
-            let (contents, times) = loaded.into_contents(&times);
-            (Tree::build(&layout, &contents), times)
+        let changes = directory.people_changes(Read::Local).await?;
+        let mut updated = None;
+        if !has_expired {
+            updated = Box::pin(self.update(served, &changes, now_ms)).await?;
+        }
+        let tree = match updated {
+            Some(tree) => tree,
+            None => Box::pin(self.load(served, now_ms)).await?,
         };
-        let (tree, times) = spawn_blocking(build).await?;
         self.report(&tree);
         state.send_replace(TreeState::Loaded(Arc::new(tree)));
         self.0.loaded_version.send_replace(version);
-        *served = Served {
-            version: Some(version),
-            next_expiry_ms,
-            times: Arc::new(times),
-            is_tracked: false,
-        };
+        served.version = Some(version);
+        served.last_change = changes.last().copied();
+        served.is_tracked = false;
+        let version_after = directory.people_version(Read::Local).await;
+        served.baseline.is_snapshot = version_after.is_ok_and(|after| after == version);
         Ok(start.elapsed())
+    }
+
+    /// The current tree with the changes since it was read; `None` if it must be loaded again.
+    async fn update(&self, served: &mut Served, changes: &[PeopleChange], now_ms: u64) -> anyhow::Result<Option<Tree>> {
+        let Ok(tree) = self.0.loaded_tree() else {
+            return Ok(None);
+        };
+        let listed = changes_after(changes, served.last_change);
+        let Some(update) = Update::read(&self.0.directory, &mut served.baseline, listed, now_ms).await? else {
+            return Ok(None);
+        };
+        // The baseline is now ahead of the tree. Unless the tree follows, only a load may use it.
+        let recorded = served.baseline.changes.take();
+        // At the limit, only a load knows which accounts are left out.
+        if tree.counts()[0] + tree.omitted().len() + update.accounts.len() >= CACHED_ACCOUNTS_MAX {
+            return Ok(None);
+        }
+        tracing::debug!(
+            accounts = update.accounts.len(),
+            has_scanned = update.has_scanned,
+            "updating the LDAP entries"
+        );
+        served.next_expiry_ms = served.next_expiry_ms.into_iter().chain(update.next_expiry_ms).min();
+        let layout = self.0.layout.clone();
+        let updated = spawn_blocking(move || tree.updated(&layout, &update.accounts, &update.contents)).await?;
+        served.baseline.changes = recorded.filter(|_| updated.is_some());
+        Ok(updated)
+    }
+
+    async fn load(&self, served: &mut Served, now_ms: u64) -> anyhow::Result<Tree> {
+        served.baseline.changes = None;
+        let loaded = Loaded::read(&self.0.directory, now_ms).await?;
+        let (layout, next_expiry_ms) = (self.0.layout.clone(), loaded.next_expiry_ms);
+        let old = std::mem::take(&mut served.baseline);
+        let build = move || {
+            let (contents, baseline) = loaded.into_contents(&old.times);
+            drop(old);
+            (Tree::build(&layout, &contents), baseline)
+        };
+        let (tree, baseline) = spawn_blocking(build).await?;
+        served.baseline = baseline;
+        served.next_expiry_ms = next_expiry_ms;
+        Ok(tree)
     }
 
     /// Makes the directory record its version, and the times of changes once its level allows that.

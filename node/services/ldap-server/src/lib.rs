@@ -21,6 +21,7 @@ mod search;
 mod session;
 #[cfg(test)]
 mod tests;
+mod update;
 mod websites;
 
 use std::sync::{Arc, LazyLock};

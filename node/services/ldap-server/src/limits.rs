@@ -18,7 +18,9 @@ pub const FIRST_LOAD_WAIT_MAX: Duration = Duration::from_secs(5);
 pub const CHANGES_WAIT_MAX: Duration = Duration::from_secs(5);
 /// How often a node checks whether persons, teams or applications have changed.
 pub const TREE_POLL_INTERVAL: Duration = Duration::from_millis(250);
-/// After loading a tree, a node pauses this many times as long as the load took. That bounds its CPU use during an import.
+/// Changed accounts up to which an update looks up the time of each. If there are more, it reads the times of all entries.
+pub const TIME_LOOKUPS_MAX: usize = 256;
+/// After loading or updating a tree, a node pauses this many times as long as that took. That bounds its CPU use during an import.
 pub const RELOAD_PAUSE_FACTOR: u32 = 9;
 /// The longest such pause.
 pub const RELOAD_PAUSE_MAX: Duration = Duration::from_mins(2);
@@ -41,4 +43,5 @@ mail_model::limits_table!("node: ldap":
     STRANGER_IDLE_TIMEOUT, IDLE_TIMEOUT, SEARCH_SEND_TIMEOUT, HEAVY_SEARCHES_MAX, HEAVY_SEARCH_WAIT_MAX,
     FIRST_LOAD_WAIT_MAX, CHANGES_WAIT_MAX, TREE_POLL_INTERVAL, RELOAD_PAUSE_FACTOR, RELOAD_PAUSE_MAX,
     APPLICATION_CHECK_INTERVAL, APPLICATION_DENIAL_DELAY, WEBSITE_LIFETIME, WEBSITES_MAX, PASSWORD_CHANGE_TIMEOUT,
+    TIME_LOOKUPS_MAX,
 );

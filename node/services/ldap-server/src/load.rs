@@ -26,6 +26,37 @@ pub(crate) struct Loaded {
 /// The `modifyTimestamp` of each person and team by its UUID, in milliseconds since 1970.
 pub(crate) type ServedTimes = HashMap<[u8; 16], u64>;
 
+/// What an update needs to know about the current tree.
+#[derive(Default)]
+pub(crate) struct Baseline {
+    /// `None` if the tree cannot be updated.
+    pub(crate) changes: Option<Changes>,
+    pub(crate) teams: Vec<ldap_tree::Team>,
+    /// The result of [`Changes::set_team_times`].
+    pub(crate) member_of_ms: HashMap<u64, u64>,
+    pub(crate) times: ServedTimes,
+    /// Whether nothing changed while the directory was read.
+    pub(crate) is_snapshot: bool,
+}
+
+impl Baseline {
+    /// Records the times of these entries, after raising those that are earlier than the recorded ones.
+    pub(crate) fn keep_times(&mut self, contents: &mut Contents) {
+        for (uuid, modified_ms) in times_of(contents) {
+            *modified_ms = (*modified_ms).max(self.times.get(&uuid).copied());
+            self.times.extend(modified_ms.map(|time_ms| (uuid, time_ms)));
+        }
+    }
+}
+
+fn times_of(contents: &mut Contents) -> impl Iterator<Item = ([u8; 16], &mut Option<u64>)> {
+    let persons = contents
+        .persons
+        .iter_mut()
+        .map(|person| (person.uuid, &mut person.modified_ms));
+    persons.chain(contents.teams.iter_mut().map(|team| (team.uuid, &mut team.modified_ms)))
+}
+
 impl Loaded {
     pub(crate) async fn read(directory: &Directory, now_ms: u64) -> Result<Self, Unavailable> {
         let (read, changes) = (Read::Local, read_changes(directory).await?);
@@ -42,20 +73,8 @@ impl Loaded {
                 "LDAP has reached its limit of persons, and omits newer ones"
             );
         }
-        let teams = read_all(
-            |after| directory.teams(after, read),
-            |row: &TeamSummary| row.team.name.clone(),
-            team,
-            usize::MAX,
-        )
-        .await?;
-        let applications = read_all(
-            |after| directory.applications(after, read),
-            |row: &Application| row.name.clone(),
-            application,
-            usize::MAX,
-        )
-        .await?;
+        let teams = read_teams(directory).await?;
+        let applications = read_applications(directory).await?;
         Ok(Self {
             next_expiry_ms: persons.iter().filter_map(|(_, expiry_ms)| *expiry_ms).min(),
             contents: Contents {
@@ -67,41 +86,70 @@ impl Loaded {
         })
     }
 
-    /// The contents with their times, and those times. None is earlier than in `served`, which mixed pages could otherwise cause.
-    pub(crate) fn into_contents(self, served: &ServedTimes) -> (Contents, ServedTimes) {
-        let (mut contents, mut times) = (self.contents, ServedTimes::new());
+    /// The contents with their times. None is earlier than in `served`, which mixed pages could otherwise cause.
+    pub(crate) fn into_contents(self, served: &ServedTimes) -> (Contents, Baseline) {
+        let (mut contents, mut baseline) = (self.contents, Baseline::default());
         if let Some(changes) = &self.changes {
-            changes.set_times(&mut contents);
+            baseline.member_of_ms = changes.set_team_times(&mut contents.teams);
+            changes.set_person_times(&mut contents.persons, &baseline.member_of_ms);
         }
-        let persons = contents
-            .persons
-            .iter_mut()
-            .map(|person| (person.uuid, &mut person.modified_ms));
-        let teams = contents.teams.iter_mut().map(|team| (team.uuid, &mut team.modified_ms));
-        for (uuid, modified_ms) in persons.chain(teams) {
+        for (uuid, modified_ms) in times_of(&mut contents) {
             *modified_ms = (*modified_ms).max(served.get(&uuid).copied());
-            times.extend(modified_ms.map(|time_ms| (uuid, time_ms)));
         }
-        (contents, times)
+        baseline.keep_times(&mut contents);
+        baseline.teams.clone_from(&contents.teams);
+        baseline.changes = self.changes;
+        (contents, baseline)
     }
 }
 
-async fn read_changes(directory: &Directory) -> Result<Option<Changes>, Unavailable> {
+pub(crate) async fn read_teams(directory: &Directory) -> Result<Vec<ldap_tree::Team>, Unavailable> {
+    read_all(
+        |after| directory.teams(after, Read::Local),
+        |row: &TeamSummary| row.team.name.clone(),
+        team,
+        usize::MAX,
+    )
+    .await
+}
+
+pub(crate) async fn read_applications(directory: &Directory) -> Result<Vec<ldap_tree::Application>, Unavailable> {
+    read_all(
+        |after| directory.applications(after, Read::Local),
+        |row: &Application| row.name.clone(),
+        application,
+        usize::MAX,
+    )
+    .await
+}
+
+pub(crate) async fn read_changes(directory: &Directory) -> Result<Option<Changes>, Unavailable> {
     if directory.level(Read::Local).await? < Level::POSIX_ACCOUNTS {
         return Ok(None);
     }
     let Some(since_ms) = directory.tracked_since(Read::Local).await? else {
         return Ok(None);
     };
-    let rows = read_all(
-        |after| directory.modifications(after, Read::Local),
+    let rows = read_times(directory, None).await?;
+    Ok(Some(Changes {
+        since_ms,
+        scanned_ms: rows.iter().map(|row| row.1.entry_ms).fold(since_ms, u64::max),
+        entries: rows.into_iter().collect(),
+    }))
+}
+
+/// The recorded times of the entries after `start`.
+pub(crate) async fn read_times(
+    directory: &Directory,
+    start: Option<EntryKey>,
+) -> Result<Vec<(EntryKey, Modified)>, Unavailable> {
+    read_all(
+        |after: Option<EntryKey>| directory.modifications(after.or_else(|| start.clone()), Read::Local),
         |row: &(EntryKey, Modified)| row.0.clone(),
         Some,
         usize::MAX,
     )
-    .await?;
-    let entries = rows.into_iter().collect();
-    Ok(Some(Changes { since_ms, entries }))
+    .await
 }
 
 /// Reads the pages of a listing, and converts their rows, until it has `records_max`.
@@ -128,7 +176,7 @@ where
 }
 
 /// The entry, and the end date that will change it.
-fn person(summary: AccountSummary, now_ms: u64) -> Option<(ldap_tree::Person, Option<u64>)> {
+pub(crate) fn person(summary: AccountSummary, now_ms: u64) -> Option<(ldap_tree::Person, Option<u64>)> {
     // Websites and machines would take a shared account for a user.
     let is_shown = summary.state == AccountState::Active && !summary.kind.is_shared();
     let person = summary.person.filter(|_| is_shown)?;

@@ -12,7 +12,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 
 use cluster_directory::{EntryKey, Modified};
-use ldap_tree::Contents;
+use ldap_tree::{Person, Team};
 use mail_model::AccountId;
 
 /// What the directory has recorded.
@@ -20,6 +20,8 @@ pub(crate) struct Changes {
     /// Any entry may have changed until this time.
     pub(crate) since_ms: u64,
     pub(crate) entries: HashMap<EntryKey, Modified>,
+    /// The latest time when all entries were last read. No later change has an earlier one.
+    pub(crate) scanned_ms: u64,
 }
 
 impl Changes {
@@ -31,9 +33,24 @@ impl Changes {
         self.of(&EntryKey::Account(AccountId(account)))
     }
 
-    /// Sets `modified_ms` of all persons and teams. A time that a person has already is a lower bound.
-    pub(crate) fn set_times(&self, contents: &mut Contents) {
-        let teams = &contents.teams;
+    /// The accounts that may have changed. Two changes can have the same time, so that includes the latest ones of `old`.
+    pub(crate) fn accounts_changed_since(&self, old: &Self) -> Vec<u64> {
+        let changed = self
+            .entries
+            .iter()
+            .filter(|(entry, times)| times.entry_ms >= old.scanned_ms || old.entries.get(*entry) != Some(*times));
+        let erased = old.entries.keys().filter(|entry| !self.entries.contains_key(*entry));
+        let entries = changed.map(|(entry, _)| entry).chain(erased);
+        entries
+            .filter_map(|entry| match entry {
+                EntryKey::Account(account) => Some(account.0),
+                EntryKey::Team(_) => None,
+            })
+            .collect()
+    }
+
+    /// Sets `modified_ms` of all teams. Returns by account when the teams above its own teams last changed.
+    pub(crate) fn set_team_times(&self, teams: &mut [Team]) -> HashMap<u64, u64> {
         let indexes: HashMap<&str, usize> = teams.iter().map(|team| team.name.as_str()).zip(0..).collect();
         let (mut children, mut parents) = (vec![Vec::new(); teams.len()], vec![Vec::new(); teams.len()]);
         for (index, team) in teams.iter().enumerate() {
@@ -51,7 +68,7 @@ impl Changes {
         let above_ms = spread(&Vec::from_iter(own.iter().map(|own| own.parents_ms)), &children);
 
         let mut member_of_ms = HashMap::<u64, u64>::new();
-        for (index, team) in contents.teams.iter_mut().enumerate() {
+        for (index, team) in teams.iter_mut().enumerate() {
             let members_ms = if team.gid_number.is_some() {
                 nested_ms[index]
             } else {
@@ -64,7 +81,12 @@ impl Changes {
                 *latest_ms = above_ms[index].max(*latest_ms);
             }
         }
-        for person in &mut contents.persons {
+        member_of_ms
+    }
+
+    /// Sets `modified_ms` of persons. A time that a person has already is a lower bound.
+    pub(crate) fn set_person_times(&self, persons: &mut [Person], member_of_ms: &HashMap<u64, u64>) {
+        for person in persons {
             let own_ms = self
                 .of_account(person.account)
                 .entry_ms

@@ -12,6 +12,7 @@ use node_testing::node_at_latest_level;
 
 use super::*;
 use crate::load::{Loaded, ServedTimes};
+use crate::update::{Update, changes_after};
 
 fn posix_person(account: AccountId, uid: &str) -> UpdateAccount {
     let posix = PosixChange {
@@ -134,6 +135,54 @@ async fn time_advances_exactly_for_the_entries_that_change() {
         Some(end_ms)
     );
     assert_eq!(times(directory, end_ms).await["ann"], end_ms);
+}
+
+#[tokio::test]
+async fn update_reads_only_the_accounts_that_change() {
+    let mut replica = Replica::with_domain_at("a.org", mail_model::Level::ACCOUNT_BATCHES);
+    let [ann, bob, cat] = ["ann@a.org", "bob@a.org", "cat@a.org"].map(|name| replica.add_active_account(name));
+    let directory = &Directory::new(replica.into_group());
+    directory.change(cluster_directory::TrackPeople {}).await.unwrap();
+    directory.change(TrackModifications {}).await.unwrap();
+    for (account, uid) in [(ann, "ann"), (bob, "bob"), (cat, "cat")] {
+        directory.change(posix_person(account, uid)).await.unwrap();
+    }
+    let loaded = Loaded::read(directory, 0).await.unwrap();
+    let (_, mut baseline) = loaded.into_contents(&ServedTimes::new());
+    baseline.is_snapshot = true;
+    let alias = AddAlias {
+        address: address("lab@a.org"),
+        targets: vec![Target::Team("lab".to_owned())],
+    };
+    let lock = |is_locked| update_account(ann, &[LoginChange::Locked(is_locked)]);
+    let steps: [(DirectoryCommand, bool, Vec<AccountId>); 7] = [
+        (lock(true).into(), true, vec![ann]),
+        // Without the list, the times name Ann, and Cat as the latest change before the load.
+        (lock(false).into(), false, vec![ann, cat]),
+        (add("lab", members(&[bob], &[])).into(), true, vec![bob]),
+        (alias.into(), true, vec![]),
+        (add("top", members(&[], &["lab"])).into(), true, vec![bob]),
+        (posix_person(bob, "bobby").into(), true, vec![bob]),
+        (DisableAccount { account: bob }.into(), true, vec![bob]),
+    ];
+    for (command, is_listed, expected) in steps {
+        let seen = directory.people_changes(Read::Local).await.unwrap().last().copied();
+        directory.change(command).await.unwrap();
+        let changes = directory.people_changes(Read::Local).await.unwrap();
+        let listed = changes_after(&changes, seen).filter(|_| is_listed);
+        let update = Box::pin(Update::read(directory, &mut baseline, listed, 0)).await;
+        let update = update.unwrap().unwrap();
+        assert_eq!(Vec::from_iter(update.accounts.iter().copied().map(AccountId)), expected);
+        assert_eq!(update.has_scanned, !is_listed);
+        let (loaded, _) = Loaded::read(directory, 0)
+            .await
+            .unwrap()
+            .into_contents(&ServedTimes::new());
+        for person in &loaded.persons {
+            assert_eq!(Some(baseline.times[&person.uuid]), person.modified_ms, "{}", person.uid);
+        }
+        assert_eq!(format!("{:?}", update.contents.teams), format!("{:?}", loaded.teams));
+    }
 }
 
 /// The names of the attributes that show Ann's access. The filter waits for the latest tree.
