@@ -45,12 +45,10 @@ impl LayeredColumn {
         Some(ids)
     }
 
-    pub(crate) fn containing(&self, needle: &Finder<'_>, ids: Range<u32>) -> Vec<u32> {
-        let mut found = Vec::new();
-        for run in self.numbering.runs(ids) {
+    pub(crate) fn containing(&self, needle: &Finder<'_>, ids: Range<u32>) -> impl Iterator<Item = u32> {
+        self.numbering.runs(ids).flat_map(move |run| {
             let sources = self.layers[run.layer].containing(needle, run.sources());
-            found.extend(sources.map(|source| run.start + (source - run.source)));
-        }
-        found
+            sources.map(move |source| run.start + (source - run.source))
+        })
     }
 }

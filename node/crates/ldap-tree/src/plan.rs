@@ -147,8 +147,11 @@ impl Scan<'_> {
             return self.test_each(within, budget);
         };
         budget.spend(Work::ScanWord, self.column.size(range) / 8)?;
-        let ids = self.column.containing(&needle.finder, range.clone());
-        budget.spend(Work::TestEntry, ids.len())?;
+        let mut ids = Vec::new();
+        for id in self.column.containing(&needle.finder, range.clone()) {
+            budget.spend(Work::TestEntry, 1)?;
+            ids.push(id);
+        }
         match needle.is_sufficient {
             true => Ok(IdSet::List(ids)),
             false => self.test_each(&IdSet::List(ids), budget),
