@@ -49,6 +49,14 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
         refused(Machine::Directory, 144),
         "TrackPeople names nothing that could be missing",
     ),
+    (
+        refused(Machine::Directory, 840),
+        "ChangeAccounts replies with the rejections of its sequences",
+    ),
+    (
+        refused(Machine::Mail, 840),
+        "CreateAccounts skips the accounts that it cannot create",
+    ),
 ];
 
 /// A case that a log can contain, identified by the variant numbers in the log.

@@ -1,5 +1,6 @@
 //! Scripts of level 27: the counts of changes to the parts of the directory.
 
+use cluster_directory::limits::TOPOLOGY_CHANGES_MAX;
 use cluster_directory::testing::{add_node_command, address, bootstrap_command, domain};
 use cluster_directory::{AddAccount, AddDomain, GroupAtLevel, RecoverFromReplica, TrackVersions};
 use mail_model::{GroupId, Level, ReplicaId};
@@ -26,7 +27,10 @@ fn versions(log: &mut Recorder) {
     log.describe("the counts continue after a repeated command");
     log.expect_changed(TrackVersions {});
     log.expect_changed(add_node_command(4));
-    let (group, level) = (GroupId(1), Level(1));
-    log.expect_changed(GroupAtLevel { group, level });
+    log.describe("the oldest changes to the topology are dropped");
+    for level in (1..=u32::try_from(TOPOLOGY_CHANGES_MAX).unwrap()).map(Level) {
+        let group = GroupId(1);
+        log.expect_changed(GroupAtLevel { group, level });
+    }
     log.expect_changed(RecoverFromReplica { replica: ReplicaId(1) });
 }

@@ -60,6 +60,7 @@ mod level_25_shares;
 mod level_26_preferences;
 mod level_26_shares;
 mod level_26_snooze;
+mod level_27_accounts;
 mod level_27_versions;
 mod level_3;
 mod level_4;
@@ -252,6 +253,9 @@ const LOGS: &[(&str, &str)] = &[
     ("level-26/mail-conditional-metadata", "ae3acee1f4bdb78f"),
     ("level-26/mail-large-identities", "c9fe8bda5b941b66"),
     ("level-26/mail-objects", "4cca5b7470a75e06"),
+    ("level-27/directory-versions", ""),
+    ("level-27/directory-account-batches", ""),
+    ("level-27/mail-account-batches", ""),
 ];
 
 /// A script that records a log.
@@ -483,6 +487,7 @@ fn every_script_has_its_log() {
         .chain(level_20_moves::SCRIPTS)
         .chain(level_26_snooze::SCRIPTS)
         .chain(level_27_versions::SCRIPTS)
+        .chain(level_27_accounts::SCRIPTS)
         .chain(level_23_rename::SCRIPTS)
         .chain(level_21::SCRIPTS)
         .chain(level_22_drafts::SCRIPTS)
