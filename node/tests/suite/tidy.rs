@@ -780,6 +780,13 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ("node/crates/mailing-list/src/field.rs", &["WORD_BYTES"]),
     ("node/crates/mail-index/src/dictionary.rs", &["WORD_OVERHEAD_BYTES"]),
     ("node/crates/mail-index/src/format.rs", &["PREFIX_BYTES"]),
+    ("node/crates/mail-message/src/text_match.rs", &["BLOCK_BYTES"]),
+    ("node/crates/mailstore/src/front/message_bytes.rs", &["BLOCK_BYTES"]),
+    ("node/crates/pop3-wire/src/crlf.rs", &["BLOCK_BYTES"]),
+    (
+        "node/crates/replication/src/peers/liveness.rs",
+        &["INTERVAL", "RETRY_DELAY", "TIMEOUT"],
+    ),
     (
         "node/crates/mail-index/src/front_coding.rs",
         &["BLOCK_BYTES", "SHARED_BYTES_MAX"],
