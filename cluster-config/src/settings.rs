@@ -44,7 +44,10 @@ const GENERATED: &str = "made by holdfast init";
 
 /// Returns all settings of `config`. `text` is the cluster file's contents, and `file` is its parsed tables.
 pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -> Vec<Setting> {
-    let mut rows = Rows { text, rows: Vec::new() };
+    let mut rows = Rows {
+        line_ends: text.match_indices('\n').map(|(byte, _)| byte).collect(),
+        rows: Vec::new(),
+    };
     cluster(&mut rows, config, file);
     service(&mut rows, config, file);
     acme(&mut rows, config, file);
@@ -65,12 +68,18 @@ pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -
     rows.rows
 }
 
-struct Rows<'a> {
-    text: &'a str,
+struct Rows {
+    /// The byte offset of each line feed in the file.
+    line_ends: Vec<usize>,
     rows: Vec<Setting>,
 }
 
-impl Rows<'_> {
+impl Rows {
+    /// Like [`line_of`], without reading the text again.
+    fn line_of(&self, byte: usize) -> usize {
+        1 + self.line_ends.partition_point(|end| *end < byte)
+    }
+
     fn add(
         &mut self,
         key: impl Into<String>,
@@ -79,7 +88,7 @@ impl Rows<'_> {
         default_source: &str,
     ) {
         let from = match value_span {
-            Some(span) => format!("line {}", line_of(self.text, span.start)),
+            Some(span) => format!("line {}", self.line_of(span.start)),
             None => default_source.to_owned(),
         };
         self.rows.push(Setting {
@@ -108,7 +117,7 @@ fn join_with_commas<T: Display>(items: impl IntoIterator<Item = T>) -> String {
     items.join(", ")
 }
 
-fn cluster(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn cluster(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let table = &file.cluster;
     rows.add("cluster: name", &config.name, Some(table.name.span()), DEFAULT);
     rows.add("cluster: id", or_empty(config.id), span(&table.id), GENERATED);
@@ -144,7 +153,7 @@ fn cluster(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     }
 }
 
-fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn service(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (service, table) = (&config.service, &file.service);
     rows.add(
         "service: names",
@@ -209,7 +218,7 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
 }
 
 /// Nodes of an older release do not have these settings, and their files must not seem to differ.
-fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn optional_services(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (service, table) = (&config.service, &file.service);
     for (key, is_on, value) in [
         ("service: managesieve", service.managesieve, &table.managesieve),
@@ -262,7 +271,7 @@ fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &Cluster
     }
 }
 
-fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn acme(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (acme, table) = (config.acme.as_ref(), file.acme.as_ref());
     let directory = or_empty(acme.map(|acme| &acme.directory));
     let line = table.map(|table| table.directory.span());
@@ -284,7 +293,7 @@ fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     }
 }
 
-fn mta_sts(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn mta_sts(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(policy), Some(table)) = (&config.service.mta_sts, &file.mta_sts) else {
         return;
     };
@@ -304,7 +313,7 @@ fn mta_sts(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add("mta_sts: max_age_s", policy.max_age_s, span(&table.max_age_s), DEFAULT);
 }
 
-fn oauth(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn oauth(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(oauth), Some(table)) = (&config.oauth, &file.oauth) else {
         return;
     };
@@ -354,7 +363,7 @@ fn oauth(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
 }
 
 /// Adds nothing if the file has no `[outbound]` table, so that nodes of older releases show the same settings.
-fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn outbound(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(outbound), Some(table)) = (&config.outbound, &file.outbound) else {
         return;
     };
@@ -463,7 +472,7 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     }
 }
 
-fn inbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn inbound(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(inbound), Some(table)) = (&config.inbound, &file.inbound) else {
         return;
     };
@@ -498,7 +507,7 @@ fn inbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     }
 }
 
-fn subscription(rows: &mut Rows<'_>, list: &Subscription, table: &SubscriptionTable) {
+fn subscription(rows: &mut Rows, list: &Subscription, table: &SubscriptionTable) {
     let key = |suffix: &str| format!("inbound: subscription {}: {suffix}", list.name);
     rows.add(key("name"), &list.name, Some(table.name.span()), DEFAULT);
     rows.add(key("kind"), list.kind, Some(table.kind.span()), DEFAULT);
@@ -518,7 +527,7 @@ fn subscription(rows: &mut Rows<'_>, list: &Subscription, table: &SubscriptionTa
     rows.add(key("max_age_hours"), hours, span(&table.max_age_hours), DEFAULT);
 }
 
-fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, table: &FilterTable) {
+fn filter(rows: &mut Rows, filter: &FilterConfig, table: &FilterTable) {
     let key = |suffix: &str| format!("inbound: filter {}: {suffix}", filter.name);
     rows.add(key("name"), &filter.name, span(&table.name), "default: its kind");
     rows.add(key("kind"), filter.kind, Some(table.kind.span()), DEFAULT);
@@ -545,7 +554,7 @@ fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, table: &FilterTable) {
     rows.add(key("password_file"), file, span(&table.password_file), NONE);
 }
 
-fn alerts(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn alerts(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(alerts), Some(table)) = (&config.alerts, &file.alerts) else {
         return;
     };
@@ -560,7 +569,7 @@ fn alerts(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add("alerts: delay_s", alerts.delay.as_secs(), span(&table.delay_s), DEFAULT);
 }
 
-fn sieve(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn sieve(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (sieve, Some(table)) = (&config.sieve, &file.sieve) else {
         return;
     };
@@ -592,7 +601,7 @@ fn sieve(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     }
 }
 
-fn site(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn site(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (site, table) = (&config.site, &file.site);
     let logo = site.logo.as_ref().map(|path| path.display().to_string());
     for (key, value, line) in [
@@ -606,7 +615,7 @@ fn site(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     }
 }
 
-fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+fn limits(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (limits, table) = (&config.limits, &file.limits);
     let entries = [
         (
@@ -660,7 +669,7 @@ fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     }
 }
 
-fn node(rows: &mut Rows<'_>, node: &NodeConfig, node_table: &NodeTable, has_ldap: bool) {
+fn node(rows: &mut Rows, node: &NodeConfig, node_table: &NodeTable, has_ldap: bool) {
     let key = |suffix: &str| format!("node {}: {suffix}", node.name);
     rows.add(key("name"), &node.name, Some(node_table.name.span()), DEFAULT);
     rows.add(key("id"), or_empty(node.id), span(&node_table.id), GENERATED);
@@ -712,7 +721,7 @@ fn node(rows: &mut Rows<'_>, node: &NodeConfig, node_table: &NodeTable, has_ldap
     }
 }
 
-fn listener(rows: &mut Rows<'_>, node: &NodeConfig, node_table: &NodeTable, listener: Listener) {
+fn listener(rows: &mut Rows, node: &NodeConfig, node_table: &NodeTable, listener: Listener) {
     let key = |suffix: &str| format!("node {}: listeners: {}: {suffix}", node.name, listener.name());
     let listener_table = node_table.listeners.get(listener.name());
     let enabled = listener_table
@@ -733,7 +742,7 @@ fn listener(rows: &mut Rows<'_>, node: &NodeConfig, node_table: &NodeTable, list
     let default_source = match &node_table.base_port {
         None => DEFAULT.to_owned(),
         Some(base) => {
-            let line = line_of(rows.text, base.span().start);
+            let line = rows.line_of(base.span().start);
             format!(
                 "default: base_port of line {line} + {}",
                 listener.port_offset(*base.get_ref())
@@ -743,7 +752,7 @@ fn listener(rows: &mut Rows<'_>, node: &NodeConfig, node_table: &NodeTable, list
     rows.add(key("port"), endpoint.port, port, &default_source);
 }
 
-fn shelf(rows: &mut Rows<'_>, node: &NodeConfig, shelf: &ShelfDir, shelf_table: &ShelfTable, node_table: &NodeTable) {
+fn shelf(rows: &mut Rows, node: &NodeConfig, shelf: &ShelfDir, shelf_table: &ShelfTable, node_table: &NodeTable) {
     let key = |suffix: &str| format!("node {}: shelf {}: {suffix}", node.name, shelf.name);
     rows.add(key("name"), &shelf.name, Some(shelf_table.name.span()), DEFAULT);
     rows.add(

@@ -4,7 +4,7 @@ use super::{DEFAULT, NONE, Rows, span};
 use crate::config::ClusterConfig;
 use crate::file::ClusterFile;
 
-pub(super) fn add(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+pub(super) fn add(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(ldap), Some(table)) = (&config.ldap, &file.ldap) else {
         return;
     };

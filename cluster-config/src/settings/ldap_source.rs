@@ -4,7 +4,7 @@ use super::{DEFAULT, NONE, Rows, join_with_commas, or_empty, span};
 use crate::config::ClusterConfig;
 use crate::file::ClusterFile;
 
-pub(super) fn add(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+pub(super) fn add(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(source), Some(table)) = (&config.ldap_source, &file.ldap_source) else {
         return;
     };

@@ -4,7 +4,7 @@ use super::{NONE, Rows, or_empty, span};
 use crate::config::ClusterConfig;
 use crate::file::ClusterFile;
 
-pub(super) fn add(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+pub(super) fn add(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(push), Some(table)) = (&config.push, &file.push) else {
         return;
     };

@@ -1,5 +1,6 @@
 //! Checks nodes against each other: names and ids, and on one host also ports and paths.
 
+use std::collections::{BTreeSet, HashMap};
 use std::net::IpAddr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -12,12 +13,23 @@ use crate::listener::{Listener, ListenerBinding, Transport};
 /// `nodes` are the entries of `tables` that are individually valid. Both are in file order.
 pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[NodeConfig]) {
     check_unique_names_and_ids(report, tables);
-    let located: Vec<LocatedNode<'_>> = nodes.iter().filter_map(|node| LocatedNode::of(tables, node)).collect();
+    // Of two tables with one name, the first is kept.
+    let tables_by_name: HashMap<&str, &NodeTable> = tables
+        .iter()
+        .rev()
+        .map(|table| (table.name.get_ref().as_str(), table))
+        .collect();
+    let located: Vec<LocatedNode<'_>> = nodes
+        .iter()
+        .filter_map(|node| {
+            let table = *tables_by_name.get(node.name.as_str())?;
+            Some(LocatedNode { node, table })
+        })
+        .collect();
+    let mut hosts: HashMap<&str, HostUsage> = HashMap::new();
     for (index, node) in located.iter().enumerate() {
-        let earlier_nodes = located[..index]
-            .iter()
-            .filter(|other| other.node.host == node.node.host);
-        let mut same_host: Vec<&LocatedNode<'_>> = earlier_nodes.collect();
+        let candidates = hosts.entry(node.node.host.as_str()).or_default().add(index, node);
+        let mut same_host: Vec<&LocatedNode<'_>> = candidates.into_iter().map(|other| &located[other]).collect();
         if let Some(what) = same_host.iter().find_map(|other| describe_duplicate_node(node, other)) {
             let advice = "correct the host, or give each node of one machine its own base_port and directories";
             report.add(Some(node.table.host.span()), &node.key("host"), what, advice);
@@ -32,18 +44,45 @@ pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[Node
     }
 }
 
+/// Which nodes of one host use each port and path, by their index. With it, a node is compared only to those that it may conflict
+/// with.
+#[derive(Default)]
+struct HostUsage {
+    ports: HashMap<u16, Vec<usize>>,
+    paths: HashMap<PathBuf, Vec<usize>>,
+    /// The nodes that use this path or one inside it.
+    trees: HashMap<PathBuf, Vec<usize>>,
+}
+
+impl HostUsage {
+    /// Adds a node. Returns the earlier nodes that have one of its ports, or a path that equals, contains or is inside one of its own.
+    fn add(&mut self, index: usize, node: &LocatedNode<'_>) -> BTreeSet<usize> {
+        let mut candidates = BTreeSet::<usize>::new();
+        for binding in node.node.listeners.values() {
+            let users = self.ports.entry(binding.port).or_default();
+            candidates.extend(users.iter().copied());
+            users.push(index);
+        }
+        for used in used_paths(node) {
+            candidates.extend(self.trees.get(&used.path).into_iter().flatten().copied());
+            for ancestor in used.path.ancestors() {
+                candidates.extend(self.paths.get(ancestor).into_iter().flatten().copied());
+                self.trees.entry(ancestor.to_owned()).or_default().push(index);
+            }
+            self.paths.entry(used.path).or_default().push(index);
+        }
+        candidates.remove(&index);
+        candidates
+    }
+}
+
 /// A node with its table, which has the source position of each value.
 struct LocatedNode<'a> {
     node: &'a NodeConfig,
     table: &'a NodeTable,
 }
 
-impl<'a> LocatedNode<'a> {
-    fn of(tables: &'a [NodeTable], node: &'a NodeConfig) -> Option<Self> {
-        let table = tables.iter().find(|table| table.name.get_ref() == node.name.as_str())?;
-        Some(Self { node, table })
-    }
-
+impl LocatedNode<'_> {
     fn span(&self) -> Range<usize> {
         self.table.name.span()
     }
@@ -54,9 +93,10 @@ impl<'a> LocatedNode<'a> {
 }
 
 fn check_unique_names_and_ids(report: &mut Report<'_>, tables: &[NodeTable]) {
+    let (mut names, mut ids) = (BTreeSet::new(), HashMap::new());
     for (index, table) in tables.iter().enumerate() {
         let name = table.name.get_ref();
-        if tables[..index].iter().any(|other| other.name.get_ref() == name) {
+        if !names.insert(name) {
             let what = format!("two nodes are called {name}");
             report.add(
                 Some(table.name.span()),
@@ -66,12 +106,9 @@ fn check_unique_names_and_ids(report: &mut Report<'_>, tables: &[NodeTable]) {
             );
         }
         let Some(id) = &table.id else { continue };
-        let other = tables[..index].iter().find(|other| {
-            let other = other.id.as_ref().map(toml::Spanned::get_ref);
-            other.is_some_and(|other| other.eq_ignore_ascii_case(id.get_ref()))
-        });
-        if let Some(other) = other {
-            let what = format!("node {} has the same id", other.name.get_ref());
+        let first: usize = *ids.entry(id.get_ref().to_ascii_lowercase()).or_insert(index);
+        if first != index {
+            let what = format!("node {} has the same id", tables[first].name.get_ref());
             let advice = "leave ids out, and holdfast init generates them";
             report.add(Some(id.span()), &format!("node {name}: id"), what, advice);
         }
