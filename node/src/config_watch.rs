@@ -1,12 +1,14 @@
 //! Rereads the cluster file, so that `holdfast status` shows an invalid or differing file before the next restart does.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use async_trait::async_trait;
-use cluster_config::ClusterConfig;
 use cluster_config::admin::ConfigState;
 use cluster_config::compare::table_digests;
+use cluster_config::text::read_file;
+use cluster_config::{ClusterConfig, ConfigError};
 use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::sync::watch;
@@ -47,9 +49,11 @@ impl ConfigWatch {
         self.weights.borrow().get(&(node.to_owned(), shelf.to_owned())).copied()
     }
 
-    async fn refresh(&self) {
-        let file = self.file.clone();
-        if let Ok(loaded) = spawn_blocking(move || ClusterConfig::load(&file, SYNTAX)).await {
+    /// `parsed_text` is the text that the state describes, if that is known.
+    async fn refresh(&self, parsed_text: &mut Option<Arc<str>>) {
+        let (file, known_text) = (self.file.clone(), parsed_text.clone());
+        if let Ok(Some((text, loaded))) = spawn_blocking(move || load_if_changed(&file, known_text.as_deref())).await {
+            *parsed_text = text;
             if let Ok(config) = &loaded {
                 self.weights.send_replace(written_weights(config));
             }
@@ -58,6 +62,22 @@ impl ConfigWatch {
                 state.error = loaded.err().map(|error| error.to_string());
             });
         }
+    }
+}
+
+/// The text of a file, if it can be read, and the configuration in it.
+type Loaded = (Option<Arc<str>>, Result<ClusterConfig, ConfigError>);
+
+/// Returns `None` if the file still has `known_text`. Parsing depends on nothing but the path and the text. Blocks.
+fn load_if_changed(file: &Path, known_text: Option<&str>) -> Option<Loaded> {
+    match read_file(file) {
+        Ok(text) if known_text == Some(text.as_str()) => None,
+        Ok(text) => Some((
+            Some(Arc::from(text.as_str())),
+            ClusterConfig::parse(file, &text, SYNTAX),
+        )),
+        // Loading describes the error.
+        Err(_) => Some((None, ClusterConfig::load(file, SYNTAX))),
     }
 }
 
@@ -74,9 +94,25 @@ impl Worker for ConfigWatch {
     const NAME: &'static str = "config-watch";
 
     async fn work(&self) {
+        let mut parsed_text = None;
         loop {
             next_poll(CONFIG_CHECK_INTERVAL).await;
-            self.refresh().await;
+            self.refresh(&mut parsed_text).await;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn file_is_parsed_only_when_its_text_differs() {
+        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml");
+        let (text, loaded) = load_if_changed(&file, Some("other text")).expect("the text differs");
+        assert!(matches!(loaded, Err(ConfigError::Problems { .. })));
+        assert!(load_if_changed(&file, text.as_deref()).is_none());
+        let missing = load_if_changed(&file.with_file_name("missing.toml"), text.as_deref());
+        assert!(matches!(missing, Some((None, Err(ConfigError::Read { .. })))));
     }
 }
