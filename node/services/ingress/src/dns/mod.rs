@@ -160,6 +160,7 @@ impl NameServer {
         let mut contact = Contact::new(&self.local.replicator);
         let (mut domains, mut dkim, mut read_at) = (Vec::new(), Vec::new(), None);
         let mut read_version = None;
+        let (mut zone, mut built_from) = (None::<Arc<Zone>>, None);
         let outbound_routes = self.local.config.outbound_routes().unwrap_or_default();
         loop {
             let Some(confirmed) = contact.next().await else {
@@ -178,18 +179,25 @@ impl NameServer {
                 }
                 (read_at, read_version) = (Some(confirmed.token), version);
             }
-            let zone = Zone::build(&ZoneInputs {
-                origin: &self.origin,
-                service: &self.local.config.service,
-                nodes: &nodes,
-                domains: &domains,
-                dkim: &dkim,
-                outbound_routes: &outbound_routes,
-                serial: confirmed.token.0,
-                day: now_ms() / 86_400_000,
-            });
+            // The domains and the DKIM records change only with the token.
+            let day = now_ms() / 86_400_000;
+            let sources = Some((confirmed.token, day, nodes.clone()));
+            if built_from != sources {
+                built_from = sources;
+                zone = Zone::build(&ZoneInputs {
+                    origin: &self.origin,
+                    service: &self.local.config.service,
+                    nodes: &nodes,
+                    domains: &domains,
+                    dkim: &dkim,
+                    outbound_routes: &outbound_routes,
+                    serial: confirmed.token.0,
+                    day,
+                })
+                .map(Arc::new);
+            }
             self.zone
-                .send_replace(zone.map(|zone| (Arc::new(zone), confirmed.expires_at())));
+                .send_replace(zone.clone().map(|zone| (zone, confirmed.expires_at())));
         }
     }
 }
