@@ -3,18 +3,19 @@
 //! Invariant: each round derives its step from the key file and the directory, so it can be interrupted at any point.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
 use cluster_config::{Inventory, tls};
-use cluster_directory::{Directory, Keyring, Read, SecretName, SetNodeKey, SetSecret, Subject};
+use cluster_directory::{Directory, Keyring, Read, SealedSecret, SecretName, SetNodeKey, SetSecret, Subject};
 use mail_model::{Level, NodeId};
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
+use node_base::poll::next_poll_at;
 use node_base::worker::Worker;
 use tokio::task::spawn_blocking;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, timeout_at};
 
 use crate::context::NodeContext;
 use crate::keys::own::Keys;
@@ -36,6 +37,16 @@ pub struct KeyRotator {
     authority: Vec<u8>,
     /// An offset added to the clock when the age of the key is computed. Tests set it.
     clock_offset: Duration,
+    /// The last decryption of each secret.
+    decryptions: Mutex<Vec<Decryption>>,
+}
+
+/// The result of decrypting a secret, with everything that it depends on.
+struct Decryption {
+    name: SecretName,
+    sealed: SealedSecret,
+    public_keys: Vec<[u8; 32]>,
+    content: Option<Vec<u8>>,
 }
 
 /// A secret, as this node has read it.
@@ -91,7 +102,7 @@ impl Worker for KeyRotator {
             if let Err(error) = self.rotate_once(&mut since).await {
                 tracing::debug!(%error, "key rotation failed, will retry");
             }
-            let _ = timeout(KEY_CHECK_INTERVAL, updates.changed()).await;
+            let _ = timeout_at(next_poll_at(KEY_CHECK_INTERVAL), updates.changed()).await;
         }
     }
 }
@@ -113,6 +124,7 @@ impl KeyRotator {
             srs_keys,
             authority,
             clock_offset,
+            decryptions: Mutex::default(),
         })
     }
 
@@ -242,8 +254,26 @@ impl KeyRotator {
         let content = keyring
             .secret
             .as_ref()
-            .and_then(|secret| self.sealer(name).open(secret, decryption_keys));
+            .and_then(|secret| self.decrypt(name, secret, decryption_keys));
         Ok(OpenedSecret { name, keyring, content })
+    }
+
+    /// Decrypts a secret, unless the last result is for the same cipher text and the same keys.
+    fn decrypt(&self, name: SecretName, sealed: &SealedSecret, decryption_keys: &[DecryptionKey]) -> Option<Vec<u8>> {
+        let public_keys = Vec::from_iter(decryption_keys.iter().map(|key| key.public));
+        let mut decryptions = self.decryptions.lock().unwrap_or_else(PoisonError::into_inner);
+        decryptions.retain(|last| last.name != name || (last.sealed == *sealed && last.public_keys == public_keys));
+        if let Some(last) = decryptions.iter().find(|last| last.name == name) {
+            return last.content.clone();
+        }
+        let content = self.sealer(name).open(sealed, decryption_keys);
+        decryptions.push(Decryption {
+            name,
+            sealed: sealed.clone(),
+            public_keys,
+            content: content.clone(),
+        });
+        content
     }
 
     /// Sets or clears the key warning. Consecutive failures produce one event.
