@@ -14,6 +14,7 @@ use membership::context::NodeContext;
 use node_base::clock::now_ms;
 use node_base::directory_follower::DirectoryFollower;
 use node_base::events::EventKind;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use replication::Token;
 use tokio::sync::Notify;
@@ -62,7 +63,7 @@ impl Worker for BackupWorker {
                 false => BACKUP_CHECK_INTERVAL,
             };
             tokio::select! {
-                () = sleep(pause) => {}
+                () = next_poll(pause) => {}
                 () = worker_state.ended.notified() => {}
                 () = follower.changed(), if worker_state.context.is_some() => {}
             }

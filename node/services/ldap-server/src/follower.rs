@@ -13,6 +13,7 @@ use cluster_directory::{PeopleChange, Read, TrackModifications, TrackPeople};
 use ldap_tree::Tree;
 use mail_model::Level;
 use node_base::clock::now_ms;
+use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
@@ -52,7 +53,10 @@ impl Worker for LdapFollower {
                     TREE_POLL_INTERVAL
                 }
             };
-            sleep(pause.clamp(TREE_POLL_INTERVAL, RELOAD_PAUSE_MAX)).await;
+            match pause.is_zero() {
+                true => next_poll(TREE_POLL_INTERVAL).await,
+                false => sleep(pause.clamp(TREE_POLL_INTERVAL, RELOAD_PAUSE_MAX)).await,
+            }
         }
     }
 }

@@ -11,10 +11,11 @@ use mail_model::{AccountId, GroupId};
 use mailbox::Access;
 use mailstore::front::PushFeed;
 use mailstore::record::PushId;
+use node_base::poll::next_poll_at;
 use node_base::worker::Worker;
 use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::{MissedTickBehavior, interval, sleep};
+use tokio::time::{MissedTickBehavior, interval_at, sleep};
 
 use super::PushService;
 use super::sender::{LedGroup, Sender};
@@ -52,8 +53,9 @@ impl Worker for PushWorker {
         let (mut tasks, mut access) = (Tasks::default(), self.delivery.directory.subscribe_access());
         // While it is full, a feed waits. If that feed then lags, it lists its group again.
         let (changes_sender, mut changes) = mpsc::channel::<Changes>(1);
-        let mut checks = interval(JMAP_PUSH_CHECK_INTERVAL);
-        checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut checks = interval_at(next_poll_at(JMAP_PUSH_CHECK_INTERVAL), JMAP_PUSH_CHECK_INTERVAL);
+        checks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+        tasks.follow_leadership(self, &changes_sender);
         loop {
             tokio::select! {
                 _ = checks.tick() => tasks.follow_leadership(self, &changes_sender),

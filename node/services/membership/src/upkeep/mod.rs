@@ -24,12 +24,13 @@ use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use node_base::directory_follower::DirectoryFollower;
 use node_base::events::{AllowedLevel, EventKind, Journal};
 use node_base::names::Names;
+use node_base::poll::next_poll_at;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;
 use placement::{Assignment, Capacity, Groups, Planner, RetiredReplicaIds, SeatPlanner, Seats, by_group, group_plan};
 use replication::GroupClient;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::{sleep, timeout_at};
 
 use self::levels::Levels;
 pub use self::retire::{RetireError, retire_all_but, retire_shelf};
@@ -128,7 +129,9 @@ impl Upkeep {
         loop {
             // Debounce: changes often come in bursts.
             sleep(PLACEMENT_INTERVAL_MIN.saturating_sub(pass_started.elapsed())).await;
-            let has_changed = timeout(PLACEMENT_INTERVAL, follower.changed()).await.is_ok();
+            let has_changed = timeout_at(next_poll_at(PLACEMENT_INTERVAL), follower.changed())
+                .await
+                .is_ok();
             pass_started = Instant::now();
             // This also stops retired replicas of the directory. Otherwise this node would act on a stale directory.
             self.replicator.stop_retired().await;
