@@ -72,6 +72,12 @@ pub const DEMO_ACCOUNT_CONCURRENCY: usize = 4;
 pub const DEMO_READY_TIMEOUT: Duration = Duration::from_secs(180);
 /// Interval between polls of a demo's nodes while they start.
 pub const DEMO_POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// A large demo gets this long for each node to become ready.
+pub const DEMO_READY_TIMEOUT_PER_NODE: Duration = Duration::from_secs(20);
+/// A large demo is polled no more often than this for each node while it starts, because a poll asks all nodes.
+pub const DEMO_POLL_INTERVAL_PER_NODE: Duration = Duration::from_millis(80);
+/// A large demo that runs is polled no more often than this for each node.
+pub const DEMO_STATUS_INTERVAL_PER_NODE: Duration = Duration::from_millis(400);
 /// Interval between status updates of a running demo.
 pub const DEMO_STATUS_INTERVAL: Duration = Duration::from_secs(2);
 /// Timeout for the greeting of a listener.
@@ -229,6 +235,7 @@ mail_model::limits_table!("cli":
     NOTE_NAMES_SHOWN_MAX, LEVEL_POLL_DELAY_MIN, FOUND_MESSAGES_MAX, FORWARDINGS_PER_CALL, REPORT_EVENTS_LEAD_MS,
     RESTORE_POLL_INTERVAL as "RESTORE_ASKED_EVERY", RESTORE_REPLY_TIMEOUT as "RESTORE_SILENT_FOR", DEMO_ACCOUNTS,
     DEMO_ACCOUNTS_MAX, DEMO_ACCOUNT_CONCURRENCY as "DEMO_ACCOUNTS_AT_ONCE", DEMO_READY_TIMEOUT as "DEMO_READY_WITHIN",
+    DEMO_READY_TIMEOUT_PER_NODE, DEMO_POLL_INTERVAL_PER_NODE, DEMO_STATUS_INTERVAL_PER_NODE,
     DEMO_POLL_INTERVAL as "DEMO_LOOK_EVERY", DEMO_STATUS_INTERVAL as "DEMO_SHOW_EVERY",
     DEMO_GREETING_TIMEOUT as "DEMO_GREET_WITHIN", DEMO_STOP_TIMEOUT as "DEMO_STOP_WITHIN", DEMO_LOG_LINES,
     COMPARE_ATTEMPTS_MAX as "COMPARE_TRIES", COMPARE_RETRY_DELAY as "COMPARE_AGAIN_AFTER",

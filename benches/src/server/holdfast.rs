@@ -121,7 +121,8 @@ pub(super) fn start(dir: &Path, topology: Topology, build: &Build, accounts: usi
 
 /// Waits until the demo is ready. Returns the lines that it printed before.
 fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String>> {
-    let deadline = Instant::now() + START_TIMEOUT;
+    // The demo's own timeout grows with its nodes. It should expire first, because the demo then says what is missing.
+    let deadline = Instant::now() + 4 * START_TIMEOUT;
     let mut output_lines = Vec::new();
     loop {
         match lines.recv_timeout(deadline.saturating_duration_since(Instant::now())) {

@@ -15,7 +15,10 @@ use tokio::time::{Instant, sleep, timeout};
 use super::processes::Nodes;
 use crate::admin_client::AdminClient;
 use crate::command::status;
-use crate::limits::{DEMO_GREETING_TIMEOUT, DEMO_POLL_INTERVAL, DEMO_READY_TIMEOUT};
+use crate::limits::{
+    DEMO_GREETING_TIMEOUT, DEMO_POLL_INTERVAL, DEMO_POLL_INTERVAL_PER_NODE, DEMO_READY_TIMEOUT,
+    DEMO_READY_TIMEOUT_PER_NODE,
+};
 use crate::progress::Progress;
 
 /// Returns the cluster status once the cluster is ready.
@@ -24,26 +27,36 @@ pub(crate) async fn wait(
     client: &AdminClient,
     progress: &Progress,
 ) -> anyhow::Result<ClusterStatus> {
-    let deadline = Instant::now() + DEMO_READY_TIMEOUT;
+    let node_count = u32::try_from(client.config().nodes.len())?;
+    let ready_timeout = DEMO_READY_TIMEOUT.max(DEMO_READY_TIMEOUT_PER_NODE * node_count);
+    let poll_interval = DEMO_POLL_INTERVAL.max(DEMO_POLL_INTERVAL_PER_NODE * node_count);
+    let deadline = Instant::now() + ready_timeout;
     loop {
         nodes.ensure_alive()?;
         let status = status::fetch_status(client).await;
         progress.set_message(progress_text(&status));
-        let missing = match status.all_groups_have_leader() {
-            false => Some("some groups have no leader".to_owned()),
-            true => unresponsive_listener(client.config())
-                .await
-                .or(incomplete_zone(client).await)
-                .or(groups_behind(client).await),
-        };
-        match missing {
+        match first_missing(client, &status).await {
             None => return Ok(status),
             Some(missing) if Instant::now() >= deadline => {
-                bail!("not ready after {} s: {missing}", DEMO_READY_TIMEOUT.as_secs())
+                bail!("not ready after {} s: {missing}", ready_timeout.as_secs())
             }
-            Some(_) => sleep(DEMO_POLL_INTERVAL).await,
+            Some(_) => sleep(poll_interval).await,
         }
     }
+}
+
+/// Describes the first condition that does not hold yet. The later ones, which cost the nodes more, are then not checked.
+async fn first_missing(client: &AdminClient, status: &ClusterStatus) -> Option<String> {
+    if !status.all_groups_have_leader() {
+        return Some("some groups have no leader".to_owned());
+    }
+    if let Some(missing) = groups_behind(client).await {
+        return Some(missing);
+    }
+    if let Some(missing) = incomplete_zone(client).await {
+        return Some(missing);
+    }
+    unresponsive_listener(client.config()).await
 }
 
 fn progress_text(status: &ClusterStatus) -> String {

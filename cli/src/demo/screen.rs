@@ -14,7 +14,7 @@ use super::accounts::{DemoAccounts, address};
 use super::processes::{Nodes, Programs};
 use crate::admin_client::AdminClient;
 use crate::command::status;
-use crate::limits::DEMO_STATUS_INTERVAL;
+use crate::limits::{DEMO_STATUS_INTERVAL, DEMO_STATUS_INTERVAL_PER_NODE};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::shell;
 
@@ -216,7 +216,8 @@ pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, initial: Clus
             }
         }
         previous = current;
-        sleep(DEMO_STATUS_INTERVAL).await;
+        let node_count = u32::try_from(client.config().nodes.len()).unwrap_or(u32::MAX);
+        sleep(DEMO_STATUS_INTERVAL.max(DEMO_STATUS_INTERVAL_PER_NODE * node_count)).await;
     }
 }
 
