@@ -172,6 +172,20 @@ pub const LIVENESS_TIMEOUT_MS: u64 = 800;
 pub const DETECTION_MS_MAX: u64 = LIVENESS_INTERVAL_MS + LIVENESS_TIMEOUT_MS;
 /// Interval between failover attempts for the groups of a dead leader, in milliseconds. An election takes less.
 pub const FAILOVER_RETRY_INTERVAL_MS: u64 = 400;
+/// In a large cluster, that interval doubles after the third attempt, up to this limit, in milliseconds.
+pub const FAILOVER_RETRY_INTERVAL_MS_MAX: u64 = 3_200;
+/// The delay of a timer, or the round trip of a probe, that is a sign of overload, in milliseconds.
+pub const OVERLOAD_DELAY_MS: u64 = 250;
+/// The number of slow nodes at which a node counts as overloaded although its timers are on time.
+pub const OVERLOAD_SLOW_NODES: usize = 3;
+/// How long a sign of overload counts, in milliseconds.
+pub const OVERLOAD_WINDOW_MS: u64 = 5_000;
+/// Silence after which a node counts as dead for an overloaded node, in milliseconds.
+pub const OVERLOADED_TIMEOUT_MS: u64 = 4_000;
+
+// The watched nodes alone can show that the overload lasts.
+const _: () = assert!(OVERLOAD_SLOW_NODES <= WATCHED_NODES);
+const _: () = assert!(PROBE_TURN_MS + OVERLOADED_TIMEOUT_MS <= OVERLOAD_WINDOW_MS);
 
 const _: () = assert!(LIVENESS_INTERVAL_MS < WATCH_INTERVAL_MS && WATCH_INTERVAL_MS * 3 <= LIVENESS_TIMEOUT_MS);
 const _: () = assert!(DETECTION_MS_MAX < ELECTION_TIMEOUT_MS_MIN && PROBE_TURN_MS <= DEAD_PROBE_INTERVAL_MS_MAX);
@@ -315,7 +329,8 @@ mail_model::limits_table!("replication":
     ROLL_CALL_TIMEOUT_MS as "ROLL_CALL_MS", REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX,
     WATCH_INTERVAL_MS, SMALL_CLUSTER_NODES_MAX, WATCHED_NODES, PROBE_TURN_MS, SUSPICION_INTERVAL_MS,
     RETURNED_NODE_QUERY_MS, LARGE_CLUSTER_ROLL_CALL_HEARTBEATS, DEAD_PROBE_INTERVAL_MS_MAX, SUSPICION_INTERVAL_MS_MAX,
-    DETECTION_MS_MAX,
+    DETECTION_MS_MAX, FAILOVER_RETRY_INTERVAL_MS_MAX, OVERLOAD_DELAY_MS, OVERLOAD_SLOW_NODES, OVERLOAD_WINDOW_MS,
+    OVERLOADED_TIMEOUT_MS,
     LIVENESS_INTERVAL_MS as "LIVENESS_MS", LIVENESS_TIMEOUT_MS as "DEAD_AFTER_MS",
     FAILOVER_RETRY_INTERVAL_MS as "HAND_OVER_RETRY_MS", CLOCK_OFFSET_MS_MAX as "CLOCK_OFF_MS", CLOCK_JUMP_MS,
     CLOCK_TRUST_DELAY_MS as "CLOCK_ACCEPT_MS", CLOCK_SAMPLE_TTL_MS as "CLOCK_SAMPLE_MS", CLOCK_ROUND_TRIP_MS,

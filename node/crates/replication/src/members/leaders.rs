@@ -18,7 +18,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
 use super::clock_watch::ClockWatch;
-use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LIVENESS_INTERVAL_MS};
+use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, FAILOVER_RETRY_INTERVAL_MS_MAX, LIVENESS_INTERVAL_MS};
 use crate::record::VoteRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -42,11 +42,19 @@ fn choose_leader(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<Lo
         .map(|(id, ..)| *id)
 }
 
+/// The pause after a failover attempt in a large cluster, if `earlier_attempts` have not helped.
+fn retry_pause(earlier_attempts: u32) -> Duration {
+    let factor = 2_u64.saturating_pow(earlier_attempts.saturating_sub(2));
+    let pause_ms = FAILOVER_RETRY_INTERVAL_MS.saturating_mul(factor);
+    Duration::from_millis(pause_ms.min(FAILOVER_RETRY_INTERVAL_MS_MAX))
+}
+
 /// Starts failover for groups whose leader has failed or is on a node with a wrong clock.
 pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
     let retry_interval = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
-    // When this node starts failover for each group, unless the group has a healthy leader by then.
-    let mut failover_at: HashMap<GroupId, InstantOf<C>> = HashMap::new();
+    // When this node starts failover for each group, unless the group has a healthy leader by then, and the attempts so far.
+    let mut failover_at: HashMap<GroupId, (InstantOf<C>, u32)> = HashMap::new();
+    let mut dead_count = 0;
     let mut clock = ClockWatch::default();
     loop {
         let Some(groups) = groups.upgrade() else { return };
@@ -54,14 +62,25 @@ pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
         groups.check_clock(&mut clock);
         let leaderless = groups.groups_needing_failover();
         failover_at.retain(|group, _| leaderless.contains_key(group));
+        let has_node_returned = last_health.dead.len() < dead_count;
+        dead_count = last_health.dead.len();
+        if has_node_returned && !groups.peers.is_overloaded() {
+            // The node may complete a majority, so long pauses end.
+            failover_at.retain(|_, (_, attempts)| retry_pause(attempts.saturating_sub(1)) == retry_interval);
+        }
         for (group, rank) in leaderless {
-            let failover_at = failover_at
+            let (failover_at, attempts) = failover_at
                 .entry(group)
-                .or_insert_with(|| C::now() + retry_interval * rank);
+                .or_insert_with(|| (C::now() + retry_interval * rank, 0));
             if *failover_at > C::now() {
                 continue;
             }
-            *failover_at = C::now() + retry_interval;
+            *failover_at = C::now() + retry_pause(*attempts);
+            *attempts = if groups.peers.is_large_cluster() {
+                attempts.saturating_add(1)
+            } else {
+                0
+            };
             let groups = groups.clone();
             drop(C::spawn(async move { groups.fail_over(group).await }));
         }
@@ -222,6 +241,12 @@ mod tests {
     /// `count` voters with ids from 1.
     fn voters(count: u64) -> Vec<(ReplicaId, Votes)> {
         (1..=count).map(|id| (ReplicaId(id), Votes::BOTH)).collect()
+    }
+
+    #[test]
+    fn failover_backs_off_after_three_attempts() {
+        let pauses = [0, 1, 2, 3, 4, 5, u32::MAX].map(|attempts| retry_pause(attempts).as_millis());
+        assert_eq!(pauses, [400, 400, 400, 800, 1_600, 3_200, 3_200]);
     }
 
     #[test]

@@ -13,6 +13,7 @@
 //! Invariants
 //! - A node counts as dead only after this node's own probes have failed. A suspicion alone changes nothing.
 //! - A node that stops answering its watchers is dead for all nodes [`DETECTION_MS_MAX`] after its last reply, if it is reported.
+//!   An overloaded node takes longer (`overload.rs`).
 //! - A probe is repeated until it is answered, so a change of a shelf reaches every node that can be reached.
 
 use std::pin::pin;
@@ -31,8 +32,8 @@ use super::others::ProbeState;
 use super::schedule::Role;
 use super::suspicions::Throttle;
 use crate::limits::{
-    CLOCK_SAMPLE_TTL_MS, DETECTION_MS_MAX, LIVENESS_INTERVAL_MS, LIVENESS_TIMEOUT_MS, PROBE_TURN_MS,
-    RETURNED_NODE_QUERY_MS, WATCH_INTERVAL_MS,
+    CLOCK_SAMPLE_TTL_MS, DETECTION_MS_MAX, LIVENESS_INTERVAL_MS, LIVENESS_TIMEOUT_MS, OVERLOADED_TIMEOUT_MS,
+    PROBE_TURN_MS, RETURNED_NODE_QUERY_MS, WATCH_INTERVAL_MS,
 };
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -42,6 +43,7 @@ use crate::watched::Watched;
 const INTERVAL: Duration = Duration::from_millis(WATCH_INTERVAL_MS);
 const RETRY_DELAY: Duration = Duration::from_millis(LIVENESS_INTERVAL_MS);
 const TIMEOUT: Duration = Duration::from_millis(LIVENESS_TIMEOUT_MS);
+const OVERLOADED_TIMEOUT: Duration = Duration::from_millis(OVERLOADED_TIMEOUT_MS);
 
 impl<C: GroupTypes> Peers<C> {
     /// Starts probing another node. The task exits when this value is dropped, or `state` says that the node is removed.
@@ -113,7 +115,7 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
-    fn is_dead(&self, node: NodeId) -> bool {
+    pub(crate) fn is_dead(&self, node: NodeId) -> bool {
         self.health().dead.contains(&node)
     }
 
@@ -178,8 +180,18 @@ impl<C: GroupTypes> Prober<C> {
                 (false, true) => role.pause_while_dead(self.silent_since.elapsed(), peers.health().dead.len()),
                 (false, false) => RETRY_DELAY,
             };
+            let is_throttled = is_done && peers.is_overloaded();
             drop(peers);
-            let _ = C::timeout(pause, self.state.wait_for(|state| state.is_due)).await;
+            let mut paused = Duration::ZERO;
+            if is_throttled {
+                // All requests for a probe wait, whoever makes them.
+                paused = match role {
+                    Role::Watched => Duration::from_millis(PROBE_TURN_MS),
+                    Role::InTurn { .. } => OVERLOADED_TIMEOUT,
+                };
+                C::sleep(paused).await;
+            }
+            let _ = C::timeout(pause.saturating_sub(paused), self.state.wait_for(|state| state.is_due)).await;
         }
     }
 
@@ -193,14 +205,20 @@ impl<C: GroupTypes> Prober<C> {
             self.silent_since = C::now() - silence;
             timeout = timeout.min(Duration::from_millis(DETECTION_MS_MAX).saturating_sub(silence));
         }
+        if peers.is_overloaded() {
+            timeout = OVERLOADED_TIMEOUT;
+        }
         let (sent_at, sent_ms) = (C::now(), peers.timeline.mono_ms());
         let frame = peers.liveness_frame();
         let mut call = pin!(peers.send(self.node, Class::Vote, frame, timeout));
         let mut early_reply = None;
         if reports_suspicion {
             early_reply = C::timeout(INTERVAL, call.as_mut()).await.ok();
-            if !matches!(early_reply, Some(Ok(_))) && self.reports.admit(peers.timeline.uptime()) {
-                peers.report_suspect(self.node);
+            if !matches!(early_reply, Some(Ok(_))) {
+                peers.record_timer_delay(sent_at.elapsed().saturating_sub(INTERVAL));
+                if !peers.is_overloaded() && self.reports.admit(peers.timeline.uptime()) {
+                    peers.report_suspect(self.node);
+                }
             }
         }
         let reply = match early_reply {
@@ -209,13 +227,15 @@ impl<C: GroupTypes> Prober<C> {
         };
         self.is_answering = reply.is_ok();
         let Ok(reply) = reply else {
+            // If this node has stalled, the reply may be waiting in its socket.
+            peers.record_timer_delay(sent_at.elapsed().saturating_sub(timeout));
             peers.round_trips.borrow().remove(&self.node);
             return;
         };
         if let Ok((ReplyRow::Alive { clock_ms }, _)) = rpc::read_reply(&reply) {
             peers.timeline.record_peer_time(self.node, sent_ms, clock_ms);
         }
-        peers.round_trips.borrow().insert(self.node, sent_at.elapsed());
+        peers.record_round_trip(self.node, sent_at.elapsed());
         self.record_reply(peers);
     }
 
@@ -240,7 +260,12 @@ impl<C: GroupTypes> Prober<C> {
     /// Records and returns whether the node is dead.
     fn update_health(&self, peers: &Arc<Peers<C>>, reports_suspicion: bool) -> bool {
         let node = self.node;
-        let is_dead = !self.is_answering && (peers.is_dead(node) || self.silent_since.elapsed() >= TIMEOUT);
+        let timeout = if peers.is_overloaded() {
+            OVERLOADED_TIMEOUT
+        } else {
+            TIMEOUT
+        };
+        let is_dead = !self.is_answering && (peers.is_dead(node) || self.silent_since.elapsed() >= timeout);
         if peers.health.modify(|health| health.set_dead(node, is_dead)) {
             if is_dead {
                 tracing::warn!(%node, "node does not answer");
@@ -263,7 +288,13 @@ impl<C: GroupTypes> Prober<C> {
             return true;
         }
         let frame = rpc::write_request(&RequestRow::Probe { node: peers.node }, &[]);
-        let is_answered = peers.send(self.node, Class::Vote, frame, TIMEOUT).await.is_ok();
+        // The node has just answered, so a request that is given up early would only be repeated.
+        let timeout = if peers.is_overloaded() {
+            OVERLOADED_TIMEOUT
+        } else {
+            TIMEOUT
+        };
+        let is_answered = peers.send(self.node, Class::Vote, frame, timeout).await.is_ok();
         self.state.borrow().needs_probe_back |= !is_answered;
         is_answered
     }

@@ -18,6 +18,7 @@ mod deadline;
 mod health;
 mod liveness;
 mod others;
+mod overload;
 mod schedule;
 mod shared_frames;
 mod suspicions;

@@ -10,6 +10,7 @@ use std::time::Duration;
 use mail_model::{Level, NodeId};
 
 use super::Peers;
+use super::overload::Overload;
 use super::schedule::{Role, roles};
 use super::suspicions::Suspects;
 use crate::limits::{PROBE_TURN_MS, SMALL_CLUSTER_NODES_MAX};
@@ -71,8 +72,17 @@ pub(super) struct OtherNodes {
     /// The node has started, and has not read the cluster's level yet.
     is_level_pending: bool,
     suspects: Suspects,
+    overload: Overload,
+    /// Whether this node was overloaded when it last checked a timer.
+    was_overloaded: bool,
     unknown: BTreeSet<NodeId>,
     round_robin: usize,
+}
+
+impl OtherNodes {
+    fn is_overloaded(&self, uptime: Duration) -> bool {
+        self.nodes.len() >= SMALL_CLUSTER_NODES_MAX && self.overload.is_active(uptime)
+    }
 }
 
 impl<C: GroupTypes> Peers<C> {
@@ -130,6 +140,36 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
+    /// Whether this node is overloaded. `overload.rs` lists the effects.
+    pub(crate) fn is_overloaded(&self) -> bool {
+        self.lock_other_nodes().is_overloaded(self.timeline.uptime())
+    }
+
+    /// Records how late a timer of this node was. Call it regularly.
+    pub(crate) fn record_timer_delay(&self, delay: Duration) {
+        let (mut others, uptime) = (self.lock_other_nodes(), self.timeline.uptime());
+        others.overload.record_timer_delay(delay, uptime);
+        let is_overloaded = others.is_overloaded(uptime);
+        let was_overloaded = std::mem::replace(&mut others.was_overloaded, is_overloaded);
+        drop(others);
+        if was_overloaded == is_overloaded {
+            return;
+        }
+        if is_overloaded {
+            tracing::warn!("this node or the cluster is overloaded: failures are detected more slowly");
+        } else {
+            tracing::info!("the overload has ended");
+        }
+        self.assign_roles();
+    }
+
+    /// Records the round trip of an answered probe.
+    pub(super) fn record_round_trip(&self, node: NodeId, round_trip: Duration) {
+        self.round_trips.borrow().insert(node, round_trip);
+        let uptime = self.timeline.uptime();
+        self.lock_other_nodes().overload.record_reply(node, round_trip, uptime);
+    }
+
     /// Whether this node asks others to probe: the cluster is large, and all its nodes understand that request.
     pub(super) fn requests_probes(&self) -> bool {
         self.is_large_cluster() && self.lock_other_nodes().level >= Level::BOUNDED_PROBES
@@ -152,7 +192,7 @@ impl<C: GroupTypes> Peers<C> {
     pub(super) fn assign_roles(&self) {
         let others = self.lock_other_nodes();
         let nodes = Vec::from_iter(others.nodes.keys().copied());
-        let is_bounded = others.is_level_pending || others.level >= Level::BOUNDED_PROBES;
+        let is_bounded = others.is_level_pending || others.was_overloaded || others.level >= Level::BOUNDED_PROBES;
         let is_large = is_bounded && nodes.len() >= SMALL_CLUSTER_NODES_MAX;
         self.is_large_cluster.store(is_large, Ordering::Relaxed);
         let assigned = if is_large {

@@ -10,6 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::{join, join_all};
 use mail_model::{NodeId, ReplicaId};
+use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
 use super::replica::LeaderTick;
@@ -17,7 +18,7 @@ use super::{Replica, Replicas};
 use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, LARGE_CLUSTER_ROLL_CALL_HEARTBEATS, ROLL_CALL_TIMEOUT_MS};
 use crate::record::LogIdRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
-use crate::transport::Class;
+use crate::transport::{Class, TransportError};
 use crate::types::{GroupTypes, LogId};
 
 /// A follower in a quiescent group, with its local leader and their last entry.
@@ -72,6 +73,8 @@ impl<C: GroupTypes> Replicas<C> {
             .call(node, Class::Vote, frame, Duration::from_millis(ROLL_CALL_TIMEOUT_MS));
         let presence = match reply.await.map(|reply| rpc::read_reply(&reply)) {
             Ok(Ok((ReplyRow::Present { is_present: each }, _))) => each,
+            // The reply is probably only late, and heartbeats would add to the load.
+            Err(TransportError::NoReply(..)) if self.peers.is_overloaded() && !self.peers.is_dead(node) => return,
             _ => Vec::new(),
         };
         let mut heartbeats = Vec::new();
@@ -98,9 +101,13 @@ impl<C: GroupTypes> Replicas<C> {
 
 async fn run_heartbeats<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
     let interval = Duration::from_millis(HEARTBEAT_MS);
+    let mut delay = Duration::ZERO;
     for number in 0_u64.. {
         let Some(replicas) = replicas.upgrade() else { return };
+        replicas.peers.record_timer_delay(delay);
+        let started_at = C::now();
         // A stuck replica queues thousands of heartbeats and then blocks. The timeout keeps it from delaying the other replicas.
         let _ = join(C::timeout(interval, replicas.tick(number)), C::sleep(interval)).await;
+        delay = started_at.elapsed().saturating_sub(interval);
     }
 }
