@@ -150,12 +150,18 @@ pub const BACKOFF_MIN: Duration = Duration::from_millis(50);
 /// ends the backoff.
 pub const BACKOFF_MAX: Duration = Duration::from_secs(1);
 
-/// Idle timeout of a log or bulk connection. The layer above detects failures much earlier. This timeout only frees a dead peer's
+/// Idle timeout of a bulk connection. The layer above detects failures much earlier. This timeout only frees a dead peer's
 /// resources and fails calls with long deadlines.
 pub const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Keep-alive interval of a log or bulk connection. Three probes may be lost.
+/// Keep-alive interval of a bulk connection. Three probes may be lost.
 pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Idle timeout of a log connection. A silent vote connection to the same node ends its use earlier.
+pub const LOG_IDLE_TIMEOUT: Duration = Duration::from_secs(8);
+/// Keep-alive interval of a log connection. Long polls keep these open to many nodes. QUIC repeats a lost keep-alive. Releases up
+/// to 0.27.0 have a shorter idle timeout, and send their own keep-alives on inbound connections too.
+pub const LOG_KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(4);
 
 /// Idle timeout of a vote connection, which has no keep-alives.
 pub const VOTE_IDLE_TIMEOUT: Duration = Duration::from_secs(120);
@@ -207,6 +213,7 @@ const _: () = assert!(256 * HEARTBEATS_PER_FRAME_MAX < VOTE.request_bytes_max);
 // Votes never exhaust the byte budget.
 const _: () = assert!(VOTE.request_bytes_max * VOTE.calls_max <= VOTE.bytes_max);
 const _: () = assert!(KEEP_ALIVE_INTERVAL.as_millis() * 4 <= IDLE_TIMEOUT.as_millis());
+const _: () = assert!(LOG_KEEP_ALIVE_INTERVAL.as_millis() * 2 <= LOG_IDLE_TIMEOUT.as_millis());
 // The caller closes first. Otherwise a call could be sent just as the other side forgets the connection.
 const _: () =
     assert!((VOTE_UNUSED_INTERVALS as u64 + 1) * UNUSED_CHECK_INTERVAL.as_secs() < VOTE_IDLE_TIMEOUT.as_secs());
@@ -223,6 +230,6 @@ mail_model::limits_table!("replication: quic":
     ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX, BACKOFF_MIN as "BACK_OFF_MIN", BACKOFF_MAX as "BACK_OFF_MAX",
     IDLE_TIMEOUT as "IDLE_MAX", KEEP_ALIVE_INTERVAL as "KEEP_ALIVE", REQUEST_HEAD_TIMEOUT as "REQUEST_HEAD_MAX",
     HANDLER_TIMEOUT as "HANDLE_MAX", CLOSE_NOTIFY_TIMEOUT as "FAREWELL_MAX", SOCKET_BUFFER_BYTES, DATAGRAM_BYTES_MAX,
-    VOTE_IDLE_TIMEOUT, UNUSED_CHECK_INTERVAL, VOTE_UNUSED_INTERVALS,
+    VOTE_IDLE_TIMEOUT, UNUSED_CHECK_INTERVAL, VOTE_UNUSED_INTERVALS, LOG_IDLE_TIMEOUT, LOG_KEEP_ALIVE_INTERVAL,
     LOG_PACKETS_PER_ACK, LOG_INITIAL_WINDOW_BYTES,
 );

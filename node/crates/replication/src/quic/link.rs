@@ -103,7 +103,9 @@ impl Links {
     /// Stops using the matching connections for new calls. Each closes after its last call.
     pub(super) fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        links.values().for_each(|link| link.retire(&predicate));
+        for link in links.values() {
+            link.retire(&predicate);
+        }
     }
 
     /// Closes the connections that have had no calls for a while. Call it at every `UNUSED_CHECK_INTERVAL`.
@@ -191,11 +193,14 @@ impl Link {
         }
     }
 
-    fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
+    /// Stops using a matching connection for new calls. Returns whether there was one.
+    fn retire(&self, predicate: impl Fn(&Connection) -> bool) -> bool {
         let mut state = self.state();
-        if matches!(&*state, State::Up(connection) if predicate(connection)) {
+        let is_match = matches!(&*state, State::Up(connection) if predicate(connection));
+        if is_match {
             *state = State::initial();
         }
+        is_match
     }
 
     fn close_if_unused(&self) {
@@ -210,13 +215,14 @@ impl Link {
         }
     }
 
-    /// Gives up a connection that has gone silent. Call it when a call that began at `began_at` has timed out.
-    fn close_if_silent(&self, began_at: Instant, silence_timeout: Duration) {
+    /// Gives up a connection that has gone silent, and returns whether it did. Call it when a call that began at `began_at` has
+    /// timed out.
+    fn close_if_silent(&self, began_at: Instant, silence_timeout: Duration) -> bool {
         self.retire(|connection| {
             let received = (connection.stable_id(), connection.stats().udp_rx.datagrams);
             let mut silence = self.silence.lock().unwrap_or_else(PoisonError::into_inner);
             silence.record_timeout(received, began_at, Instant::now(), silence_timeout)
-        });
+        })
     }
 
     /// Performs one call. The request is the concatenation of its parts.
@@ -229,8 +235,13 @@ impl Link {
         let (is_sent, began_at) = (AtomicBool::new(false), Instant::now());
         self.unused_checks.store(0, Ordering::Relaxed);
         let outcome = timeout_at(deadline, self.exchange(links, request, deadline, &is_sent)).await;
-        if outcome.is_err() && self.class == Class::Vote {
-            self.close_if_silent(began_at, links.silence_timeout);
+        if outcome.is_err()
+            && self.class == Class::Vote
+            && self.close_if_silent(began_at, links.silence_timeout)
+            && let Some(log_link) = links.link_to(self.node, Class::Log)
+        {
+            // After a partition, the old connection would wait for its retransmission timer, which has grown meanwhile.
+            log_link.retire(|_| true);
         }
         match outcome {
             Ok(reply) => reply,

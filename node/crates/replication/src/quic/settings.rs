@@ -25,8 +25,8 @@ use super::QuicError;
 use super::frame::{CLASSES, protocol};
 use super::limits::{
     ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, HANDSHAKE_BYTES_MAX,
-    HANDSHAKES_MAX, INITIAL_RTT, INITIAL_STREAMS_MAX, KEEP_ALIVE_INTERVAL, LOG_INITIAL_WINDOW_BYTES,
-    LOG_PACKETS_PER_ACK, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, VOTE_IDLE_TIMEOUT,
+    HANDSHAKES_MAX, INITIAL_RTT, INITIAL_STREAMS_MAX, KEEP_ALIVE_INTERVAL, LOG_IDLE_TIMEOUT, LOG_INITIAL_WINDOW_BYTES,
+    LOG_KEEP_ALIVE_INTERVAL, LOG_PACKETS_PER_ACK, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, VOTE_IDLE_TIMEOUT,
 };
 use crate::transport::Class;
 
@@ -107,7 +107,8 @@ pub(super) fn client(
     let tls = QuicClientConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
     let (idle_timeout, keep_alive_interval) = match class {
         Class::Vote => (idle_timeout.max(VOTE_IDLE_TIMEOUT), None),
-        Class::Log | Class::Bulk => (idle_timeout, Some(KEEP_ALIVE_INTERVAL)),
+        Class::Log => (idle_timeout.max(LOG_IDLE_TIMEOUT), Some(LOG_KEEP_ALIVE_INTERVAL)),
+        Class::Bulk => (idle_timeout, Some(KEEP_ALIVE_INTERVAL)),
     };
     let mut transport = transport(ClassLimits::of(class), idle_timeout);
     transport.keep_alive_interval(keep_alive_interval);

@@ -354,7 +354,7 @@ async fn call_to_a_killed_peer_fails_with_no_reply_before_the_deadline() {
     let a = Node::with_timeouts(&ca, 1, QuicTimeouts { idle, ..LONG_TIMEOUTS });
     let b = KillableNode::start(&ca, 2, "127.0.0.1:0".parse().expect("an address"));
     a.add_peer(&b.node);
-    let call = a.spawn(2, Class::Log, request(b'h', 1));
+    let call = a.spawn(2, Class::Bulk, request(b'h', 1));
     b.node.wait_for_requests(1).await;
     b.kill().await;
     let start = Instant::now();
