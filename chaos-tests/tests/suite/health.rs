@@ -191,6 +191,23 @@ fn a_node_that_fails_with_all_its_watchers_is_found() {
 }
 
 #[test]
+fn overloaded_cluster_probes_less_and_recovers() {
+    simulation::run(12, async {
+        let cluster = Cluster::start(20, Level::BOUNDED_PROBES).await;
+        cluster.network.disturb(0, Duration::from_secs(1));
+        sleep_ms(20_000).await;
+        let rate = call_rate(&cluster.network, 20).await;
+        assert!(rate <= 7, "{rate} calls a second");
+        assert!(cluster.nodes.iter().all(|node| node.health().dead.is_empty()));
+        cluster.network.heal();
+        sleep_ms(15_000).await;
+        cluster.isolate(5);
+        sleep_ms(1_100).await;
+        assert_eq!(cluster.nodes_that_miss(5).len(), 19);
+    });
+}
+
+#[test]
 fn a_suspicion_alone_marks_no_node_as_dead() {
     simulation::run(5, async {
         let cluster = Cluster::start(20, Level::BOUNDED_PROBES).await;
