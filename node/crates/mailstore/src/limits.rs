@@ -339,6 +339,12 @@ pub const DIRECT_DELIVERY_TIMEOUT: Duration = Duration::from_secs(8);
 /// Timeout for queueing in one group. Two groups are tried.
 pub const ENQUEUE_TIMEOUT: Duration = Duration::from_secs(4);
 
+/// How often a worker compares all led groups with what it has seen, in case a change was not reported.
+pub const FULL_PASS_INTERVAL: Duration = Duration::from_secs(30);
+
+/// How long after a change of a group a worker checks whether this node has become its leader.
+pub const LEADERSHIP_RECHECK_PERIOD: Duration = Duration::from_secs(5);
+
 /// Timeout for one query or one body piece.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -619,7 +625,7 @@ mail_model::limits_table!("mailstore":
     CLOSES_PER_COMMAND, PENDING_CLOSES_MAX as "CLOSES_WAITING_MAX", CLOSE_INTERVAL as "CLOSE_EVERY", PIECES_IN_FLIGHT,
     PIECES_READ_AHEAD, COMMAND_TIMEOUT as "COMMAND_WITHIN", DIRECT_DELIVERY_TIMEOUT as "DIRECT_WITHIN",
     ENQUEUE_TIMEOUT as "ENQUEUE_WITHIN", READ_TIMEOUT as "READ_WITHIN", CHECK_TIMEOUT as "CHECK_WITHIN",
-    ACCOUNT_SIZES_PER_PAGE,
+    ACCOUNT_SIZES_PER_PAGE, FULL_PASS_INTERVAL, LEADERSHIP_RECHECK_PERIOD,
     USAGE_QUERY_CONCURRENCY as "USAGES_AT_ONCE", RECENT_CLAIM_TIMEOUT as "RECENT_WITHIN",
     MAILDROP_RENEW_INTERVAL as "MAILDROP_RENEW", SWEEP_INTERVAL as "SWEEP_EVERY", SWEEPS_PER_YIELD as "SWEEPS_PER_TURN",
     FINDINGS_MAX, CHECK_BATCH_ROWS as "CHECKED_ROWS", ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX,

@@ -306,6 +306,13 @@ pub trait GroupClient: Send + Sync + 'static {
         groups
     }
 
+    /// The mail groups whose applied index or level may have changed on this node after `mark`. Advances `mark`, which starts at
+    /// 0. `None` means that any group may have changed.
+    fn changed_mail_groups(&self, mark: &mut u64) -> Option<Vec<GroupId>> {
+        let _ = mark;
+        None
+    }
+
     /// The group's level as known to this node, possibly too low. Commands are encoded for this level.
     fn level(&self, group: GroupId) -> Level {
         let _ = group;

@@ -3,7 +3,7 @@
 //! Must not know: the meaning of commands, and the disk layout.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -47,6 +47,8 @@ pub struct Node<C: GroupTypes> {
     pub(crate) replicas: Arc<Replicas<C>>,
     pub(crate) requests: Arc<Requests<C>>,
     pub(crate) groups: Arc<Groups<C>>,
+    /// The last change that [`Replicator::take_activity`] has covered.
+    activity_mark: Mutex<u64>,
 }
 
 /// Handle to a node's replication. Cheap to clone.
@@ -78,6 +80,7 @@ impl<C: Runtime> Replicator<C> {
             replicas,
             requests,
             groups,
+            activity_mark: Mutex::default(),
         });
         // Weak references avoid a cycle that would never be dropped.
         let (remote_replicas, local_handler) = (Arc::downgrade(&node.requests), Arc::downgrade(&node));
@@ -263,12 +266,13 @@ impl<C: Runtime> Replicator<C> {
         running_replicas.iter().map(|replica| replica.status()).collect()
     }
 
-    /// Returns what each running local replica has emitted since the last call. The install of a snapshot emits nothing.
+    /// Returns what the local replicas of changed groups have emitted since the last call. The install of a snapshot emits nothing.
     #[must_use]
     pub fn take_activity(&self) -> Vec<(GroupId, Activity)> {
-        let running_replicas = self.node.replicas.all();
-        let activity = running_replicas
-            .iter()
+        let mut mark = self.node.activity_mark.lock().unwrap_or_else(PoisonError::into_inner);
+        let changed = self.node.replicas.changes.since(&mut mark).into_iter();
+        let activity = changed
+            .flat_map(|group| self.node.replicas.of_group(group))
             .map(|replica| (replica.group(), replica.feeds().take_activity()));
         activity.collect()
     }
@@ -307,7 +311,9 @@ impl<C: Runtime> Replicator<C> {
     /// Records the planned locations of replicas, for groups without a local replica, and the retired replicas. From then on this
     /// node ignores votes and leader messages from retired replicas.
     pub fn set_placement(&self, groups: Vec<GroupPlan>, retired_replicas: DirectoryRetiredReplicas) {
-        self.node.replicas.plans.replace(groups);
+        for group in self.node.replicas.plans.replace(groups) {
+            self.node.replicas.changes.record(group);
+        }
         self.node.replicas.retired.merge(retired_replicas);
     }
 
@@ -548,7 +554,7 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         self.node.replicas.leader_of(group).is_some()
     }
 
-    /// Several workers call this every second, so it reads only the local replicas, not all groups.
+    /// Reads only the local replicas, not all groups.
     fn led_mail_groups(&self) -> Vec<GroupId> {
         let replicas = &self.node.replicas;
         let leaders = replicas.all().into_iter().filter(|replica| replica.leads());
@@ -557,6 +563,13 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         groups.sort_unstable();
         groups.dedup();
         groups
+    }
+
+    fn changed_mail_groups(&self, mark: &mut u64) -> Option<Vec<GroupId>> {
+        let replicas = &self.node.replicas;
+        let mut groups = replicas.changes.since(mark);
+        groups.retain(|group| *group != GroupId::SYSTEM && replicas.plans.contains(*group));
+        Some(groups)
     }
 
     fn level(&self, group: GroupId) -> Level {

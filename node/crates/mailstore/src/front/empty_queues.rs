@@ -8,7 +8,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use mail_model::GroupId;
 use replication::Token;
 
-use super::{Mailstore, StoreError};
+use super::{GroupVisits, Mailstore, StoreError};
 use crate::query::{CountQueue, GetOutboundSummary, GetUndeliverableTotal, ListUnfinishedSubmissions};
 
 /// One of the places where mail waits in a group.
@@ -24,13 +24,17 @@ pub enum QueueKind {
     Scheduled,
 }
 
-/// For each queue, the last entry at which it was seen empty.
 #[derive(Default)]
-pub(super) struct EmptyQueues(Mutex<HashMap<(GroupId, QueueKind), Token>>);
+pub(super) struct EmptyQueues {
+    /// For each queue, the last entry at which it was seen empty.
+    empty_at: Mutex<HashMap<(GroupId, QueueKind), Token>>,
+    /// For each kind, the led groups that were not known to be empty when last asked.
+    candidates: Mutex<HashMap<QueueKind, (GroupVisits, Vec<GroupId>)>>,
+}
 
 impl EmptyQueues {
     fn lock(&self) -> MutexGuard<'_, HashMap<(GroupId, QueueKind), Token>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.empty_at.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -43,12 +47,25 @@ impl Mailstore {
     /// The groups that this node leads and that may have mail of this kind, in ascending order.
     pub async fn led_groups_with(&self, kind: QueueKind) -> Vec<GroupId> {
         let mut groups = Vec::new();
-        for group in self.led_groups() {
+        for group in self.led_groups_not_known_empty(kind) {
             if !self.is_queue_empty(group, kind).await {
                 groups.push(group);
             }
         }
         groups
+    }
+
+    pub(super) fn led_groups_not_known_empty(&self, kind: QueueKind) -> Vec<GroupId> {
+        let mut candidates = self
+            .inner
+            .empty_queues
+            .candidates
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        let (visits, groups) = candidates.entry(kind).or_default();
+        *groups = visits.next_round(self, groups.iter().copied()).visit;
+        groups.retain(|group| !self.is_known_empty(*group, kind));
+        groups.clone()
     }
 
     pub(super) fn is_known_empty(&self, group: GroupId, kind: QueueKind) -> bool {

@@ -21,9 +21,7 @@ impl LedQueues {
     /// Returns the groups whose queues may be non-empty. There may be thousands of groups, and most have nothing queued.
     #[must_use]
     pub fn groups(&self) -> Vec<GroupId> {
-        let mut groups = self.store.led_groups();
-        groups.retain(|group| !self.store.is_known_empty(*group, QueueKind::Local));
-        groups
+        self.store.led_groups_not_known_empty(QueueKind::Local)
     }
 
     /// Counts the queued deliveries in the groups that answer.

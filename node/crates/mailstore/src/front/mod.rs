@@ -68,6 +68,7 @@ mod unreadable_retained;
 mod updates;
 mod usage;
 mod view;
+mod visits;
 mod watch;
 mod web_sessions;
 
@@ -115,6 +116,7 @@ pub use unreadable_retained::{Retained, UnreadableRetained};
 pub use updates::{Update, Updates};
 pub use usage::Usage;
 pub use view::{Expunges, MailboxView, SelectMode};
+pub use visits::{GroupRound, GroupVisits};
 pub use watch::{AccountWatch, Change};
 
 use self::routing::AccountState;

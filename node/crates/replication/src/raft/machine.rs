@@ -7,8 +7,8 @@
 //! - The group's level never falls.
 
 use std::ops::ControlFlow;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::{io, iter};
 
 use bytes::Bytes;
@@ -20,6 +20,7 @@ use openraft::storage::{
 use openraft::{EntryPayload, OptionalSend};
 use shelf::{ErrorClass, KeyRange, ReplicaStore, ShelfError, StagedSnapshot, Staging, StateEvent, StateTxn, StateView};
 
+use super::changes::ChangedGroups;
 use super::digest::Digests;
 use super::feed::FeedHub;
 use super::level::{apply_level_entry, level_of};
@@ -57,6 +58,8 @@ pub(crate) struct Machine {
     /// The group's level as applied; see [`Machine::level`].
     level: Arc<AtomicU32>,
     feeds: Arc<FeedHub>,
+    /// Set once the replica runs.
+    changes: Arc<OnceLock<Arc<ChangedGroups>>>,
     digests: Arc<Digests>,
     transfers: Arc<Transfers>,
     /// Whether openraft has built or installed a snapshot.
@@ -83,6 +86,7 @@ impl Machine {
             app,
             applied_index: Arc::new(Watched::new(token)),
             feeds,
+            changes: Arc::default(),
             digests: Arc::default(),
             transfers: Arc::default(),
             has_snapshot: Arc::default(),
@@ -346,6 +350,19 @@ impl Machine {
     fn publish(&self, last: LogIndex, events: Vec<StateEvent>) {
         self.applied_index.replace(Token(last.0));
         self.feeds.deliver(events);
+        self.record_change();
+    }
+
+    /// Records the group in `changes`, now and whenever its applied index changes.
+    pub(crate) fn report_changes_to(&self, changes: Arc<ChangedGroups>) {
+        let _ = self.changes.set(changes);
+        self.record_change();
+    }
+
+    fn record_change(&self) {
+        if let Some(changes) = self.changes.get() {
+            changes.record(self.store.group());
+        }
     }
 
     /// Builds a snapshot of the applied state. Blocks on the disk.
@@ -475,6 +492,7 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         self.has_snapshot.store(true, Ordering::Relaxed);
         self.applied_index.replace(Token(last.index));
         self.feeds.notify_lagged();
+        self.record_change();
         Ok(())
     }
 

@@ -13,6 +13,7 @@
 //!
 //! Must not know: which replicas run on this node, and which nodes are healthy.
 
+pub(crate) mod changes;
 pub(crate) mod commit_index;
 #[cfg(test)]
 pub(crate) mod conformance;

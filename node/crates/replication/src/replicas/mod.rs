@@ -44,6 +44,7 @@ use self::running::RunningReplicas;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
 use crate::limits::{HAND_OVER_TIMEOUT_MS, LIVENESS_INTERVAL_MS};
 use crate::peers::Peers;
+use crate::raft::changes::ChangedGroups;
 use crate::raft::log_store::BlobSource;
 use crate::raft::seen::SeenTable;
 use crate::record::LogIdRow;
@@ -73,6 +74,8 @@ pub(crate) struct Replicas<C: GroupTypes> {
     running: RwLock<RunningReplicas<Replica<C>>>,
     /// The planned locations of replicas.
     pub(crate) plans: Plans,
+    /// The groups that have applied entries, started or stopped a replica, or got a level from their plan.
+    pub(crate) changes: Arc<ChangedGroups>,
     /// Retired replicas, whose messages are ignored (DESIGN D2).
     pub(crate) retired: RetiredReplicas,
     /// The levels that this release supports.
@@ -95,6 +98,7 @@ impl<C: GroupTypes> Replicas<C> {
             remote: OnceLock::new(),
             running: RwLock::default(),
             plans,
+            changes: Arc::default(),
             retired: RetiredReplicas::new(shelves),
             levels: KnownLevels::new(max_level),
             doubtful: DoubtfulReplicas::default(),
@@ -228,7 +232,13 @@ impl<C: GroupTypes> Replicas<C> {
 
     /// Unregisters a replica, so that it receives no more requests.
     fn unregister(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
-        self.running.write().unwrap_or_else(PoisonError::into_inner).remove(id)
+        let replica = self
+            .running
+            .write()
+            .unwrap_or_else(PoisonError::into_inner)
+            .remove(id)?;
+        self.changes.record(replica.group());
+        Some(replica)
     }
 
     /// Stops an unregistered replica. Its subscribers switch to other replicas.

@@ -26,9 +26,16 @@ impl Plans {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Replaces all plans.
-    pub(crate) fn replace(&self, groups: Vec<GroupPlan>) {
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = by_group(groups);
+    /// Replaces all plans. Returns the groups that are new or have another level.
+    pub(crate) fn replace(&self, groups: Vec<GroupPlan>) -> Vec<GroupId> {
+        let new = by_group(groups);
+        let mut plans = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let changed = new
+            .values()
+            .filter(|plan| plans.get(&plan.group).is_none_or(|old| old.level != plan.level));
+        let changed = changed.map(|plan| plan.group).collect();
+        *plans = new;
+        changed
     }
 
     /// All plans, ordered by group.

@@ -273,7 +273,8 @@ impl<C: GroupTypes> Replicas<C> {
         self.running
             .write()
             .unwrap_or_else(PoisonError::into_inner)
-            .insert(id, replica.group(), replica);
+            .insert(id, replica.group(), replica.clone());
+        replica.machine().report_changes_to(self.changes.clone());
         let replicas = Arc::downgrade(self);
         let watch_shelf = async move {
             let error = shelf.failed().await;

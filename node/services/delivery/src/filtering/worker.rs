@@ -12,7 +12,7 @@ use localization::Language;
 use mail_message::Notice;
 use mail_model::{AccountId, Address, GroupId, Mailbox};
 use mailstore::command::Filtering;
-use mailstore::front::{Freshness, GeneratedMessage, GeneratedRecipient};
+use mailstore::front::{Freshness, GeneratedMessage, GeneratedRecipient, GroupVisits};
 use mailstore::limits::QUEUE_LIFETIME_MS;
 use mailstore::record::{
     DsnTarget, FailureCause, NotificationMessage, NotificationRecipient, PendingReply, PendingReplyId, ReplyContent,
@@ -54,9 +54,10 @@ impl Worker for ReplyWorker {
 
     async fn work(&self) {
         let mut states: BTreeMap<GroupId, GroupState> = BTreeMap::new();
+        let mut visits = GroupVisits::default();
         loop {
             next_poll(REPLY_POLL_INTERVAL).await;
-            let mut groups = self.context.store.led_groups();
+            let mut groups = visits.next_round(&self.context.store, states.keys().copied()).visit;
             groups.retain(|group| self.context.store.supports_scripts(*group));
             let rounds = Vec::from_iter(
                 groups
@@ -64,6 +65,7 @@ impl Worker for ReplyWorker {
                     .map(|group| self.round(group, states.remove(&group).unwrap_or_default())),
             );
             states = stream::iter(rounds).buffer_unordered(QUEUE_CONCURRENCY).collect().await;
+            states.retain(|_, state| state.scanned_at.is_none() || state.retry_at.is_some());
         }
     }
 }

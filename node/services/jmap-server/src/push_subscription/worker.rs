@@ -9,7 +9,7 @@ use cluster_directory::AccessUpdate;
 use delivery::DeliveryContext;
 use mail_model::{AccountId, GroupId};
 use mailbox::Access;
-use mailstore::front::PushFeed;
+use mailstore::front::{GroupVisits, PushFeed};
 use mailstore::record::PushId;
 use node_base::poll::next_poll_at;
 use node_base::worker::Worker;
@@ -38,6 +38,7 @@ type Changes = (GroupId, Vec<(AccountId, PushId)>);
 /// The tasks of the worker. Dropping it ends them.
 #[derive(Default)]
 struct Tasks {
+    visits: GroupVisits,
     /// Each with the task that follows its feed.
     groups: BTreeMap<GroupId, (Arc<LedGroup>, AbortHandle)>,
     senders: BTreeMap<SenderKey, watch::Sender<()>>,
@@ -77,23 +78,19 @@ impl Worker for PushWorker {
 impl Tasks {
     fn follow_leadership(&mut self, worker: &PushWorker, changes: &mpsc::Sender<Changes>) {
         let store = &worker.delivery.store;
-        let led = BTreeSet::from_iter(
-            store
-                .led_groups()
-                .into_iter()
-                .filter(|group| store.supports_push(*group)),
-        );
-        if self.groups.keys().any(|group| !led.contains(group)) {
+        // A group with senders is pending, so that they stop as soon as this node has lost it.
+        let round = self
+            .visits
+            .next_round(store, self.senders.keys().map(|(.., group)| *group));
+        let lost = BTreeSet::from_iter(round.lost);
+        if !lost.is_empty() {
             // A sender finishes and records its current request, so that the next leader does not repeat it.
-            self.senders.retain(|(.., group), _| led.contains(group));
-            self.groups.retain(|group, (_, feed)| {
-                if !led.contains(group) {
-                    feed.abort();
-                }
-                led.contains(group)
-            });
+            self.senders.retain(|(.., group), _| !lost.contains(group));
+            for (_, feed) in lost.iter().filter_map(|group| self.groups.remove(group)) {
+                feed.abort();
+            }
         }
-        for id in led {
+        for id in round.visit.into_iter().filter(|group| store.supports_push(*group)) {
             self.groups.entry(id).or_insert_with(|| {
                 let group = LedGroup {
                     id,

@@ -15,7 +15,7 @@ use mail_model::{AccountId, GroupId, SubmissionId};
 use mailbox::Access;
 use mailstore::StoreError;
 use mailstore::command::{Operation, Outcome, SubmissionStep};
-use mailstore::front::QueueKind;
+use mailstore::front::{GroupVisits, QueueKind};
 use node_base::clock::now_ms;
 use node_base::lock;
 use node_base::poll::next_poll;
@@ -28,9 +28,6 @@ use crate::limits::{JMAP_PASSWORD_CHECK_INTERVAL, JMAP_SUBMISSION_CONCURRENCY, J
 
 /// The worker.
 pub struct SubmissionWorker(pub Arc<DeliveryContext>);
-
-/// A group has nothing to do before this time, as long as its last entry has this index.
-type IdleUntil = (u64, Option<u64>);
 
 /// What a node has claimed a submission for.
 enum Claimed {
@@ -58,29 +55,40 @@ impl SubmissionWorker {
     }
 
     async fn keep_sending(&self) {
-        let mut idle = BTreeMap::<GroupId, IdleUntil>::new();
+        let (store, mut visits) = (&self.0.store, GroupVisits::default());
+        // The groups that have submissions, with the time of their next visit.
+        let mut waiting = BTreeMap::<GroupId, u64>::new();
         loop {
             next_poll(JMAP_SUBMISSION_POLL_INTERVAL).await;
-            let groups = self.0.store.led_groups().into_iter();
-            let groups = Vec::from_iter(groups.filter(|group| self.0.store.supports_change_log(*group)));
-            let polled = join_all(groups.iter().map(|group| self.poll(*group, idle.get(group).copied()))).await;
-            idle = groups
-                .into_iter()
-                .zip(polled)
-                .filter_map(|(group, until)| Some((group, until?)))
-                .collect();
+            let now = now_ms();
+            let due = Vec::from_iter(
+                waiting
+                    .iter()
+                    .filter(|(_, due_ms)| **due_ms <= now)
+                    .map(|(group, _)| *group),
+            );
+            let mut round = visits.next_round(store, due);
+            for group in round.lost.iter().chain(&round.visit) {
+                waiting.remove(group);
+            }
+            round.visit.retain(|group| store.supports_change_log(*group));
+            let polled = join_all(round.visit.iter().map(|group| self.poll(*group))).await;
+            waiting.extend(
+                round
+                    .visit
+                    .into_iter()
+                    .zip(polled)
+                    .filter(|(_, due_ms)| *due_ms != u64::MAX),
+            );
         }
     }
 
-    async fn poll(&self, group: GroupId, idle: Option<IdleUntil>) -> Option<IdleUntil> {
-        let index = self.0.store.applied_token(group).map(|token| token.0);
-        if idle.is_some_and(|(until_ms, known_index)| now_ms() < until_ms && known_index == index) {
-            return idle;
-        }
+    /// Returns when to visit the group again, if it does not change.
+    async fn poll(&self, group: GroupId) -> u64 {
         let next_ms = self.send_due(group, now_ms()).await;
-        let next_ms =
-            next_ms.inspect_err(|error| tracing::debug!(%group, %error, "failed to read the due submissions"));
-        Some((next_ms.ok()?, index))
+        next_ms
+            .inspect_err(|error| tracing::debug!(%group, %error, "failed to read the due submissions"))
+            .unwrap_or(0)
     }
 
     /// Sends what is due by `now_ms`. Returns the earliest time that it has found, which may have passed.

@@ -33,7 +33,7 @@ use async_trait::async_trait;
 use cluster_directory::{AccountState, Read};
 use mail_model::{AccountId, GroupId};
 use mailstore::Account;
-use mailstore::front::Freshness;
+use mailstore::front::{Freshness, GroupVisits};
 use mailstore::record::ListSchedule;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::clock::now_ms;
@@ -67,7 +67,9 @@ impl Worker for ListWorker {
         describe_metrics();
         let (store, turns) = (&self.0.context.store, Arc::new(Semaphore::new(LIST_CONCURRENCY)));
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<AccountId, AbortHandle>::new());
-        let (mut known, mut woken_groups) = (BTreeMap::new(), BTreeSet::new());
+        let (mut known, mut woken_groups) = (BTreeMap::<GroupId, Schedules>::new(), BTreeSet::new());
+        let (mut visits, mut unread) = (GroupVisits::default(), Vec::new());
+        let mut waking = BTreeMap::<GroupId, AbortHandle>::new();
         loop {
             next_poll(POLL_INTERVAL).await;
             while let Some(ended) = tasks.try_join_next() {
@@ -77,16 +79,39 @@ impl Worker for ListWorker {
                 }
             }
             running.retain(|_, task| !task.is_finished());
-            known = self.read_schedules(known).await;
-            woken_groups.retain(|group| store.leads(*group));
-            for group in known.keys().copied() {
+            let now = now_ms();
+            let mut pending = std::mem::take(&mut unread);
+            // A task that wakes a group ends early if the group is lost, and the round has to notice that loss.
+            pending.extend(waking.keys().copied());
+            waking.retain(|_, task| !task.is_finished());
+            for (group, (_, schedules)) in &known {
+                if schedules.iter().any(|(_, schedule)| schedule.due_ms <= now) {
+                    pending.push(*group);
+                }
+            }
+            let round = visits.next_round(store, pending);
+            for group in round.lost {
+                known.remove(&group);
+                woken_groups.remove(&group);
+            }
+            for group in round.visit {
+                if !store.supports_mailing_lists(group) {
+                    continue;
+                }
+                let Some(schedules) = self.read_schedules(group, known.remove(&group)).await else {
+                    unread.push(group);
+                    continue;
+                };
+                if !schedules.1.is_empty() {
+                    known.insert(group, schedules);
+                }
                 if store.supports_list_roles(group) && woken_groups.insert(group) {
-                    tasks.spawn(self.0.clone().wake_group(group));
+                    waking.insert(group, tasks.spawn(self.0.clone().wake_group(group)));
                 }
             }
             let mut delay_ms = 0;
             for (group, (_, schedules)) in &known {
-                for (id, schedule) in schedules.iter().filter(|(_, schedule)| schedule.due_ms <= now_ms()) {
+                for (id, schedule) in schedules.iter().filter(|(_, schedule)| schedule.due_ms <= now) {
                     delay_ms = delay_ms.max(now_ms().saturating_sub(schedule.due_ms));
                     let run = || tasks.spawn(self.0.clone().run(store.account(*id, *group), turns.clone()));
                     running.entry(*id).or_insert_with(run);
@@ -98,25 +123,15 @@ impl Worker for ListWorker {
 }
 
 impl ListWorker {
-    /// Reads the schedules of the led groups that have applied an entry since.
-    async fn read_schedules(&self, mut known: BTreeMap<GroupId, Schedules>) -> BTreeMap<GroupId, Schedules> {
-        let (store, mut current) = (&self.0.context.store, BTreeMap::new());
-        for group in store
-            .led_groups()
-            .into_iter()
-            .filter(|group| store.supports_mailing_lists(*group))
-        {
-            let applied = store.applied_token(group);
-            if let Some(schedules) = known
-                .remove(&group)
-                .filter(|(read_at, _)| applied.is_some() && *read_at == applied)
-            {
-                current.insert(group, schedules);
-            } else if let Ok(Ok(schedules)) = tokio::time::timeout(RETRY_DELAY, store.list_schedules(group)).await {
-                current.insert(group, (applied, schedules));
-            }
+    /// Reads the schedules of a group, unless it has applied no entry since `known`. Returns `None` if the read fails.
+    async fn read_schedules(&self, group: GroupId, known: Option<Schedules>) -> Option<Schedules> {
+        let store = &self.0.context.store;
+        let applied = store.applied_token(group);
+        if let Some(schedules) = known.filter(|(read_at, _)| applied.is_some() && *read_at == applied) {
+            return Some(schedules);
         }
-        current
+        let read = tokio::time::timeout(RETRY_DELAY, store.list_schedules(group)).await;
+        Some((applied, read.ok()?.ok()?))
     }
 }
 
