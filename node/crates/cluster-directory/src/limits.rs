@@ -262,6 +262,10 @@ pub const SEARCH_STEP_ROWS: usize = 60_000;
 pub const DOMAIN_LISTING_ADDRESSES_MAX: usize = 10_000;
 /// The latest changes to people that the directory lists. A cache that has missed more is loaded again.
 pub const PEOPLE_CHANGES_MAX: usize = 64;
+/// Consecutive new accounts of one batch that go to the same group.
+pub const GROUP_RUN_MAX: u64 = 64;
+/// Such a run is at most the average number of accounts in a group, divided by this.
+pub const GROUP_RUN_DIVISOR: u64 = 8;
 /// Accounts in a node's LDAP tree, in its address book of people, and in its list of principals. Newer ones are left out. Each takes
 /// about 1.3 kB in the tree, and 0.5 kB in each of the others.
 pub const CACHED_ACCOUNTS_MAX: usize = 1_250_000;
@@ -387,6 +391,7 @@ mail_model::limits_table!("mailstore: directory":
     RELEASE_NAME_BYTES_MAX as "PROGRAM_BYTES_MAX", BOOTSTRAP_ROWS_MAX as "FOUND_ROWS_MAX",
     BOOTSTRAP_REPLICAS_MAX as "FOUND_REPLICAS_MAX", REPLICAS_MAX, RECOVERY_ID_GAP as "NUMBERS_SKIPPED", PAGE_ROWS_MAX,
     SEARCH_ROWS_MAX, SEARCH_STEP_ROWS, DOMAIN_LISTING_ADDRESSES_MAX, PEOPLE_CHANGES_MAX, CACHED_ACCOUNTS_MAX,
+    GROUP_RUN_MAX, GROUP_RUN_DIVISOR,
     PAGE_BYTES_MAX, EVENTS_BATCH_MAX as "EVENTS_AT_ONCE_MAX", EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX,
     EVENT_EVIDENCE_MAX, DKIM_STEP_BYTES_MAX, DKIM_KEY_RETENTION_MS as "DKIM_KEPT_MS",
     JOURNAL_EVENTS_MAX as "EVENTS_KEPT", EVENT_DEDUP_WINDOW as "EVENTS_LOOKED_BACK",

@@ -56,8 +56,12 @@ pub fn change_each(
 
 async fn change_singly(directory: &Directory, steps: Vec<AccountStep>) -> Result<ChangeReply, ChangeError> {
     let mut reply = ChangeReply::Done;
-    for step in steps {
-        reply = directory.change(step).await?;
+    for mut step in steps {
+        let is_for_added = step.resolve(&reply);
+        let next = directory.change(step).await?;
+        if !is_for_added {
+            reply = next;
+        }
     }
     Ok(reply)
 }

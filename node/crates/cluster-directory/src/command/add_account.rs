@@ -12,7 +12,7 @@ use super::{
 };
 use crate::group_choice::{self, Candidate};
 use crate::key;
-use crate::limits::MAIL_GROUPS_MAX;
+use crate::limits::{GROUP_RUN_DIVISOR, GROUP_RUN_MAX, MAIL_GROUPS_MAX};
 use crate::record::{Account, AccountKind, AccountState, Cluster, Credential, Group, LoginRules};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
@@ -178,6 +178,16 @@ pub(super) struct OpenGroups {
     groups: BTreeMap<GroupId, Group>,
     classes: BTreeMap<GroupId, String>,
     free_tenths: BTreeMap<GroupId, u8>,
+    run: Option<Run>,
+}
+
+/// Consecutive accounts of one batch that go to the same group, so that the group creates them with one log entry.
+struct Run {
+    group: GroupId,
+    /// The class of the accounts.
+    class: Option<String>,
+    /// How many more it takes.
+    left: u64,
 }
 
 impl OpenGroups {
@@ -192,11 +202,23 @@ impl OpenGroups {
             groups: mail_groups.collect(),
             classes: rows::group_classes(rows)?,
             free_tenths: rows::read(rows, key::GROUP_SPACE)?.unwrap_or_default(),
+            run: None,
         })
     }
 
-    /// Below level 20 there are neither classes nor measurements, so this is the open mail group with the fewest accounts.
     fn choose(&mut self, account: AccountId, class: Option<&str>) -> Result<(GroupId, &mut Group), CommandError> {
+        let mut run = match self.run.take() {
+            Some(run) if run.left > 0 && run.class.as_deref() == class => run,
+            _ => self.start_run(account, class)?,
+        };
+        run.left -= 1;
+        let id = run.group;
+        self.run = Some(run);
+        Ok((id, self.groups.get_mut(&id).ok_or(Rejection::NoMailGroup)?))
+    }
+
+    /// Below level 20 there are neither classes nor measurements, so it takes the open mail group with the fewest accounts.
+    fn start_run(&self, account: AccountId, class: Option<&str>) -> Result<Run, CommandError> {
         let candidates = self.groups.iter().map(|(id, group)| Candidate {
             id: *id,
             accounts: group.accounts,
@@ -204,8 +226,20 @@ impl OpenGroups {
             free_tenths: self.free_tenths.get(id).copied(),
         });
         let best = group_choice::choose(&Vec::from_iter(candidates), class, account.0);
-        let id = best.ok_or(Rejection::NoMailGroup)?;
-        Ok((id, self.groups.get_mut(&id).ok_or(Rejection::NoMailGroup)?))
+        let group = best.ok_or(Rejection::NoMailGroup)?;
+        // All groups of a class get runs of the same length, which keeps the proportions of the choice.
+        let (mut peers, mut accounts) = (0_u64, 0_u64);
+        for (id, peer) in &self.groups {
+            if self.classes.get(id) == self.classes.get(&group) {
+                peers += 1;
+                accounts = accounts.saturating_add(peer.accounts);
+            }
+        }
+        Ok(Run {
+            group,
+            class: class.map(str::to_owned),
+            left: (accounts / peers.max(1) / GROUP_RUN_DIVISOR).clamp(1, GROUP_RUN_MAX),
+        })
     }
 }
 

@@ -1,16 +1,22 @@
 //! ChangeAccounts: many commands about accounts in one log entry, for imports. From level 27 on.
 //!
 //! Invariants
-//! - Each step has the effect and the reply that it would have as a command of its own.
+//! - Each step has the effect and the reply that it would have as a command of its own. Only the choice of groups differs:
+//!   consecutive additions go to one group in short runs.
+//! - No step creates a share. An account that its sequence has just created has none, and LDAP does not show it yet.
 //! - A sequence ends at its first rejection. Its earlier steps stay in effect, and the other sequences go on.
 
-use mail_model::Level;
+use std::ops::ControlFlow;
+
+use mail_model::{AccountId, Level};
 use minicbor::bytes::ByteVec;
 use minicbor::{Decode, Encode};
-use replication::{AppliedAt, StateTxn};
+use replication::{AppliedAt, KeyRange, ShelfError, StateTxn};
 
 use super::add_account::OpenGroups;
+use super::track_people::advance_version;
 use super::{ActivateAccount, AddAccount, AddAddress, ChangeReply, DirectoryCommand, SyncAccount, UpdateAccount};
+use crate::key;
 use crate::record::{self, AccountKind};
 use crate::rejection::CommandError;
 
@@ -38,6 +44,23 @@ pub enum AccountStep {
     Activate(#[n(0)] ActivateAccount),
 }
 
+impl AccountStep {
+    /// As the account of an [`Self::Update`] that follows an [`Self::Add`], it stands for the added account. The reply of the
+    /// sequence then stays that of the addition. No account has this id.
+    pub const ADDED: AccountId = AccountId(u64::MAX);
+
+    /// Replaces [`Self::ADDED`] by the account of `previous`, the reply of the sequence so far. Returns whether it has done so.
+    pub fn resolve(&mut self, previous: &ChangeReply) -> bool {
+        match (self, previous) {
+            (Self::Update(command), ChangeReply::AccountAdded { account, .. }) if command.account == Self::ADDED => {
+                command.account = *account;
+                true
+            }
+            _ => false,
+        }
+    }
+}
+
 impl From<AccountStep> for DirectoryCommand {
     fn from(step: AccountStep) -> Self {
         match step {
@@ -61,46 +84,89 @@ impl ChangeAccounts {
     }
 
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        let (mut replies, mut groups) = (Vec::with_capacity(self.sequences.len()), None);
+        let (mut replies, mut batch) = (Vec::with_capacity(self.sequences.len()), Batch::read(txn)?);
         for sequence in &self.sequences {
-            let reply = match apply_sequence(sequence, txn, applied, &mut groups) {
+            let reply = match batch.apply_sequence(sequence, txn, applied) {
                 Ok(reply) => reply,
                 Err(CommandError::Rejection(rejection)) => ChangeReply::Rejected(rejection),
                 Err(error) => return Err(error),
             };
             replies.push(ByteVec::from(record::encode(&reply)));
         }
+        advance_version(txn, applied, &batch.changed_people, false)?;
         Ok(ChangeReply::Sequences(replies))
     }
 }
 
-/// Returns the reply of the last step. Consecutive additions read the rows of the groups only once, into `groups`.
-fn apply_sequence(
-    sequence: &[AccountStep],
-    txn: &mut StateTxn<'_>,
-    applied: &AppliedAt,
-    groups: &mut Option<OpenGroups>,
-) -> Result<ChangeReply, CommandError> {
-    let mut reply = ChangeReply::Done;
-    for step in sequence {
-        reply = match step {
-            AccountStep::Add(command) => command.add(txn, applied, AccountKind::Person, groups)?,
-            other => {
-                *groups = None;
-                DirectoryCommand::from(other.clone()).apply(txn, applied)?
-            }
-        };
+/// What is read or written once for all steps.
+pub(super) struct Batch {
+    /// Kept from one addition to the next.
+    groups: Option<OpenGroups>,
+    /// The highest key of any share.
+    last_share: Option<Vec<u8>>,
+    /// The account of each step that has changed people.
+    pub(super) changed_people: Vec<Option<AccountId>>,
+}
+
+impl Batch {
+    fn read(txn: &StateTxn<'_>) -> Result<Self, ShelfError> {
+        let mut last_share = None;
+        txn.scan_reverse(&KeyRange::prefix(key::SHARES), &mut |row, _| {
+            last_share = Some(row.to_vec());
+            ControlFlow::Break(())
+        })?;
+        Ok(Self {
+            groups: None,
+            last_share,
+            changed_people: Vec::new(),
+        })
     }
-    Ok(reply)
+
+    /// False for an account that is newer than all that have shares.
+    pub(super) fn may_have_shares(&self, owner: AccountId) -> bool {
+        (self.last_share.as_ref()).is_some_and(|last| *last >= key::shares_of(owner))
+    }
+
+    /// Returns the reply of the last step.
+    fn apply_sequence(
+        &mut self,
+        sequence: &[AccountStep],
+        txn: &mut StateTxn<'_>,
+        applied: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        let mut reply = ChangeReply::Done;
+        for step in sequence {
+            if let AccountStep::Add(command) = step {
+                reply = command.add(txn, applied, AccountKind::Person, &mut self.groups)?;
+                continue;
+            }
+            let mut step = step.clone();
+            let is_for_added = step.resolve(&reply);
+            let command = DirectoryCommand::from(step);
+            if !is_for_added {
+                self.groups = None;
+                reply = command.apply_in(txn, applied, Some(&mut *self))?;
+            } else if matches!(reply, ChangeReply::AccountAdded { resumed: false, .. }) {
+                command.dispatch(txn, applied)?;
+                if command.changes_people(applied.level) {
+                    self.changed_people.push(super::modifications::account_of(&command));
+                }
+            } else {
+                command.apply_in(txn, applied, Some(&mut *self))?;
+            }
+        }
+        Ok(reply)
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use mail_model::AccountId;
-
     use super::*;
+    use crate::command::{FirstPassword, PersonChange, TrackModifications, TrackPeople};
+    use crate::limits::{GROUP_RUN_DIVISOR, GROUP_RUN_MAX, PEOPLE_CHANGES_MAX};
+    use crate::record::PeopleChange;
     use crate::rejection::Rejection;
-    use crate::testing::{Replica, address};
+    use crate::testing::{Replica, address, credential};
 
     fn add(name: &str) -> AccountStep {
         AccountStep::Add(AddAccount {
@@ -128,6 +194,128 @@ mod tests {
         let sequences = Vec::from_iter(steps.into_iter().map(|step| vec![step]));
         assert_eq!(apply_all(&mut batched, sequences), expected);
         assert_eq!(batched.topology().groups, single.topology().groups);
+    }
+
+    fn update(account: AccountId, number: u8) -> AccountStep {
+        AccountStep::Update(Box::new(UpdateAccount {
+            account,
+            login_changes: Vec::new(),
+            person: Some(PersonChange {
+                uuid: [number; 16],
+                name: Some(format!("User {number}")),
+                ..PersonChange::default()
+            }),
+            first_password: Some(FirstPassword {
+                credentials: vec![credential("secret")],
+                must_change: true,
+            }),
+        }))
+    }
+
+    fn tracking_replica() -> Replica {
+        let mut replica = Replica::with_domain_at("a.org", Level::ACCOUNT_BATCHES);
+        replica.apply_ok(TrackPeople {});
+        replica.apply_ok(TrackModifications {});
+        replica
+    }
+
+    fn changed_people(replica: &Replica) -> Vec<Option<AccountId>> {
+        let changes: Vec<PeopleChange> = record::decode(&replica.rows()[key::PEOPLE_CHANGES]).unwrap();
+        Vec::from_iter(changes.iter().map(|change| change.account))
+    }
+
+    #[test]
+    fn new_accounts_get_the_rows_of_single_commands() {
+        let (mut single, mut batched) = (tracking_replica(), tracking_replica());
+        let (mut sequences, mut expected, mut ids) = (Vec::new(), Vec::new(), Vec::new());
+        // The third has the UUID of the first, and the fourth resumes the third.
+        for (name, number) in [("ann@a.org", 1), ("bob@a.org", 2), ("cat@a.org", 1), ("cat@a.org", 3)] {
+            let added = single.apply(add(name));
+            let ChangeReply::AccountAdded { account, .. } = added else {
+                panic!("{name} is not added");
+            };
+            match single.apply(update(account, number)) {
+                ChangeReply::Done => {
+                    ids.push(account);
+                    expected.push(added);
+                }
+                rejected => expected.push(rejected),
+            }
+            sequences.push(vec![add(name), update(AccountStep::ADDED, number)]);
+        }
+        assert_eq!(apply_all(&mut batched, sequences), expected);
+        assert_eq!(ids.len(), 3);
+        let activate = |account: &AccountId| AccountStep::Activate(ActivateAccount { account: *account });
+        for id in &ids {
+            single.apply_ok(activate(id));
+        }
+        apply_all(&mut batched, Vec::from_iter(ids.iter().map(|id| vec![activate(id)])));
+
+        // These rows have log indexes or log times.
+        let mut stamped =
+            Vec::from([key::PEOPLE_VERSION, key::PEOPLE_CHANGES, key::MODIFICATION_TRACKING].map(Vec::from));
+        for id in ids {
+            stamped.extend([key::account(id), key::modified(&record::EntryKey::Account(id))]);
+            let [left, right] = [&single, &batched].map(|replica| {
+                let account = replica.account(id);
+                record::Account {
+                    credential_version: 0,
+                    created_ms: 0,
+                    password_version: account.password_version.and(Some(0)),
+                    ..account
+                }
+            });
+            assert_eq!(left, right);
+        }
+        let [left, right] = [&single, &batched].map(|replica| {
+            let mut rows = replica.rows();
+            for row in &stamped {
+                assert!(rows.remove(row).is_some(), "no row {row:?}");
+            }
+            rows
+        });
+        assert_eq!(left, right);
+        assert_eq!(changed_people(&batched), changed_people(&single));
+    }
+
+    #[test]
+    fn large_import_fills_the_groups_evenly_in_runs() {
+        let (mut replica, mut groups) = (tracking_replica(), Vec::new());
+        for batch in 0..6 {
+            let sequence = |number: u64| vec![add(&format!("user{batch}-{number}@a.org"))];
+            for reply in apply_all(&mut replica, Vec::from_iter((0..250).map(sequence))) {
+                let ChangeReply::AccountAdded { group, .. } = reply else {
+                    panic!("not added: {reply:?}");
+                };
+                groups.push(group);
+                let in_first = groups.iter().filter(|group| **group == groups[0]).count() as u64;
+                let total = groups.len() as u64;
+                let run = (total / 2 / GROUP_RUN_DIVISOR).clamp(1, GROUP_RUN_MAX);
+                assert!(in_first.abs_diff(total - in_first) <= run, "{in_first} of {total}");
+            }
+        }
+        assert!(groups[1_250..].chunk_by(|left, right| left == right).count() <= 4);
+    }
+
+    #[test]
+    fn batch_lists_only_its_latest_changes() {
+        let mut replica = tracking_replica();
+        let (ann, bob) = (replica.add_account("ann@a.org"), replica.add_account("bob@a.org"));
+        let mut steps = vec![update(bob, 2); PEOPLE_CHANGES_MAX];
+        steps.insert(0, update(ann, 1));
+        apply_all(&mut replica, vec![steps]);
+        assert_eq!(changed_people(&replica), [Some(bob); PEOPLE_CHANGES_MAX]);
+    }
+
+    #[test]
+    fn only_accounts_after_the_last_owner_skip_the_search_for_shares() {
+        let batch = Batch {
+            groups: None,
+            last_share: Some(key::share(AccountId(256), mail_model::Grantee::Everyone)),
+            changed_people: Vec::new(),
+        };
+        let searched = [255, 256, 257].map(|id| batch.may_have_shares(AccountId(id)));
+        assert_eq!(searched, [true, true, false]);
     }
 
     #[test]

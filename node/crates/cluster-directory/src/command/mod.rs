@@ -598,6 +598,16 @@ impl DirectoryCommand {
     }
 
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        self.apply_in(txn, applied, None)
+    }
+
+    /// `batch` is that of [`ChangeAccounts`], if the command is one of its steps.
+    fn apply_in(
+        &self,
+        txn: &mut StateTxn<'_>,
+        applied: &AppliedAt,
+        batch: Option<&mut change_accounts::Batch>,
+    ) -> Result<ChangeReply, CommandError> {
         // Commands of earlier levels check their level themselves.
         if self.level() >= Level::FORWARDING && applied.level < self.level() {
             let reason = format!("it needs level {}", self.level());
@@ -609,11 +619,18 @@ impl DirectoryCommand {
             false => None,
         };
         let reply = self.dispatch(txn, applied)?;
-        if let Some(owner) = self.changed_owner().filter(|_| applied.level >= Level::SHARING) {
+        if let Some(owner) = self.changed_owner().filter(|_| applied.level >= Level::SHARING)
+            && batch.as_ref().is_none_or(|batch| batch.may_have_shares(owner))
+        {
             crate::shares::notify_readers(txn, owner)?;
         }
         if changes_people {
-            track_people::advance_version(txn, applied, self)?;
+            let account = modifications::account_of(self);
+            let is_recovery = matches!(self, Self::RecoverFromReplica(_) | Self::RebootstrapCluster(_));
+            match batch {
+                Some(batch) => batch.changed_people.push(account),
+                None => track_people::advance_version(txn, applied, &[account], is_recovery)?,
+            }
         }
         if let Some(before) = before {
             before.record(txn, applied)?;

@@ -190,7 +190,10 @@ impl ShownPerson {
     fn read(rows: &dyn Rows, id: AccountId) -> Result<Option<Self>, ShelfError> {
         let account = rows::account(rows, id)?;
         let account = account.filter(|account| account.state == AccountState::Active && !account.kind.is_shared());
-        Ok(account.zip(rows::person(rows, id)?).map(|(account, person)| {
+        let Some(account) = account else {
+            return Ok(None);
+        };
+        Ok(rows::person(rows, id)?.map(|person| {
             let rules = account.login_rules;
             let is_missing = account.source.is_some_and(|link| link.entry.is_missing);
             let is_blocked = rules.is_locked || rules.is_blocked_by_source || is_missing;

@@ -4,11 +4,11 @@
 //! - Once [`TrackPeople`] has created the row, every command that can change an entry stores its log index there.
 //! - From level 27 on, it also appends itself to the list of the latest changes. That list has no gap, and a recovery empties it.
 
-use mail_model::Level;
+use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, ShelfError, StateTxn};
 
-use super::{ChangeReply, DirectoryCommand};
+use super::ChangeReply;
 use crate::limits::PEOPLE_CHANGES_MAX;
 use crate::record::PeopleChange;
 use crate::rows::Rows;
@@ -25,12 +25,14 @@ impl TrackPeople {
     }
 }
 
+/// `accounts` has the [`PeopleChange::account`] of each change, oldest first.
 pub(super) fn advance_version(
     txn: &mut StateTxn<'_>,
     applied: &AppliedAt,
-    command: &DirectoryCommand,
+    accounts: &[Option<AccountId>],
+    is_recovery: bool,
 ) -> Result<(), ShelfError> {
-    if txn.row(key::PEOPLE_VERSION)?.is_none() {
+    if accounts.is_empty() || txn.row(key::PEOPLE_VERSION)?.is_none() {
         return Ok(());
     }
     TrackPeople::apply(txn, applied);
@@ -38,20 +40,15 @@ pub(super) fn advance_version(
         return Ok(());
     }
     let mut changes: Vec<PeopleChange> = rows::read(txn, key::PEOPLE_CHANGES)?.unwrap_or_default();
-    if matches!(
-        command,
-        DirectoryCommand::RecoverFromReplica(_) | DirectoryCommand::RebootstrapCluster(_)
-    ) {
+    if is_recovery {
         changes.clear();
     }
-    if changes.len() >= PEOPLE_CHANGES_MAX {
-        changes.remove(0);
-    }
-    changes.push(PeopleChange {
+    changes.extend(accounts.iter().map(|account| PeopleChange {
         index: applied.index.0,
         time_ms: applied.log_time_ms,
-        account: super::modifications::account_of(command),
-    });
+        account: *account,
+    }));
+    changes.drain(..changes.len().saturating_sub(PEOPLE_CHANGES_MAX));
     rows::write(txn, key::PEOPLE_CHANGES.to_vec(), &changes);
     Ok(())
 }

@@ -31,25 +31,23 @@ struct Job {
 type Slot = Result<Job, ApiError>;
 
 impl Job {
-    fn addition(&self) -> Vec<AccountStep> {
-        if self.place.is_some() {
-            return Vec::new();
+    /// Adds the account if it is new, and sets its password and its settings.
+    fn addition_and_update(&self) -> Vec<AccountStep> {
+        let mut steps = Vec::new();
+        if self.place.is_none() {
+            steps.push(AccountStep::Add(AddAccount {
+                address: self.changes.address.clone(),
+                credentials: Vec::new(),
+                quota_bytes: self.changes.quota_bytes,
+            }));
         }
-        vec![AccountStep::Add(AddAccount {
-            address: self.changes.address.clone(),
-            credentials: Vec::new(),
-            quota_bytes: self.changes.quota_bytes,
-        })]
-    }
-
-    fn update(&self) -> Vec<AccountStep> {
-        let is_needed = self.password.is_some() || !self.changes.settings.names.is_empty();
-        let Some((account, _)) = self.place.filter(|_| is_needed) else {
-            return Vec::new();
-        };
-        let mut command = self.changes.settings.to_command(account);
-        command.first_password.clone_from(&self.password);
-        vec![AccountStep::Update(Box::new(command))]
+        if self.password.is_some() || !self.changes.settings.names.is_empty() {
+            let account = self.place.map_or(AccountStep::ADDED, |(account, _)| account);
+            let mut command = self.changes.settings.to_command(account);
+            command.first_password.clone_from(&self.password);
+            steps.push(AccountStep::Update(Box::new(command)));
+        }
+        steps
     }
 
     fn aliases(&self) -> Vec<AccountStep> {
@@ -112,8 +110,7 @@ impl Importer {
                 Err(error) => *slot = Err(error),
             }
         }
-        self.change(slots, Job::addition).await;
-        self.change(slots, Job::update).await;
+        self.change(slots, Job::addition_and_update).await;
         let mut notices = Vec::new();
         for job in slots.iter().flatten() {
             if let (Some(stored), Some(_)) = (&job.changes.existing, &job.password) {

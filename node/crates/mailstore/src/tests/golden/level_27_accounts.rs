@@ -92,6 +92,19 @@ fn directory(log: &mut Recorder) {
     );
     assert!(matches!(replies[..], [AccountAdded { .. }, Done, AccountAdded { .. }]));
 
+    log.describe("an update of the added account, which is new and then resumed");
+    let locked = [add("eve@a.org"), vec![lock(AccountStep::ADDED, true)]].concat();
+    assert!(matches!(
+        change(log, vec![locked.clone(), locked])[..],
+        [AccountAdded { resumed: false, .. }, AccountAdded { resumed: true, .. }]
+    ));
+
+    log.describe("groups with 16 accounts get runs of two");
+    change(
+        log,
+        Vec::from_iter((0..36).map(|number| add(&format!("u{number}@a.org")))),
+    );
+
     log.describe("the list of changes drops its oldest, and a recovery empties it");
     let locks = (0..PEOPLE_CHANGES_MAX).map(|number| lock(bob, number.is_multiple_of(2)));
     assert_eq!(change(log, vec![Vec::from_iter(locks)]), [Done]);
