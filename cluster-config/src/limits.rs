@@ -152,8 +152,12 @@ pub const LOGO_BYTES_MAX: usize = 4 << 20;
 
 /// Maximum size of an admin API request.
 pub const CALL_BYTES_MAX: usize = 1 << 20;
-/// Accounts in one call of an import. Hashing their passwords takes about ten seconds.
-pub const IMPORT_ROWS_PER_CALL: usize = 200;
+/// Accounts in one call of an import.
+pub const IMPORT_ROWS_PER_CALL: usize = 500;
+/// The same for a domain's administrator, for older nodes, and with passwords, which take about ten seconds to hash.
+pub const IMPORT_ROWS_PER_SMALL_CALL: usize = 200;
+/// Bytes of the rows in a call that has more rows than that. The audit log can record them all.
+pub const IMPORT_LARGE_CALL_BYTES_MAX: usize = 240 << 10;
 /// Accounts in one call that starts, stops or shows moves between groups.
 pub const ACCOUNT_MOVES_PER_CALL: usize = 1_000;
 /// Accounts in one call that searches for messages.
@@ -230,6 +234,7 @@ mail_model::limits_table!("cluster-config":
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, CONNECTIONS_DEFAULT,
     CONNECTION_LIMIT_MAX as "CONNECTIONS_HIGH", CONNECTIONS_PER_CLIENT_DEFAULT,
     CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT, RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX, SOCKET_PATH_BYTES_MAX,
+    IMPORT_ROWS_PER_SMALL_CALL, IMPORT_LARGE_CALL_BYTES_MAX,
     IMPORT_ROWS_PER_CALL, ACCOUNT_MOVES_PER_CALL, SEARCHED_ACCOUNTS_PER_CALL, REMOVED_MESSAGES_PER_CALL,
     GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, FILTER_TEST_BYTES_MAX as "TRIED_BYTES_MAX", REPLY_BYTES_MAX, DEMO_PORT_STEP,
     DEMO_NODES_MAX, UNDELIVERABLE_DAYS_DEFAULT, UNDELIVERABLE_DAYS_MAX, UNDELIVERABLE_BYTES_DEFAULT,

@@ -13,7 +13,7 @@ use accounts::bulk::concurrently;
 use admin_api::{
     AccountDetails, AccountSettings, CheckImport, Failure, Forwarding, ImportAccounts, ImportPlan, ImportRow,
 };
-use cluster_config::limits::IMPORT_ROWS_PER_CALL;
+use cluster_config::limits::{IMPORT_ROWS_PER_CALL, IMPORT_ROWS_PER_SMALL_CALL};
 use cluster_directory::limits::{ACCOUNT_ADDRESSES_MAX, FORWARDING_TARGETS_MAX};
 use cluster_directory::{
     AccountState, AccountSummary, Credential, DomainKind, Identifier, OutboundSettings, Owner, PosixTrial, Read,
@@ -93,9 +93,15 @@ impl Importer {
     }
 
     async fn run(mut self, rows: Vec<ImportRow>) -> Result<Results, ApiError> {
-        if rows.len() > IMPORT_ROWS_PER_CALL {
+        let is_slow = !self.node.view.is_cluster() || rows.iter().any(|row| row.password.is_some());
+        let rows_max = if is_slow {
+            IMPORT_ROWS_PER_SMALL_CALL
+        } else {
+            IMPORT_ROWS_PER_CALL
+        };
+        if rows.len() > rows_max {
             return Err(ApiError::refused(format_args!(
-                "one call imports at most {IMPORT_ROWS_PER_CALL} accounts"
+                "one call imports at most {rows_max} accounts"
             )));
         }
         if self.node.directory.supports_batches() {

@@ -207,6 +207,7 @@ pub const AUDIT_ACCOUNTS_MAX: usize = 20_000;
 pub const AUDIT_DOMAINS_MAX: usize = 100;
 /// Bytes of the arguments in the audit record of a change. A token or the console cannot make a larger one.
 pub const AUDIT_CHANGE_BYTES_MAX: usize = 256 << 10;
+const _: () = assert!(cluster_config::limits::IMPORT_LARGE_CALL_BYTES_MAX < AUDIT_CHANGE_BYTES_MAX);
 /// How much of its bound in bytes the audit log may fill before large imports are recorded without their rows.
 pub const AUDIT_IMPORT_PERCENT: u64 = 25;
 /// Bytes of the arguments in other audit records.

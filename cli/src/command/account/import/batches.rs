@@ -3,11 +3,15 @@
 use std::borrow::Borrow;
 
 use admin_api::{Call, Failure, FailureKind, ImportPlan, ImportRow};
-use cluster_config::limits::{CALL_BYTES_MAX, IMPORT_ROWS_PER_CALL};
+use cluster_config::limits::{
+    CALL_BYTES_MAX, IMPORT_LARGE_CALL_BYTES_MAX, IMPORT_ROWS_PER_CALL, IMPORT_ROWS_PER_SMALL_CALL,
+};
 use futures::{StreamExt, stream};
+use mail_model::Level;
 use tokio::time::sleep;
 
 use crate::admin_client::{AdminClient, CallError};
+use crate::command::level;
 use crate::limits::{IMPORT_ATTEMPTS_MAX, IMPORT_CALLS_PER_NODE, IMPORT_RETRY_DELAY};
 use crate::progress::Progress;
 
@@ -27,7 +31,15 @@ pub(super) async fn send<C: Call<Reply = Vec<RowResult>>>(
         .iter()
         .any(|row| Borrow::<ImportRow>::borrow(row).password.is_some());
     let calls_per_node = if has_passwords { 1 } else { IMPORT_CALLS_PER_NODE };
-    let chunks = rows.chunks(IMPORT_ROWS_PER_CALL);
+    let allows_large_calls = rows.len() > IMPORT_ROWS_PER_SMALL_CALL
+        && !has_passwords
+        && !client.has_token()
+        && matches!(level::has_reached(client, Level::ACCOUNT_BATCHES).await, Ok(true));
+    let chunks = rows.chunks(if allows_large_calls {
+        IMPORT_ROWS_PER_CALL
+    } else {
+        IMPORT_ROWS_PER_SMALL_CALL
+    });
     let batches = stream::iter(chunks.flat_map(split).enumerate());
     let calls = batches.map(|(number, batch)| send_batch(client, number, to_call(batch)));
     let mut replies = calls.buffered(calls_per_node * client.config().nodes.len());
@@ -46,7 +58,12 @@ fn split<R: Borrow<ImportRow>>(rows: &[R]) -> Vec<Vec<ImportRow>> {
     for row in rows {
         let row: &ImportRow = row.borrow();
         let row_bytes = serde_json::to_vec(row).map_or(0, |json| json.len());
-        if bytes + row_bytes > CALL_BYTES_MAX / 2 && !batch.is_empty() {
+        let bytes_max = if batch.len() < IMPORT_ROWS_PER_SMALL_CALL {
+            CALL_BYTES_MAX / 2
+        } else {
+            IMPORT_LARGE_CALL_BYTES_MAX
+        };
+        if bytes + row_bytes > bytes_max && !batch.is_empty() {
             batches.push(std::mem::take(&mut batch));
             bytes = 0;
         }
