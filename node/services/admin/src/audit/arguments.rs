@@ -9,7 +9,10 @@ pub(super) fn detailed(value: Value) -> Value {
     match value {
         Value::Array(items) => items
             .into_iter()
-            .map(|item| detailed(without_empty_fields(item)))
+            .map(|mut item| {
+                remove_empty_fields(&mut item);
+                detailed(item)
+            })
             .collect(),
         Value::Object(fields) => fields
             .into_iter()
@@ -29,16 +32,13 @@ pub(super) fn detailed(value: Value) -> Value {
 }
 
 /// Most fields of the rows of an import are null.
-fn without_empty_fields(value: Value) -> Value {
-    let Value::Object(fields) = value else {
-        return value;
-    };
-    let fields = fields
-        .into_iter()
-        .map(|(name, field)| (name, without_empty_fields(field)));
-    fields
-        .filter(|(_, field)| !field.is_null() && !field.as_object().is_some_and(Map::is_empty))
-        .collect()
+fn remove_empty_fields(value: &mut Value) {
+    if let Value::Object(fields) = value {
+        fields.retain(|_, field| {
+            remove_empty_fields(field);
+            !field.is_null() && !field.as_object().is_some_and(Map::is_empty)
+        });
+    }
 }
 
 /// Replaces the long lists of a [`detailed`] request by their length.
