@@ -157,7 +157,7 @@ pub const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Keep-alive interval of a bulk connection. Three probes may be lost.
 pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Idle timeout of a log connection. A silent vote connection to the same node ends its use earlier.
+/// Idle timeout of a log connection. A silent or reset vote connection to the same node ends its use earlier.
 pub const LOG_IDLE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Keep-alive interval of a log connection. Long polls keep these open to many nodes. QUIC repeats a lost keep-alive. Releases up
 /// to 0.27.0 have a shorter idle timeout, and send their own keep-alives on inbound connections too.

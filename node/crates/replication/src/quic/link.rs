@@ -23,6 +23,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::FutureExt;
 use mail_model::NodeId;
 use quinn::{Connection, Endpoint, ReadError, RecvStream, SendStream, WriteError};
 use tokio::runtime::Handle;
@@ -203,6 +204,25 @@ impl Link {
         is_match
     }
 
+    fn current_connection(&self) -> Option<Connection> {
+        match &*self.state() {
+            State::Up(connection) => Some(connection.clone()),
+            State::Down { .. } | State::Dialing { .. } => None,
+        }
+    }
+
+    /// Stops using the connection, because the peer has restarted, and sends a packet on it. If the peer does not know the
+    /// connection, its stateless reset ends the calls in flight, which would otherwise wait for the next keep-alive.
+    fn retire_after_restart(&self) {
+        let Some(connection) = self.current_connection() else {
+            return;
+        };
+        self.discard_connection(&connection);
+        if let Some(Ok((mut stream, _))) = connection.open_bi().now_or_never() {
+            let _ = stream.reset(Code::GivenUp.number());
+        }
+    }
+
     fn close_if_unused(&self) {
         let intervals = match self.class {
             Class::Vote => VOTE_UNUSED_INTERVALS,
@@ -234,7 +254,17 @@ impl Link {
     ) -> Result<Bytes, TransportError> {
         let (is_sent, began_at) = (AtomicBool::new(false), Instant::now());
         self.unused_checks.store(0, Ordering::Relaxed);
+        let vote_connection = match self.class {
+            Class::Vote => self.current_connection(),
+            Class::Log | Class::Bulk => None,
+        };
         let outcome = timeout_at(deadline, self.exchange(links, request, deadline, &is_sent)).await;
+        let close_reason = vote_connection.and_then(|connection| connection.close_reason());
+        if matches!(close_reason, Some(quinn::ConnectionError::Reset))
+            && let Some(log_link) = links.link_to(self.node, Class::Log)
+        {
+            log_link.retire_after_restart();
+        }
         if outcome.is_err()
             && self.class == Class::Vote
             && self.close_if_silent(began_at, links.silence_timeout)
@@ -337,10 +367,7 @@ impl Link {
         };
         // The dial task sends nothing. It drops its sender once the state is set.
         let _ = dial_ended.changed().await;
-        match &*self.state() {
-            State::Up(connection) => Some(connection.clone()),
-            State::Down { .. } | State::Dialing { .. } => None,
-        }
+        self.current_connection()
     }
 
     fn lookup_or_dial(self: &Arc<Self>, links: &Links) -> ConnectionLookup {

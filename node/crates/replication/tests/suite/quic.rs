@@ -389,6 +389,27 @@ async fn transport_reconnects_to_a_peer_restarted_on_the_same_port() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn long_poll_ends_when_a_vote_call_finds_the_peer_restarted() {
+    let ca = Authority::new();
+    let a = Node::start(&ca, 1);
+    let b = KillableNode::start(&ca, 2, "127.0.0.4:0".parse().expect("an address"));
+    let address = b.node.transport.local_addr();
+    a.add_peer(&b.node);
+    let poll = a.spawn(2, Class::Log, request(b'h', 1));
+    b.node.wait_for_requests(1).await;
+    assert!(a.call(2, Class::Vote, request(b'e', 1)).await.is_ok());
+    // The request is acknowledged meanwhile, so QUIC has nothing to repeat.
+    tokio::time::sleep(Duration::from_millis(100)).await;
+    b.kill().await;
+    let b = KillableNode::start(&ca, 2, address);
+    let _ = a.call(2, Class::Vote, request(b'e', 64)).await;
+    // The next keep-alive is due later than this.
+    let ended = tokio::time::timeout(Duration::from_secs(3), poll).await;
+    assert!(reason(ended.expect("the poll ends").expect("no panic")).contains("reset"));
+    b.kill().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn request_reported_as_unreachable_is_never_handled() {
     let ca = Authority::new();
     // Peers die without notice while they are being dialed.
