@@ -16,10 +16,14 @@ pub(crate) const PUSH_TOPIC: u64 = OUTBOUND_TOPIC - 1;
 /// The event of an account that leaves or enters a group. It is no [`AccountEvent`], so subscribers read everything again.
 pub(crate) const RELOCATED_EVENT: &[u8] = &[];
 
-/// The account whose events have this topic, if any.
+/// The modseq of an account that was created and has not changed since. It has no mail.
+const CREATION_MODSEQ: ModSeq = ModSeq(1);
+
+/// The account whose mail may have changed, given a topic and its last event.
 #[must_use]
-pub fn account_of_topic(topic: u64) -> Option<AccountId> {
-    (topic != OUTBOUND_TOPIC && topic != PUSH_TOPIC).then_some(AccountId(topic))
+pub fn changed_account(topic: u64, last_event: &[u8]) -> Option<AccountId> {
+    let is_new = || AccountEvent::from_bytes(last_event).is_ok_and(|event| event.modseq == CREATION_MODSEQ);
+    (topic != OUTBOUND_TOPIC && topic != PUSH_TOPIC && !is_new()).then_some(AccountId(topic))
 }
 
 /// One command changed the account.
@@ -46,5 +50,26 @@ impl AccountEvent {
 
     pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Self, CodecError> {
         codec::decode("account event", bytes)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn creation_is_no_change_of_mail() {
+        let account = AccountId(7);
+        for (modseq, expected) in [(1, None), (2, Some(account))] {
+            let event = AccountEvent {
+                account,
+                modseq: ModSeq(modseq),
+                mailboxes: Vec::new(),
+                metadata: None,
+            };
+            assert_eq!(changed_account(account.0, &event.to_bytes()), expected);
+        }
+        assert_eq!(changed_account(account.0, RELOCATED_EVENT), Some(account));
+        assert_eq!(changed_account(PUSH_TOPIC, &[]), None);
     }
 }

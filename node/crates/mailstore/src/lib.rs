@@ -33,7 +33,7 @@ mod tests;
 mod uid_set;
 
 pub use actor::{Actor, Grants};
-pub use event::{AccountEvent, account_of_topic};
+pub use event::{AccountEvent, changed_account};
 pub use front::{Account, Mailstore, StoreError};
 pub use id::{
     DeliveryId, DeliveryKey, IdSeed, LockId, RememberedId, RestoreStep, SenderToken, Snapshot, ThreadKey, UploadId,

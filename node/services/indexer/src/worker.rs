@@ -167,7 +167,10 @@ impl Indexer {
                 continue;
             }
             for (group, activity) in activity {
-                let accounts = activity.topics.into_iter().filter_map(mailstore::account_of_topic);
+                let accounts = activity
+                    .topics
+                    .iter()
+                    .filter_map(|(topic, event)| mailstore::changed_account(*topic, event));
                 self.queue(accounts.map(|account| AccountKey { group, account }), Depth::Changes);
             }
             requests

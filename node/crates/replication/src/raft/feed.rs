@@ -6,7 +6,7 @@
 //! - Delivery never blocks.
 //! - When the source replica stops or its disk hangs, its subscribers move to another replica.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
@@ -26,8 +26,8 @@ struct Subscriptions {
 /// A summary of the events of a replica, for background work that follows all topics.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Activity {
-    /// The topics that had an event.
-    pub topics: BTreeSet<u64>,
+    /// The topics that had an event, each with its last one.
+    pub topics: BTreeMap<u64, Bytes>,
     /// The number of events.
     pub events: u64,
 }
@@ -83,13 +83,14 @@ impl FeedHub {
         let Subscriptions { topics, activity, .. } = &mut *self.lock();
         activity.events += events.len() as u64;
         for event in events {
-            activity.topics.insert(event.topic);
+            let last = activity.topics.entry(event.topic).or_default();
+            *last = Bytes::from(event.event);
             let Some(subscribers) = topics.get_mut(&event.topic) else {
                 continue;
             };
             let feed_event = FeedEvent::Event {
                 token: Token(event.index.0),
-                event: Bytes::from(event.event),
+                event: last.clone(),
             };
             subscribers.retain(|subscriber| send_event(subscriber, &feed_event));
             if subscribers.is_empty() {
