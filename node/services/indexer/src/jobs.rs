@@ -1,7 +1,7 @@
 //! The accounts that wait for the indexer. An account is first examined. If it has a backlog, it is then built step by step, in
-//! turns with the others.
+//! turns with the others. The accounts of a pass wait in a queue of their own, so that they do not delay new mail.
 
-use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 
 use mail_model::GroupId;
 use mailbox::index::AccountKey;
@@ -23,6 +23,9 @@ pub(crate) struct Jobs {
     last_error: Option<String>,
     /// Accounts in `depths` that wait for a purge.
     purges: usize,
+    /// The accounts that a pass has yet to purge. A later pass does not change their order.
+    pass: VecDeque<AccountKey>,
+    in_pass: HashSet<AccountKey>,
 }
 
 impl Jobs {
@@ -41,6 +44,29 @@ impl Jobs {
             (None, _) => self.to_examine.push_back(account),
             (Some(_), _) => {}
         }
+    }
+
+    /// Queues a purge that waits for [`Self::advance_pass`].
+    pub(crate) fn add_to_pass(&mut self, account: AccountKey) {
+        if self.in_pass.insert(account) {
+            self.pass.push_back(account);
+        }
+    }
+
+    /// Makes the next account of the pass the next examination. Returns false if none is left.
+    pub(crate) fn advance_pass(&mut self) -> bool {
+        let Some(account) = self.pass.pop_front() else {
+            return false;
+        };
+        self.in_pass.remove(&account);
+        // If `add` queues it too, that later place is skipped.
+        self.to_examine.push_front(account);
+        self.add(account, Depth::Purge);
+        true
+    }
+
+    pub(crate) fn has_pass(&self) -> bool {
+        !self.pass.is_empty()
     }
 
     /// Takes the next examination. The caller must end it with [`Self::end_examination`] or [`Self::fail`].
@@ -126,7 +152,7 @@ impl Jobs {
     }
 
     pub(crate) fn has_purges(&self) -> bool {
-        self.purges > 0 || self.running.is_some_and(|(_, depth)| depth >= Depth::Purge)
+        self.has_pass() || self.purges > 0 || self.running.is_some_and(|(_, depth)| depth >= Depth::Purge)
     }
 
     /// The last error, if a purge waits for its retry.
@@ -143,6 +169,9 @@ impl Jobs {
             .filter(|account| !self.depths.contains_key(account));
         let running = self.running.filter(|(account, _)| !self.backlogs.contains_key(account));
         let accounts = self.depths.len() + building.count() + self.failed.len() + usize::from(running.is_some());
+        let others = self.depths.keys().chain(self.backlogs.keys()).chain(self.failed.keys());
+        let counted: HashSet<_> = others.filter(|account| self.in_pass.contains(*account)).collect();
+        let accounts = accounts + self.pass.len() - counted.len();
         (accounts as u64, self.backlogs.values().sum())
     }
 
@@ -186,6 +215,30 @@ mod tests {
         assert_eq!(jobs.next_examination(), Some((two, Depth::Changes)));
         jobs.end_examination(two, 0);
         assert_eq!(jobs.waiting(), (0, 0));
+    }
+
+    #[test]
+    fn new_mail_does_not_wait_for_a_pass_and_a_later_pass_keeps_the_order() {
+        let (mut jobs, one, two) = (Jobs::default(), key(1, 1), key(1, 2));
+        jobs.add_to_pass(one);
+        jobs.add_to_pass(two);
+        jobs.add(two, Depth::Changes);
+        assert_eq!(jobs.waiting(), (2, 0));
+        assert_eq!(jobs.next_examination(), Some((two, Depth::Changes)));
+        jobs.end_examination(two, 0);
+        assert_eq!(jobs.next_examination(), None);
+        assert!(jobs.has_purges() && !jobs.has_backlog());
+        assert!(jobs.advance_pass());
+        assert_eq!(jobs.next_examination(), Some((one, Depth::Purge)));
+        jobs.end_examination(one, 0);
+        jobs.add_to_pass(one);
+        jobs.add_to_pass(two);
+        for account in [two, one] {
+            assert!(jobs.advance_pass());
+            assert_eq!(jobs.next_examination(), Some((account, Depth::Purge)));
+            jobs.end_examination(account, 0);
+        }
+        assert!(!jobs.advance_pass() && !jobs.has_purges());
     }
 
     #[test]

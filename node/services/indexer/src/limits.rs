@@ -19,6 +19,12 @@ pub const FILE_TIMEOUT: Duration = Duration::from_secs(60);
 pub const PASS_INTERVAL: Duration = Duration::from_hours(8);
 /// How long after startup a node makes a pass. After its replicas have changed, it makes one over their groups.
 pub const PASS_DELAY: Duration = Duration::from_secs(10);
+/// How long a pass examines accounts before it waits for [`REST`].
+pub const PASS_SLICE: Duration = Duration::from_millis(50);
+/// Accounts that a pass lists between two pauses.
+pub const LISTED_BETWEEN_PAUSES: usize = 1_000;
+/// The length of such a pause.
+pub const LISTING_PAUSE: Duration = Duration::from_millis(250);
 /// How long a node keeps the unused files of an account of which it has no replica.
 pub const UNUSED_FILES_TTL: Duration = Duration::from_hours(7 * 24);
 /// Waiting messages of this size are indexed even if they are few.
@@ -41,6 +47,7 @@ const _: () = assert!(3 * PASS_INTERVAL.as_secs() <= 24 * 3_600);
 
 mail_model::limits_table!("node: indexer":
     POLL_INTERVAL, SHELF_CHECK_INTERVAL, REST, TIME_SLICE, RETRY_DELAY, FILE_TIMEOUT, PASS_INTERVAL, PASS_DELAY,
+    PASS_SLICE, LISTED_BETWEEN_PAUSES, LISTING_PAUSE,
     UNUSED_FILES_TTL, BATCH_BYTES, MESSAGES_PER_READ, MERGE_FILES_MIN, BUSY_CHANGES_PER_SECOND,
     BUSY_SHARE_PERMILLE, WORK_BETWEEN_PAUSES, COUNTED_WORK_MAX,
 );

@@ -2,9 +2,10 @@
 //!
 //! Invariant: a pass over all groups begins at least every [`PASS_INTERVAL`], whatever other passes there are.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use mail_model::{GroupId, ShelfId};
+use mailbox::index::AccountKey;
 use tokio::time::Instant;
 
 use crate::Depth;
@@ -66,6 +67,9 @@ pub(crate) struct Passes {
     last_begun: Option<Instant>,
     /// Since when there have been purges to do.
     pub(crate) purging_since: Option<Instant>,
+    /// The size at the last pass of each account that has too little mail for a file. A pass skips it while it has that size
+    /// and no files, since there is nothing to purge.
+    pub(crate) small_accounts: HashMap<AccountKey, u64>,
 }
 
 impl Passes {

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use async_trait::async_trait;
 use cluster_config::admin::IndexReport;
@@ -22,7 +23,8 @@ use tokio::time::{Instant, sleep};
 
 use crate::jobs::Jobs;
 use crate::limits::{
-    FILE_TIMEOUT, PASS_DELAY, PASS_INTERVAL, POLL_INTERVAL, REST, RETRY_DELAY, SHELF_CHECK_INTERVAL, TIME_SLICE,
+    FILE_TIMEOUT, LISTED_BETWEEN_PAUSES, LISTING_PAUSE, PASS_DELAY, PASS_INTERVAL, PASS_SLICE, POLL_INTERVAL, REST,
+    RETRY_DELAY, SHELF_CHECK_INTERVAL, TIME_SLICE,
 };
 use crate::passes::{Passes, Placement, Scope};
 use crate::shelves::{LocalShelf, LocalShelves};
@@ -159,7 +161,7 @@ impl Indexer {
             let (activity, requests) = (self.local.replicator.take_activity(), self.index.take_requests());
             let changes: u64 = activity.iter().map(|(_, activity)| activity.events).sum();
             let changes_per_second = (changes as f64 / since.elapsed().as_secs_f64()) as u64;
-            let is_urgent = self.is_purge_overdue() || Arc::strong_count(&self.waiters) > 1;
+            let is_urgent = self.is_urgent();
             self.updater
                 .throttle
                 .set_load(if is_urgent { 0 } else { changes_per_second });
@@ -177,6 +179,11 @@ impl Indexer {
                 .into_iter()
                 .for_each(|account| lock(&self.jobs).add(account, Depth::Gaps));
         }
+    }
+
+    /// Whether the pass runs at full speed.
+    fn is_urgent(&self) -> bool {
+        self.is_purge_overdue() || Arc::strong_count(&self.waiters) > 1
     }
 
     fn is_purge_overdue(&self) -> bool {
@@ -202,6 +209,9 @@ impl Indexer {
             if placement != current {
                 let scope = Scope::between(&placement, &current);
                 placement = current;
+                lock(&self.passes)
+                    .small_accounts
+                    .retain(|key, _| !scope.contains(key.group));
                 self.request_pass(Instant::now() + PASS_DELAY, Depth::Purge, scope);
             }
             let checks = Vec::from_iter(
@@ -246,17 +256,25 @@ impl Indexer {
             groups.extend(shelf.groups.iter().copied().filter(|group| scope.contains(*group)));
         }
         for account in &with_files {
-            lock(&self.jobs).add(*account, depth);
+            match depth {
+                Depth::Rebuild => lock(&self.jobs).add(*account, depth),
+                Depth::Changes | Depth::Gaps | Depth::Purge => lock(&self.jobs).add_to_pass(*account),
+            }
         }
+        let mut listed = 0;
         while let Some(&group) = groups.first()
             && self.local.machines.has_reached(Level::CAPACITY)
             && let Ok(sizes) = Box::pin(self.store.account_sizes(group)).await
         {
             for (account, bytes) in sizes {
                 let key = AccountKey { group, account };
-                if bytes > 0 && !with_files.contains(&key) && self.is_home(key).await? {
-                    self.queue([key], Depth::Purge);
+                let is_unchanged = lock(&self.passes).small_accounts.get(&key) == Some(&bytes);
+                if bytes > 0 && !is_unchanged && !with_files.contains(&key) && self.is_home(key).await? {
+                    // The examination removes the entry if it finds a backlog.
+                    lock(&self.passes).small_accounts.insert(key, bytes);
+                    lock(&self.jobs).add_to_pass(key);
                 }
+                self.pace_listing(&mut listed).await;
             }
             groups.remove(&group);
             tokio::task::yield_now().await;
@@ -268,14 +286,25 @@ impl Indexer {
             for row in &page.rows {
                 let (group, account) = (row.group, row.account);
                 let key = AccountKey { group, account };
-                self.queue(
-                    (groups.contains(&group) && !with_files.contains(&key)).then_some(key),
-                    Depth::Purge,
-                );
+                if groups.contains(&group) && !with_files.contains(&key) {
+                    lock(&self.jobs).add_to_pass(key);
+                }
+                self.pace_listing(&mut listed).await;
             }
             (after, has_more) = (page.rows.last().map(|row| row.account), page.has_more);
         }
         Ok(())
+    }
+
+    /// Counts one listed account, and pauses if it is time to.
+    async fn pace_listing(&self, listed: &mut usize) {
+        *listed += 1;
+        if *listed == LISTED_BETWEEN_PAUSES {
+            *listed = 0;
+            if !self.is_urgent() {
+                sleep(LISTING_PAUSE).await;
+            }
+        }
     }
 
     /// Whether an account is in use in this group. A group also has rows of removed and moving accounts.
@@ -288,12 +317,20 @@ impl Indexer {
 
     async fn run_jobs(&self) {
         let mut next_retry = Instant::now() + RETRY_DELAY;
+        let mut next_pass_slice = Instant::now();
         loop {
             let slice_end = Instant::now() + TIME_SLICE;
             while Instant::now() < slice_end && self.examine_next().await {}
+            let is_urgent = self.is_urgent();
+            if is_urgent || Instant::now() >= next_pass_slice {
+                self.continue_pass(if is_urgent { TIME_SLICE } else { PASS_SLICE })
+                    .await;
+                next_pass_slice = Instant::now() + REST;
+            }
             let slice_end = Instant::now() + TIME_SLICE;
             while Instant::now() < slice_end && self.build_next().await {}
-            if !lock(&self.jobs).has_backlog() {
+            let has_urgent_pass = is_urgent && lock(&self.jobs).has_pass();
+            if !has_urgent_pass && !lock(&self.jobs).has_backlog() {
                 sleep(REST).await;
                 self.updater.throttle.resume();
             }
@@ -304,13 +341,26 @@ impl Indexer {
         }
     }
 
+    /// Examines accounts of the pass for this long.
+    async fn continue_pass(&self, slice: Duration) {
+        let slice_end = Instant::now() + slice;
+        while Instant::now() < slice_end && lock(&self.jobs).advance_pass() {
+            self.examine_next().await;
+        }
+    }
+
     /// Returns false if no account waits.
     async fn examine_next(&self) -> bool {
         let Some((account, depth)) = lock(&self.jobs).next_examination() else {
             return false;
         };
         match self.examine(account, depth).await {
-            Ok(backlog) => lock(&self.jobs).end_examination(account, backlog),
+            Ok(backlog) => {
+                if backlog > 0 {
+                    lock(&self.passes).small_accounts.remove(&account);
+                }
+                lock(&self.jobs).end_examination(account, backlog);
+            }
             Err(error) => self.fail(account, &error),
         }
         true
