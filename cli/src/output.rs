@@ -115,7 +115,7 @@ pub(crate) struct Rows<'a> {
 /// # Errors
 /// When writing to standard output fails.
 pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
-    let mut out = io::stdout().lock();
+    let mut out = io::BufWriter::new(io::stdout().lock());
     match (is_terminal(), list.rows.is_empty()) {
         (true, true) => writeln!(out, "{}", list.empty_text)?,
         (true, false) => writeln!(out, "{}", table(list.header, list.rows, width(), has_colors()))?,
@@ -255,6 +255,10 @@ pub(crate) fn gap() -> io::Result<()> {
 pub(crate) fn json<T: Serialize + ?Sized>(value: &T) -> anyhow::Result<()> {
     // The characters that need escaping occur only inside JSON strings, where the escape is equivalent.
     let text = serde_json::to_string_pretty(value)?;
+    // JSON has escaped all other control characters of ASCII.
+    if text.is_ascii() && !text.contains('\u{7f}') {
+        return Ok(line(&text)?);
+    }
     line(&escape_with(&text, |character| {
         format!("\\u{:04x}", u32::from(character))
     }))?;
