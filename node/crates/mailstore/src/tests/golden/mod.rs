@@ -253,9 +253,9 @@ const LOGS: &[(&str, &str)] = &[
     ("level-26/mail-conditional-metadata", "ae3acee1f4bdb78f"),
     ("level-26/mail-large-identities", "c9fe8bda5b941b66"),
     ("level-26/mail-objects", "4cca5b7470a75e06"),
-    ("level-27/directory-versions", ""),
-    ("level-27/directory-account-batches", ""),
-    ("level-27/mail-account-batches", ""),
+    ("level-27/directory-versions", "270b9bbe3ffd92b9"),
+    ("level-27/directory-account-batches", "bf4fd602ffa34cf9"),
+    ("level-27/mail-account-batches", "ee02a9bd1618dbb7"),
 ];
 
 /// A script that records a log.
