@@ -785,8 +785,9 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ("node/crates/pop3-wire/src/crlf.rs", &["BLOCK_BYTES"]),
     (
         "node/crates/replication/src/peers/liveness.rs",
-        &["INTERVAL", "RETRY_DELAY", "TIMEOUT"],
+        &["INTERVAL", "RETRY_DELAY", "TIMEOUT", "OVERLOADED_TIMEOUT"],
     ),
+    ("node/crates/replication/src/peers/overload.rs", &["DELAY", "WINDOW"]),
     (
         "node/crates/mail-index/src/front_coding.rs",
         &["BLOCK_BYTES", "SHARED_BYTES_MAX"],

@@ -297,6 +297,11 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-24/directory-modifications", Level(24)),
     ("level-4/directory-forming", Level(24)),
     ("level-25/mail-rights", Level(25)),
+    ("level-15/directory-persons", Level(26)),
+    ("level-15/directory-teams", Level(26)),
+    ("level-23/directory-rename", Level(26)),
+    ("level-25/directory-posix", Level(26)),
+    ("level-25/directory-modifications", Level(26)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.
