@@ -23,7 +23,8 @@ export function sendFirstRequests(): void {
   folders.add('Mailbox/get', { accountId: accountId(), ids: null });
   folders.sendAhead();
 
-  const hasOtherList = readStored('preference sort') ?? readStored(accountKey('preference conversations')) === false;
+  const hasOtherList =
+    readStored('preference sort') !== undefined || readStored(accountKey('preference conversations')) === false;
   if (location.pathname !== '/' || hasOtherList) return;
   const [rows, mailboxId] = [new Batch(), expectedInboxId(accountId())];
   const order = knowsSnooze() ? { property: 'snoozedUntil', mailboxId } : { property: 'receivedAt' };
