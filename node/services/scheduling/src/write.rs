@@ -37,6 +37,8 @@ pub struct EventWrite {
     pub state: Option<LogState>,
     /// Whether it causes no message.
     pub is_silent: bool,
+    /// Whether a new event fails if another calendar with scheduling has its UID. A meeting always does.
+    pub needs_unique_uid: bool,
 }
 
 impl EventWrite {
@@ -50,6 +52,7 @@ impl EventWrite {
             text,
             state: None,
             is_silent: false,
+            needs_unique_uid: false,
         }
     }
 }
@@ -137,7 +140,8 @@ impl Scheduling {
             },
             is_by_owner: !account.is_shared(),
         };
-        let prepared = self.run_heavy(account, move || change.decide(scheduler)).await??;
+        let mut prepared = self.run_heavy(account, move || change.decide(scheduler)).await??;
+        prepared.put.needs_unique_uid |= write.needs_unique_uid;
         let is_verbatim = prepared.put.text == write.text;
         let stored = snapshot.commit(prepared, write.state).await?;
         Ok(stored.map(|stored| Stored { is_verbatim, ..stored }))

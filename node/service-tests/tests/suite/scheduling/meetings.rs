@@ -162,6 +162,33 @@ async fn client_that_accepts_under_its_own_name_replaces_the_unanswered_copy() {
 }
 
 #[tokio::test]
+async fn of_two_concurrent_creations_that_need_a_unique_uid_one_fails() {
+    let world = World::new().await;
+    let ann = world.account(ANN).await;
+    let settings = CollectionSettings::new("work".to_owned(), "Work".to_owned());
+    let added = ann.calendars().run(CollectionOperation::CreateCollection(settings));
+    let CollectionOutcome::Collection(work) = added.await.unwrap() else {
+        panic!("no calendar");
+    };
+    let [first, second] = [CollectionId::default(), work].map(|collection| {
+        let name = "e.ics".to_owned();
+        let mut write = EventWrite::new(
+            ItemPlace { collection, name },
+            ItemCondition::absent(),
+            event("e", MORNING),
+        );
+        write.needs_unique_uid = true;
+        write
+    });
+    let (first, second) = tokio::join!(
+        world.scheduling.store(&ann, first),
+        world.scheduling.store(&ann, second)
+    );
+    assert_ne!(first.is_ok(), second.is_ok());
+    assert!(stored(&ann, "e").await.is_some());
+}
+
+#[tokio::test]
 async fn member_of_an_invited_alias_gets_the_event_and_can_answer() {
     let world = World::new().await;
     let alias = AddAlias {

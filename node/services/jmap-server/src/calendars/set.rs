@@ -101,7 +101,7 @@ fn not_one_calendar() -> SetError {
     SetError::invalid([CALENDAR_IDS], "an event is in exactly one calendar")
 }
 
-/// JMAP allows a UID once in an account. `scheduling` demands that only of meetings, because of how CalDAV clients move events.
+/// JMAP allows a UID once in an account. The store checks that too, but not for a reader of single calendars.
 async fn check_unused(call: &Call<'_>, uid: &str) -> Result<(), Refused> {
     let rows = call.account.events_with_uid(uid.trim()).await?;
     let Some(row) = rows.into_iter().next() else {
@@ -122,7 +122,8 @@ impl Run {
         let text = self
             .writer
             .edit(call, move |editor, _| Ok(editor.create(&uid, properties)?.to_string()));
-        let write = EventWrite::new(new_place(calendar), ItemCondition::absent(), text.await?);
+        let mut write = EventWrite::new(new_place(calendar), ItemCondition::absent(), text.await?);
+        write.needs_unique_uid = true;
         let id = self.writer.store_once(call, write).await?.id;
         let mut created = self.report(call, id, None, sent).await?;
         created.insert("id".to_owned(), id.to_string().into());
