@@ -202,6 +202,13 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
         self.events.push((topic, event));
     }
 
+    /// Drops what the current step has written, freed and published so far.
+    pub(crate) fn discard(&mut self) {
+        self.changed_rows.clear();
+        self.freed_blobs.clear();
+        self.events.clear();
+    }
+
     /// Whether the current step publishes an event under `topic`.
     pub(crate) fn has_event(&self, topic: u64) -> bool {
         self.events.iter().any(|(other, _)| *other == topic)

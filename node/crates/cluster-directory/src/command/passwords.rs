@@ -240,6 +240,20 @@ mod tests {
     }
 
     #[test]
+    fn the_scope_for_calendars_needs_its_level() {
+        let (replica, phone) = ann_with_phone();
+        let add = AddAppPassword {
+            name: "tablet".to_owned(),
+            scopes: Some(vec![Scope::Mail, Scope::Calendars]),
+            ..phone
+        };
+        let mut replica = replica.at_level(Level(Level::CALENDARS.0 - 1));
+        let rejection = replica.apply_rejected(add.clone());
+        assert!(matches!(rejection, Rejection::Unreadable { .. }));
+        replica.at_level(Level::CALENDARS).apply_ok(add);
+    }
+
+    #[test]
     fn older_levels_refuse_app_passwords() {
         let (replica, add) = ann_with_phone();
         let rejection = replica.at_level(Level::SCREENING).apply_rejected(add);

@@ -323,6 +323,9 @@ pub struct DeletedItemRow {
     /// Who has deleted it, unless the owner has. From level 25 on.
     #[n(5)]
     pub deleted_by: Option<AccountId>,
+    /// The settings of its calendar. The time zone is empty if it was longer than a name, since each deleted event has a copy.
+    #[n(6)]
+    pub calendar: Option<CalendarSettings>,
 }
 
 impl DeletedItemRow {

@@ -7,8 +7,8 @@ use mail_model::{CollectionId, CollectionKind, ItemId, Level};
 use crate::id::derive_id;
 use crate::key::collections::{Home, deleted_item_age_of, items_deleted_by};
 use crate::limits::{
-    CHARGED_BYTES_MIN, COLLECTION_LOG_ENTRIES, DELETED_ENTRIES_PER_ROW, DELETED_ITEM_BYTES_PER_ACCOUNT,
-    ITEMS_PER_ACCOUNT, SWEEP_ROWS, UNDELETE_QUOTA_FACTOR,
+    CHARGED_BYTES_MIN, COLLECTION_LOG_ENTRIES, COLLECTION_NAME_BYTES_MAX, DELETED_ENTRIES_PER_ROW,
+    DELETED_ITEM_BYTES_PER_ACCOUNT, ITEMS_PER_ACCOUNT, SWEEP_ROWS, UNDELETE_QUOTA_FACTOR,
 };
 use crate::record::{
     AccountRow, Amount, ChangeKind, CollectionChange, CollectionRow, CollectionsHead, DeletedItemRow, ItemData,
@@ -212,6 +212,12 @@ impl<'w, 't, 'v> CollectionsTxn<'w, 't, 'v> {
             self.buffer.delete(self.home.item_data(item.id));
             return Ok(());
         }
+        let mut calendar = collection.settings.calendar;
+        if let Some(calendar) = &mut calendar
+            && calendar.time_zone.len() > COLLECTION_NAME_BYTES_MAX
+        {
+            calendar.time_zone.clear();
+        }
         let deleted = DeletedItemRow {
             position,
             deleted_ms: self.buffer.now_ms(),
@@ -219,6 +225,7 @@ impl<'w, 't, 'v> CollectionsTxn<'w, 't, 'v> {
             collection_name: collection.settings.name,
             collection_title: collection.settings.title,
             deleted_by: self.buffer.actor().map(|actor| actor.account),
+            calendar,
         };
         self.head.deleted = self.head.deleted.plus(deleted.charge());
         self.buffer.put(self.home.deleted_item(position), &deleted);

@@ -284,7 +284,7 @@ impl Message<'_> {
         operations.truncate(fitting);
         let calendars = account.calendars().as_worker(CalendarWorker::Incoming(self.number));
         let condition = state.map(|state| (DataKind::CalendarEvent, state));
-        let outcomes = match calendars.change(condition, operations).await {
+        let outcomes = match calendars.atomically().change(condition, operations).await {
             Ok(changed) => changed.outcomes,
             Err(error) if error.rejection() == Some(Rejection::StateMismatch) => return Ok(false),
             Err(error) => return Err(error.into()),

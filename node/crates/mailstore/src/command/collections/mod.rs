@@ -3,7 +3,7 @@
 //! Invariants
 //! - If the state differs from the command's condition, nothing changes.
 //! - An operation makes all its checks before its first write. So it takes full effect or none, and a rejected one does not stop
-//!   the others.
+//!   the others, unless the command is atomic.
 //! - The work of an entry is bounded by the weight of its operations.
 
 mod calendar;
@@ -50,6 +50,9 @@ pub struct ChangeCollections {
     /// Set if a worker sends the command.
     #[n(5)]
     pub worker: Option<CalendarWorker>,
+    /// Whether nothing changes if one operation is rejected. All outcomes are then that rejection. Only for calendars.
+    #[cbor(n(6), skip_if = "std::ops::Not::not")]
+    pub is_atomic: bool,
 }
 
 /// One change of a collection or an item.
@@ -190,10 +193,21 @@ impl GroupCommand for ChangeCollections {
         if self.condition.is_some_and(|(kind, state)| before.state(kind) != state) {
             return Err(Rejection::StateMismatch.into());
         }
+        let shown = |head: CollectionsHead| actor.as_ref().map_or(head, |actor| head.as_seen_by(actor.reads_all()));
+        let reply = |after: CollectionsHead, outcomes: Vec<CollectionOutcome>| CollectionsChanged {
+            before: shown(before),
+            after: shown(after),
+            outcomes,
+        };
         let mut outcomes = Vec::with_capacity(self.operations.len());
         for operation in &self.operations {
             outcomes.push(match self.run(&mut txn, operation) {
                 Ok(outcome) => outcome,
+                Err(Abort::Operation(rejection)) if self.is_atomic => {
+                    txn.buffer.discard();
+                    let rejected = CollectionOutcome::Rejected(rejection);
+                    return Ok(reply(before, vec![rejected; self.operations.len()]));
+                }
                 Err(Abort::Operation(rejection)) => CollectionOutcome::Rejected(rejection),
                 Err(Abort::Command(failure)) => return Err(failure),
             });
@@ -206,12 +220,7 @@ impl GroupCommand for ChangeCollections {
         if let Some(row) = incoming.filter(|_| !has_rejection) {
             remove_incoming(buffer, self.account, &row)?;
         }
-        let shown = |head: CollectionsHead| actor.as_ref().map_or(head, |actor| head.as_seen_by(actor.reads_all()));
-        Ok(CollectionsChanged {
-            before: shown(before),
-            after: shown(after),
-            outcomes,
-        })
+        Ok(reply(after, outcomes))
     }
 }
 
@@ -230,6 +239,7 @@ impl ChangeCollections {
 
     fn has_calendar_parts(&self) -> bool {
         self.worker.is_some()
+            || self.is_atomic
             || matches!(self.condition, Some((DataKind::Calendar | DataKind::CalendarEvent, _)))
             || self.operations.iter().any(CollectionOperation::needs_calendars)
     }

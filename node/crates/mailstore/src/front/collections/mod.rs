@@ -56,6 +56,7 @@ pub struct Collections<'a> {
     pub(super) account: &'a Account,
     pub(super) kind: CollectionKind,
     worker: Option<CalendarWorker>,
+    is_atomic: bool,
 }
 
 impl Account {
@@ -72,6 +73,7 @@ impl Account {
             account: self,
             kind,
             worker: None,
+            is_atomic: false,
         }
     }
 
@@ -104,6 +106,13 @@ impl Collections<'_> {
     pub fn as_worker(self, worker: CalendarWorker) -> Self {
         let worker = Some(worker);
         Self { worker, ..self }
+    }
+
+    /// A handle whose entries change nothing if one of their operations is rejected. Only for calendars.
+    #[must_use]
+    pub fn atomically(self) -> Self {
+        let is_atomic = true;
+        Self { is_atomic, ..self }
     }
 
     /// A replica of an older release would answer a query for calendars with the address books.
@@ -249,6 +258,7 @@ impl Collections<'_> {
             operations,
             kind: self.kind,
             worker: self.worker,
+            is_atomic: self.is_atomic,
         };
         self.account.run(command, None).await
     }

@@ -84,7 +84,10 @@ impl Collections<'_> {
             };
             let selected = page.into_iter().filter(|(row, _)| positions.contains(&row.position));
             let items = BTreeMap::from_iter(selected.map(|(deleted, data)| {
-                let collection = CollectionSettings::new(deleted.collection_name, deleted.collection_title);
+                let collection = CollectionSettings {
+                    calendar: deleted.calendar,
+                    ..CollectionSettings::new(deleted.collection_name, deleted.collection_title)
+                };
                 let row = deleted.item;
                 (deleted.position, FormerItem { collection, row, data })
             }));

@@ -1,10 +1,10 @@
 //! Commands and operations on Ann's calendars. Those that both kinds have are with the address books.
 
-use mail_model::{CollectionId, CollectionKind};
+use mail_model::{CollectionId, CollectionKind, SpecialUse};
 
 use crate::command::{
     Announcement, CalendarOperation, CalendarWorker, ChangeCollections, CollectionOperation, Deliver, DeliverTo,
-    ItemCondition, PutItem, UnstoredChange,
+    Filing, FilterActions, Filtering, ItemCondition, PutItem, UnstoredChange,
 };
 use crate::record::{
     AuthorProof, BookingPolicy, BusyAudience, CalendarSettings, CollectionSettings, Component, EventFacts, LinkHash,
@@ -44,6 +44,11 @@ pub(crate) fn change(operations: impl IntoIterator<Item = impl Into<CollectionOp
 pub(crate) fn by_worker(worker: CalendarWorker, command: ChangeCollections) -> ChangeCollections {
     let worker = Some(worker);
     ChangeCollections { worker, ..command }
+}
+
+pub(crate) fn atomic(command: ChangeCollections) -> ChangeCollections {
+    let is_atomic = true;
+    ChangeCollections { is_atomic, ..command }
 }
 
 pub(crate) fn with_facts(facts: EventFacts, put: PutItem) -> PutItem {
@@ -116,6 +121,26 @@ pub(crate) fn invited(key: Option<u64>) -> DeliverTo {
     DeliverTo {
         calendar_author: Some(AuthorProof::Confirmed),
         ..to(ANN, key)
+    }
+}
+
+/// Like [`invited`], with a script that files the message into a folder, or with `None` discards it.
+pub(crate) fn filed(folder: Option<SpecialUse>) -> DeliverTo {
+    let copy = folder.map(|folder| Filing {
+        names: vec![crate::testing::name(folder.mailbox())],
+        ..Filing::default()
+    });
+    let actions = FilterActions {
+        copies: Vec::from_iter(copy),
+        ..FilterActions::default()
+    };
+    let filtering = Some(Filtering {
+        scripts_version: 0,
+        actions: Some(Box::new(actions)),
+    });
+    DeliverTo {
+        filtering,
+        ..invited(None)
     }
 }
 

@@ -3,8 +3,8 @@
 use mail_model::{CollectionId, CollectionKind, Level, LogIndex};
 
 use super::builders::{
-    DEFAULT, FACTS, ROOM, add_link, announced, by_worker, change, create, create_with, delete, event, invitation,
-    invited, link, place, subscribe, task, with_facts,
+    DEFAULT, FACTS, ROOM, add_link, announced, atomic, by_worker, change, create, create_with, delete, event,
+    invitation, invited, link, place, subscribe, task, with_facts,
 };
 use super::{add_calendar, new_group, run};
 use crate::command::CalendarOperation::{RecordFetch, RecordLinkUse, RemoveLink, SetScheduling};
@@ -84,6 +84,7 @@ fn a_command_has_only_the_parts_of_its_kind() {
         cards::change([announced(cards::put(DEFAULT, "a", "text"))]),
         cards::change([subscribe("feed")]),
         cards::change([add_link(DEFAULT, 1)]),
+        atomic(cards::change([cards::put(DEFAULT, "a", "text")])),
     ] {
         assert_eq!(group.replica.apply(command, None), Err(Rejection::Malformed));
     }

@@ -2,10 +2,12 @@
 
 use mail_model::{CollectionId, Level, SpecialUse};
 
-use super::builders::{DEFAULT, FACTS, by_worker, change, delete, event, invitation, invited};
+use super::builders::{
+    DEFAULT, FACTS, announced, atomic, by_worker, change, delete, event, filed, invitation, invited,
+};
 use super::{deliver, new_group, work};
-use crate::command::CollectionRejection::ReadOnly;
-use crate::command::{CalendarWorker, DeliverTo, Filing, FilterActions, Filtering, ItemCondition, PutItem, Reopen};
+use crate::command::CollectionRejection::{ConditionFailed, ReadOnly};
+use crate::command::{CalendarWorker, CollectionOutcome, DeliverTo, ItemCondition, PutItem, Reopen};
 use crate::front::{Accepted, Delivery, QueueBatch};
 use crate::limits::{INCOMING_ROWS_PER_ACCOUNT, SCHEDULE_INBOX_MESSAGES_MAX};
 use crate::query::{GetAccount, ItemRef, ListItems};
@@ -66,34 +68,38 @@ fn a_message_is_applied_once() {
 }
 
 #[test]
-fn junk_and_discarded_mail_changes_no_calendar() {
-    let filed = |copies: Vec<Filing>| {
-        let actions = FilterActions {
-            copies,
-            ..FilterActions::default()
+fn an_atomic_command_changes_nothing_if_an_operation_is_rejected() {
+    let mut group = new_group();
+    let worker = receive(&mut group, 1);
+    let apply = |condition: ItemCondition| {
+        let last = PutItem {
+            condition,
+            ..event(DEFAULT, "b", "text")
         };
-        let filtering = Some(Filtering {
-            scripts_version: 0,
-            actions: Some(Box::new(actions)),
-        });
-        DeliverTo {
-            filtering,
-            ..invited(None)
-        }
+        let for_inbox = PutItem::for_schedule_inbox(1, FACTS, "text".to_owned());
+        let operations = [announced(event(DEFAULT, "a", "text")), for_inbox, last];
+        atomic(by_worker(worker, change(operations)))
     };
-    let into = |special_use: SpecialUse| Filing {
-        names: vec![crate::testing::name(special_use.mailbox())],
-        ..Filing::default()
-    };
+    let rows = group.replica.rows();
+    let changed = group.run(apply(ItemCondition::unchanged(PutItem::tag_of("other"))));
+    assert_eq!(changed.outcomes, vec![CollectionOutcome::Rejected(ConditionFailed); 3]);
+    assert!(changed.after == changed.before && group.replica.rows() == rows);
+    group.run(apply(ItemCondition::absent()));
+    assert_eq!((group.items().len(), work(&group).incoming.len()), (2, 0));
+    group.check();
+}
+
+#[test]
+fn junk_and_discarded_mail_changes_no_calendar() {
     let junk = DeliverTo {
         is_junk: true,
-        ..filed(vec![into(SpecialUse::Archive)])
+        ..filed(Some(SpecialUse::Archive))
     };
     for (recipient, expected) in [
         (junk, 0),
-        (filed(vec![into(SpecialUse::Junk)]), 0),
-        (filed(Vec::new()), 0),
-        (filed(vec![into(SpecialUse::Archive)]), 1),
+        (filed(Some(SpecialUse::Junk)), 0),
+        (filed(None), 0),
+        (filed(Some(SpecialUse::Archive)), 1),
     ] {
         let mut group = new_group();
         deliver(&mut group, invitation(1, recipient.clone()));

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use mail_model::CollectionKind::{Books, Calendars};
 
 use super::builders::{
-    DEFAULT, FACTS, ROOM, add_link, announced, cancel, create, delete, event, invitation, invited, subscribe,
+    DEFAULT, FACTS, ROOM, add_link, announced, cancel, create, create_with, delete, event, invitation, invited,
+    subscribe,
 };
 use super::{add_calendar, deliver, new_group, run};
 use crate::command::CalendarOperation::SetScheduling;
@@ -13,8 +14,9 @@ use crate::command::CollectionOperation::{DeleteCollection, UpdateCollection};
 use crate::command::{CalendarWorker, CollectionUpdate, EraseAccount, PurgeDeleted};
 use crate::front::{Account, Freshness, RestoreFilter};
 use crate::key;
+use crate::limits::CALENDAR_TIME_ZONE_BYTES_MAX;
 use crate::query::{CheckAccount, GetOldestDeletedItem};
-use crate::record::{Collection, FetchState};
+use crate::record::{CalendarSettings, Collection, FetchState};
 use crate::tables::{self, AccountTable};
 use crate::testing::{ANN, Cluster, MailReplica, ONE};
 use crate::tests::contacts::Group;
@@ -116,6 +118,27 @@ async fn undelete_returns_a_calendar_and_invites_nobody() {
     assert_eq!(contents(&ann).await, ["Title/a=one"]);
     assert_eq!(ann.scheduling_work().await.unwrap().outbox, []);
     cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn undelete_returns_the_settings_of_a_calendar_without_the_rules_of_its_zone() {
+    let settings = |time_zone: &str| CalendarSettings {
+        color: "red".to_owned(),
+        time_zone: time_zone.to_owned(),
+        is_transparent: true,
+        ..CalendarSettings::default()
+    };
+    let rules = "x".repeat(CALENDAR_TIME_ZONE_BYTES_MAX);
+    for (time_zone, expected) in [("Europe/Vienna", "Europe/Vienna"), (rules.as_str(), "")] {
+        let (_, ann) = Cluster::with_account(ANN).await;
+        let work = add_calendar(&ann, create_with("work", settings(time_zone))).await;
+        run(&ann, [event(work, "a", "one").into(), DeleteCollection(work, true)]).await;
+        let deleted = ann.calendars().deleted_items(|_| ()).await.unwrap();
+        let positions = BTreeSet::from([deleted[0].row.position]);
+        ann.calendars().undelete(positions).await.unwrap();
+        let list = ann.calendars().list(Freshness::Latest).await.unwrap();
+        assert_eq!(list.named("work").unwrap().settings.calendar, Some(settings(expected)));
+    }
 }
 
 #[tokio::test]

@@ -23,6 +23,7 @@ pub(crate) fn change(operations: impl IntoIterator<Item = impl Into<CollectionOp
         operations: operations.into_iter().map(Into::into).collect(),
         kind: Books,
         worker: None,
+        is_atomic: false,
     }
 }
 

@@ -1,32 +1,44 @@
-//! Scripts of level 28: calendars and their events, the outbox, and delivered invitations.
+//! Scripts of level 28: calendars and their events, the outbox, delivered invitations, and app passwords for calendars.
 
-use mail_model::{CollectionId, Grantee, Rights};
+use std::collections::BTreeSet;
+
+use cluster_directory::testing::credential;
+use cluster_directory::{AddAppPassword, Scope};
+use mail_model::{CollectionId, Grantee, LogIndex, Rights, SpecialUse};
 
 use super::Script;
 use super::builders::{ensure, inline};
 use super::level_0::queue;
-use super::log::Machine::Mail;
+use super::level_16::ann;
+use super::log::Machine::{Directory, Mail};
 use super::recorder::{EncodedCommand, Recorder};
 use crate::Rejection;
 use crate::command::CalendarOperation::{
     AdvanceOutbox, FinishOutbox, RecordFetch, RecordLinkUse, RemoveLink, SetScheduling,
 };
-use crate::command::CollectionOperation::{DeleteCollection, UndoImport, UpdateCollection};
+use crate::command::CollectionOperation::{DeleteCollection, PurgeItem, UndoImport, UpdateCollection};
 use crate::command::CollectionRejection::{
-    CollectionExists, ConditionFailed, DefaultCollection, Forbidden, NoSuchItem, OverQuota, ReadOnly, TooManyLinks,
-    UnsupportedComponent,
+    CollectionExists, ConditionFailed, DefaultCollection, Forbidden, NoSuchItem, OutboxFull, OverQuota, ReadOnly,
+    TooLarge, TooManyLinks, UidConflict, UnsupportedComponent,
 };
 use crate::command::{
-    Announcement, CalendarWorker, ChangeCollections, ChangeGrants, CollectionOperation, CollectionOutcome,
-    CollectionRejection, CollectionUpdate, CollectionsChanged, DeliverTo, EraseAccount, ItemCondition, PurgeDeleted,
-    PutItem, QueuedRecipient, RemoveGrants, Reopen, ResumeAfterRecovery, SetQuota, SetReaderChoices, StartChangeLog,
+    Announcement, CalendarWorker, ChangeCollections, ChangeGrants, ChangeMove, ChangeShareNotifications,
+    CollectionOperation, CollectionOutcome, CollectionRejection, CollectionUpdate, CollectionsChanged, DeliverTo,
+    EraseAccount, ItemCondition, MoveStep, PurgeDeleted, PutItem, QueuedRecipient, RemoveGrants, Reopen,
+    ResumeAfterRecovery, SetQuota, SetReaderChoices, StartChangeLog,
 };
-use crate::limits::{LINKS_PER_CALENDAR, SCHEDULE_INBOX_MESSAGES_MAX};
-use crate::record::{AuthorProof, CalendarSettings, Collection, Component, DataKind, FetchState, ReaderChoices};
-use crate::testing::{ANN, BOB};
+use crate::limits::{
+    CALENDAR_TIME_ZONE_BYTES_MAX, LINKS_PER_CALENDAR, OPERATIONS_PER_COMMAND, OUTBOX_ROWS_PER_ACCOUNT,
+    SCHEDULE_INBOX_MESSAGES_MAX,
+};
+use crate::record::{
+    AuthorProof, CalendarSettings, Collection, Component, DataKind, FetchState, ReaderChoices, ShareNotification,
+};
+use crate::testing::{ANN, BOB, TWO};
 use crate::tests::calendars::builders::{
-    DAY, DEFAULT, FACTS, ROOM, add_link, announced, by_worker, cancel, change, create, create_with, decline_unstored,
-    delete, during, event, invitation, invited, link, place, private, subscribe, task,
+    DAY, DEFAULT, FACTS, ROOM, add_link, announced, atomic, by_worker, cancel, change, create, create_with,
+    decline_unstored, delete, during, event, filed, invitation, invited, link, place, private, subscribe, task,
+    with_facts,
 };
 use crate::tests::contacts::builders::{self as cards, imported};
 use crate::tests::sharing::{acting, bob_with, grant_to_bob};
@@ -34,7 +46,9 @@ use crate::tests::sharing::{acting, bob_with, grant_to_bob};
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-28/mail-calendars", Mail, calendars),
     ("level-28/mail-scheduling", Mail, scheduling),
+    ("level-28/mail-full-outbox", Mail, full_outbox),
     ("level-28/mail-shared-calendars", Mail, sharing),
+    ("level-28/directory-app-passwords", Directory, app_passwords),
 ];
 
 #[track_caller]
@@ -119,7 +133,17 @@ fn calendars(log: &mut Recorder) {
     };
     log.expect_ok(conditional.clone());
     log.expect_rejected(Rejection::StateMismatch, conditional);
-    expect_refused(log, ConditionFailed, edit);
+    expect_refused(log, ConditionFailed, edit.clone());
+
+    log.describe("all operations or none");
+    let first = announced(event(DEFAULT, "first", "text"));
+    let failed = log.expect_ok(atomic(change([first.clone(), edit])));
+    assert_eq!(failed.outcomes, vec![CollectionOutcome::Rejected(ConditionFailed); 2]);
+    log.expect_ok(ChangeCollections {
+        condition: Some((DataKind::Calendar, failed.after.state(DataKind::Calendar))),
+        ..atomic(change([first, event(DEFAULT, "second", "text")]))
+    });
+    unique_uids(log);
 
     log.describe("links");
     log.expect_ok(change(
@@ -158,8 +182,45 @@ fn calendars(log: &mut Recorder) {
     let (account, quota_bytes) = (ANN, Some(10));
     log.expect_ok(SetQuota { account, quota_bytes });
     expect_refused(log, OverQuota, event(DEFAULT, "c", "text"));
+
+    log.describe("the workers learn that the account leaves and returns");
+    let mut seen = LogIndex(0);
+    for step in [MoveStep::Supersede(TWO), MoveStep::Resume] {
+        log.expect_ok(ChangeMove { account, seen, step });
+        seen = LogIndex(log.last_index());
+    }
     log.expect_ok(ResumeAfterRecovery);
     erase(log);
+}
+
+/// The default calendar has an event with the UID `a`.
+fn unique_uids(log: &mut Recorder) {
+    log.describe("a restored calendar has no scheduling");
+    let with_zone = |bytes: usize| CalendarSettings {
+        time_zone: "x".repeat(bytes),
+        ..CalendarSettings::default()
+    };
+    let too_long = create_with("work", with_zone(CALENDAR_TIME_ZONE_BYTES_MAX + 1));
+    expect_refused(log, TooLarge, too_long);
+    let work = add_calendar(log, create_with("work", with_zone(CALENDAR_TIME_ZONE_BYTES_MAX)));
+    let restored = add_calendar(log, create("restored-1"));
+    let unique = |put: PutItem| PutItem {
+        needs_unique_uid: true,
+        ..announced(put)
+    };
+    let move_from = |source: CollectionId| {
+        let put = cards::move_card(place(source, "a"), place(work, "moved"), "old");
+        unique(with_facts(FACTS, put))
+    };
+    let conflict = UidConflict(place(DEFAULT, "a"));
+    operate(log, unique(event(restored, "a", "old")));
+    expect_refused(log, conflict.clone(), unique(event(work, "a", "old")));
+    expect_refused(log, conflict, move_from(restored));
+    operate(log, move_from(DEFAULT));
+
+    log.describe("a deleted event does not keep the rules of its calendar's zone");
+    let position = log.expect_ok(change([delete(work, "moved")])).after.last.position;
+    operate(log, PurgeItem(position));
 }
 
 fn scheduling(log: &mut Recorder) {
@@ -188,6 +249,8 @@ fn scheduling(log: &mut Recorder) {
         ..invited(None)
     };
     log.expect_ok_with_blob(invitation(3, junk));
+    log.expect_ok_with_blob(invitation(6, filed(Some(SpecialUse::Junk))));
+    log.expect_ok_with_blob(invitation(7, filed(None)));
 
     log.describe("the row stays until its message is applied");
     log.expect_ok(by_worker(worker, change([delete(DEFAULT, "missing")])));
@@ -212,6 +275,7 @@ fn scheduling(log: &mut Recorder) {
         ..invited(None)
     };
     log.expect_ok_with_blob(invitation(4, unconfirmed));
+    log.expect_ok_with_blob(invitation(8, filed(Some(SpecialUse::Archive))));
     let queued = QueuedRecipient {
         calendar_author: Some(AuthorProof::LoggedIn(ANN)),
         ..queue::to(BOB, 5)
@@ -225,6 +289,14 @@ fn scheduling(log: &mut Recorder) {
     });
     operate(log, cancel(DEFAULT, "b"));
     erase(log);
+}
+
+fn full_outbox(log: &mut Recorder) {
+    log.expect_ok(ensure(ANN, None));
+    for _ in (0..OUTBOX_ROWS_PER_ACCOUNT).step_by(OPERATIONS_PER_COMMAND) {
+        log.expect_ok(change(vec![decline_unstored("a"); OPERATIONS_PER_COMMAND]));
+    }
+    expect_refused(log, OutboxFull, announced(event(DEFAULT, "a", "one")));
 }
 
 fn sharing(log: &mut Recorder) {
@@ -267,4 +339,31 @@ fn sharing(log: &mut Recorder) {
             },
         });
     }
+    let notification = ShareNotification {
+        created_ms: 1_000,
+        changed_by: Some(BOB),
+        owner: BOB,
+        collection: Collection::Calendar(DEFAULT),
+        name: "Calendar".to_owned(),
+        old_rights: Rights::NONE,
+        new_rights: Rights::BUSY_TIMES,
+    };
+    log.expect_ok(ChangeShareNotifications {
+        account: ANN,
+        condition: None,
+        removed: BTreeSet::new(),
+        added: Some(notification),
+    });
+}
+
+fn app_passwords(log: &mut Recorder) {
+    let (account, version) = ann(log);
+    log.expect_changed(AddAppPassword {
+        account,
+        version,
+        name: "phone".to_owned(),
+        credentials: vec![credential("app")],
+        scopes: Some(vec![Scope::Contacts, Scope::Calendars]),
+        expires_ms: None,
+    });
 }

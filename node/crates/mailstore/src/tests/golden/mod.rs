@@ -257,6 +257,11 @@ const LOGS: &[(&str, &str)] = &[
     ("level-27/directory-versions", "270b9bbe3ffd92b9"),
     ("level-27/directory-account-batches", "bf4fd602ffa34cf9"),
     ("level-27/mail-account-batches", "ee02a9bd1618dbb7"),
+    ("level-28/mail-calendars", ""),
+    ("level-28/mail-scheduling", ""),
+    ("level-28/mail-full-outbox", ""),
+    ("level-28/mail-shared-calendars", ""),
+    ("level-28/directory-app-passwords", ""),
 ];
 
 /// A script that records a log.
