@@ -33,7 +33,7 @@ pub(in crate::command) struct Publish {
     group(ArgGroup::new("which").args(["link", "calendar", "all"]).required(true)),
     after_help = "Examples:\n  holdfast calendar unpublish ann@example.org --link 3fa85f6457174562\n  \
     holdfast calendar unpublish ann@example.org --all\n\n\
-    Exit status: 0 done; 1 no link matches; 5 the outcome is unknown"
+    It fails if no link matches."
 )]
 pub(in crate::command) struct Unpublish {
     /// An address of the account
