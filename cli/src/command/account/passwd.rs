@@ -11,9 +11,10 @@ use crate::command::{Changed, Global, note};
 use crate::{output, shell};
 
 /// The kinds of items that act for an account, or guard it, whatever its password.
-const REMAINING_KINDS: [&str; 9] = [
+const REMAINING_KINDS: [&str; 10] = [
     "ssh_key",
     "second_factor",
+    "calendar_link",
     "scheduled_mail",
     "queued_mail",
     "admin_forwarding",
