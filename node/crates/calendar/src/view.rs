@@ -29,6 +29,8 @@ const VISIBLE_PROPERTIES: [&str; 17] = [
 ];
 const VISIBLE_PARAMETERS: [&str; 3] = ["TZID", "VALUE", "RANGE"];
 const VISIBLE_CALENDAR_PROPERTIES: [&str; 3] = ["VERSION", "PRODID", "CALSCALE"];
+/// Apple's mark of a private object. It stands in the `VCALENDAR`.
+pub(crate) const ACCESS_PROPERTY: &str = "X-CALENDARSERVER-ACCESS";
 
 impl Calendar {
     /// Whether a reader sees any of its items as busy time only.
@@ -57,7 +59,7 @@ impl Calendar {
             let id = item.first("RECURRENCE-ID");
             id.is_none_or(|id| has_parameter(id, "RANGE", "THISANDFUTURE")) && is_restricted(item, "CLASS")
         };
-        is_restricted(self, "X-CALENDARSERVER-ACCESS") || self.items().any(is_private_series)
+        is_restricted(self, ACCESS_PROPERTY) || self.items().any(is_private_series)
     }
 
     fn view(&self, hides_all: bool, busy_title: &str) -> Self {
@@ -81,10 +83,16 @@ impl Calendar {
     }
 }
 
-/// An unknown class counts as private (RFC 5545 3.8.1.3).
 fn is_restricted(component: &Component, name: &str) -> bool {
-    let mut values = component.all(name).map(|property| property.value.trim());
-    values.any(|value| !value.is_empty() && !value.eq_ignore_ascii_case("PUBLIC"))
+    restriction(component.all(name)).is_some()
+}
+
+/// The first of these classes that is not public. An unknown one counts as private (RFC 5545 3.8.1.3).
+pub(crate) fn restriction<'p>(properties: impl Iterator<Item = &'p Property>) -> Option<&'static str> {
+    let mut values = properties.map(|property| property.value.trim());
+    let value = values.find(|value| !value.is_empty() && !value.eq_ignore_ascii_case("PUBLIC"))?;
+    let mut known = ["CONFIDENTIAL", "RESTRICTED"].into_iter();
+    Some(known.find(|name| value.eq_ignore_ascii_case(name)).unwrap_or("PRIVATE"))
 }
 
 fn keep_only(component: &mut Component, names: &[&str]) {

@@ -176,6 +176,23 @@ fn file_that_is_no_calendar_or_too_large_is_refused_as_a_whole() {
 }
 
 #[test]
+fn apples_mark_of_a_private_object_survives_an_import_and_an_export() {
+    let marked = calendar_text(&format!("{WITHOUT_UID}X-CALENDARSERVER-ACCESS:confidential\n"));
+    let public = calendar_text(&format!("X-CALENDARSERVER-ACCESS:PUBLIC\n{EXCEPTION}"));
+    let imported = objects(read(format!("{marked}{public}").as_bytes()).unwrap());
+    assert!(imported[0].has("X-CALENDARSERVER-ACCESS", "CONFIDENTIAL"));
+    assert_eq!(Vec::from_iter(imported.iter().map(Calendar::is_private)), [true, false]);
+
+    let mut export = Export::new(None);
+    for object in &imported {
+        export.add(object.clone(), &mut expander());
+    }
+    let again = objects(read(export.finish().as_bytes()).unwrap());
+    let [before, after] = [imported, again].map(|all| Vec::from_iter(all.iter().map(ToString::to_string)));
+    assert_eq!(after, before);
+}
+
+#[test]
 fn export_defines_each_zone_once_and_keeps_all_instants() {
     let object = |uid: &str, zones: &str, start: &str| {
         let item = items(

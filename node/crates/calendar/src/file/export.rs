@@ -3,6 +3,7 @@
 //! Invariants
 //! - The file defines each zone once, and each time in it means the instant that it meant in its object.
 //! - Items keep their lines. Only a `TZID` changes, if two objects give that name to different zones.
+//! - Apple's mark of a private object is added to its items, from where [`crate::split`] moves it back.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,6 +11,7 @@ use jiff::tz::TimeZone;
 use vcard::Property;
 
 use crate::property::zone_name;
+use crate::view::{ACCESS_PROPERTY, restriction};
 use crate::zone::{Origin, rules_text, used_zones, write_zone};
 use crate::{Calendar, Component, Expander, set_parameter};
 
@@ -60,7 +62,11 @@ impl Export {
                 }
             }
         }
+        let access = restriction(object.all(ACCESS_PROPERTY));
         for item in object.items_mut() {
+            if let Some(access) = access {
+                item.set(Property::text(ACCESS_PROPERTY, access));
+            }
             if !renamed.is_empty() {
                 item.edit(|property| {
                     if let Some(name) = zone_name(property).and_then(|name| renamed.get(&name)) {

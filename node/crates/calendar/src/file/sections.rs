@@ -10,6 +10,7 @@ use crate::CalendarError;
 use crate::component::Delimiter;
 use crate::error::Result;
 use crate::limits::COMPONENTS_PER_FILE;
+use crate::view::{ACCESS_PROPERTY, restriction};
 
 /// The components that stand in no other one but a calendar.
 const OUTERMOST: [&str; 5] = ["VEVENT", "VTODO", "VJOURNAL", "VFREEBUSY", "VTIMEZONE"];
@@ -38,6 +39,8 @@ pub(super) struct Sections<'t> {
     pub(super) sections: Vec<Section<'t>>,
     /// The first text of each of [`HEADINGS`].
     pub(super) headings: HashMap<String, String>,
+    /// The calendars that Apple's mark makes private, each with the value of the mark.
+    pub(super) access: HashMap<usize, &'static str>,
     /// The number of the file's last line, if the file ends before its calendar does.
     pub(super) cut_at: Option<usize>,
 }
@@ -74,7 +77,7 @@ impl<'t> Sections<'t> {
                 Some(Delimiter::End(name)) => {
                     file.close(open.take_if(|(section, _)| section.name == name), &text[..end])?;
                 }
-                None if open.is_none() && is_in_calendar => file.add_heading(&line)?,
+                None if open.is_none() && is_in_calendar => file.add_heading(&line, calendar)?,
                 _ => {}
             }
             number += original.matches('\n').count();
@@ -100,10 +103,15 @@ impl<'t> Sections<'t> {
         Ok(())
     }
 
-    fn add_heading(&mut self, line: &Line) -> Result<()> {
+    fn add_heading(&mut self, line: &Line, calendar: usize) -> Result<()> {
         let property = line.property();
         if property.name == "VERSION" && property.value.trim() == "1.0" {
             return Err(CalendarError::UnsupportedVersion);
+        }
+        if property.name == ACCESS_PROPERTY
+            && let Some(access) = restriction(std::iter::once(property))
+        {
+            self.access.insert(calendar, access);
         }
         if HEADINGS.contains(&property.name.as_str()) && !property.value.trim().is_empty() {
             let text = || property.to_text().trim().to_owned();

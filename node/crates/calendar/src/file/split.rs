@@ -4,6 +4,7 @@
 //! - Every component but a zone is in one object, repeats another one, or is reported. A faulty one affects no other UID.
 //! - The same events give the same objects, also those that get a UID here. So a second import can change nothing.
 //! - Items keep their lines, apart from a repair.
+//! - An object gets Apple's mark of privacy if its calendar in the file has it. A mark in an item moves there too.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -13,6 +14,7 @@ use super::repair::repair;
 use super::sections::{Section, Sections};
 use crate::error::{Result, quote};
 use crate::limits::{OBJECT_BYTES_MAX, SPLIT_BYTES_MAX};
+use crate::view::{ACCESS_PROPERTY, restriction};
 use crate::zone::used_zones;
 use crate::{Calendar, CalendarError, Component, Expander, Kind, Summary};
 
@@ -56,6 +58,8 @@ struct Part {
     line: usize,
     title: String,
     sequence: i64,
+    /// The value of [`ACCESS_PROPERTY`] for its object.
+    access: Option<&'static str>,
     text: String,
     /// The keys of [`Splitter::zones`] that it uses.
     zones: Vec<(usize, String)>,
@@ -86,7 +90,7 @@ pub fn split(text: &str, expander: &mut Expander) -> Result<File> {
     let file = Sections::read(text)?;
     let mut splitter = Splitter::default();
     for section in &file.sections {
-        if let Err(error) = splitter.add(section) {
+        if let Err(error) = splitter.add(section, file.access.get(&section.calendar).copied()) {
             splitter.report(section.line, title(section.text), error);
         }
     }
@@ -109,13 +113,13 @@ impl Splitter {
         self.entries.push(Entry { line, title, object });
     }
 
-    fn add(&mut self, section: &Section) -> Result<()> {
+    fn add(&mut self, section: &Section, access: Option<&'static str>) -> Result<()> {
         if section.text.len() > 2 * OBJECT_BYTES_MAX {
             return Err(CalendarError::TooLarge);
         }
         let component = Component::parse(&repair(section.text), &section.name)?;
         if Kind::of(&component).is_some() {
-            self.add_item(section, component);
+            self.add_item(section, component, access);
         } else if section.name == "VTIMEZONE" {
             let name = component.text("TZID").unwrap_or_default().to_ascii_lowercase();
             self.zones.insert((section.calendar, name), component.to_string());
@@ -125,7 +129,9 @@ impl Splitter {
         Ok(())
     }
 
-    fn add_item(&mut self, section: &Section, mut item: Component) {
+    fn add_item(&mut self, section: &Section, mut item: Component, access: Option<&'static str>) {
+        let access = restriction(item.all(ACCESS_PROPERTY)).or(access);
+        item.remove(ACCESS_PROPERTY);
         let mut content = String::new();
         write_content(&item, &mut content);
         let derived = derived_uid(&content);
@@ -148,6 +154,7 @@ impl Splitter {
             line: section.line,
             title: quote(&item.text("SUMMARY").unwrap_or_default()),
             sequence,
+            access,
             text: item.to_string(),
             zones: zones
                 .map(|name| (section.calendar, name.to_ascii_lowercase()))
@@ -190,6 +197,9 @@ impl Splitter {
         let mut entries = self.entries;
         for (parts, zones) in groups {
             let mut text = head.to_owned();
+            if let Some(access) = parts.iter().find_map(|part| part.access) {
+                text.extend([ACCESS_PROPERTY, ":", access, "\r\n"]);
+            }
             text.extend(zones.into_values());
             text.extend(parts.iter().map(|part| part.text.as_str()));
             text.push_str(tail);
