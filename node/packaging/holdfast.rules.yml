@@ -305,6 +305,19 @@ groups:
         annotations:
           summary: "{{ $value }} moves of accounts have failed: `holdfast account move --status` says why"
           description: "Remove the cause and repeat the move, or dismiss it with `holdfast account move --stop`."
+      - alert: HoldfastInvitationsDeferred
+        expr: sum(increase(holdfast_calendar_messages_sent_total{result="deferred"}[10m])) > 0
+        for: 2h
+        labels: { severity: ticket }
+        annotations:
+          summary: "Invitations, answers or cancellations have been deferred for two hours"
+          description: "Solve the problems that `holdfast status` lists. After three days the messages are dropped."
+      - alert: HoldfastInvitationsDropped
+        expr: increase(holdfast_events_total{kind="invitations-dropped"}[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Invitations, answers or cancellations were dropped: `holdfast events` has the accounts"
+          description: "See invitations-dropped in docs/admin/events.md."
       - alert: HoldfastWorkerFailed
         expr: increase(holdfast_events_total{kind="worker-failed"}[1h]) > 0
         labels: { severity: ticket }
