@@ -447,3 +447,22 @@ async fn rfc6578_s3_5_sync_follows_copies_moves_and_deletions() {
     );
     sync("data:,old").await.assert(403, "valid-sync-token");
 }
+
+#[tokio::test]
+async fn rfc6578_s5_token_is_a_condition_of_a_move() {
+    let (_world, client) = start_with_calendars().await;
+    for uid in ["a", "b"] {
+        client.put_event(uid, MORNING).await;
+    }
+    let tokens = client
+        .propfind(CALENDAR, "0", "<sync-token/>")
+        .await
+        .values("sync-token");
+    let condition = format!("<{CALENDAR}> (<{}>)", tokens[0]);
+    for (name, status) in [("a", 201), ("b", 412)] {
+        let (path, destination) = (format!("{CALENDAR}{name}"), format!("{CALENDAR}moved-{name}"));
+        let headers = [("destination", destination.as_str()), ("if", condition.as_str())];
+        client.send("MOVE", &path, &headers, "").await.assert(status, "");
+    }
+    assert_eq!(query(&client, "").await.hrefs(), ["b", "moved-a"]);
+}

@@ -160,6 +160,23 @@ async fn s8_1_deleting_an_invitation_declines_it_unless_the_client_says_no() {
 }
 
 #[tokio::test]
+async fn rfc9110_s9_3_4_answer_under_a_new_name_is_created_and_replaces_the_unanswered_copy() {
+    let (world, ..) = with_meeting().await;
+    let bob = Client::with_calendars(&world.node.services, "user2").await;
+    let line = format!(";RSVP=TRUE:mailto:{BOB}");
+    let invitation = meeting("m", ANN, &[BOB, CID], MORNING);
+    let accepted = invitation.replace(&format!("NEEDS-ACTION{line}"), &format!("ACCEPTED{line}"));
+    let put = bob
+        .send("PUT", "calendar/own", &[("if-none-match", "*")], accepted)
+        .await;
+    put.assert(201, "");
+    assert_eq!(
+        only_member(&bob, "calendar/").await,
+        format!("{}calendar/own", bob.home)
+    );
+}
+
+#[tokio::test]
 async fn s3_2_3_meeting_is_moved_without_a_message_and_is_in_one_calendar_only() {
     let (_world, ann, _) = with_meeting().await;
     ann.send("MKCALENDAR", "work/", &[], "").await.assert(201, "");

@@ -48,8 +48,9 @@ pub(super) async fn run(scope: &Scope, target: &Target, request: &Request) -> Re
     }
     if let Some((source, from)) = &from {
         let is_one_step = replaced.is_none() && source.account.id() == receiver.account.id();
+        let is_renamed = is_one_step && from.collection == to.collection;
         // The store would reject only the deletion, when the copy is already made.
-        if !(is_one_step && from.collection == to.collection) && !may_delete(&collection, &item) {
+        if !is_renamed && !may_delete(&collection, &item) {
             return Err(forbidden(kind).needing("unbind", &scope.href(&collection.target())));
         }
         if is_one_step {
