@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use calendar::{Calendar, CalendarError, Cost, Expander, Object, decode, raw_property, split};
+use calendar::{Calendar, CalendarError, Cost, Entry, Expander, Object, decode, raw_property, split};
 use cluster_directory::Read;
 use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
@@ -214,6 +214,11 @@ fn read_file(bytes: &[u8], collection: CollectionId) -> std::result::Result<(Vec
     if entries.len() > SUBSCRIPTION_EVENTS_MAX {
         return Err(format!("the calendar has more than {SUBSCRIPTION_EVENTS_MAX} entries"));
     }
+    // The error names the component in which the file ends.
+    let is_cut = |last: &Entry| matches!(last.object, Err(CalendarError::Unclosed(_)));
+    if entries.last().is_some_and(is_cut) {
+        return Err("the file ends early".to_owned());
+    }
     let too_costly = || "the events of the calendar repeat too often".to_owned();
     let (mut expander, mut puts, mut costs) = (Expander::new(jiff::tz::db()), Vec::new(), Vec::new());
     let count = entries.len();
@@ -226,7 +231,6 @@ fn read_file(bytes: &[u8], collection: CollectionId) -> std::result::Result<(Vec
                 puts.push(put);
                 costs.push(cost);
             }
-            Err(CalendarError::Unclosed(name)) if name == "VCALENDAR" => return Err("the file ends early".to_owned()),
             Err(CalendarError::TooManySteps) => return Err(too_costly()),
             Ok(_) | Err(_) => {}
         }

@@ -111,7 +111,8 @@ async fn subscription_follows_its_source_and_survives_its_faults() {
     let hourly = format!("{MORNING} RRULE:FREQ=HOURLY");
     let too_dense = String::from_iter((0..20).map(|number| event(&format!("h{number}"), &hourly)));
     let (cut, empty) = (&file[..file.len() - 40], "BEGIN:VCALENDAR\r\nEND:VCALENDAR\r\n");
-    for bad in ["<html>", cut, empty, &too_dense] {
+    let cut_after_event = &file[..file.find("END:VCALENDAR").unwrap()];
+    for bad in ["<html>", cut, cut_after_event, empty, &too_dense] {
         assert_eq!(fetch_again(&ann, id, &server, bad).await.failures, 1, "{bad}");
     }
     assert_eq!(ann.calendars().item_rows().await.unwrap(), rows);
