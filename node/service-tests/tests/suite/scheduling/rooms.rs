@@ -1,15 +1,16 @@
 //! Rooms, which answer invitations by themselves.
 
 use futures::future::join_all;
-use mail_model::{CollectionId, Rights, SendRight};
+use mail_model::{CollectionId, MailboxName, Rights, SendRight};
 use mailstore::Account;
-use mailstore::command::{CalendarOperation, CollectionOperation, CollectionUpdate};
+use mailstore::command::{CalendarOperation, CollectionOperation, CollectionUpdate, ItemCondition};
+use mailstore::front::Freshness;
 use mailstore::record::{BookingPolicy, SchedulingSettings};
 use node_testing::OtherNode;
 use node_testing::shares::{add_office, share_with};
-use scheduling::{Answer, Participation};
+use scheduling::{Answer, EventDeletion, Participation};
 
-use super::{ANN, BOB, CID, MORNING, World, answer_in, copy_of, event, mails, meeting, stored, text_of, until};
+use super::{ANN, BOB, CID, MORNING, World, answer_in, copy_of, event, mails, meeting, place, stored, text_of, until};
 
 const ROOM: &str = "office@demo.test";
 
@@ -144,4 +145,28 @@ async fn bookings_count_even_if_their_calendar_is_transparent() {
     room.calendars().run(operation).await.unwrap();
     assert_eq!(book(&world, "first", MORNING).await, "ACCEPTED");
     assert_eq!(book(&world, "second", MORNING).await, "DECLINED");
+}
+
+#[tokio::test]
+async fn room_deletes_only_the_mail_that_it_has_handled_alone() {
+    for (needs_approval, kept) in [(false, 1), (true, 3)] {
+        let policy = BookingPolicy {
+            needs_approval,
+            ..BookingPolicy::default()
+        };
+        let (world, room) = with_room(policy).await;
+        // It deletes a mail after its row is gone, so it has to run to the end.
+        let _worker = world.start_worker(&world.node.services);
+        let ann = world.account(ANN).await;
+        world.put(&ann, &meeting("m", ANN, &[ROOM], MORNING)).await.unwrap();
+        until(async || world.is_idle().await).await;
+        let deletion = EventDeletion::new(place("m"), ItemCondition::default());
+        world.scheduling.delete(&ann, deletion).await.unwrap();
+        until(async || world.is_idle().await).await;
+        world.mail(BOB, BOB, ROOM, "no calendar\r\n").await;
+        world.expect_decision(ROOM, "invitation: not applied").await;
+        assert!(text_of(&room, "m").await.contains("STATUS:CANCELLED"));
+        let inbox = room.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
+        assert_eq!(inbox.info.messages, kept);
+    }
 }

@@ -4,6 +4,7 @@
 //! - The entry that changes the event removes the incoming row, so a message takes effect once.
 //! - Only a message that was applied enters the scheduling inbox, from which clients would apply it too.
 //! - Only a temporary error keeps a row. A bad message never delays the next one.
+//! - A mail is deleted only after it was applied, and only by a room that answers without a manager.
 
 use std::sync::Arc;
 
@@ -11,8 +12,11 @@ use calendar::{Calendar, address_of};
 use delivery::MailReader;
 use delivery::log::{DeliveryRecord, LoggedOutcome};
 use itip::{Author, Ignored, Incoming, Method, Objection, Policy, Role, Trust};
-use mail_model::{Address, CollectionId};
-use mailstore::command::{CalendarWorker, CollectionOperation, CollectionOutcome, CollectionRejection, PutItem};
+use mail_model::{Address, CollectionId, EmailId};
+use mailstore::command::{
+    CalendarWorker, CollectionOperation, CollectionOutcome, CollectionRejection, Operation, PutItem,
+};
+use mailstore::front::Freshness;
 use mailstore::record::{AuthorProof, BookingPolicy, DataKind, IncomingRow, LogState, Span};
 use mailstore::{Account, Rejection, StoreError};
 use metrics::counter;
@@ -36,8 +40,12 @@ struct Message<'a> {
     is_submitted: bool,
 }
 
-/// With the answer of a room.
-struct Applied(Option<&'static str>);
+struct Applied {
+    /// That of a room.
+    answer: Option<&'static str>,
+    /// Whether nobody needs the mail any more. In a room, it would only fill the quota.
+    deletes_mail: bool,
+}
 
 impl Scheduling {
     /// Fails if the row has to be tried again.
@@ -55,8 +63,11 @@ impl Scheduling {
             Err(error) => (None, Err(error.into())),
         };
         let decision = match outcome {
-            Ok(Applied(answer)) => {
+            Ok(Applied { answer, deletes_mail }) => {
                 counter!(RECEIVED, "result" => "applied").increment(1);
+                if deletes_mail && let Err(error) = Box::pin(delete_mail(account, row.email)).await {
+                    tracing::debug!(account = %account.id(), %error, "failed to delete an invitation of a room");
+                }
                 match answer {
                     Some(answer) => {
                         counter!(BOOKINGS, "result" => answer).increment(1);
@@ -159,17 +170,15 @@ impl Message<'_> {
             Box::pin(self.check_addition(&snapshot)).await?;
         }
         let prepared = Box::pin(snapshot.admit(prepared, method)).await?;
-        let Some(policy) = snapshot
-            .list
-            .scheduling
-            .booking
-            .filter(|_| method == Some(Method::Request))
-        else {
-            return Ok(self.commit(account, prepared.put, None).await?.then_some(Applied(None)));
+        let booking = snapshot.list.scheduling.booking;
+        let deletes_mail = booking.is_some_and(|policy| !policy.needs_approval) && method != Some(Method::Reply);
+        let applied = |answer: Option<&'static str>| Applied { answer, deletes_mail };
+        let Some(policy) = booking.filter(|_| method == Some(Method::Request)) else {
+            return Ok(self.commit(account, prepared.put, None).await?.then_some(applied(None)));
         };
         let (put, answer) = Box::pin(self.book(&snapshot, prepared, former, policy)).await?;
         let is_stored = self.commit(account, put, Some(snapshot.state())).await?;
-        Ok(is_stored.then_some(Applied(Some(answer))))
+        Ok(is_stored.then_some(applied(Some(answer))))
     }
 
     /// Refuses a new meeting that is meant for others, or that the owner has deleted.
@@ -302,6 +311,14 @@ impl Message<'_> {
         }
         Ok(true)
     }
+}
+
+/// It is retained for undelete, like mail that a person deletes.
+async fn delete_mail(account: &Account, email: EmailId) -> std::result::Result<(), StoreError> {
+    // This starts the log by which an email is found.
+    account.states(Freshness::Seen).await?;
+    let operations = vec![Operation::DestroyEmail(email)];
+    account.change_objects(None, operations).await.map(drop)
 }
 
 fn attendees_of(meeting: &Calendar) -> Vec<Address> {
