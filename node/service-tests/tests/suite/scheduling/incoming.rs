@@ -41,7 +41,7 @@ async fn only_a_confirmed_contact_adds_an_event() {
         "Content-Type: message/rfc822\r\n\r\nContent-Type: text/calendar\r\n\r\n{}",
         request("enclosed", ZOE, MORNING)
     );
-    world.mail_entity(HONEST_HOST, ZOE, ANN, &enclosed).await;
+    Box::pin(world.mail_entity(HONEST_HOST, ZOE, ANN, &enclosed)).await;
     world.mail(HONEST_HOST, ZOE, ANN, "no calendar\r\n").await;
     world
         .mail(HONEST_HOST, ZOE, ANN, &request("contact", ZOE, MORNING))

@@ -1,7 +1,10 @@
 //! The worker that sends the messages about a change: once, and only while their sender has access.
 
+use std::sync::Arc;
+
+use account_move::{Mover, Outcome};
 use cluster_directory::testing::{address, update_account};
-use cluster_directory::{AddSharedAccount, LoginChange};
+use cluster_directory::{AccountMoveStep, AddSharedAccount, ChangeAccountMove, LoginChange};
 use delivery::{BounceListener, BouncedMessage, Languages};
 use localization::Language;
 use mail_model::{Rights, SendRight};
@@ -9,7 +12,7 @@ use node_testing::OtherNode;
 use node_testing::faults::{Fault, with_faults};
 use node_testing::shares::share_with;
 
-use super::{ANN, BOB, CID, MORNING, World, ZOE, mails, meeting, service, stored, text_of, until};
+use super::{ANN, BOB, CID, MORNING, World, ZOE, mails, meeting, service, stored, text_of, until, with_method};
 
 #[tokio::test]
 async fn next_leader_repeats_no_message_even_in_another_language() {
@@ -32,6 +35,34 @@ async fn next_leader_repeats_no_message_even_in_another_language() {
     assert!(mails(&bob).await.len() == 1 && world.has_work(&ann).await);
     let _next = world.start_worker(&german.services);
     until(async || world.is_idle().await).await;
+    assert_eq!(mails(&bob).await.len(), 1);
+}
+
+#[tokio::test]
+async fn work_follows_an_account_that_moves_between_two_attempts() {
+    let World { node, scheduling, dir } = World::new().await;
+    let faulty = with_faults(node);
+    let node = faulty.node;
+    let world = World { node, scheduling, dir };
+    let (ann, bob) = (world.account(ANN).await, world.account(BOB).await);
+    let (account, source, target) = (ann.id(), ann.group(), bob.group());
+    world.put(&ann, &meeting("m", ANN, &[BOB], MORNING)).await.unwrap();
+    let invitation = with_method("REQUEST", &meeting("n", CID, &[ANN], MORNING));
+    world.mail(CID, CID, ANN, &invitation).await;
+    // The worker can finish neither row in the source.
+    faulty.groups.set(source, Fault::NotDone);
+    let _worker = world.start_worker(&faulty.services);
+    until(async || stored(&bob, "m").await.is_some()).await;
+    assert!(stored(&ann, "n").await.is_none());
+
+    let step = AccountMoveStep::Start(target);
+    let directory = &world.node.services.directory;
+    directory.change(ChangeAccountMove { account, step }).await.unwrap();
+    let mover = Mover::new(Arc::new(world.node.replicator.clone()), Arc::new(|_, _, _| {}));
+    let moved = Box::pin(mover.advance(account, [source, target].into())).await;
+    assert_eq!(moved.unwrap(), Outcome::Done);
+    until(async || world.is_idle().await).await;
+    assert!(stored(&ann, "n").await.is_some());
     assert_eq!(mails(&bob).await.len(), 1);
 }
 
