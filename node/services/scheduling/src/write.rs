@@ -147,7 +147,7 @@ impl Scheduling {
         Ok(stored.map(|stored| Stored { is_verbatim, ..stored }))
     }
 
-    /// Moves an event within its account. Its text stays, and nothing is sent.
+    /// Moves an event within its account. Its text stays, and nothing is sent. `state` is as in [`EventWrite`].
     ///
     /// # Errors
     /// As [`Self::store`].
@@ -157,8 +157,9 @@ impl Scheduling {
         from: ItemPlace,
         to: ItemPlace,
         condition: ItemCondition,
+        state: Option<LogState>,
     ) -> BoxFuture<'a, Result<Stored>> {
-        Box::pin(async move { with_attempts(|| self.try_relocate(account, &from, &to, &condition)).await })
+        Box::pin(async move { with_attempts(|| self.try_relocate(account, &from, &to, &condition, state)).await })
     }
 
     async fn try_relocate(
@@ -167,6 +168,7 @@ impl Scheduling {
         from: &ItemPlace,
         to: &ItemPlace,
         condition: &ItemCondition,
+        state: Option<LogState>,
     ) -> Result<Option<Stored>> {
         let snapshot = Snapshot::read(self, account).await?;
         let former = snapshot.replaced(Some(from), to, condition).await?;
@@ -174,7 +176,7 @@ impl Scheduling {
         let (mut scheduler, place) = (snapshot.scheduler(to.collection), to.clone());
         let keep = move || Prepared::new(scheduler.put(None, &former.parse()?, AS_IT_IS)?, place, Some(&former));
         let prepared = self.run_heavy(account, keep).await??;
-        let stored = snapshot.commit(prepared, None).await?;
+        let stored = snapshot.commit(prepared, state).await?;
         Ok(stored.map(|stored| Stored {
             is_verbatim: true,
             ..stored

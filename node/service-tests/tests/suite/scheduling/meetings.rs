@@ -4,11 +4,12 @@ use calendar::Time;
 use cluster_directory::AddAlias;
 use cluster_directory::testing::{address, address_targets};
 use mail_model::{CollectionId, Grantee, Rights, SendRight};
+use mailstore::Rejection;
 use mailstore::command::{
     CollectionOperation, CollectionOutcome, CollectionRejection, GrantChange, GrantUpdate, ItemCondition,
 };
 use mailstore::query::ItemRef;
-use mailstore::record::{Collection, CollectionSettings, ItemPlace};
+use mailstore::record::{Collection, CollectionSettings, DataKind, ItemPlace};
 use node_testing::shares::share_with;
 use scheduling::{Answer, Error, EventDeletion, EventWrite, Participation};
 
@@ -354,6 +355,7 @@ async fn event_with_the_same_uid_does_not_get_the_mail_for_a_meeting() {
         row.place,
         ItemPlace { collection, name },
         ItemCondition::default(),
+        None,
     );
     moving.await.unwrap();
 
@@ -374,4 +376,25 @@ async fn event_with_the_same_uid_does_not_get_the_mail_for_a_meeting() {
     world.settle().await;
     let mut items = bob.calendars().get_items(&[ItemRef::Id(row.id)], true).await.unwrap();
     assert!(items.remove(0).unwrap().data.unwrap().text.contains("SUMMARY:Aims"));
+}
+
+#[tokio::test]
+async fn move_fails_if_another_event_has_changed_since_the_required_state() {
+    let world = World::new().await;
+    let ann = world.account(ANN).await;
+    let earlier = world.put(&ann, &event("a", MORNING)).await.unwrap().head;
+    let current = world.put(&ann, &event("b", MORNING)).await.unwrap().head;
+    let [earlier, current] = [earlier, current].map(|head| Some(head.state(DataKind::CalendarEvent)));
+    let (scheduling, any) = (&world.scheduling, ItemCondition::default);
+    let refused = scheduling
+        .relocate(&ann, place("a"), place("moved"), any(), earlier)
+        .await;
+    assert!(
+        matches!(&refused, Err(Error::Store(error)) if error.rejection() == Some(Rejection::StateMismatch)),
+        "{refused:?}"
+    );
+    assert_eq!(stored(&ann, "a").await.unwrap().row.place, place("a"));
+    let moving = scheduling.relocate(&ann, place("a"), place("moved"), any(), current);
+    moving.await.unwrap();
+    assert_eq!(stored(&ann, "a").await.unwrap().row.place, place("moved"));
 }

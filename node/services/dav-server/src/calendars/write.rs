@@ -43,7 +43,9 @@ pub(crate) async fn relocate(
     condition: ItemCondition,
 ) -> Result<()> {
     let need = ("write", to.collection);
-    let moved = scope.scheduling()?.relocate(&source.account, from, to, condition).await;
+    let state = scope.required_state(source).map(|(_, state)| state);
+    let scheduling = scope.scheduling()?;
+    let moved = scheduling.relocate(&source.account, from, to, condition, state).await;
     moved.map(drop).map_err(|error| refusal(scope, source, error, need))
 }
 
