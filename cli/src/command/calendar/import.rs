@@ -121,11 +121,13 @@ impl Import {
         }
         let bytes = input_file::read_bytes(Path::new(path)).with_context(|| path.to_owned())?;
         let text = calendar::decode(&bytes, self.encoding);
-        match text.and_then(|text| calendar::split(&text, &mut Expander::new(jiff::tz::db()))) {
-            Ok(file) => Ok(Source {
-                path: path.to_owned(),
-                file,
-            }),
+        let mut expander = Expander::new(jiff::tz::db());
+        match text.and_then(|text| calendar::split(&text, &mut expander)) {
+            Ok(mut file) => {
+                file.add_missing_zones(&mut expander);
+                let path = path.to_owned();
+                Ok(Source { path, file })
+            }
             Err(CalendarError::UnknownCharset(line)) => {
                 bail!("{path} line {line} is not in UTF-8: add an option such as --encoding windows-1252")
             }

@@ -220,7 +220,7 @@ impl Candidate<'_> {
             return Verdict::Kept.into();
         }
         let mut origins = item.origins.clone();
-        origins.push(self.origin(import_ms, ImportUndo::Edit(vec![splice(&self.object.text, &item.text)])));
+        origins.push(self.origin(import_ms, ImportUndo::Edit(splices(&self.object.text, &item.text))));
         while origins.len() > 1 && !origins_fit(&origins) {
             origins.remove(0);
         }
@@ -239,15 +239,45 @@ impl Candidate<'_> {
     }
 }
 
-/// The replacement that turns `after` into `before`.
-fn splice(after: &str, before: &str) -> Splice {
+/// The replacements that turn `after` into `before`. They lie between the lines that each text has once, in the same order.
+fn splices(after: &str, before: &str) -> Vec<Splice> {
+    let (in_after, in_before) = (offsets_of_lines(after), offsets_of_lines(before));
+    let (mut splices, mut after_start, mut before_start) = (Vec::new(), 0, 0);
+    for line in after.split_inclusive('\n') {
+        if let (Some(&Some(after_end)), Some(&Some(before_end))) = (in_after.get(line), in_before.get(line))
+            && before_end >= before_start
+        {
+            splices.extend(splice(
+                after_start,
+                &after[after_start..after_end],
+                &before[before_start..before_end],
+            ));
+            (after_start, before_start) = (after_end + line.len(), before_end + line.len());
+        }
+    }
+    splices.extend(splice(after_start, &after[after_start..], &before[before_start..]));
+    splices
+}
+
+/// `None` for a line that the text has several times.
+fn offsets_of_lines(text: &str) -> HashMap<&str, Option<usize>> {
+    let (mut offsets, mut offset) = (HashMap::<&str, Option<usize>>::new(), 0);
+    for line in text.split_inclusive('\n') {
+        offsets.entry(line).and_modify(|it| *it = None).or_insert(Some(offset));
+        offset += line.len();
+    }
+    offsets
+}
+
+/// The replacement that turns `after`, which begins at `offset`, into `before`. `None` if they are equal.
+fn splice(offset: usize, after: &str, before: &str) -> Option<Splice> {
     let start = common_bytes(after.chars(), before.chars());
     let tail = common_bytes(after[start..].chars().rev(), before[start..].chars().rev());
-    Splice {
-        start: start as u32,
-        end: (after.len() - tail) as u32,
+    (after != before).then(|| Splice {
+        start: (offset + start) as u32,
+        end: (offset + after.len() - tail) as u32,
         text: before[start..before.len() - tail].to_owned(),
-    }
+    })
 }
 
 fn common_bytes(one: impl Iterator<Item = char>, other: impl Iterator<Item = char>) -> usize {
@@ -353,6 +383,21 @@ mod tests {
         assert_eq!(
             import(&mut account, 2, &["SUMMARY:A", "SEQUENCE:1"], &deleted),
             [Deleted, Deleted]
+        );
+    }
+
+    #[test]
+    fn small_changes_at_both_ends_of_a_large_event_are_undone_exactly() {
+        let (mut account, long) = (empty(), "x".repeat(60_000));
+        let old = format!("SUMMARY:A\nDESCRIPTION:{long}\nLOCATION:1\nCLASS:PUBLIC");
+        let new = format!("SEQUENCE:1\nSUMMARY:B\nDESCRIPTION:{long}\nCLASS:PUBLIC\nLOCATION:1");
+        import(&mut account, 1, &[old.as_str()], &[]);
+        let before = account.items[0].clone();
+        assert_eq!(import(&mut account, 2, &[new.as_str()], &[]), [Updated]);
+        let after = &account.items[0];
+        assert_eq!(
+            undo(&after.text, &after.origins, 2),
+            Undo::Restore(before.text, before.origins)
         );
     }
 

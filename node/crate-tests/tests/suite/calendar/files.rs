@@ -222,3 +222,20 @@ fn export_defines_each_zone_once_and_keeps_all_instants() {
     let instants = |objects: &[Calendar]| Vec::from_iter(objects.iter().map(|object| starts(object, Window::ALL)));
     assert_eq!(instants(&objects(file)), instants(&originals));
 }
+
+#[test]
+fn missing_zone_is_added_once_and_a_defined_one_stays() {
+    let text = sample().replace("DUE;VALUE=DATE:20260401", "DUE;TZID=Europe/Berlin:20260401T090000");
+    let mut file = read(text.as_bytes()).unwrap();
+    let before = file.clone();
+    file.add_missing_zones(&mut expander());
+    file.add_missing_zones(&mut expander());
+    assert_eq!(file.entries[1], before.entries[1]);
+    let task = file.entries[0].object.as_ref().unwrap();
+    assert_eq!(
+        task.text.matches("BEGIN:VTIMEZONE\r\nTZID:Europe/Berlin\r\n").count(),
+        1
+    );
+    let summary = expander().check(&Calendar::parse(&task.text).unwrap()).unwrap();
+    assert_eq!(summary, task.summary);
+}

@@ -107,6 +107,31 @@ pub fn split(text: &str, expander: &mut Expander) -> Result<File> {
     })
 }
 
+impl File {
+    /// Adds a `VTIMEZONE` for each known zone that an object uses without one, as clients expect (RFC 4791 4.1). That changes no
+    /// time. An object stays as it is if it, or the file, would exceed a limit.
+    pub fn add_missing_zones(&mut self, expander: &mut Expander) {
+        let objects = self.entries.iter_mut().filter_map(|entry| entry.object.as_mut().ok());
+        let objects = Vec::from_iter(objects);
+        let mut bytes: usize = objects.iter().map(|object| object.text.len()).sum();
+        for object in objects {
+            let Ok(mut calendar) = Calendar::parse(&object.text) else {
+                continue;
+            };
+            expander.add_missing_zones(&mut calendar);
+            let text = calendar.to_string();
+            let growth = text.len().saturating_sub(object.text.len());
+            bytes += growth;
+            if bytes > SPLIT_BYTES_MAX {
+                return;
+            }
+            if growth > 0 && Calendar::parse(&text).is_ok() {
+                object.text = text;
+            }
+        }
+    }
+}
+
 impl Splitter {
     fn report(&mut self, line: usize, title: String, error: CalendarError) {
         let object = Err(error);
