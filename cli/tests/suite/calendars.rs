@@ -159,3 +159,13 @@ fn fields_of_calendars_and_rooms_are_documented() {
         assert_documented(output, &serde_json::from_str::<Value>(&stdout).expect(&stderr));
     }
 }
+
+#[test]
+fn undelete_names_an_event_for_which_the_room_is_not_free() {
+    let reply = json!({"events": 0, "left": 1, "left_out": ["Seminar: the room is booked already"]});
+    let room = site(move |_| Some(reply.clone()));
+    let (status, stdout, stderr) = run(&room, "calendar undelete r@b.org --all --json");
+    assert!(status == 3 && stderr.contains("left out: Seminar"), "{stderr}");
+    assert!(stdout.contains("Seminar"), "{stdout}");
+    assert_documented("calendar undelete", &serde_json::from_str::<Value>(&stdout).unwrap());
+}

@@ -117,7 +117,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("migration", &["auth", "mailbox", "membership", "node-base"]),
     ("directory-sync", &["accounts", "auth", "node-base"]),
     ("ingress", &["dkim", "membership", "net", "node-base"]),
-    ("backup", &["membership", "node-base"]),
+    ("backup", &["membership", "node-base", "scheduling"]),
     (
         "node-testing",
         &[

@@ -155,21 +155,30 @@ fn show(kind: CollectionKind, rows: &[Row], count: usize, undelete_days: u32) ->
 }
 
 /// The items that were restored or purged, and the selected ones that are left.
-#[derive(Clone, Copy)]
 struct Counts {
     done: u64,
     left: u64,
+    /// Those of them for which a room is not free.
+    left_out: Vec<String>,
 }
 
 impl From<DeletedCardsOutcome> for Counts {
     fn from(DeletedCardsOutcome { cards, left }: DeletedCardsOutcome) -> Self {
-        Self { done: cards, left }
+        Self {
+            done: cards,
+            left,
+            left_out: Vec::new(),
+        }
     }
 }
 
 impl From<DeletedEventsOutcome> for Counts {
-    fn from(DeletedEventsOutcome { events, left }: DeletedEventsOutcome) -> Self {
-        Self { done: events, left }
+    fn from(DeletedEventsOutcome { events, left, left_out }: DeletedEventsOutcome) -> Self {
+        Self {
+            done: events,
+            left,
+            left_out,
+        }
     }
 }
 
@@ -217,16 +226,17 @@ pub(in crate::command) fn forget(
 /// Repeats a call while it makes progress, and sums the replies.
 async fn call_until_done<C: Call<Reply: Into<Counts>>>(client: &AdminClient, call: &C) -> Result<Counts, CallError> {
     let mut total: Counts = client.call_any(call).await?.into();
-    let mut last = total;
-    while last.done > 0 && last.left > 0 {
-        last = match client.call_any(call).await {
+    let mut has_progressed = total.done > 0;
+    while has_progressed && total.left > 0 {
+        let last: Counts = match client.call_any(call).await {
             Err(error) if !error.is_uncertain() => {
                 note(&error.to_string());
                 break;
             }
             reply => reply?.into(),
         };
-        (total.done, total.left) = (total.done + last.done, last.left);
+        has_progressed = last.done > 0;
+        (total.done, total.left, total.left_out) = (total.done + last.done, last.left, last.left_out);
     }
     Ok(total)
 }
@@ -236,7 +246,7 @@ fn report(
     kind: CollectionKind,
     (address, action): (&str, &str),
     text: &str,
-    Counts { done, left }: Counts,
+    Counts { done, left, left_out }: Counts,
 ) -> anyhow::Result<ExitCode> {
     let (noun, command) = (kind.item_noun(), command_of(kind));
     ensure!(
@@ -244,13 +254,22 @@ fn report(
         "no deleted {noun} matches, and nothing changed: holdfast {command} deleted {address} shows what is kept"
     );
     let items = format!("{noun}s");
-    let value = json!({ "what": address, "done": action, (items.as_str()): done, "left": left });
+    let mut value = json!({ "what": address, "done": action, (items.as_str()): done, "left": left });
+    if !left_out.is_empty() {
+        value["left_out"] = json!(left_out);
+    }
     global.report_done(text, &value)?;
     if left == 0 {
         return Ok(ExitCode::SUCCESS);
     }
-    note(&format!(
-        "{items} that are left: {left}. Repeat the command; if they stay, the account has no room for more {items}"
-    ));
+    for text in &left_out {
+        note(&output::escaped(&format!("left out: {text}")));
+    }
+    let advice = if left_out.is_empty() {
+        format!("Repeat the command; if they stay, the account has no room for more {items}")
+    } else {
+        "Move or delete the bookings that they overlap, and repeat the command".to_owned()
+    };
+    note(&format!("{items} that are left: {left}. {advice}"));
     Ok(NEEDS_ATTENTION.into())
 }

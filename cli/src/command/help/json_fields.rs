@@ -273,7 +273,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (
         &["calendar undelete", "calendar forget"],
-        "`what`, `done`, the number of `events`, and how many are `left`.",
+        "`what`, `done`, the number of `events`, how many are `left`, and any `left_out` because a room is booked.",
     ),
     (
         &["room list"],

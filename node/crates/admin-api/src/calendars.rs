@@ -165,12 +165,15 @@ pub struct ForgetEvents {
 }
 
 /// The result of one [`UndeleteEvents`] or [`ForgetEvents`] call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletedEventsOutcome {
     /// Events restored or purged.
     pub events: u64,
     /// Selected events that are left. If `events` is not 0, repeat the call to continue.
     pub left: u64,
+    /// The first of them for which a room is not free, each with its title and the reason.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left_out: Vec<String>,
 }
 
 /// Creates a link by which anybody can read a calendar of a shared account or a room. People publish their own calendars.

@@ -110,7 +110,7 @@ pub(super) async fn read_deleted_entries(
 
 pub(super) async fn change(node: CallContext, call: ChangeCalendarEvents) -> Result<Vec<CardChangeOutcome>, ApiError> {
     let account = find(&node, &call.account, Calendars).await?;
-    collections::change(&account, Calendars, call.event_changes, check).await
+    collections::change(&node, &account, Calendars, call.event_changes, check).await
 }
 
 /// An invalid event does not affect the others, because the tool's machine may know a time zone that this one lacks.

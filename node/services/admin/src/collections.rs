@@ -9,6 +9,7 @@ use mailstore::command::{CollectionOperation, CollectionOutcome, CollectionRejec
 use mailstore::front::Freshness;
 use mailstore::query::{CollectionList, Item};
 use mailstore::record::{CollectionRow, CollectionSettings, ItemPlace};
+use scheduling::ImportOutcome;
 use tokio::task::spawn_blocking;
 
 use super::CallContext;
@@ -105,6 +106,7 @@ pub(super) async fn read(
 
 /// Returns an outcome for each change.
 pub(super) async fn change(
+    node: &CallContext,
     account: &Account,
     kind: CollectionKind,
     changes: Vec<ItemChange>,
@@ -119,8 +121,15 @@ pub(super) async fn change(
         refusals.push(checked.map(|operation| operations.push(operation)).err());
     }
     // The operations may take several entries, so some may have taken effect before a failure.
-    let outcomes = account.collections(kind).run_all(operations).await;
-    let mut outcomes = outcomes.map_err(ApiError::uncertain)?.into_iter();
+    let outcomes: Vec<ImportOutcome> = if kind.is_books() {
+        let outcomes = account.books().run_all(operations).await;
+        outcomes.map_err(ApiError::uncertain)?.into_iter().map(Ok).collect()
+    } else {
+        let scheduling = node.scheduling();
+        let outcomes = scheduling.import(account, operations).await;
+        outcomes.map_err(ApiError::uncertain)?
+    };
+    let mut outcomes = outcomes.into_iter();
     let result = |refusal: Option<String>| match refusal {
         Some(reason) => Some(CardChangeOutcome::Refused(reason)),
         None => outcomes.next().map(|stored| outcome(stored, kind)),
@@ -149,13 +158,14 @@ fn operation(
     }))
 }
 
-fn outcome(outcome: CollectionOutcome, kind: CollectionKind) -> CardChangeOutcome {
+fn outcome(outcome: ImportOutcome, kind: CollectionKind) -> CardChangeOutcome {
     use CollectionRejection::{ConditionFailed, NoSuchCollection, NoSuchItem, UidConflict};
     match outcome {
-        CollectionOutcome::Rejected(ConditionFailed | NoSuchCollection | NoSuchItem | UidConflict(_)) => {
+        Ok(CollectionOutcome::Rejected(ConditionFailed | NoSuchCollection | NoSuchItem | UidConflict(_))) => {
             CardChangeOutcome::Conflict
         }
-        CollectionOutcome::Rejected(rejection) => CardChangeOutcome::Refused(rejection.text(kind)),
-        _ => CardChangeOutcome::Done,
+        Ok(CollectionOutcome::Rejected(rejection)) => CardChangeOutcome::Refused(rejection.text(kind)),
+        Ok(_) => CardChangeOutcome::Done,
+        Err(reason) => CardChangeOutcome::Refused(reason),
     }
 }

@@ -47,7 +47,7 @@ pub(super) async fn read_deleted_entries(
 pub(super) async fn change(node: CallContext, call: ChangeCards) -> Result<Vec<CardChangeOutcome>, ApiError> {
     let account = find(&node, &call.account, Books).await?;
     let changes = Vec::from_iter(call.card_changes.into_iter().map(ItemChange::from));
-    collections::change(&account, Books, changes, check).await
+    collections::change(&node, &account, Books, changes, check).await
 }
 
 /// An invalid card fails the whole call.

@@ -15,6 +15,7 @@ use mailstore::Mailstore;
 use membership::capacity::Meter;
 use membership::context::{NodeContext, ReportFn};
 use migration::{OldServerAccess, Verifications};
+use scheduling::Scheduling;
 use tokio::sync::Notify;
 
 use crate::{AuditLog, MoveAudit, PurgeJob, Startup, TransferAudits};
@@ -67,4 +68,11 @@ pub struct AdminContext {
     pub startup: Startup,
     /// Makes the node exit so that it is restarted.
     pub restart: Arc<Notify>,
+}
+
+impl AdminContext {
+    /// Stores events.
+    pub(crate) fn scheduling(&self) -> Scheduling {
+        Scheduling::new(self.delivery.clone(), self.mail.budgets.clone())
+    }
 }

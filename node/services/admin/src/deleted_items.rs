@@ -107,14 +107,27 @@ async fn list(
     Ok((days, count, latest.map(row).collect()))
 }
 
-/// Returns how many items are back, and how many are left.
-async fn undelete(node: &CallContext, (address, kind, filter): Selection<'_>) -> Result<(u64, u64), ApiError> {
+/// Returns how many items are back, how many are left, and the first of those for which a room is not free.
+async fn undelete(
+    node: &CallContext,
+    (address, kind, filter): Selection<'_>,
+) -> Result<(u64, u64, Vec<String>), ApiError> {
     let account = find(node, address, kind).await?;
     let mut selected = select(&account, kind, filter).await?;
     selected.retain(|item| !item.is_superseded);
-    let restored = account.collections(kind).undelete(first_positions(&selected)).await;
-    let added = restored.map_err(ApiError::uncertain)?.added;
-    Ok((added, (selected.len() as u64).saturating_sub(added)))
+    let (positions, mut left_out) = (first_positions(&selected), Vec::new());
+    let added = if kind.is_books() {
+        let restored = account.books().undelete(positions).await;
+        restored.map_err(ApiError::uncertain)?.added
+    } else {
+        let scheduling = node.scheduling();
+        let restored = scheduling.undelete(&account, positions).await;
+        let restored = restored.map_err(ApiError::uncertain)?;
+        let first = restored.left_out.iter().take(DELETED_ROWS_MAX);
+        left_out.extend(first.map(|event| one_line(&event.description)));
+        restored.items.added
+    };
+    Ok((added, (selected.len() as u64).saturating_sub(added), left_out))
 }
 
 /// Returns how many items are purged, and how many are left.
@@ -160,13 +173,13 @@ pub(super) async fn list_events(node: CallContext, call: ListDeletedEvents) -> R
 }
 
 pub(super) async fn undelete_cards(node: CallContext, call: UndeleteCards) -> Result<DeletedCardsOutcome, ApiError> {
-    let (cards, left) = undelete(&node, (call.account.as_str(), Books, &call.filter)).await?;
+    let (cards, left, _) = undelete(&node, (call.account.as_str(), Books, &call.filter)).await?;
     Ok(DeletedCardsOutcome { cards, left })
 }
 
 pub(super) async fn undelete_events(node: CallContext, call: UndeleteEvents) -> Result<DeletedEventsOutcome, ApiError> {
-    let (events, left) = undelete(&node, (call.account.as_str(), Calendars, &call.filter)).await?;
-    Ok(DeletedEventsOutcome { events, left })
+    let (events, left, left_out) = undelete(&node, (call.account.as_str(), Calendars, &call.filter)).await?;
+    Ok(DeletedEventsOutcome { events, left, left_out })
 }
 
 pub(super) async fn forget_cards(node: CallContext, call: ForgetCards) -> Result<DeletedCardsOutcome, ApiError> {
@@ -176,5 +189,6 @@ pub(super) async fn forget_cards(node: CallContext, call: ForgetCards) -> Result
 
 pub(super) async fn forget_events(node: CallContext, call: ForgetEvents) -> Result<DeletedEventsOutcome, ApiError> {
     let (events, left) = forget(&node, (call.account.as_str(), Calendars, &call.filter)).await?;
-    Ok(DeletedEventsOutcome { events, left })
+    let left_out = Vec::new();
+    Ok(DeletedEventsOutcome { events, left, left_out })
 }

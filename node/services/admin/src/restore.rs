@@ -128,6 +128,7 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         reader: Reader::new(open(&node, &call.archive).await?, key).map_err(ApiError::refused)?,
         directory: node.directory.clone(),
         store: node.store.clone(),
+        scheduling: node.scheduling(),
         spec: order,
     };
     let started = node.restores.start(job, unattended);

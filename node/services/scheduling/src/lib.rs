@@ -3,6 +3,7 @@
 //! | job | file |
 //! |---|---|
 //! | store, move or delete an event | `write`, `snapshot`, `deleted`, `delegate` |
+//! | import, undelete or restore events | `import`, `recover` |
 //! | answer an invitation, or apply a mail for its reader | `answer` |
 //! | find instances and busy times, as the reader may see them | `range`, `free_busy`, `view` |
 //! | send and apply invitations, and book rooms | `worker`, `leader` |
@@ -24,10 +25,12 @@ mod deleted;
 mod error;
 mod facts;
 mod free_busy;
+mod import;
 mod leader;
 pub mod limits;
 mod load;
 mod range;
+mod recover;
 mod snapshot;
 mod subscription;
 mod view;
@@ -39,7 +42,9 @@ pub use self::context::Scheduling;
 pub use self::error::Error;
 pub use self::facts::import_put;
 pub use self::free_busy::FreeBusy;
+pub use self::import::ImportOutcome;
 pub use self::range::{Occurrence, Occurrences, Range};
+pub use self::recover::{LeftOutEvent, Recovered};
 pub use self::snapshot::Stored;
 pub use self::subscription::SubscriptionWorker;
 pub use self::view::{Event, Viewer};

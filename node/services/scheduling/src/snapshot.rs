@@ -255,17 +255,27 @@ impl<'a> Snapshot<'a> {
         Ok(texts)
     }
 
-    /// Refuses an event for which a room is not free. Returns the state in which that holds, if it matters.
-    async fn check_room(&self, put: &PutItem, event: Calendar) -> Result<Option<LogState>> {
+    /// Whether the events of a calendar take the time of a room.
+    pub(crate) fn has_bookings(&self, calendar: CollectionId) -> bool {
+        self.list.scheduling.booking.is_some() && self.list.get(calendar).is_some_and(takes_time)
+    }
+
+    /// Refuses an event for which a room is not free. Returns the state in which that holds, if it matters. `pending` has the texts
+    /// of the bookings that the same entry stores.
+    pub(crate) async fn check_room(
+        &self,
+        put: &PutItem,
+        event: Calendar,
+        pending: Vec<String>,
+    ) -> Result<Option<LogState>> {
         let is_opaque =
             |item: &calendar::Component| Kind::of(item) == Some(Kind::Event) && !item.has("TRANSP", "TRANSPARENT");
-        let is_booking = self.list.scheduling.booking.is_some()
-            && self.list.get(put.place.collection).is_some_and(takes_time)
-            && event.items().any(is_opaque);
+        let is_booking = self.has_bookings(put.place.collection) && event.items().any(is_opaque);
         let Some(facts) = put.event.filter(|_| is_booking) else {
             return Ok(None);
         };
-        let others = self.bookings(&put.uid, facts.span).await?;
+        let mut others = self.bookings(&put.uid, facts.span).await?;
+        others.extend(pending);
         let mut scheduler = self.scheduler(put.place.collection);
         let search = move || scheduler.conflicts(&event, &mut parsed(others));
         let conflicts = self.service.run_heavy(self.account, search).await??;
@@ -295,7 +305,7 @@ impl<'a> Snapshot<'a> {
         if is_meeting && self.account.is_shared() {
             Box::pin(self.check_only_copy(&put.uid, former.is_none())).await?;
         }
-        let of_room = Box::pin(self.check_room(&put, calendar)).await?;
+        let of_room = Box::pin(self.check_room(&put, calendar, Vec::new())).await?;
         let (keeps_schedule_tag, has_moved) = (put.keeps_schedule_tag, put.moved_from.is_some());
         let (outcome, head) = match self.run(put.into(), state.or(of_room)).await {
             Ok(Some(done)) => done,

@@ -1,14 +1,15 @@
 //! Rooms, which answer invitations by themselves.
 
+use calendar::split;
 use futures::future::join_all;
-use mail_model::{CollectionId, MailboxName, Rights, SendRight};
+use mail_model::{CollectionId, GroupId, MailboxName, Rights, SendRight};
 use mailstore::Account;
 use mailstore::command::{CalendarOperation, CollectionOperation, CollectionUpdate, ItemCondition};
-use mailstore::front::Freshness;
+use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreSpace};
 use mailstore::record::{BookingPolicy, SchedulingSettings};
 use node_testing::OtherNode;
 use node_testing::shares::{add_office, share_with};
-use scheduling::{Answer, EventDeletion, Participation};
+use scheduling::{Answer, EventDeletion, Participation, import_put};
 
 use super::{ANN, BOB, CID, MORNING, World, answer_in, copy_of, event, mails, meeting, place, stored, text_of, until};
 
@@ -169,4 +170,63 @@ async fn room_deletes_only_the_mail_that_it_has_handled_alone() {
         let inbox = room.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
         assert_eq!(inbox.info.messages, kept);
     }
+}
+
+#[tokio::test]
+async fn concurrent_imports_into_a_room_give_one_booking() {
+    let (world, room) = with_room(BookingPolicy::default()).await;
+    let imports = (0..20).map(|number| {
+        let uid = format!("b{number}");
+        let mut expander = world.scheduling.expander("");
+        let entry = split(&event(&uid, MORNING), &mut expander).unwrap().entries.remove(0);
+        let put = import_put(place(&uid), ItemCondition::absent(), entry.object.unwrap());
+        world.scheduling.import(&room, vec![put.into()])
+    });
+    let outcomes = Vec::from_iter(join_all(imports).await.into_iter().flat_map(Result::unwrap));
+    assert_eq!(outcomes.iter().filter(|it| it.is_ok()).count(), 1, "{outcomes:?}");
+}
+
+struct Unlimited;
+
+impl RestoreSpace for Unlimited {
+    async fn reserve(&mut self, _: GroupId, _: u64) -> Result<(), String> {
+        Ok(())
+    }
+}
+
+#[tokio::test]
+async fn restore_leaves_out_what_overlaps_a_booking_and_keeps_former_versions_apart() {
+    let (world, room) = with_room(BookingPolicy::default()).await;
+    let backup = world.account(ANN).await;
+    let on = |day: &str| MORNING.replace("20700303", day);
+    for (account, uid, lines) in [
+        (&backup, "lost", format!("{MORNING} SUMMARY:Seminar")),
+        (&room, "new", MORNING.to_owned()),
+        (&backup, "free", on("20700304")),
+        (&backup, "moved", MORNING.to_owned()),
+        (&room, "moved", on("20700305")),
+    ] {
+        world.put(account, &event(uid, &lines)).await.unwrap();
+    }
+    let filter = RestoreFilter {
+        only_calendars: Some(Vec::new()),
+        ..RestoreFilter::default()
+    };
+    let (mode, mut space) = (RestoreMode::InPlace { with_copies: false }, Unlimited);
+    for added in [2, 0] {
+        let selection = room.select_to_restore(&backup, &filter, &mode).await.unwrap();
+        let scheduling = &world.scheduling;
+        let restoring = scheduling.restore((&backup, &room), (&filter, &selection), "R", &mut space);
+        let restored = restoring.await.unwrap();
+        let counts = (restored.items.added, restored.items.refused, restored.left_out.len());
+        assert_eq!(counts, (added, 0, 1));
+        let description = &restored.left_out[0].description;
+        assert!(description.starts_with("Seminar: the room is booked"), "{description}");
+    }
+    assert!(stored(&room, "lost").await.is_none());
+    assert_eq!(text_of(&room, "free").await, text_of(&backup, "free").await);
+    assert!(text_of(&room, "moved").await.contains("20700305"));
+    let list = room.calendars().list(Freshness::Latest).await.unwrap();
+    let calendars = Vec::from_iter(list.collections.iter().map(|row| (row.is_restored(), row.items)));
+    assert_eq!(calendars, [(false, 3), (true, 1)]);
 }

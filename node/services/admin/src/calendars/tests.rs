@@ -310,3 +310,55 @@ async fn below_their_level_calendars_are_refused_and_no_kind_is_missing() {
     let address = ANN.to_owned();
     assert!(node.call(GetAccountItems { address }).await.missing_kinds.is_empty());
 }
+
+#[tokio::test]
+async fn import_and_undelete_leave_out_what_overlaps_a_booking_of_a_room() {
+    let node = AdminNode::new().await;
+    node.call(room(&[])).await;
+    let booking = |uid: &str, time: &str| {
+        let mut change = meeting(&format!("{uid}.ics"), uid);
+        let times = format!("{time}Z\r\nDURATION:PT1H");
+        change.text = change.text.map(|text| text.replace("20900302T090000Z", &times));
+        change
+    };
+    let import = |event_changes: Vec<ItemChange>| ChangeCalendarEvents {
+        account: ROOM.to_owned(),
+        event_changes,
+    };
+    let deletion = |change: &ItemChange| ItemChange {
+        tag: change.text.as_deref().map(PutItem::tag_of),
+        text: None,
+        ..change.clone()
+    };
+    let [a, b, c] = [("a", "090000"), ("b", "093000"), ("c", "103000")]
+        .map(|(uid, time)| booking(uid, &format!("20900302T{time}")));
+    let [old, older] = ["old", "older"].map(|uid| booking(uid, "20200302T090000"));
+    let mut outcomes = node
+        .call(import(vec![a.clone(), b.clone(), c.clone(), old, older]))
+        .await;
+    let refused = outcomes.remove(1);
+    assert!(
+        matches!(&refused, CardChangeOutcome::Refused(reason) if reason.contains("booked already on 2090-03-02")),
+        "{refused:?}"
+    );
+    assert_eq!(outcomes, vec![CardChangeOutcome::Done; 4]);
+
+    let outcomes = node.call(import(vec![deletion(&a), deletion(&c), b.clone()])).await;
+    assert_eq!(outcomes, vec![CardChangeOutcome::Done; 3]);
+    let undelete = || UndeleteEvents {
+        account: ROOM.to_owned(),
+        filter: DeletedCardFilter::default(),
+    };
+    let first = node.call(undelete()).await;
+    assert_eq!((first.events, first.left, first.left_out.len()), (1, 1, 1));
+    assert!(
+        first.left_out[0].starts_with("Tenure a: the room is booked"),
+        "{first:?}"
+    );
+
+    // Of two deleted events that overlap, only one returns.
+    node.call(import(vec![deletion(&b)])).await;
+    let second = node.call(undelete()).await;
+    assert_eq!((second.events, second.left), (1, 1));
+    assert!(second.left_out[0].starts_with("Tenure b: "), "{second:?}");
+}

@@ -19,6 +19,7 @@ use inspect::amounts::bytes;
 use mail_model::{Address, CollectionKind, GroupId, Level, LogIndex, LogPosition, MailboxId, Uid};
 use mailstore::front::{Freshness, RestoreError, RestoreFilter, RestoreMode, RestoreProgress, RestoreSelection};
 use mailstore::{Account, Mailstore};
+use scheduling::Scheduling;
 
 use super::JobProgress;
 use super::account_page::missing_reply;
@@ -39,6 +40,8 @@ pub struct Job {
     pub directory: Directory,
     /// Receives the restored mail.
     pub store: Mailstore,
+    /// Receives the restored events.
+    pub scheduling: Scheduling,
     /// Reads and decrypts the archive to restore from.
     pub reader: Reader,
     /// The restore request as it was submitted.
@@ -359,7 +362,9 @@ impl Job {
         } else {
             let lacking = copy_mail((&past, &account), &selection, space, row, &activity).await?;
             activity("metadata, scripts, address books and calendars");
-            copy_objects((&past, &account), &selection, &self.title(state_ms), space, row).await?;
+            let (accounts, title) = ((&past, &account), self.title(state_ms));
+            let copying = copy_objects(&self.scheduling, accounts, (&filter, &selection), &title, space, row);
+            let overlapping = Box::pin(copying).await?;
             let restored_list = account.restore_list(&past, &selection, holders.origin(state_ms)).await;
             row.has_changed |= restored_list.context("restore the members of the mailing list")?;
             activity("comparing the result with the archive");
@@ -374,6 +379,7 @@ impl Job {
                 filter: &filter,
                 place,
                 lacking: &lacking,
+                overlapping: &overlapping,
             };
             let compared = Box::pin(comparison.run(row)).await;
             compared.map_err(|error| anyhow!("compare the result with the archive: {error}"))?;
@@ -533,14 +539,16 @@ async fn copy_mail(
     Ok(lacking)
 }
 
-/// Restores what an account has besides mail. The title of a restored address book or calendar begins with `title`.
+/// Restores what an account has besides mail. The title of a restored address book or calendar begins with `title`. Returns the
+/// descriptions of the events for which a room is not free, by their tags.
 async fn copy_objects(
+    scheduling: &Scheduling,
     (past, account): (&Account, &Account),
-    selection: &RestoreSelection,
+    (filter, selection): (&RestoreFilter, &RestoreSelection),
     title: &str,
     space: &mut SpaceGuard<ClusterGauge>,
     row: &mut RestoredAccount,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<BTreeMap<[u8; 16], String>> {
     if selection.entries > 0 {
         row.has_changed = true;
         let entries = account.restore_metadata(past, selection).await?;
@@ -571,14 +579,24 @@ async fn copy_objects(
             .await
             .context("restore the identities")?;
     }
+    let mut overlapping = BTreeMap::new();
     for kind in CollectionKind::ALL {
         let missing = selection.items(kind);
         if missing.is_empty() {
             continue;
         }
         row.has_changed = true;
-        let restored = Box::pin(account.collections(kind).restore(past, selection, title, space)).await;
-        let added = restored.map_err(|error| anyhow!("restore the {}s: {error}", kind.collection_noun()))?;
+        let added = if kind.is_books() {
+            let restored = Box::pin(account.books().restore(past, selection, title, space)).await;
+            restored.map_err(|error| anyhow!("restore the address books: {error}"))?
+        } else {
+            let restoring = scheduling.restore((past, account), (filter, selection), title, space);
+            let restored = restoring
+                .await
+                .map_err(|error| anyhow!("restore the calendars: {error}"))?;
+            overlapping.extend(restored.left_out.into_iter().map(|it| (it.tag.0, it.description)));
+            restored.items
+        };
         let items = RestoredItems {
             restored: added.added,
             selected: missing.selected(),
@@ -587,7 +605,7 @@ async fn copy_objects(
         };
         row.set_items(kind, items);
     }
-    Ok(())
+    Ok(overlapping)
 }
 
 /// A time before an entry, and one after it. Both are that of the last earlier state if no segment has the entry.

@@ -10,8 +10,7 @@ use jmap_wire::Arguments;
 use mail_model::{CollectionId, CollectionKind, Rights};
 use mailstore::command::{CollectionOperation, CollectionOutcome, CollectionRejection, ItemCondition};
 use mailstore::front::Freshness;
-use mailstore::record::DataKind;
-use scheduling::import_put;
+use scheduling::{ImportOutcome, import_put};
 use serde_json::{Value, json};
 
 use super::{new_place, no_such_calendar};
@@ -19,7 +18,6 @@ use crate::call::Call;
 use crate::contacts::take_charset;
 use crate::error::{Failure, Result};
 use crate::limits::JMAP_CONTACT_PROBLEMS_MAX;
-use crate::set_call::SetCall;
 
 /// The line and the title of an entry.
 type Label = (usize, String);
@@ -43,7 +41,6 @@ pub(crate) async fn import(call: &mut Call<'_>, mut arguments: Arguments) -> Res
     let target = call.take_calendar_id(&mut arguments)?.unwrap_or_default();
     let charset = take_charset(&mut arguments)?;
     arguments.finish()?;
-    let mut set = SetCall::begin(call, DataKind::CalendarEvent, None).await?;
     let known = Box::pin(known_uids(call, target)).await?;
     let blob = call.blob(&blob_id).await?;
     let blob = blob.ok_or_else(|| Failure::new("blobNotFound", "there is no such file; upload it again"))?;
@@ -60,13 +57,16 @@ pub(crate) async fn import(call: &mut Call<'_>, mut arguments: Arguments) -> Res
     let (plan, _permit) = planned.await?;
     let mut plan = plan?;
     let _charge = call.charge_memory(plan.bytes)?;
-    let outcomes = set.run_collections(call, std::mem::take(&mut plan.operations)).await?;
+    let operations = std::mem::take(&mut plan.operations);
+    // They may take several entries, so some may have taken effect before a failure.
+    call.has_changed |= !operations.is_empty();
+    let outcomes = call.jmap.scheduling.import(&call.account, operations).await?;
     Ok(plan.finish(outcomes))
 }
 
 /// The UIDs that the calendar `target` cannot get again. Fails unless the user may add to it.
 async fn known_uids(call: &Call<'_>, target: CollectionId) -> Result<HashSet<String>> {
-    let list = call.account.calendars().list(Freshness::Seen).await?;
+    let list = call.account.calendars().list(Freshness::Latest).await?;
     let has_scheduling = list.get(target).ok_or_else(no_such_calendar)?.has_scheduling();
     if !list.rights(target).contains(Rights::INSERT) {
         return Err(Failure::new("forbidden", "you cannot add events to this calendar"));
@@ -86,7 +86,9 @@ impl Plan {
         target: CollectionId,
         known: &HashSet<String>,
     ) -> Result<Self, CalendarError> {
-        let file = calendar::split(&calendar::decode(bytes, charset)?, &mut Expander::new(jiff::tz::db()))?;
+        let mut expander = Expander::new(jiff::tz::db());
+        let mut file = calendar::split(&calendar::decode(bytes, charset)?, &mut expander)?;
+        file.add_missing_zones(&mut expander);
         let mut plan = Self::default();
         for entry in file.entries {
             let label = (entry.line, entry.title);
@@ -113,15 +115,16 @@ impl Plan {
     }
 
     /// Takes an outcome for each operation, and returns the response.
-    fn finish(mut self, outcomes: Vec<CollectionOutcome>) -> Value {
+    fn finish(mut self, outcomes: Vec<ImportOutcome>) -> Value {
         let mut created = 0_usize;
         for (label, outcome) in std::mem::take(&mut self.labels).into_iter().zip(outcomes) {
             match outcome {
-                CollectionOutcome::Rejected(CollectionRejection::UidConflict(_)) => self.skipped += 1,
-                CollectionOutcome::Rejected(rejection) => {
+                Ok(CollectionOutcome::Rejected(CollectionRejection::UidConflict(_))) => self.skipped += 1,
+                Ok(CollectionOutcome::Rejected(rejection)) => {
                     self.add_problem(label, &rejection.text(CollectionKind::Calendars))
                 }
-                _ => created += 1,
+                Ok(_) => created += 1,
+                Err(reason) => self.add_problem(label, &reason),
             }
         }
         json!({"created": created, "skipped": self.skipped, "problemCount": self.problem_count, "problems": self.problems})

@@ -206,3 +206,23 @@ async fn busy_times_do_not_overlap_and_are_never_free_when_hidden() {
     (period["email"], period["id"]) = (Value::Null, client.account_id().into());
     assert_eq!(other.error("Principal/getAvailability", period).await, "notFound");
 }
+
+#[tokio::test]
+async fn import_into_a_room_names_an_event_that_overlaps_another() {
+    let (_node, client) = start().await;
+    let settings = SchedulingSettings {
+        booking: Some(BookingPolicy::default()),
+        ..SchedulingSettings::default()
+    };
+    let operation = CalendarOperation::SetScheduling(settings);
+    client.account.calendars().run(operation.into()).await.unwrap();
+    let events = [
+        "UID:a DTSTART:20700303T090000Z DURATION:PT1H SUMMARY:A",
+        "UID:b DTSTART:20700303T093000Z DURATION:PT1H SUMMARY:B",
+    ];
+    let response = import(&client, &file("", &events)).await;
+    assert_eq!(
+        json!([response["created"], response["problems"][0]["title"]]),
+        json!([1, "B"])
+    );
+}

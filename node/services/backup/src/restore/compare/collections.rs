@@ -13,6 +13,7 @@ use super::{CHANGED, Comparison, Findings, NO_ROOM, Reason};
 const ONLY_WITH_CONTACTS: Reason = Reason::Note("only restored with --contacts, or with the whole account --in-place");
 const ONLY_WITH_CALENDARS: Reason =
     Reason::Note("only restored with --calendars, or with the whole account --in-place");
+const ROOM_IS_BOOKED: Reason = Reason::Fault("the room is not free; move or delete the other booking, and repeat");
 const NOT_PUBLISHED: Reason = Reason::Note("a restore publishes no calendar; the owner can make a new link");
 
 impl Comparison<'_> {
@@ -77,7 +78,10 @@ impl Comparison<'_> {
         for item in past.own_item_rows(&list).await? {
             if let Some(row) = list.get(item.place.collection).filter(|_| !tags.contains(&item.tag.0)) {
                 let name = format!("{} in {}", item.place.name, row.settings.title);
-                findings.add(kind.item_noun(), reason, &name);
+                match self.overlapping.get(&item.tag.0) {
+                    Some(description) => findings.add(kind.item_noun(), ROOM_IS_BOOKED, description),
+                    None => findings.add(kind.item_noun(), reason, &name),
+                }
             }
         }
         Ok(())

@@ -1,7 +1,8 @@
 //! Compares the archived state of an account with the result of its restore (DESIGN D43), and names what is not there.
 //!
 //! Invariant: it shares no decision with the copy. It reads both accounts again, identifies things by their content, and takes
-//! from the copy only what the report claims: the folder into which each folder went, and the messages that lack a body.
+//! from the copy only what the report claims: the folder into which each folder went, the messages that lack a body, and why a
+//! room has not got an event.
 
 mod collections;
 mod grants;
@@ -11,7 +12,7 @@ mod objects;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{LeftOut, RestoredAccount};
 use mail_model::{MailboxId, Uid};
@@ -48,6 +49,8 @@ pub(super) struct Comparison<'a> {
     pub(super) place: Place,
     /// The past messages of which the report already says that they lack a body.
     pub(super) lacking: &'a BTreeSet<(MailboxId, Uid)>,
+    /// The descriptions of the past events for which a room was not free, by their tags.
+    pub(super) overlapping: &'a BTreeMap<[u8; 16], String>,
 }
 
 /// Why something is not in the result.

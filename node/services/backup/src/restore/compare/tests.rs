@@ -31,6 +31,7 @@ struct Fixture {
     backup: Cluster,
     ann: Account,
     work: MailboxId,
+    overlapping: BTreeMap<[u8; 16], String>,
 }
 
 impl Fixture {
@@ -44,6 +45,7 @@ impl Fixture {
             backup,
             ann,
             work,
+            overlapping: BTreeMap::new(),
         }
     }
 
@@ -89,6 +91,7 @@ impl Fixture {
             filter,
             place,
             lacking: &BTreeSet::new(),
+            overlapping: &self.overlapping,
         };
         comparison.run(&mut row).await.unwrap();
         row
@@ -372,6 +375,11 @@ async fn calendars_are_named_until_they_are_back_and_no_link_or_grant_returns() 
         summary(&scene.compare(&only_calendars, place, &[]).await),
         "1 setting!, 1 calendar!, 1 event!"
     );
+    let description = "Plans: the room is booked already";
+    scene.overlapping = BTreeMap::from([(PutItem::tag_of("text").0, description.to_owned())]);
+    let booked = scene.compare(&only_calendars, place, &[]).await.left_out.pop().unwrap();
+    assert!(booked.needs_attention && booked.names == [description], "{booked:?}");
+    scene.overlapping.clear();
     let beside = scene.restore(&all, Place::Beside).await;
     assert_eq!(summary(&scene.compare(&all, Place::Beside, &beside).await), "1 event");
 
