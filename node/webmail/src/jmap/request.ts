@@ -3,6 +3,7 @@ import { fetchText, withRetries } from './connection';
 import { ConnectionError, JmapError } from './errors';
 import { accountId, coreLimit, refreshSession, session } from './session';
 import type { GetResponse, Id } from './types';
+import { usingOf } from './using';
 
 type Arguments = Record<string, unknown>;
 export type Invocation = [name: string, arguments: Arguments, callId: string];
@@ -97,7 +98,7 @@ export class Batch {
   }
 
   private body(): string {
-    return JSON.stringify({ using: Object.keys(session().capabilities), methodCalls: this.calls });
+    return JSON.stringify({ using: usingOf(session().capabilities, this.calls), methodCalls: this.calls });
   }
 
   private async attempt(allowsPartial: boolean): Promise<Invocation[]> {

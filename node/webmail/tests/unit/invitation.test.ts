@@ -5,6 +5,7 @@ import { alertAt } from '../../src/calendar/alerts';
 import { PARTICIPANT_ID } from '../../src/calendar/event';
 import { invitationOf, offerOf, STANDING, type ParsedEvent, type Standing } from '../../src/calendar/invitation';
 import { describeAlert, describeRule } from '../../src/calendar/words';
+import { usingOf } from '../../src/jmap/using';
 import { setLocale } from '../../src/text/locale';
 import { event } from '../support/events';
 
@@ -92,4 +93,11 @@ test('the card offers what fits the message and the calendar', () => {
   assert.equal(offer('publish', 'new', { others: 2 }), 'addAll');
   // At a site without calendars.
   assert.deepEqual(offerOf(read({ method: 'request' })), {});
+});
+
+test('only a request that parses an event names the capability that older nodes lack', () => {
+  const [mail, parse] = ['urn:ietf:params:jmap:mail', 'urn:ietf:params:jmap:calendars:parse'];
+  const using = (method: string) => usingOf({ [mail]: {}, [parse]: {} }, [[method, {}]]);
+  assert.deepEqual(using('Email/parse'), [mail]);
+  assert.deepEqual(using('CalendarEvent/parse'), [mail, parse]);
 });

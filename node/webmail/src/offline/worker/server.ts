@@ -1,5 +1,6 @@
 // The service worker's requests. They carry the session cookie, and are never repeated.
 import type { Session } from '../../jmap/types';
+import { usingOf } from '../../jmap/using';
 import { BACKGROUND_TIMEOUT_MS } from '../limits';
 
 export class SignedOut extends Error {}
@@ -25,7 +26,7 @@ export class Server {
       name.startsWith('PushSubscription/') ? args : { accountId: this.accountId, ...args },
       String(position),
     ]);
-    const body = JSON.stringify({ using: Object.keys(this.session.capabilities), methodCalls });
+    const body = JSON.stringify({ using: usingOf(this.session.capabilities, calls), methodCalls });
     const { methodResponses } = await fetchJson<{ methodResponses: Call[] }>(this.session.apiUrl, body);
     const error = methodResponses.find(([name]) => name === 'error');
     if (error) throw new Error(`a method has failed: ${String(error[1].type)}`);
