@@ -18,6 +18,8 @@ import {
   type LaunchOptions,
   type Page,
 } from 'playwright-core';
+import { checked } from '../../src/jmap/errors';
+import type { QueryResponse, SetResponse } from '../../src/jmap/types';
 import { Balancer } from './balancer';
 import { Cluster, PASSWORD, type ClusterOptions } from './cluster';
 import { Account } from './mail';
@@ -52,6 +54,7 @@ export class Site {
 
   async start(options: SiteOptions = {}): Promise<void> {
     this.cluster = await Cluster.start(options);
+    if (options.demoOptions?.includes('--sample-mail')) await removeReminders(this.account(1));
     const ports = this.cluster.nodes.map((node) => this.cluster.port(node, 'https'));
     this.balancer = await Balancer.start(ports);
     this.recorder = createServer((socket) => {
@@ -177,6 +180,13 @@ export async function historySettled(page: Page): Promise<void> {
 /** The row of the list that has this text. */
 export function row(page: Page, text: string | RegExp) {
   return page.getByRole('listbox', { name: 'Conversations' }).getByRole('option').filter({ hasText: text });
+}
+
+/** At some hours of the week, those of the sample events would add a toast to each page. */
+async function removeReminders(account: Account): Promise<void> {
+  const { ids } = await account.call<QueryResponse>('CalendarEvent/query', {});
+  const update = Object.fromEntries(ids.map((id) => [id, { alerts: null }] as const));
+  checked(await account.call<SetResponse>('CalendarEvent/set', { update }));
 }
 
 function findBrowser(browser: keyof typeof PROGRAMS): string {
