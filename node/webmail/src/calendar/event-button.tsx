@@ -1,6 +1,5 @@
 // An event in a grid. It opens its details, and can be moved and resized by pointer or by keyboard.
 import { useComputed } from '@preact/signals';
-import type { CSSProperties } from 'preact';
 import { text } from '../text';
 import { withoutBidiControls } from '../text/format';
 import { formatList } from '../text/locale';
@@ -19,6 +18,8 @@ import { describeHours, describeSpan, formatWall, titleOf } from './words';
 
 /** The id of the text that explains the keys. */
 export const KEYS_HINT_ID = 'calendar-keys';
+
+type Style = Record<string, string | number>;
 
 const VERTICAL_STEPS: Partial<Record<string, number>> = { ArrowUp: -1, ArrowDown: 1 };
 
@@ -45,7 +46,7 @@ export function selectTime(event: PointerEvent): void {
 }
 
 /** `shownUntil` is the last day of this element. The event may go on in another. */
-export function EventButton(props: { entry: Entry; shape: 'block' | 'bar'; shownUntil: Wall; style: CSSProperties }) {
+export function EventButton(props: { entry: Entry; shape: 'block' | 'bar'; shownUntil: Wall; style: Style }) {
   const { entry, shape, shownUntil } = props;
   const { event, key } = entry;
   const isMoving = useComputed(() => ghost.value?.key === key).value;
