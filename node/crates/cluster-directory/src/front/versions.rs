@@ -3,6 +3,8 @@
 //! Invariants
 //! - The cached topology and its version come from one reply, so they match whichever replica has answered.
 //! - A cached keyring is at least as new as its version. It is used only after that version was read again.
+//! - No keyring is cached under the version of a recovered directory. The version and the keyring are two replies, and a replica that
+//!   the recovery has retired may give the second one, with a higher index and from the lost history.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -70,7 +72,7 @@ impl Directory {
     }
 
     /// A secret and the keys of all nodes. Needs [`Level::NODE_KEYS`]. Once changes are counted, it reads the rows of the nodes only
-    /// after a change.
+    /// after a change, unless the directory has been recovered.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -84,7 +86,7 @@ impl Directory {
             Reply::Keyring(keyring) => keyring,
             other => return Err(unexpected_reply(&other)),
         };
-        if let Some(version) = version {
+        if let Some(version) = version.filter(|version| version.recovered_ms.is_none()) {
             let mut cache = self.keyring_cache.lock().unwrap_or_else(PoisonError::into_inner);
             cache.retain(|entry| entry.0 != name);
             cache.push((name, version, keyring.clone()));
@@ -111,7 +113,7 @@ mod tests {
     };
     use crate::key;
     use crate::limits::TOPOLOGY_CHANGES_MAX;
-    use crate::record::{Envelope, NodeKey, SealedSecret};
+    use crate::record::{self, Envelope, NodeKey, SealedSecret};
     use crate::testing::{Replica, SystemGroup, add_active_account, add_node_command, domain};
 
     const PLACE: ReplicaPlace = ReplicaPlace {
@@ -262,6 +264,25 @@ mod tests {
         };
         directory.change(removal).await.unwrap();
         assert_eq!(keyring().await.unwrap(), Keyring::default());
+    }
+
+    #[tokio::test]
+    async fn keyring_of_a_lost_history_is_not_kept_after_a_recovery() {
+        let (client, directory) = tracked();
+        let (name, replica) = (SecretName::TicketKeys, ReplicaId(1));
+        directory.change(RecoverFromReplica { replica }).await.unwrap();
+        let lost = SealedSecret {
+            version: 1,
+            created_ms: 0,
+            envelopes: Vec::new(),
+            for_recovery: Vec::new(),
+        };
+        // The version stays the same, as if a retired replica answered only the first query for the keyring.
+        for secret in [Some(lost), None] {
+            let row = secret.as_ref().map(record::encode);
+            (client.inner()).replica(GroupId::SYSTEM, |replica| replica.damage(key::secret(name), row));
+            assert_eq!(directory.keyring(name, Read::Local).await.unwrap().secret, secret);
+        }
     }
 
     #[tokio::test]
