@@ -1,6 +1,7 @@
 //! Integration tests of the administration tool, and of the clusters that it bootstraps.
 
 mod account_events;
+mod account_import;
 mod account_move;
 mod archives;
 mod bootstrap;

@@ -184,6 +184,12 @@ pub struct ImportPlan {
     pub changes: Vec<String>,
     /// Local forwarding targets that do not exist yet. The forwarding cannot be set before they do.
     pub missing_targets: Vec<String>,
+    /// Whether the row changes details of a person from the LDAP source. The next copy overwrites those that it copies.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub changes_copied_person: bool,
+    /// Whether the account's mail group has its mailboxes. Only a check tells, for an existing account whose group answers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub has_mailboxes: Option<bool>,
 }
 
 /// Sets or clears the address that senders are told when mail to an old address is refused.

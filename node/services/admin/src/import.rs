@@ -20,7 +20,7 @@ use cluster_directory::{
     Rejection, Target,
 };
 use futures::FutureExt;
-use mail_model::{AccountId, Address, Domain, Level};
+use mail_model::{AccountId, Address, Domain, GroupId, Level};
 use tokio::sync::Mutex;
 
 use super::accounts::summary;
@@ -28,7 +28,7 @@ use super::aliases::{format_target, parse_members};
 use super::failure::{ApiError, address, new_address};
 use super::level::ensure_level;
 use super::persons::{Difference, details, parse_uuid};
-use super::{CallContext, domain_limits, weak_passwords};
+use super::{CallContext, domain_limits, usage, weak_passwords};
 
 type Results = Vec<Result<ImportPlan, Failure>>;
 
@@ -111,8 +111,9 @@ impl Importer {
         for row in &rows {
             comparisons.push(self.compare(row).boxed());
         }
-        let compared = concurrently(comparisons).await;
+        let mut compared = concurrently(comparisons).await;
         let outcomes = if self.is_dry_run {
+            Box::pin(self.find_mailboxes(&mut compared)).await;
             compared
         } else {
             Box::pin(self.apply(rows, compared)).await
@@ -149,6 +150,32 @@ impl Importer {
         let summaries = self.node.directory.account_summaries(&ids, Read::Fresh).await?;
         self.summaries = summaries.into_iter().map(|found| (found.account, found)).collect();
         Ok(())
+    }
+
+    /// Asks the mail groups whether they have the existing accounts. A group that does not answer fails no row.
+    async fn find_mailboxes(&self, compared: &mut [Result<Changes, ApiError>]) {
+        let mut by_group = BTreeMap::<GroupId, Vec<AccountId>>::new();
+        for changes in compared.iter().flatten() {
+            if let Some(stored) = &changes.existing {
+                by_group.entry(stored.group).or_default().push(stored.account);
+            }
+        }
+        let mut reads = Vec::new();
+        for (group, accounts) in &by_group {
+            reads.push(usage::read(&self.node.store, *group, accounts.clone()).boxed());
+        }
+        let replies = concurrently(reads).await;
+        let mut presence = BTreeMap::<AccountId, bool>::new();
+        for (accounts, reply) in by_group.into_values().zip(replies) {
+            let Ok(found) = reply else { continue };
+            presence.extend(accounts.into_iter().map(|account| (account, false)));
+            presence.extend(found.into_iter().map(|(account, _)| (account, true)));
+        }
+        for changes in compared.iter_mut().flatten() {
+            if let Some(stored) = &changes.existing {
+                changes.plan.has_mailboxes = presence.get(&stored.account).copied();
+            }
+        }
     }
 
     async fn compare(&self, row: &ImportRow) -> Result<Changes, ApiError> {
@@ -205,6 +232,9 @@ impl Importer {
             had_password: existing.as_ref().is_some_and(|stored| !stored.lacks_password),
             changes: settings.names.clone(),
             missing_targets: Vec::new(),
+            changes_copied_person: settings.person.is_some()
+                && existing.as_ref().is_some_and(|stored| stored.source.is_some()),
+            has_mailboxes: None,
         };
         let forwarding = match &row.forwarding {
             Some(wanted) => self.changed_forwarding(id, wanted, &mut plan.missing_targets).await?,

@@ -1,20 +1,19 @@
-//! Compares imported rows with the cluster. It reads the directory again, and does not rely on the replies of the import.
-//!
-//! An account counts as present only once it is active or disabled, and so after its group has created its mailboxes.
+//! Compares imported rows with the cluster. It reads the directory and the mail groups again, and does not rely on the replies of
+//! the import.
 
 use std::collections::BTreeSet;
 
 use admin_api::{CheckImport, ImportRow};
 use mail_model::Address;
 
-use super::LineError;
 use super::batches::{self, RowResult};
 use super::table::Entry;
+use super::{LineError, counted_note};
 use crate::admin_client::AdminClient;
-use crate::command::domain;
+use crate::command::{domain, note};
 use crate::progress::Progress;
 
-/// Returns an error for each row that another import would change.
+/// Returns an error for each row that another import would change, or whose mailboxes are missing. Prints what it cannot compare.
 pub(super) async fn differences(
     client: &AdminClient,
     progress: &Progress,
@@ -27,15 +26,31 @@ pub(super) async fn differences(
         let domains = domain::fetch_all(client).await?.into_iter();
         domain_aliases.extend(domains.filter(|row| row.alias_of.is_some()).map(|row| row.domain));
     }
-    let mut errors = Vec::new();
+    let (mut errors, mut mailbox_lines, mut forwarding_lines) = (Vec::new(), Vec::new(), Vec::new());
     for (entry, mut result) in entries.iter().zip(results) {
-        if let (Ok(plan), Some(forwarding)) = (&mut result, &entry.row.forwarding)
-            && is_stored_differently(&forwarding.targets, &domain_aliases)
-        {
-            plan.changes.retain(|name| name != "forwarding");
-        }
         let line = entry.line;
+        // A node that tells of the mailboxes also compares every forwarding correctly.
+        if let Ok(plan) = &mut result
+            && !plan.is_new
+            && plan.has_mailboxes.is_none()
+        {
+            mailbox_lines.push(line);
+            if let Some(forwarding) = &entry.row.forwarding
+                && is_stored_differently(&forwarding.targets, &domain_aliases)
+            {
+                plan.changes.retain(|name| name != "forwarding");
+                forwarding_lines.push(line);
+            }
+        }
         errors.extend(difference(result).map(|error| LineError { line, error }));
+    }
+    let uncompared = [
+        ("accounts whose mailboxes were not compared", mailbox_lines),
+        ("forwardings that were not compared", forwarding_lines),
+    ];
+    for text in uncompared.iter().filter_map(counted_note) {
+        let text = format!("{text}; a node runs an older release, or a mail group does not answer");
+        progress.suspend(|| note(&text));
     }
     Ok(errors)
 }
@@ -54,6 +69,9 @@ fn difference(result: RowResult) -> Option<String> {
             failure.error
         )),
         Ok(plan) if plan.is_new => Some("the account is missing after the import".to_owned()),
+        Ok(plan) if plan.has_mailboxes == Some(false) => {
+            Some("the account's mailboxes are missing after the import".to_owned())
+        }
         Ok(plan) if plan.changes.is_empty() => None,
         Ok(plan) => Some(format!(
             "the account differs after the import: {}",

@@ -4,7 +4,8 @@
 //! - Every account is checked against the cluster first. If any has an error, nothing is imported. A password hash that
 //!   the cluster cannot use is not such an error.
 //! - Running the command again completes an interrupted import, and changes nothing after a complete one.
-//! - An import ends by comparing its rows with the cluster, and reports each account that differs.
+//! - An import ends by comparing its rows with the cluster, and reports each account and team that differs, and what it could
+//!   not compare.
 
 mod batches;
 mod comparison;
@@ -156,6 +157,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
         note(&format!("nothing was imported; lines with errors: {count}"));
         return Ok(NOT_DONE.into());
     }
+    note_copied_people(&planned);
     settle_passwords(import, &mut planned)?;
     let errors = if import.dry_run {
         Vec::new()
@@ -323,6 +325,17 @@ fn check(global: &Global, client: &AdminClient, mut table: Table) -> anyhow::Res
     })
 }
 
+/// Warns of the changes that the next copy from the LDAP source may undo.
+fn note_copied_people(planned: &[Planned]) {
+    let copied = planned.iter().filter(|(_, plan)| plan.changes_copied_person);
+    let lines = Vec::from_iter(copied.map(|(entry, _)| entry.line));
+    if let Some(text) = counted_note(&("people from the LDAP source whose details change", lines)) {
+        note(&format!(
+            "{text}; the next copy overwrites the copied details, so change them at the source"
+        ));
+    }
+}
+
 /// Generates the missing passwords if asked to, and reports ignored and missing passwords.
 fn settle_passwords(import: &Import, planned: &mut [Planned]) -> anyhow::Result<()> {
     let (mut lacking, mut ignored) = (Vec::new(), 0);
@@ -373,7 +386,10 @@ fn settle_passwords(import: &Import, planned: &mut [Planned]) -> anyhow::Result<
 fn apply(global: &Global, client: &AdminClient, planned: &[Planned]) -> anyhow::Result<Vec<LineError>> {
     let progress = global.progress();
     // The check cannot see whether an interrupted import has passed a quota on to the mail group.
-    let has_work = |(entry, plan): &&Planned| plan.is_new || !plan.changes.is_empty() || entry.row.quota.is_some();
+    let has_work = |(entry, plan): &&Planned| {
+        let differs = plan.is_new || !plan.changes.is_empty() || plan.has_mailboxes == Some(false);
+        differs || entry.row.quota.is_some()
+    };
     let imported: Vec<&Planned> = planned.iter().filter(has_work).collect();
     let (with_number, rest): (Vec<&Planned>, Vec<&Planned>) = imported
         .iter()

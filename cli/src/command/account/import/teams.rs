@@ -1,4 +1,4 @@
-//! Imports the teams of a file, after its accounts.
+//! Imports the teams of a file after its accounts, and then compares them with the cluster.
 //!
 //! Invariant: an import adds teams, members and addresses, and never removes one.
 
@@ -57,14 +57,15 @@ pub(super) fn import(
     }
     let mut accounts = global.block_on(account::fetch_all(client))??;
     accounts.extend(new_accounts.unwrap_or_default());
-    let (calls, skipped) = plan(entries, &accounts, &global.block_on(team::fetch_all(client))??);
+    let entries = Vec::from_iter(merge(entries).into_values());
+    let (calls, skipped) = plan(entries.clone(), &accounts, &global.block_on(team::fetch_all(client))??);
     if let Some(line) = skipped.first() {
         let count = skipped.len();
         note(&format!(
             "team members that are skipped because they have no account: {count}, the first in the team on line {line}"
         ));
     }
-    let mut failed = BTreeSet::new();
+    let (mut failed, mut reported) = (BTreeSet::new(), BTreeSet::new());
     let mut pending = VecDeque::from_iter(steps(&calls).filter(|_| !is_dry_run));
     while let Some((index, call)) = pending.pop_front() {
         if failed.contains(&index) {
@@ -74,6 +75,7 @@ pub(super) fn import(
             Err(CallError::Failed { failure }) if failure.kind != FailureKind::Unavailable => {
                 let (line, error) = (calls[index].0, format!("team {:?}: {}", call.name, failure.error));
                 outcome.errors.push(LineError { line, error });
+                reported.insert(name_key(&call.name));
                 if matches!(call.gid_number, Some(PosixNumber::Given(_))) {
                     // The team is still of use without its number. An automatic one would not be that of its files.
                     let gid_number = call.creates.then_some(PosixNumber::Removed);
@@ -85,6 +87,15 @@ pub(super) fn import(
             result => drop(result?),
         }
     }
+    if !is_dry_run && !calls.is_empty() {
+        let (remaining, _) = plan(entries, &accounts, &global.block_on(team::fetch_all(client))??);
+        for (line, call) in remaining {
+            if !reported.contains(&name_key(&call.name)) {
+                let error = difference(&call);
+                outcome.errors.push(LineError { line, error });
+            }
+        }
+    }
     for (_, (_, call)) in calls.iter().enumerate().filter(|(index, _)| !failed.contains(index)) {
         *if call.creates {
             &mut outcome.created
@@ -93,6 +104,21 @@ pub(super) fn import(
         } += 1;
     }
     Ok(outcome)
+}
+
+/// Describes a call that is still needed after the import.
+fn difference(call: &ChangeTeam) -> String {
+    if call.creates {
+        return format!("team {:?} is missing after the import", call.name);
+    }
+    let parts = [
+        ("description", call.description.is_some()),
+        ("addresses", call.addresses.is_some()),
+        ("gid number", call.gid_number.is_some()),
+        ("members", call.add != TeamMembers::default()),
+    ];
+    let names = Vec::from_iter(parts.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name));
+    format!("team {:?} differs after the import: {}", call.name, names.join(", "))
 }
 
 /// Splits the calls, and gives each part the index of its call. All teams get their people first, so that a team exists before

@@ -1,6 +1,8 @@
 //! Imports of accounts, in batches and below their level.
 
 use admin_api::{AccountSettings, CheckImport, Forwarding, ImportAccounts, ImportRow, ListAccounts, QuotaSetting};
+use cluster_directory::SyncAccount;
+use cluster_directory::testing::{add_active_account, source_entry};
 use mail_model::Level;
 
 use crate::testing::AdminNode;
@@ -81,4 +83,45 @@ async fn forwarding_to_a_domain_alias_does_not_differ_after_its_import() {
         assert!(!plan.is_new);
         assert_eq!(plan.changes.join(", "), expected);
     }
+}
+
+#[tokio::test]
+async fn plan_tells_when_the_details_of_a_copied_person_change() {
+    let admin = AdminNode::new().await;
+    let account = admin.account("ann@demo.test").await;
+    admin.account("bob@demo.test").await;
+    let link = SyncAccount {
+        account,
+        entry: Some(source_entry(&["ann@demo.test"])),
+        person: None,
+    };
+    admin.node.services.directory.change(link).await.unwrap();
+    for (address, name, expected) in [
+        ("ann@demo.test", Some("Ann B"), true),
+        ("ann@demo.test", None, false),
+        ("bob@demo.test", Some("Bob B"), false),
+    ] {
+        let rows = vec![ImportRow {
+            address: address.to_owned(),
+            settings: AccountSettings {
+                name: name.map(str::to_owned),
+                is_locked: Some(true),
+                ..AccountSettings::default()
+            },
+            ..ImportRow::default()
+        }];
+        let plan = admin.call(CheckImport { rows }).await.remove(0).unwrap();
+        assert_eq!(plan.changes_copied_person, expected, "{address} {name:?}");
+    }
+}
+
+#[tokio::test]
+async fn check_finds_an_account_that_its_group_lacks() {
+    let admin = AdminNode::new().await;
+    admin.account("ann@demo.test").await;
+    add_active_account(&admin.node.services.directory, "bob@demo.test").await;
+    let rows = Vec::from(["ann", "bob", "cem"].map(|uid| row(&format!("{uid}@demo.test"), uid)));
+    let results = admin.call(CheckImport { rows }).await;
+    let found = Vec::from_iter(results.into_iter().map(|result| result.unwrap().has_mailboxes));
+    assert_eq!(found, [Some(true), Some(false), None]);
 }
