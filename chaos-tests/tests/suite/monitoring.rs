@@ -1,4 +1,5 @@
-//! Checks that nodes export every metric that the dashboard or an alert queries, and that every alert says what to do.
+//! Checks that nodes export every metric that the dashboard or an alert queries, that gauges are current, and that every alert says
+//! what to do.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -83,23 +84,25 @@ fn alerts(rules: &str) -> Vec<&str> {
         .collect()
 }
 
+/// Returns the page of metrics of a node.
+fn scrape(cluster: &Cluster, node: u16) -> String {
+    let url = format!("http://127.0.0.1:{}/metrics", cluster.port(node, 91));
+    let output = Command::new("curl").args(["-sSf", "--max-time", "60", &url]).output();
+    let output = output.expect("curl is there, as .ci/packages wants it");
+    assert!(
+        output.status.success(),
+        "{url}: {}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    String::from_utf8(output.stdout).expect("text")
+}
+
 /// Returns the metrics that the nodes currently export.
 fn exported_metrics(cluster: &Cluster) -> BTreeSet<String> {
-    let page = |node: u16| {
-        let url = format!("http://127.0.0.1:{}/metrics", cluster.port(node, 91));
-        let output = Command::new("curl").args(["-sSf", "--max-time", "60", &url]).output();
-        let output = output.expect("curl is there, as .ci/packages wants it");
-        assert!(
-            output.status.success(),
-            "{url}: {}",
-            String::from_utf8_lossy(&output.stderr)
-        );
-        String::from_utf8(output.stdout).expect("text")
-    };
     let name = |line: &str| line.split(['{', ' ']).next().unwrap_or_default().to_owned();
     cluster
         .nodes()
-        .flat_map(|node| page(node).lines().map(name).collect::<Vec<_>>())
+        .flat_map(|node| scrape(cluster, node).lines().map(name).collect::<Vec<_>>())
         .collect()
 }
 
@@ -132,6 +135,22 @@ fn nodes_export_every_metric_used_by_dashboard_and_alerts() {
         assert!(Instant::now() < deadline, "no node shows {missing:?}, but {exported:?}");
         thread::sleep(SLOW_POLL_INTERVAL);
     }
+}
+
+#[test]
+fn each_scrape_updates_the_gauges() {
+    let cluster = Cluster::start(Shape {
+        nodes: 1,
+        ..Shape::SMALL
+    });
+    let uptimes: [f64; 3] = std::array::from_fn(|_| {
+        let page = scrape(&cluster, 1);
+        let value = page
+            .lines()
+            .find_map(|line| line.strip_prefix("holdfast_uptime_seconds "));
+        value.expect("the gauge is set").parse().expect("a number")
+    });
+    assert!(uptimes[0] < uptimes[1] && uptimes[1] < uptimes[2], "{uptimes:?}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use account_move::Mover;
 use admin_api::{AddDomain, AssignRole, Call, NodeReport, NodeSettings, Role, RoleHolder, Scope};
 use cluster_config::demo::{self, DemoShape};
-use cluster_config::tls::{self, Credentials};
+use cluster_config::tls::{self, CertificateFiles, Credentials};
 use cluster_config::{
     BootstrapGroup, BootstrapPlan, ClusterConfig, Inventory, Listener, NodePlan, ShelfPlan, SyntaxChecks,
 };
@@ -41,6 +41,8 @@ pub struct AdminNode {
     pub node: TestNode,
     /// The node `n2`, which shares the groups of `n1` and has a delivery log of its own.
     pub second: Option<OtherNode>,
+    /// The cluster file. The administrators `ann` and `bob` have certificates in its `admin_dir`.
+    pub config: ClusterConfig,
     /// The admin ports at which nothing listens.
     _closed_ports: Vec<TcpSocket>,
     _dir: TempDir,
@@ -80,6 +82,7 @@ impl AdminNode {
             dispatcher: Dispatcher::new(Arc::new(context)),
             node,
             second,
+            config,
             _closed_ports: ports,
             _dir: dir,
         }
@@ -178,6 +181,15 @@ fn issue_certificates(config: &ClusterConfig) {
         for (name, text) in files {
             std::fs::write(node.state_dir.join(name), text).unwrap();
         }
+    }
+    std::fs::create_dir_all(&config.admin_dir).unwrap();
+    for name in ["ann", "bob"] {
+        let key = KeyPair::generate().unwrap();
+        let mut params = CertificateParams::new([tls::admin_name(&name.parse().unwrap())]).unwrap();
+        params.distinguished_name.push(rcgen::DnType::CommonName, name);
+        let files = CertificateFiles::named(&config.admin_dir, name);
+        std::fs::write(&files.chain, params.signed_by(&key, &authority).unwrap().pem()).unwrap();
+        std::fs::write(&files.key, key.serialize_pem()).unwrap();
     }
 }
 

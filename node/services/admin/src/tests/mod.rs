@@ -1,5 +1,6 @@
 //! Tests of the dispatcher, on the node in memory.
 
+mod admin_port;
 mod domain_limits;
 mod every_call;
 mod import;
