@@ -6,7 +6,7 @@ mod repair;
 mod sections;
 mod split;
 
-pub use self::decode::decode;
+pub use self::decode::{decode, decode_part};
 pub use self::export::Export;
 pub use self::repair::repair;
 pub use self::split::{Entry, File, Object, split};

@@ -42,7 +42,7 @@ pub use self::document::Calendar;
 pub use self::duration::Duration;
 pub use self::error::CalendarError;
 pub use self::expander::Expander;
-pub use self::file::{Entry, Export, File, Object, decode, repair, split};
+pub use self::file::{Entry, Export, File, Object, decode, decode_part, repair, split};
 pub use self::item::Instance;
 pub use self::property::{address_of, raw_property, set_parameter};
 pub use self::time::{Form, Time, parse_utc};

@@ -2,8 +2,8 @@
 
 use std::iter::successors;
 
-use calendar::{Calendar, CalendarError, Kind, decode, raw_property, repair};
-use encoding_rs::{Encoding, WINDOWS_1252};
+use calendar::{Calendar, CalendarError, Kind, decode_part, raw_property, repair};
+use encoding_rs::Encoding;
 use mail_message::{
     MimeFields, Part, PartKind, Structure, StructureReader, TransferEncoding, TransferReader, param_value,
 };
@@ -64,7 +64,7 @@ impl Incoming {
         reader.push(body, &mut bytes);
         reader.finish(&mut bytes);
         let charset = param_value(&mime.params, "charset").and_then(|label| Encoding::for_label(label.as_bytes()));
-        let text = decode(&bytes, charset).or_else(|_| decode(&bytes, Some(WINDOWS_1252)))?;
+        let text = decode_part(&bytes, charset)?;
         Self::parse(&text, param_value(&mime.params, "method").as_deref())
     }
 

@@ -7,7 +7,8 @@
 
 use calendar::Calendar;
 use futures::future::BoxFuture;
-use mailstore::command::{CollectionOperation, CollectionOutcome, PutItem};
+use mailstore::command::{CollectionOperation, PutItem};
+use mailstore::front::WriteOutcome;
 use mailstore::record::{DataKind, LogState, Span};
 use mailstore::{Account, Rejection};
 
@@ -16,7 +17,7 @@ use crate::error::{Error, Result};
 use crate::snapshot::{Snapshot, with_attempts};
 
 /// The store's outcome of an operation, or the reason why a room does not get its event.
-pub type ImportOutcome = std::result::Result<CollectionOutcome, String>;
+pub type ImportOutcome = WriteOutcome;
 
 impl Scheduling {
     /// Runs operations in their order, in as many entries as they take, and returns an outcome for each.

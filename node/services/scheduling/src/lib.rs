@@ -44,7 +44,6 @@ pub use self::facts::import_put;
 pub use self::free_busy::FreeBusy;
 pub use self::import::ImportOutcome;
 pub use self::range::{Occurrence, Occurrences, Range};
-pub use self::recover::{LeftOutEvent, Recovered};
 pub use self::snapshot::Stored;
 pub use self::subscription::SubscriptionWorker;
 pub use self::view::{Event, Viewer};

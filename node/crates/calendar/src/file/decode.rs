@@ -35,6 +35,14 @@ pub fn decode(bytes: &[u8], charset: Option<&'static Encoding>) -> Result<String
     Ok(text.replace("\r\n", "\n").replace('\r', "\n").replace('\n', "\r\n"))
 }
 
+/// [`decode`] for a part of a mail. It reads Windows-1252 if `charset` is missing or wrong.
+///
+/// # Errors
+/// As [`decode`].
+pub fn decode_part(bytes: &[u8], charset: Option<&'static Encoding>) -> Result<String> {
+    decode(bytes, charset).or_else(|_| decode(bytes, Some(encoding_rs::WINDOWS_1252)))
+}
+
 fn strictly(charset: &'static Encoding, bytes: &[u8]) -> Option<String> {
     let text = charset.decode_without_bom_handling_and_without_replacement(bytes);
     text.map(String::from)

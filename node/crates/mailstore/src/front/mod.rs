@@ -90,7 +90,10 @@ pub use append::{NewMessage, PendingAppend};
 pub use body_reader::{BodyReader, VerifiedBody};
 pub use body_writer::{Body, BodyWriter};
 pub use closer::{DeliveryCloser, OpenDeliveries};
-pub use collections::{AddedItems, Collections, DeletedItem, SchedulingFeed, SubscriptionFeed};
+pub use collections::{
+    AddedItems, Collections, DeletedItem, ItemWriter, LeftOutItem, RecoveredItems, SchedulingFeed, SubscriptionFeed,
+    WriteOutcome,
+};
 pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, SenderAndSubject, StepProgress};
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Queued, StoredDelivery};
 pub use empty_queues::QueueKind;

@@ -6,7 +6,7 @@ use mail_model::{CollectionId, GroupId, MailboxName, Rights, SendRight};
 use mailstore::Account;
 use mailstore::command::{CalendarOperation, CollectionOperation, CollectionUpdate, ItemCondition};
 use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreSpace};
-use mailstore::record::{BookingPolicy, SchedulingSettings};
+use mailstore::record::{BookingPolicy, CollectionSettings, ItemPlace, SchedulingSettings};
 use node_testing::OtherNode;
 use node_testing::shares::{add_office, share_with};
 use scheduling::{Answer, EventDeletion, Participation, import_put};
@@ -216,7 +216,7 @@ async fn restore_leaves_out_what_overlaps_a_booking_and_keeps_former_versions_ap
     for added in [2, 0] {
         let selection = room.select_to_restore(&backup, &filter, &mode).await.unwrap();
         let scheduling = &world.scheduling;
-        let restoring = scheduling.restore((&backup, &room), (&filter, &selection), "R", &mut space);
+        let restoring = scheduling.restore((&backup, &room), &selection, "R", &mut space);
         let restored = restoring.await.unwrap();
         let counts = (restored.items.added, restored.items.refused, restored.left_out.len());
         assert_eq!(counts, (added, 0, 1));
@@ -229,4 +229,36 @@ async fn restore_leaves_out_what_overlaps_a_booking_and_keeps_former_versions_ap
     let list = room.calendars().list(Freshness::Latest).await.unwrap();
     let calendars = Vec::from_iter(list.collections.iter().map(|row| (row.is_restored(), row.items)));
     assert_eq!(calendars, [(false, 3), (true, 1)]);
+}
+
+#[tokio::test]
+async fn restore_returns_an_event_that_a_room_still_has_in_another_calendar() {
+    let (world, room) = with_room(BookingPolicy::default()).await;
+    let backup = world.account(ANN).await;
+    let settings = CollectionSettings::new("second".to_owned(), "Second".to_owned());
+    let creation = CollectionOperation::CreateCollection(settings);
+    backup.calendars().run(creation).await.unwrap();
+    let list = backup.calendars().list(Freshness::Latest).await.unwrap();
+    let (first, second) = (CollectionId::default(), list.named("second").unwrap().id);
+    for (account, collection) in [(&backup, first), (&backup, second), (&room, first)] {
+        let mut expander = world.scheduling.expander("");
+        let entry = split(&event("a", MORNING), &mut expander).unwrap().entries.remove(0);
+        let name = "a.ics".to_owned();
+        let put = import_put(
+            ItemPlace { collection, name },
+            ItemCondition::absent(),
+            entry.object.unwrap(),
+        );
+        account.calendars().run(put.into()).await.unwrap();
+    }
+    let filter = RestoreFilter {
+        only_calendars: Some(Vec::new()),
+        ..RestoreFilter::default()
+    };
+    let (mode, mut space) = (RestoreMode::InPlace { with_copies: false }, Unlimited);
+    let selection = room.select_to_restore(&backup, &filter, &mode).await.unwrap();
+    let restoring = world.scheduling.restore((&backup, &room), &selection, "R", &mut space);
+    assert_eq!(restoring.await.unwrap().items.added, 1);
+    let list = room.calendars().list(Freshness::Latest).await.unwrap();
+    assert_eq!(list.named("second").unwrap().items, 1);
 }

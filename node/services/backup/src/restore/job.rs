@@ -363,7 +363,7 @@ impl Job {
             let lacking = copy_mail((&past, &account), &selection, space, row, &activity).await?;
             activity("metadata, scripts, address books and calendars");
             let (accounts, title) = ((&past, &account), self.title(state_ms));
-            let copying = copy_objects(&self.scheduling, accounts, (&filter, &selection), &title, space, row);
+            let copying = copy_objects(&self.scheduling, accounts, &selection, &title, space, row);
             let overlapping = Box::pin(copying).await?;
             let restored_list = account.restore_list(&past, &selection, holders.origin(state_ms)).await;
             row.has_changed |= restored_list.context("restore the members of the mailing list")?;
@@ -544,7 +544,7 @@ async fn copy_mail(
 async fn copy_objects(
     scheduling: &Scheduling,
     (past, account): (&Account, &Account),
-    (filter, selection): (&RestoreFilter, &RestoreSelection),
+    selection: &RestoreSelection,
     title: &str,
     space: &mut SpaceGuard<ClusterGauge>,
     row: &mut RestoredAccount,
@@ -590,7 +590,7 @@ async fn copy_objects(
             let restored = Box::pin(account.books().restore(past, selection, title, space)).await;
             restored.map_err(|error| anyhow!("restore the address books: {error}"))?
         } else {
-            let restoring = scheduling.restore((past, account), (filter, selection), title, space);
+            let restoring = scheduling.restore((past, account), selection, title, space);
             let restored = restoring
                 .await
                 .map_err(|error| anyhow!("restore the calendars: {error}"))?;

@@ -24,7 +24,7 @@ impl Blob {
     pub(crate) async fn reader(self, account: &Account) -> Result<BlobReader, StoreError> {
         Ok(match self {
             Self::Message(details) => BlobReader::Stored(account.read_checked(&details, 0..u64::MAX).await?),
-            Self::Part(details, range, encoding) => BlobReader::Encoded(
+            Self::Part(details, range, encoding, _) => BlobReader::Encoded(
                 account.read_checked(&details, range).await?,
                 Some(TransferReader::new(encoding)),
             ),

@@ -18,7 +18,8 @@ use std::ops::Range;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use mail_message::{Structure, StructureReader, TransferEncoding, TransferReader};
+use encoding_rs::Encoding;
+use mail_message::{Structure, StructureReader, TransferEncoding, TransferReader, param_value};
 use mail_model::{EmailId, Footprint, UploadedBlobId};
 use mailstore::front::Freshness;
 use mailstore::query::Details;
@@ -40,8 +41,8 @@ use crate::{contacts, state};
 pub(crate) enum Blob {
     /// A stored message.
     Message(Box<Details>),
-    /// The encoded body of a part of one.
-    Part(Box<Details>, Range<u64>, TransferEncoding),
+    /// The encoded body of a part of one, and its charset.
+    Part(Box<Details>, Range<u64>, TransferEncoding, Option<&'static Encoding>),
     /// An uploaded file.
     Upload(BlobRow),
     /// In memory.
@@ -51,6 +52,8 @@ pub(crate) enum Blob {
 /// Bytes in memory. They count against their account's share of the node's memory for messages.
 pub(crate) struct Loaded {
     pub(crate) bytes: Bytes,
+    /// The charset that a part of a message declares.
+    pub(crate) charset: Option<&'static Encoding>,
     _charge: net::budget::Upload,
 }
 
@@ -69,6 +72,12 @@ pub(crate) fn structure_of(bytes: &[u8]) -> Structure {
     let mut reader = StructureReader::new();
     reader.push(bytes);
     reader.finish()
+}
+
+/// The charset of the part with this `partId`, if it declares a known one.
+fn charset_of(structure: &Structure, part: u32) -> Option<&'static Encoding> {
+    let part = structure.parts.get(part.checked_sub(1)? as usize)?;
+    Encoding::for_label(param_value(&part.mime.params, "charset")?.as_bytes())
 }
 
 impl Call<'_> {
@@ -119,14 +128,19 @@ impl Call<'_> {
         };
         let Some(bytes) = bytes else { return Ok(None) };
         let _charge = self.charge_memory(bytes.len() as u64)?;
-        Ok(Some(Blob::Loaded(Loaded { bytes, _charge })))
+        Ok(Some(Blob::Loaded(Loaded {
+            bytes,
+            charset: None,
+            _charge,
+        })))
     }
 
     async fn part_of(&self, whole: Blob, part: u32) -> Result<Option<Blob>> {
         if let Blob::Message(details) = whole {
             let (structure, prefix_len) = (self.stored_structure(&details).await?, details.cold.prefix.len() as u64);
             let content = jmap_email::part_content(&structure, prefix_len, part);
-            return Ok(content.map(|(range, encoding)| Blob::Part(details, range, encoding)));
+            let charset = charset_of(&structure, part);
+            return Ok(content.map(|(range, encoding)| Blob::Part(details, range, encoding, charset)));
         }
         let whole = self.load(whole).await?;
         let decoded = spawn_blocking(move || whole.into_part(part)).await;
@@ -147,12 +161,17 @@ impl Call<'_> {
         }
         let _charge = self.charge_memory(blob.stored_bytes())?;
         let mut bytes = Vec::with_capacity(blob.stored_bytes() as usize);
+        let charset = match &blob {
+            Blob::Part(.., charset) => *charset,
+            _ => None,
+        };
         let mut reader = blob.reader(&self.account).await?;
         while let Some(chunk) = reader.next().await? {
             bytes.extend_from_slice(&chunk);
         }
         Ok(Loaded {
             bytes: bytes.into(),
+            charset,
             _charge,
         })
     }
@@ -178,12 +197,14 @@ impl Call<'_> {
 impl Loaded {
     /// The decoded body of a part of this message.
     fn into_part(self, part: u32) -> Option<Self> {
-        let (range, encoding) = jmap_email::part_content(&structure_of(&self.bytes), 0, part)?;
+        let structure = structure_of(&self.bytes);
+        let (range, encoding) = jmap_email::part_content(&structure, 0, part)?;
         let (mut decoder, mut decoded) = (TransferReader::new(encoding), Vec::new());
         decoder.push(self.bytes.get(range.start as usize..range.end as usize)?, &mut decoded);
         decoder.finish(&mut decoded);
         Some(Self {
             bytes: decoded.into(),
+            charset: charset_of(&structure, part),
             ..self
         })
     }
@@ -194,7 +215,7 @@ impl Blob {
     pub(crate) fn stored_bytes(&self) -> u64 {
         match self {
             Self::Message(details) => details.summary.hot.size.into(),
-            Self::Part(_, range, _) => range.end - range.start,
+            Self::Part(_, range, ..) => range.end - range.start,
             Self::Upload(row) => row.bytes,
             Self::Loaded(loaded) => loaded.bytes.len() as u64,
         }

@@ -27,9 +27,8 @@ async fn read_text(call: &Call<'_>, blob_id: &str) -> Result<Option<Result<Strin
         return Ok(Some(Err(CalendarError::TooLarge)));
     }
     let loaded = call.load(blob).await?;
-    let bytes = loaded.bytes.clone();
-    // A blob does not say its charset. This one reads any line that is not UTF-8.
-    let decode = move || calendar::decode(&bytes, Some(encoding_rs::WINDOWS_1252)).map(|text| calendar::repair(&text));
+    let (bytes, charset) = (loaded.bytes.clone(), loaded.charset);
+    let decode = move || calendar::decode_part(&bytes, charset).map(|text| calendar::repair(&text));
     call.run_heavy(decode).await.map(Some)
 }
 

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::CollectionId;
+use futures::future::BoxFuture;
+use mail_model::{CollectionId, ItemTag};
 
 use super::Collections;
 use crate::command::{CollectionOperation, CollectionOutcome, CollectionRejection, ItemCondition, PutItem};
@@ -25,13 +26,46 @@ pub struct AddedItems {
     pub refused: u64,
 }
 
-impl AddedItems {
-    /// Counts an outcome. An item whose UID is taken is back already.
-    pub(in crate::front) fn count(&mut self, outcome: &CollectionOutcome) {
-        match outcome {
-            CollectionOutcome::Item(..) => self.added += 1,
-            CollectionOutcome::Rejected(CollectionRejection::UidConflict(_)) => {}
-            _ => self.refused += 1,
+/// The store's outcome of an operation, or a description of why an [`ItemWriter`] has left it out.
+pub type WriteOutcome = Result<CollectionOutcome, String>;
+
+/// Stores former items after a check that the store cannot make.
+pub trait ItemWriter: Sync {
+    /// Like [`Collections::run_all`], but may leave out operations.
+    fn write(&self, puts: Vec<CollectionOperation>) -> BoxFuture<'_, Result<Vec<WriteOutcome>, StoreError>>;
+}
+
+/// A former item that an [`ItemWriter`] has left out. It stays among the deleted ones, or in the backup.
+#[derive(Clone, Debug)]
+pub struct LeftOutItem {
+    /// Its entity tag.
+    pub tag: ItemTag,
+    /// The writer's description.
+    pub description: String,
+}
+
+/// What has become of former items that went through an [`ItemWriter`].
+#[derive(Clone, Debug, Default)]
+pub struct RecoveredItems {
+    /// Those that are back, and those that the store has refused.
+    pub items: AddedItems,
+    /// Those that the writer has left out.
+    pub left_out: Vec<LeftOutItem>,
+}
+
+impl RecoveredItems {
+    /// Counts an outcome for each item. An item whose UID is taken is back already.
+    pub(in crate::front) fn count(&mut self, items: &[FormerItem], outcomes: &[WriteOutcome]) {
+        for (item, outcome) in items.iter().zip(outcomes) {
+            match outcome {
+                Ok(CollectionOutcome::Item(..)) => self.items.added += 1,
+                Ok(CollectionOutcome::Rejected(CollectionRejection::UidConflict(_))) => {}
+                Ok(_) => self.items.refused += 1,
+                Err(description) => self.left_out.push(LeftOutItem {
+                    tag: item.row.tag,
+                    description: description.clone(),
+                }),
+            }
         }
     }
 }
@@ -49,8 +83,24 @@ impl Collections<'_> {
         Ok(row.map(|row| row.id).unwrap_or_default())
     }
 
+    async fn write_former(
+        self,
+        puts: Vec<CollectionOperation>,
+        writer: Option<&dyn ItemWriter>,
+    ) -> Result<Vec<WriteOutcome>, StoreError> {
+        if let Some(writer) = writer {
+            return writer.write(puts).await;
+        }
+        let outcomes = self.run_all(puts).await?;
+        Ok(outcomes.into_iter().map(Ok).collect())
+    }
+
     /// Stores items at their former places, regardless of the quota. Returns an outcome for each.
-    pub(in crate::front) async fn add_former(self, items: &[FormerItem]) -> Result<Vec<CollectionOutcome>, StoreError> {
+    pub(in crate::front) async fn add_former(
+        self,
+        items: &[FormerItem],
+        writer: Option<&dyn ItemWriter>,
+    ) -> Result<Vec<WriteOutcome>, StoreError> {
         let mut ids = BTreeMap::new();
         for item in items {
             if !ids.contains_key(&item.collection.name) {
@@ -71,21 +121,25 @@ impl Collections<'_> {
             .iter()
             .map(|item| put(item, item.row.place.name.clone()))
             .collect();
-        let mut outcomes = self.run_all(puts).await?;
+        let mut outcomes = self.write_former(puts, writer).await?;
         // The name is taken, perhaps by another item.
-        let is_taken =
-            |outcome: &CollectionOutcome| *outcome == CollectionOutcome::Rejected(CollectionRejection::ConditionFailed);
+        let is_taken = |outcome: &WriteOutcome| {
+            matches!(
+                outcome,
+                Ok(CollectionOutcome::Rejected(CollectionRejection::ConditionFailed))
+            )
+        };
         let taken = Vec::from_iter((0..items.len()).filter(|index| is_taken(&outcomes[*index])));
         let extension = self.kind.file_extension();
         let puts = taken
             .iter()
             .map(|index| put(&items[*index], format!("{}.{extension}", items[*index].row.id)));
-        let second_outcomes = self.run_all(puts.collect()).await?;
+        let second_outcomes = self.write_former(puts.collect(), writer).await?;
         for (index, outcome) in taken.into_iter().zip(second_outcomes) {
             // Only an earlier attempt can have taken this name.
             let place = items[index].row.place.clone();
             outcomes[index] = if is_taken(&outcome) {
-                CollectionOutcome::Rejected(CollectionRejection::UidConflict(place))
+                Ok(CollectionOutcome::Rejected(CollectionRejection::UidConflict(place)))
             } else {
                 outcome
             };

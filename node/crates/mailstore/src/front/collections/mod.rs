@@ -10,8 +10,8 @@ mod undelete;
 
 use mail_model::{CollectionId, CollectionKind, GroupId, Level};
 
-pub use self::add_missing::AddedItems;
 pub(super) use self::add_missing::FormerItem;
+pub use self::add_missing::{AddedItems, ItemWriter, LeftOutItem, RecoveredItems, WriteOutcome};
 pub use self::scheduling::{SchedulingFeed, SubscriptionFeed};
 pub use self::undelete::DeletedItem;
 use super::objects::count_for_one_command;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::GroupId;
 use replication::Token;
 
-use super::{AddedItems, Collections, FormerItem};
+use super::{AddedItems, Collections, FormerItem, ItemWriter, RecoveredItems, WriteOutcome};
 use crate::command::{CollectionOperation, CollectionOutcome};
 use crate::front::{Freshness, Mailstore, StoreError};
 use crate::query::{GetOldestDeletedItem, ListDeletedItems};
@@ -75,8 +75,20 @@ impl Collections<'_> {
     ///
     /// # Errors
     /// See [`StoreError`]. Some items may be back.
-    pub async fn undelete(self, mut positions: BTreeSet<u64>) -> Result<AddedItems, StoreError> {
-        let mut total = AddedItems::default();
+    pub async fn undelete(self, positions: BTreeSet<u64>) -> Result<AddedItems, StoreError> {
+        Ok(Box::pin(self.undelete_with(positions, None)).await?.items)
+    }
+
+    /// [`Self::undelete`], in which `writer` stores the items.
+    ///
+    /// # Errors
+    /// See [`StoreError`]. Some items may be back.
+    pub async fn undelete_with(
+        self,
+        mut positions: BTreeSet<u64>,
+        writer: Option<&dyn ItemWriter>,
+    ) -> Result<RecoveredItems, StoreError> {
+        let mut total = RecoveredItems::default();
         while let Some(first) = positions.first() {
             let page = self.deleted_items_after(first.saturating_sub(1)).await?;
             let Some(last) = page.last().map(|(row, _)| row.position) else {
@@ -92,9 +104,9 @@ impl Collections<'_> {
                 (deleted.position, FormerItem { collection, row, data })
             }));
             let (selected, items): (Vec<_>, Vec<_>) = items.into_iter().unzip();
-            let outcomes = self.add_former(&items).await?;
-            outcomes.iter().for_each(|outcome| total.count(outcome));
-            let is_back = |(_, outcome): &(u64, CollectionOutcome)| matches!(outcome, CollectionOutcome::Item(..));
+            let outcomes = self.add_former(&items, writer).await?;
+            total.count(&items, &outcomes);
+            let is_back = |(_, outcome): &(u64, WriteOutcome)| matches!(outcome, Ok(CollectionOutcome::Item(..)));
             let back = selected.into_iter().zip(outcomes).filter(is_back);
             self.purge(back.map(|(position, _)| position).collect()).await?;
             positions = positions.split_off(&(last + 1));

@@ -11,7 +11,7 @@ use mail_model::{CollectionId, CollectionKind, ItemId};
 use super::{RestoreError, RestoreFilter, RestoreSelection, RestoreSpace, with_retries};
 use crate::command::{CalendarOperation, CollectionOperation, CollectionUpdate};
 use crate::front::collections::FormerItem;
-use crate::front::{Account, AddedItems, Collections, Freshness, StoreError};
+use crate::front::{Account, AddedItems, Collections, Freshness, ItemWriter, RecoveredItems, StoreError};
 use crate::limits::{COLLECTION_NAME_BYTES_MAX, RESTORED_ROW_BYTES};
 use crate::query::{CollectionList, ItemRef};
 use crate::record::{CalendarSettings, CollectionRow, CollectionSettings, ItemRow, RESTORED_COLLECTION};
@@ -218,8 +218,24 @@ impl Collections<'_> {
         title: &str,
         space: &mut impl RestoreSpace,
     ) -> Result<AddedItems, StoreError> {
+        let restoring = self.restore_with(backup, selection, title, space, None);
+        Ok(Box::pin(restoring).await?.items)
+    }
+
+    /// [`Self::restore`], in which `writer` stores the items, after the collections and the settings are back.
+    ///
+    /// # Errors
+    /// See [`StoreError`]; `NoSpace` if `space` refuses an entry.
+    pub async fn restore_with(
+        self,
+        backup: &Account,
+        selection: &RestoreSelection,
+        title: &str,
+        space: &mut impl RestoreSpace,
+        writer: Option<&dyn ItemWriter>,
+    ) -> Result<RecoveredItems, StoreError> {
         let (backup, missing) = (backup.collections(self.kind), selection.items(self.kind));
-        let (mut remaining, mut total) = (&missing.items[..], AddedItems::default());
+        let (mut remaining, mut total) = (&missing.items[..], RecoveredItems::default());
         if missing.is_empty() {
             return Ok(total);
         }
@@ -248,8 +264,8 @@ impl Collections<'_> {
                 .sum();
             let group = self.account.group();
             space.reserve(group, bytes).await.map_err(StoreError::NoSpace)?;
-            let outcomes = with_retries(|| self.add_former(&items)).await?;
-            outcomes.iter().for_each(|outcome| total.count(outcome));
+            let outcomes = with_retries(|| self.add_former(&items, writer)).await?;
+            total.count(&items, &outcomes);
         }
         Ok(total)
     }

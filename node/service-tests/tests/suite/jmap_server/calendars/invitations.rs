@@ -133,3 +133,29 @@ async fn attendee_answers_one_instance_and_cannot_change_the_meeting() {
     }
     assert_eq!(agenda(&client).await.len(), 3);
 }
+
+#[tokio::test]
+async fn parse_and_apply_read_a_part_in_its_charset() {
+    let (_node, client) = start().await;
+    for (uid, charset, summary, title) in [
+        ("a", "Shift_JIS", "=89=EF=8Bc", "会議"),
+        ("b", "ISO-2022-JP", "=1B$B2q5D=1B(B", "会議"),
+        ("c", "utf-8", "Caf=E9", "Café"),
+        ("d", "unknown", "Caf=C3=A9", "Café"),
+    ] {
+        let lines = format!("UID:{uid} DTSTART:20700303T090000Z DURATION:PT1H SUMMARY:{summary}");
+        let body = file("METHOD:PUBLISH", &[&lines]);
+        let mail = format!(
+            "From: zoe@other.example\r\nMIME-Version: 1.0\r\nContent-Type: text/calendar; charset={charset}\r\n\
+             Content-Transfer-Encoding: quoted-printable\r\n\r\n{body}"
+        );
+        let email = client.import(&mail.replace('\r', ""), json!({})).await;
+        let stored = format!("B{email}-1");
+        let uploaded = format!("{}-1", client.upload(mail.as_bytes()).await);
+        for blob in [&stored, &uploaded] {
+            assert_eq!(parse(&client, blob).await["title"], title, "{charset} in {blob}");
+        }
+        let applied = client.call("CalendarEvent/apply", json!({"blobId": stored})).await;
+        assert_eq!(client.get(EVENT, &text(&applied["eventId"])).await["title"], title);
+    }
+}
