@@ -836,7 +836,6 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ("node/crates/shelf/src/manifest.rs", &["BLOB_FILE_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
     ("node/crates/shelf/src/piece.rs", &["HEADER_BYTES"]),
-    ("node/crates/shelf/src/range_cache.rs", &["ROW_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/record.rs", &["HEADER_BYTES"]),
     ("node/crates/shelf/src/state_cache.rs", &["ROW_OVERHEAD_BYTES"]),
     (

@@ -64,17 +64,52 @@ pub(crate) trait Rows {
     /// The first `limit` rows of a range.
     fn rows(&self, range: &KeyRange, limit: usize) -> Result<Vec<Row>, ShelfError>;
 
-    /// Like `rows`, for a reader who follows the end of a range. A view keeps that end in memory.
-    fn followed_rows(&self, range: &KeyRange, limit: usize) -> Result<Vec<Row>, ShelfError> {
-        self.rows(range, limit)
-    }
-
     /// Visits the rows of a range in order, without copying where possible.
     fn visit(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
 
     /// The bytes of several rows, in the order of `keys`.
     fn multi_get_bytes(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         keys.iter().map(|key| self.bytes(key)).collect()
+    }
+
+    /// Like `multi_get_bytes`, for mostly adjacent rows in any order. One scan is much cheaper than a point lookup per key. Falls
+    /// back to point lookups if too many other rows lie between the keys.
+    fn get_adjacent(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
+        // A single row may be cached in memory, whereas a scan always reads the database.
+        if let [key] = keys {
+            return Ok(vec![self.bytes(key)?]);
+        }
+        let mut sorted_keys: Vec<(&Vec<u8>, usize)> = keys.iter().zip(0..).collect();
+        sorted_keys.sort_unstable();
+        let (Some((first, _)), Some((last, _))) = (sorted_keys.first(), sorted_keys.last()) else {
+            return Ok(Vec::new());
+        };
+        let range = KeyRange::new(first.as_slice(), [last.as_slice(), &[0]].concat());
+        let (mut found, mut skipped_rows) = (vec![None; keys.len()], 0);
+        let mut pending_keys = sorted_keys.iter().peekable();
+        self.visit(&range, &mut |key, value| {
+            while pending_keys
+                .next_if(|(sorted_keys, _)| sorted_keys.as_slice() < key)
+                .is_some()
+            {}
+            skipped_rows += usize::from(pending_keys.peek().is_none_or(|(sorted_keys, _)| *sorted_keys != key));
+            while let Some((_, position)) = pending_keys.next_if(|(sorted_keys, _)| *sorted_keys == key) {
+                found[*position] = Some(Bytes::copy_from_slice(value));
+            }
+            if skipped_rows <= keys.len() / 2 {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
+            }
+        })?;
+        if skipped_rows > keys.len() / 2 {
+            let (remaining_keys, positions): (Vec<_>, Vec<_>) =
+                pending_keys.map(|(key, position)| ((*key).clone(), *position)).unzip();
+            for (position, row) in positions.into_iter().zip(self.multi_get_bytes(&remaining_keys)?) {
+                found[position] = row;
+            }
+        }
+        Ok(found)
     }
 
     /// Whether a range has no row.
@@ -108,10 +143,6 @@ impl Rows for StateView {
 
     fn multi_get_bytes(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         self.multi_get(keys)
-    }
-
-    fn followed_rows(&self, range: &KeyRange, limit: usize) -> Result<Vec<Row>, ShelfError> {
-        StateView::followed_rows(self, range, limit)
     }
 }
 
@@ -314,5 +345,30 @@ impl Rows for WriteBuffer<'_, '_> {
             }
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{ONE, Replica};
+
+    #[test]
+    fn get_adjacent_matches_point_lookups() {
+        let mut replica = Replica::new(ONE);
+        replica.applied = 1;
+        let key = |number: u8| vec![0xEE, number];
+        for number in (0..200).filter(|number| number % 16 != 3) {
+            replica.damage(key(number), Some(vec![number; 3]));
+        }
+        let view = replica.view();
+        let adjacent_keys: Vec<_> = (0..20).map(key).collect();
+        let out_of_order = [7, 5, 6, 5, 3, 9, 8].map(key).to_vec();
+        let far_apart = [0, 1, 2, 90, 19, 150, 199, 240].map(key).to_vec();
+        for keys in [adjacent_keys, out_of_order, far_apart, vec![key(3)], Vec::new()] {
+            let found = view.get_adjacent(&keys).unwrap();
+            assert_eq!(found, view.multi_get_bytes(&keys).unwrap(), "{keys:?}");
+            assert!(keys.len() < 2 || found.iter().any(Option::is_some));
+        }
     }
 }

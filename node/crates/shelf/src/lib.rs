@@ -70,7 +70,6 @@ mod purge;
 mod purge_schedule;
 mod quarantine;
 mod queue;
-mod range_cache;
 mod record;
 #[cfg(feature = "rocksdb")]
 mod recover;

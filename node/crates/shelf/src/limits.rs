@@ -10,14 +10,8 @@ pub const COMMIT_BYTES_MAX: usize = 4 << 20;
 /// retained beyond this limit, since the tail holds their only readable copy.
 pub const TAIL_BYTES_MAX: usize = 2 << 20;
 
-/// Size of the cache of recently read rows of one replica's applied state: about four thousand rows.
-pub const STATE_CACHE_BYTES: usize = 1 << 20;
-/// Key ranges of one replica's applied state that are cached whole. The least recently used one is evicted.
-pub const CACHED_RANGES_MAX: usize = 64;
-/// Maximum size of one cached key range: about twenty short rows.
-pub const CACHED_RANGE_BYTES: usize = 2 << 10;
-/// A write into a cached range adds all its rows to the cache, if it has at most this many.
-pub const CACHED_WRITE_ROWS_MAX: usize = 128;
+/// Size of the cache of recently read rows of one replica's applied state: about two thousand rows.
+pub const STATE_CACHE_BYTES: usize = 512 << 10;
 
 /// Maximum bytes queued for the committer of one shelf. Leaders limit the data in flight per group, so only a disk that has
 /// stopped writing reaches this. The shelf then fails as stalled, so that it cannot exhaust the node's memory.
@@ -192,5 +186,4 @@ mail_model::limits_table!("shelf":
     BACKGROUND_JOBS, BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES,
     ROWS_PER_TIMER_RESET as "ROWS_PER_TOUCH", STAGED_WRITE_BYTES, MANIFEST_ROLLOVER_BYTES, MANIFEST_PADDING_BYTES,
     MANIFEST_PADDINGS_MAX, PURGE_ROUND_BYTES, PURGE_WORKING_BYTES,
-    CACHED_RANGES_MAX, CACHED_RANGE_BYTES, CACHED_WRITE_ROWS_MAX,
 );

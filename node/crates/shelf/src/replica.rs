@@ -412,16 +412,6 @@ impl ReplicaStore {
         Ok(self.blobs(&[index])?.pop().flatten())
     }
 
-    /// Like [`ReplicaStore::blob`], but reads only from memory and never blocks. `None` if a disk read is needed, or the
-    /// shelf has failed.
-    #[must_use]
-    pub fn try_read_blob(&self, index: LogIndex) -> Option<Bytes> {
-        self.core.check().ok()?;
-        let inner = self.replica.lock();
-        let entry = inner.tail.get(index).filter(|_| !inner.is_switching)?;
-        entry.blob.clone()
-    }
-
     /// Several blobs in one read, in the order of `indexes`. Blocks.
     ///
     /// # Errors

@@ -15,7 +15,6 @@ use mail_model::LogIndex;
 use crate::engine::{Batch, Column, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::ShelfError;
 use crate::key::{self, Prefix};
-use crate::range_cache::RangeRows;
 use crate::replica::Replica;
 use crate::state_cache::CacheVersion;
 
@@ -79,44 +78,6 @@ impl StateView {
         self.snapshot.scan(Column::State, &range, &mut |key, value| {
             visit(&key[key::PREFIX_BYTES..], value)
         })
-    }
-
-    /// The first `limit` rows of `range`, for a reader who follows its end. A short range is cached and kept up to date, so the
-    /// next call for it, or for a part of it, needs no disk.
-    ///
-    /// # Errors
-    /// When a row cannot be read or fails its checksum.
-    pub fn followed_rows(&self, range: &KeyRange, limit: usize) -> Result<Vec<(Vec<u8>, Bytes)>, ShelfError> {
-        let (range, cache) = (self.prefix.range(range), self.cache.as_ref());
-        let cached = cache.and_then(|(replica, version)| replica.cache.get_range(*version, &range));
-        let mut rows = match cached {
-            Some(rows) => rows,
-            None => self.scan_and_cache(&range, limit)?,
-        };
-        rows.truncate(limit);
-        for (full_key, _) in &mut rows {
-            full_key.drain(..key::PREFIX_BYTES);
-        }
-        Ok(rows)
-    }
-
-    /// Reads `range` until it has `limit` rows, and caches it if it has fewer. All keys include the prefix.
-    fn scan_and_cache(&self, range: &KeyRange, limit: usize) -> Result<RangeRows, ShelfError> {
-        let mut rows = RangeRows::new();
-        self.snapshot.scan(Column::State, range, &mut |key, value| {
-            rows.push((key.to_vec(), Bytes::copy_from_slice(value)));
-            if rows.len() < limit {
-                ControlFlow::Continue(())
-            } else {
-                ControlFlow::Break(())
-            }
-        })?;
-        if let Some((replica, version)) = &self.cache
-            && rows.len() < limit
-        {
-            replica.cache.fill_range(*version, range, &rows);
-        }
-        Ok(rows)
     }
 
     /// Visits the rows of `range` in descending order of keys.

@@ -5,12 +5,10 @@
 //! two, the cache is bypassed.
 //!
 //! Invariants
-//! - For a given version, [`StateCache::get`] and [`StateCache::get_range`] return the same data as a snapshot taken during
-//!   that version.
+//! - For a given version, [`StateCache::get`] returns the same data as a snapshot taken during that version.
 //! - A row from a snapshot is cached only while the snapshot's version is current.
 //! - Keys include the generation, so an install needs no invalidation: the replaced rows age out.
-//! - A write updates cached rows and ranges. It adds its other rows only if it is small and changes a cached range, whose reader
-//!   is likely to ask for them next.
+//! - A write updates cached rows, but adds no new ones.
 //! - The cache holds at most [`STATE_CACHE_BYTES`]. A row is evicted if it goes unused while half that many bytes are used.
 //!
 //! Must not know: what keys and values mean.
@@ -23,8 +21,7 @@ use parking_lot::Mutex;
 
 use crate::engine::{Batch, BatchOp, Column, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
-use crate::limits::{CACHED_WRITE_ROWS_MAX, STATE_CACHE_BYTES};
-use crate::range_cache::{RangeCache, RangeRows};
+use crate::limits::STATE_CACHE_BYTES;
 
 /// Approximate overhead of a row besides its key and value.
 const ROW_OVERHEAD_BYTES: usize = 96;
@@ -50,7 +47,6 @@ struct Rows {
     /// The current era. An era ends when rows totalling half of the cache size have been used in it.
     era: u64,
     era_bytes: usize,
-    ranges: RangeCache,
 }
 
 /// The approximate number of bytes that a cached row occupies.
@@ -89,23 +85,6 @@ impl StateCache {
         }
     }
 
-    /// Looks up all rows of a range: `None` on a cache miss.
-    pub(crate) fn get_range(&self, version: CacheVersion, range: &KeyRange) -> Option<RangeRows> {
-        let mut rows = self.rows.lock();
-        let to = range.to.as_ref().filter(|_| rows.is_current(version))?;
-        rows.ranges.get(&range.from, to)
-    }
-
-    /// Caches all rows of a range, which were read from the snapshot of `version`.
-    pub(crate) fn fill_range(&self, version: CacheVersion, range: &KeyRange, found: &[(Vec<u8>, Bytes)]) {
-        let mut rows = self.rows.lock();
-        if let Some(to) = &range.to
-            && rows.is_current(version)
-        {
-            rows.ranges.fill(&range.from, to, found);
-        }
-    }
-
     /// Marks the start of a write.
     pub(crate) fn begin(&self) {
         self.rows.lock().is_writing = true;
@@ -116,17 +95,9 @@ impl StateCache {
         let mut rows = self.rows.lock();
         rows.version += 1;
         rows.is_writing = false;
-        let adds_rows = rows.update_ranges(batch) && batch.ops().len() <= CACHED_WRITE_ROWS_MAX;
         for op in batch.ops() {
             match op {
-                BatchOp::Put { column, key, value } if *column == Column::State => {
-                    if adds_rows && !rows.by_key.contains_key(key) {
-                        // The value may be part of a larger buffer.
-                        rows.insert(key.clone(), Some(Bytes::copy_from_slice(value)));
-                    } else {
-                        rows.replace(key, Some(value));
-                    }
-                }
+                BatchOp::Put { column, key, value } if *column == Column::State => rows.replace(key, Some(value)),
                 BatchOp::Delete { column, key } if *column == Column::State => rows.replace(key, None),
                 BatchOp::DeleteRange { column, .. } if *column == Column::State => rows.clear(),
                 _ => {}
@@ -166,24 +137,6 @@ impl EngineSnapshot for NotInMemory {
 impl Rows {
     fn is_current(&self, version: CacheVersion) -> bool {
         !self.is_writing && CacheVersion(self.version) == version
-    }
-
-    /// Applies a written batch to the cached ranges. Returns whether it has changed one.
-    fn update_ranges(&mut self, batch: &Batch) -> bool {
-        let mut has_changed = false;
-        for op in batch.ops() {
-            match op {
-                BatchOp::Put { column, key, value } if *column == Column::State => {
-                    has_changed |= self.ranges.write(key, Some(value));
-                }
-                BatchOp::Delete { column, key } if *column == Column::State => {
-                    has_changed |= self.ranges.write(key, None);
-                }
-                BatchOp::DeleteRange { column, .. } if *column == Column::State => self.ranges.clear(),
-                _ => {}
-            }
-        }
-        has_changed
     }
 
     fn use_row(&mut self, key: &[u8]) -> Option<Option<Bytes>> {
@@ -299,39 +252,6 @@ mod tests {
         assert_eq!(cache.get(first, b"k"), None, "of an edition that is over");
         cache.fill(first, b"j".to_vec(), value("later"));
         assert_eq!(cache.get(second, b"j"), None, "nobody asked for it");
-    }
-
-    #[test]
-    fn range_is_cached_only_for_the_current_version() {
-        let (cache, range) = (StateCache::default(), KeyRange::new("r", "s"));
-        let first = cache.version().expect("nothing is under way");
-        let second = write(&cache, &put("r1", "v"));
-        cache.fill_range(first, &range, &[]);
-        assert_eq!(cache.get_range(second, &range), None);
-        let rows = vec![(b"r1".to_vec(), Bytes::from_static(b"v"))];
-        cache.fill_range(second, &range, &rows);
-        assert_eq!(cache.get_range(second, &range), Some(rows));
-        assert_eq!(cache.get_range(first, &range), None);
-        let mut batch = Batch::new();
-        batch.delete(Column::State, "r1");
-        let third = write(&cache, &batch);
-        assert_eq!(cache.get_range(third, &range), Some(Vec::new()));
-        batch.delete_range(Column::State, "a", "z");
-        let fourth = write(&cache, &batch);
-        assert_eq!(cache.get_range(fourth, &range), None);
-    }
-
-    #[test]
-    fn only_a_write_into_a_cached_range_adds_its_rows() {
-        let cache = StateCache::default();
-        let first = cache.version().expect("nothing is under way");
-        cache.fill_range(first, &KeyRange::new("r", "s"), &[]);
-        let mut batch = put("k", "v");
-        let second = write(&cache, &batch);
-        assert_eq!(cache.get(second, b"k"), None);
-        batch.append(put("r1", "w"));
-        let third = write(&cache, &batch);
-        assert_eq!(cache.get(third, b"k"), Some(value("v")));
     }
 
     #[test]

@@ -5,9 +5,8 @@ use minicbor::{Decode, Encode};
 
 use crate::codec::CodecError;
 use crate::key;
-use crate::limits::PAGE_ROWS;
+use crate::limits::{DETAILS_PER_READ, PAGE_ROWS};
 use crate::query::GroupQuery;
-use crate::query::adjacent::get_adjacent;
 use crate::record::HotRow;
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{EXPUNGED, mailbox_row};
@@ -128,9 +127,9 @@ impl GroupQuery for GetChanges {
             None => (ModSeq(self.since.modseq.0.saturating_add(1)), 0),
         };
         let latest = Position::after(row.highest_modseq);
-        // Usually nothing has changed, and the row of the mailbox shows that.
+        // Usually nothing has changed, and cached rows show that. A scan would go to the disk threads.
         let found = if self.since < latest {
-            rows.followed_rows(&key::changes(account, mailbox, modseq, uid), PAGE_ROWS)?
+            rows.rows(&key::changes(account, mailbox, modseq, uid), PAGE_ROWS)?
         } else {
             Vec::new()
         };
@@ -170,7 +169,12 @@ impl GetChanges {
     fn add_rows(&self, rows: &impl Rows, changed: &mut [PackedChange]) -> Result<(), Failure> {
         let hot_key = |change: &PackedChange| key::hot(self.account, self.mailbox, change.uid);
         let keys: Vec<Vec<u8>> = changed.iter().map(hot_key).collect();
-        let found = get_adjacent(rows, &keys)?;
+        // A few rows are likely in the replica's cache. Many would only evict the others from it.
+        let found = if keys.len() <= DETAILS_PER_READ {
+            keys.iter().map(|key| rows.bytes(key)).collect::<Result<Vec<_>, _>>()?
+        } else {
+            rows.get_adjacent(&keys)?
+        };
         for (change, row) in changed.iter_mut().zip(found) {
             let row = row.ok_or_else(|| missing("hot row"))?;
             change.row = HotRow::from_bytes(&row)?.to_bytes();

@@ -13,7 +13,6 @@ use crate::codec::{self, CodecError};
 use crate::key;
 use crate::limits::{DETAILS_BYTES, DETAILS_PER_QUERY, DETAILS_PER_READ};
 use crate::query::GroupQuery;
-use crate::query::adjacent::get_adjacent;
 use crate::record::{BodyRow, ColdRow, HotRow, StructureRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
@@ -219,7 +218,7 @@ fn read_if_needed(
     keys: impl ExactSizeIterator<Item = Vec<u8>>,
 ) -> Result<Vec<Option<Bytes>>, ShelfError> {
     if is_needed {
-        get_adjacent(rows, &keys.collect::<Vec<_>>())
+        rows.get_adjacent(&keys.collect::<Vec<_>>())
     } else {
         Ok(vec![Some(Bytes::new()); keys.len()])
     }

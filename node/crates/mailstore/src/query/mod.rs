@@ -3,7 +3,6 @@
 mod account;
 mod account_move;
 mod acting;
-mod adjacent;
 mod change_log;
 mod changes;
 mod check;

@@ -4,7 +4,7 @@ use mail_model::{SeqNum, SystemFlags};
 
 use crate::command::StoreMode;
 use crate::front::{Account, Expunges, FeedNotification, Freshness, MailboxView, NewMessage, SelectMode, Update};
-use crate::query::{GetChanges, GetDetails, GetMailbox, Position};
+use crate::query::{GetChanges, GetMailbox, Position};
 use crate::rejection::Rejection;
 use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, message, name, uid, uids};
 
@@ -252,45 +252,6 @@ async fn idle_sessions_cause_no_disk_reads() {
             modseqs_only: false,
         };
         assert!(replica.is_served_from_memory(noop));
-    });
-}
-
-#[tokio::test]
-async fn followed_mailbox_reports_its_changes_without_disk_reads() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
-    append(&cluster, &ann, 1).await;
-    let mut view = select(&ann, SelectMode::ReadOnly).await;
-    append(&cluster, &ann, 2).await;
-    assert!(sync_updates(&mut view).await.contains(&Update::Exists(2)));
-    let query = GetChanges {
-        account: ANN,
-        mailbox: view.mailbox(),
-        since: Position::after(view.synced_modseq()),
-        modseqs_only: false,
-    };
-    append(&cluster, &ann, 3).await;
-    delete(&ann, &view, &[1]).await;
-    assert!(cluster.replica(ONE, |replica| replica.is_served_from_memory(query)));
-    let updates = sync_updates(&mut view).await;
-    assert!(updates.contains(&Update::Expunged(seq(1))) && updates.contains(&Update::Exists(2)));
-}
-
-#[tokio::test]
-async fn a_few_messages_are_read_from_the_disk_only_once() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
-    for number in 1..=3 {
-        append(&cluster, &ann, number).await;
-    }
-    let query = GetDetails {
-        account: ANN,
-        mailbox: select(&ann, SelectMode::ReadOnly).await.mailbox(),
-        uids: vec![uid(1), uid(2), uid(3)],
-        structure: true,
-        summary_only: false,
-    };
-    cluster.replica(ONE, |replica| {
-        assert_eq!(replica.run_query(query.clone()).unwrap().len(), 3);
-        assert!(replica.is_served_from_memory(query));
     });
 }
 

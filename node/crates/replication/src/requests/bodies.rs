@@ -115,7 +115,10 @@ impl<C: GroupTypes> Requests<C> {
     /// The first intact local copy of a blob. Adds replicas with a damaged copy to `damaged`.
     async fn find_local_blob(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<CheckedPiece> {
         for replica in self.replicas.of_group(id.group) {
-            let Some(read) = self.with_local_timeout(replica.place(), replica.blob(id.index)).await else {
+            let task_replica = replica.clone();
+            let shelf = replica.machine().store().shelf();
+            let read = shelf.run_io(move || task_replica.blob(id.index));
+            let Some(read) = self.with_local_timeout(replica.place(), read).await else {
                 continue;
             };
             match read {
@@ -171,7 +174,9 @@ impl<C: GroupTypes> Requests<C> {
         }
         let (mut is_damaged, mut is_newer) = (false, false);
         for replica in local_replicas {
-            let record = match replica.blob(index).await {
+            let task_replica = replica.clone();
+            let shelf = replica.machine().store().shelf();
+            let record = match shelf.run_io(move || task_replica.blob(index)).await {
                 Ok(Some(record)) => record,
                 Ok(None) => continue,
                 Err(error) if error.class() == ErrorClass::Medium => {

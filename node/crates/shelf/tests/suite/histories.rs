@@ -416,36 +416,11 @@ proptest! {
     }
 }
 
-#[test]
-fn cached_range_misses_no_write_into_a_range_that_it_covers() {
-    let shelf = Shelf::simulated(MemDisk::new("m").open()).expect("opens");
-    let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
-    let read = |from: u8, to: u8| {
-        let (view, range) = (store.state_view().expect("opens"), KeyRange::new([from], [to]));
-        view.followed_rows(&range, usize::MAX).expect("reads")
-    };
-    assert!(read(2, 5).is_empty() && read(0, 10).is_empty());
-    let view = store.state_view().expect("opens");
-    let mut txn = StateTxn::new(&view, LogIndex(0));
-    txn.put(vec![3_u8], b"v".to_vec());
-    store.write_state(LogIndex(0), &txn.finish().batch).expect("written");
-    // If the inner range were still cached, these would evict it.
-    for from in (100..u8::MAX).take(shelf::limits::CACHED_RANGES_MAX - 1) {
-        assert!(read(from, from + 1).is_empty());
-    }
-    assert_eq!(read(0, 10), [(vec![3_u8], Bytes::from_static(b"v"))]);
-}
-
-/// Reads every key that these histories use, and then all rows as a cached range.
+/// Reads every key that these histories use.
 fn check_state(view: &StateView, expected: &BTreeMap<Vec<u8>, Bytes>) {
     let numbered = (0..5).map(|number| vec![b'k', number]);
     for key in numbered.chain([b"applied".to_vec(), b"from snapshot".to_vec()]) {
         let found = view.get(&key).expect("reads");
         assert_eq!(found.as_ref(), expected.get(&key), "{}", key.escape_ascii());
-    }
-    // A read that ends at its limit must not be cached as the whole range.
-    for limit in [1, usize::MAX] {
-        let found = view.followed_rows(&KeyRange::all(), limit).expect("reads");
-        assert_eq!(found, Vec::from_iter(expected.clone().into_iter().take(limit)));
     }
 }

@@ -258,8 +258,6 @@ fn reads_are_bounded_by_bytes_and_never_empty() {
             .len(),
         1
     );
-    assert_eq!(store.try_read_blob(LogIndex(7)), None);
-    assert_eq!(store.try_read_blob(LogIndex(8)), Some(blob(8)));
     let both = store
         .read_log(LogIndex(6)..LogIndex(99), usize::MAX, true)
         .expect("reads");

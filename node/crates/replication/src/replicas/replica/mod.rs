@@ -298,18 +298,13 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Reads a blob record, or returns `None` if its entry is not applied yet. Until then the entry may be another leader's, with
-    /// a different blob. A recent blob is still in memory, and needs no I/O thread.
-    pub(crate) async fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
-        let store = self.machine.store();
-        store.shelf().bulk().record_user_activity();
-        if !self.has_applied(index) {
-            return Ok(None);
+    /// a different blob. Blocks on the disk.
+    pub(crate) fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
+        self.machine.store().shelf().bulk().record_user_activity();
+        match self.has_applied(index) {
+            true => self.machine.store().blob(index),
+            false => Ok(None),
         }
-        if let Some(record) = store.try_read_blob(index) {
-            return Ok(Some(record));
-        }
-        let task_store = store.clone();
-        store.shelf().run_io(move || task_store.blob(index)).await
     }
 
     /// Replaces the local blob with another replica's record, in the background. If the write fails, the shelf fails and reports
