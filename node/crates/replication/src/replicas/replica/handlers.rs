@@ -86,8 +86,7 @@ impl<C: GroupTypes> Replica<C> {
     /// Reports the last log id and the vote, for choosing a new leader.
     pub(crate) async fn log_end(&self) -> Bytes {
         let raft_state = self
-            .raft
-            .with_raft_state(|state| (state.log_ids.last().copied(), *state.vote_ref()))
+            .read_raft_state(|state| (state.log_ids.last().copied(), *state.vote_ref()))
             .await;
         match raft_state {
             Ok((last, vote)) => {

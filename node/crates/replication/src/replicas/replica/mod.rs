@@ -28,10 +28,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId, Votes};
 use openraft::async_runtime::WatchReceiver;
-use openraft::errors::{ClientWriteError, InitializeError, RaftError};
+use openraft::errors::{ClientWriteError, Fatal, InitializeError, RaftError};
 use openraft::raft::{Precondition, Raft};
-use openraft::{ChangeMembers, Config, RaftMetrics, ServerState, SnapshotPolicy};
+use openraft::{ChangeMembers, Config, RaftMetrics, RaftState, ServerState, SnapshotPolicy};
 use shelf::ShelfError;
+use tokio::sync::oneshot;
 
 use self::log::FreeCheck;
 use self::quiescence::Quiescence;
@@ -199,9 +200,26 @@ impl<C: GroupTypes> Replica<C> {
         self.machine.feeds()
     }
 
+    /// Runs `read` in openraft's core. Cancel safe. openraft's `with_raft_state` and `is_initialized` log an error if their caller
+    /// has stopped waiting.
+    async fn read_raft_state<V, F>(&self, read: F) -> Result<V, Fatal<C>>
+    where
+        V: Send + 'static,
+        F: FnOnce(&RaftState<C>) -> V + Send + 'static,
+    {
+        let (sender, receiver) = oneshot::channel();
+        let request = move |state: &RaftState<C>| {
+            let _ = sender.send(read(state));
+        };
+        self.raft.external_request(request).await?;
+        receiver.await.map_err(|_| Fatal::Stopped)
+    }
+
     /// Sets a group's initial members. Idempotent.
     pub(crate) async fn initialize(&self, voters: Vec<(ReplicaId, ReplicaPlace)>) -> Result<(), String> {
-        if self.raft.is_initialized().await.map_err(|error| error.to_string())? {
+        let is_initialized =
+            self.read_raft_state(|state| state.log_ids.last().is_some() || state.vote_ref().leader_id.term != 0);
+        if is_initialized.await.map_err(|error| error.to_string())? {
             return Ok(());
         }
         let members: BTreeMap<_, _> = voters.into_iter().collect();
@@ -332,4 +350,80 @@ pub(crate) fn members_of(stored: &StoredMembership) -> MemberList {
     members
         .map(|(id, place)| (*id, *place, votes_of(membership, id)))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Weak;
+    use std::sync::atomic::Ordering;
+
+    use futures::FutureExt;
+    use shelf::{MemDisk, Shelf, ShelfLabel};
+    use tracing::span::{Attributes, Id, Record};
+    use tracing::{Event, Level, Metadata, Subscriber};
+
+    use super::*;
+    use crate::peers::Outgoing;
+    use crate::raft::conformance::NoopMachine;
+    use crate::replicas::PeerBlobs;
+    use crate::types::{TokioTypes, Vote};
+
+    /// Counts the errors that are logged.
+    struct ErrorCounter(Arc<AtomicU64>);
+
+    impl Subscriber for ErrorCounter {
+        fn enabled(&self, metadata: &Metadata<'_>) -> bool {
+            metadata.is_event() && *metadata.level() == Level::ERROR
+        }
+
+        fn event(&self, event: &Event<'_>) {
+            if self.enabled(event.metadata()) {
+                self.0.fetch_add(1, Ordering::Relaxed);
+            }
+        }
+
+        fn new_span(&self, _: &Attributes<'_>) -> Id {
+            Id::from_u64(1)
+        }
+
+        fn record(&self, _: &Id, _: &Record<'_>) {}
+
+        fn record_follows_from(&self, _: &Id, _: &Id) {}
+
+        fn enter(&self, _: &Id) {}
+
+        fn exit(&self, _: &Id) {}
+    }
+
+    /// openraft's core runs on the thread of the test, and only while the test waits.
+    #[tokio::test]
+    async fn caller_that_stops_waiting_causes_no_error_in_the_log() {
+        let errors = Arc::new(AtomicU64::new(0));
+        let _subscriber = tracing::subscriber::set_default(ErrorCounter(errors.clone()));
+        let shelf = Shelf::start(ShelfLabel::new("s", 1), Arc::new(MemDisk::new("s").open())).unwrap();
+        let (group, other) = (GroupId(1), ReplicaId(2));
+        let spec = ReplicaSpec {
+            store: shelf.create_replica(ReplicaId(1), group).unwrap(),
+            place: ReplicaPlace::default(),
+            app: Arc::new(NoopMachine),
+        };
+        let context = ReplicaContext {
+            blobs: Arc::new(PeerBlobs::<TokioTypes> {
+                replicas: Weak::new(),
+                group,
+            }),
+            transport: Arc::new(Outgoing::<TokioTypes>(Weak::new())),
+            seen_table: Arc::default(),
+        };
+        let replica = Replica::<TokioTypes>::start(spec, context).await.unwrap();
+
+        let votes = vec![(other, Vote::new_committed(1, other))];
+        assert!(replica.confirm(votes.clone()).now_or_never().is_none());
+        assert!(replica.log_end().now_or_never().is_none());
+        assert!(replica.initialize(Vec::new()).now_or_never().is_none());
+        // The core answers in order, so it has handled the abandoned requests after this one.
+        assert_eq!(replica.confirm(votes).await, None);
+        assert_eq!(errors.load(Ordering::Relaxed), 0);
+        replica.stop().await;
+    }
 }

@@ -70,7 +70,7 @@ impl<C: GroupTypes> Replica<C> {
         if votes.iter().all(|(voter, _)| *voter == self.id()) {
             return None;
         }
-        let confirmed = self.raft.with_raft_state(move |state| {
+        let confirmed = self.read_raft_state(move |state| {
             let leads = state.server_state == ServerState::Leader;
             let (vote, committed) = (state.vote_ref(), state.local_committed()?);
             let membership = state.membership_state.effective().membership();
