@@ -134,6 +134,9 @@ pub const CONNECTION_ID_BYTES: usize = 8;
 /// Timeout for the first answer from an address. With [`INITIAL_RTT`], a lost first datagram is retransmitted twice within this time.
 pub const DIAL_TIMEOUT: Duration = Duration::from_millis(1_500);
 
+/// How long a handshake stays open after [`DIAL_TIMEOUT`], so that an overloaded node can still complete it.
+pub const LATE_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(6);
+
 /// The initial round-trip estimate. Nodes are assumed to be in one building or one town.
 pub const INITIAL_RTT: Duration = Duration::from_millis(100);
 
@@ -232,5 +235,5 @@ mail_model::limits_table!("replication: quic":
     HANDLER_TIMEOUT as "HANDLE_MAX", CLOSE_NOTIFY_TIMEOUT as "FAREWELL_MAX", SOCKET_BUFFER_BYTES, DATAGRAM_BYTES_MAX,
     VOTE_IDLE_TIMEOUT, UNUSED_CHECK_INTERVAL, UNUSED_INTERVALS as "VOTE_UNUSED_INTERVALS",
     LOG_IDLE_TIMEOUT, LOG_KEEP_ALIVE_INTERVAL,
-    LOG_PACKETS_PER_ACK, LOG_INITIAL_WINDOW_BYTES,
+    LOG_PACKETS_PER_ACK, LOG_INITIAL_WINDOW_BYTES, LATE_HANDSHAKE_TIMEOUT,
 );

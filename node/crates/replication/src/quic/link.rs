@@ -10,7 +10,12 @@
 //!
 //! During backoff a call fails immediately and is not queued, so that the caller can try another node.
 //!
+//! A dial fails if the peer does not answer in time, but its handshake stays open as a *late handshake*. If that completes, the link
+//! goes from Down or Dialing to Up. Otherwise an overloaded node would work only on handshakes that their callers have given up.
+//! A longer dial would delay the return of a peer, because QUIC doubles the pause between its retransmissions.
+//!
 //! Invariants
+//! - A late handshake delays no dial and no call. A link has at most one, because the peer keeps only two connections.
 //! - One dial runs at a time, in its own task, so a caller that gives up does not cancel the dial for the other callers.
 //! - `Unreachable` is returned only if the request's last byte was not passed to QUIC, or the peer reported that it refused the
 //!   request before handling it.
@@ -25,16 +30,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::FutureExt;
 use mail_model::NodeId;
-use quinn::{Connection, Endpoint, ReadError, RecvStream, SendStream, WriteError};
+use quinn::{Connecting, Connection, Endpoint, ReadError, RecvStream, SendStream, WriteError};
 use tokio::runtime::Handle;
-use tokio::sync::{Semaphore, SemaphorePermit, watch};
+use tokio::sync::{Semaphore, SemaphorePermit, mpsc, watch};
+use tokio::task::AbortHandle;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::frame::{Budget, Code, FrameError, VERSION, label, read_reply, request_head, total_len};
 use super::identity::{peer_of, server_name};
 use super::limits::{
     ATTEMPTS_PER_CALL_MAX, BACKOFF_MAX, BACKOFF_MIN, CALLS_WAITING_MAX, ClassLimits, HANDSHAKE_TIMEOUT,
-    UNUSED_INTERVALS,
+    LATE_HANDSHAKE_TIMEOUT, UNUSED_INTERVALS,
 };
 use super::peers::{PeerTable, Refusal};
 use super::silence::Silence;
@@ -129,8 +135,15 @@ impl Links {
 
 /// The state of a link. The module documentation has the transitions.
 enum State {
-    Down { failures: u32, not_before: Instant },
-    Dialing { ended: watch::Receiver<()> },
+    Down {
+        failures: u32,
+        not_before: Instant,
+    },
+    Dialing {
+        ended: watch::Receiver<()>,
+        /// Ends the dial with the connection of a late handshake.
+        late_connection: mpsc::Sender<Connection>,
+    },
     Up(Connection),
 }
 
@@ -163,6 +176,8 @@ pub(super) struct Link {
     /// The number of checks for unused connections since the last call.
     unused_checks: AtomicU32,
     silence: Mutex<Silence>,
+    /// The task of the last late handshake.
+    late_handshake: Mutex<Option<AbortHandle>>,
 }
 
 impl Link {
@@ -179,11 +194,22 @@ impl Link {
             state: Mutex::new(State::initial()),
             unused_checks: AtomicU32::new(0),
             silence: Mutex::default(),
+            late_handshake: Mutex::default(),
         }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn late_handshake(&self) -> MutexGuard<'_, Option<AbortHandle>> {
+        self.late_handshake.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Gives up a new connection if its peer was barred, or its key revoked, during the handshake.
+    fn recheck_peer(&self, peers: &PeerTable) {
+        self.close_if_barred(peers);
+        self.retire(|connection| !peers.accepts_key(connection));
     }
 
     fn close_if_barred(&self, peers: &PeerTable) {
@@ -378,31 +404,36 @@ impl Link {
                 return ConnectionLookup::Connection(connection.clone());
             }
             State::Up(_) => 0,
-            State::Dialing { ended: dial_ended } => return ConnectionLookup::Dial(dial_ended.clone()),
+            State::Dialing { ended, .. } => return ConnectionLookup::Dial(ended.clone()),
             State::Down { not_before, .. } if Instant::now() < *not_before => return ConnectionLookup::BackingOff,
             State::Down { failures, .. } => *failures,
         };
         let (dial_guard, dial_ended) = watch::channel(());
+        let (late_connection, mut late_connections) = mpsc::channel(1);
         // A connection that is replaced here stays open until its calls in flight end.
         *state = State::Dialing {
             ended: dial_ended.clone(),
+            late_connection,
         };
         drop(state);
         let (link, peers) = (self.clone(), links.peers.clone());
         let (endpoint, dial_timeout) = (links.endpoint.clone(), links.dial_timeout);
         links.runtime.spawn(async move {
-            link.dial(&endpoint, &peers, &addresses, dial_timeout, failures).await;
-            link.close_if_barred(&peers);
-            link.retire(|connection| !peers.accepts_key(connection));
+            tokio::select! {
+                biased;
+                Some(connection) = late_connections.recv() => *link.state() = State::Up(connection),
+                () = link.dial(&endpoint, &peers, &addresses, dial_timeout, failures) => {}
+            }
+            link.recheck_peer(&peers);
             drop(dial_guard);
         });
         ConnectionLookup::Dial(dial_ended)
     }
 
     /// Tries each address, and sets the resulting state. An address that answers within `dial_timeout` gets more time: when many
-    /// nodes start together, handshakes that are given up and repeated would keep all of them from finishing.
+    /// nodes start together, handshakes that are given up and repeated would keep all of them from finishing. Cancel safe.
     async fn dial(
-        &self,
+        self: &Arc<Self>,
         endpoint: &Endpoint,
         peers: &PeerTable,
         addresses: &[SocketAddr],
@@ -415,6 +446,9 @@ impl Link {
             let error = match timeout(dial_timeout + HANDSHAKE_TIMEOUT, connect).await {
                 Ok(Ok(connection)) => {
                     tracing::debug!(to = %self.node, class = label(self.class), %address, "connected");
+                    if let Some(task) = self.late_handshake().take() {
+                        task.abort();
+                    }
                     *self.state() = State::Up(connection);
                     return;
                 }
@@ -441,10 +475,9 @@ impl Link {
         };
     }
 
-    /// Connects and waits for the greeting, which confirms that the peer has verified this node too. In TLS 1.3 a client finishes
-    /// before its certificate is checked.
+    /// Connects to one address.
     async fn connect(
-        &self,
+        self: &Arc<Self>,
         endpoint: &Endpoint,
         peers: &PeerTable,
         address: SocketAddr,
@@ -453,8 +486,47 @@ impl Link {
         let mut connecting = endpoint.connect_with(self.config.clone(), address, &server_name(self.node))?;
         // If the handshake has failed, awaiting the connection returns the error.
         if timeout(answer_timeout, connecting.handshake_data()).await.is_err() {
+            self.spawn_late_handshake(connecting, peers);
             return Err(DialError::NoAnswer);
         }
+        self.finish_handshake(connecting, peers).await
+    }
+
+    /// Keeps an unanswered handshake open, unless an earlier one still is. Its errors are ignored: the next dial reports them.
+    fn spawn_late_handshake(self: &Arc<Self>, connecting: Connecting, peers: &PeerTable) {
+        let mut running = self.late_handshake();
+        if running.as_ref().is_some_and(|task| !task.is_finished()) {
+            return;
+        }
+        let (link, peers) = (self.clone(), peers.clone());
+        let task = tokio::spawn(async move {
+            let handshake = link.finish_handshake(connecting, &peers);
+            if let Ok(Ok(connection)) = timeout(LATE_HANDSHAKE_TIMEOUT, handshake).await
+                && is_usable(&connection, &peers.addresses(link.node))
+            {
+                link.use_late_connection(connection);
+                link.recheck_peer(&peers);
+            }
+        });
+        *running = Some(task.abort_handle());
+    }
+
+    fn use_late_connection(&self, connection: Connection) {
+        tracing::debug!(to = %self.node, class = label(self.class), "connected late");
+        let mut state = self.state();
+        match &*state {
+            State::Down { .. } => *state = State::Up(connection),
+            State::Dialing { late_connection, .. } => {
+                // If the dial is just ending, this connection is closed and the dial's result stands.
+                let _ = late_connection.try_send(connection);
+            }
+            State::Up(_) => {}
+        }
+    }
+
+    /// Waits for the handshake and for the greeting, which confirms that the peer has verified this node too. In TLS 1.3 a client
+    /// finishes before its certificate is checked.
+    async fn finish_handshake(&self, connecting: Connecting, peers: &PeerTable) -> Result<Connection, DialError> {
         let connection = connecting.await?;
         if peer_of(connection.peer_identity()) != Some(self.node) {
             connection.close(Code::NotServed.number(), b"another node");

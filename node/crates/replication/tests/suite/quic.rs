@@ -10,11 +10,11 @@ use std::time::{Duration, Instant};
 
 use crate::quic_nodes::{
     Authority, KillableNode, LONG_TIMEOUT, LONG_TIMEOUTS, Node, SHORT_DIAL, eventually, node_id, raw_client,
-    raw_server, stall_handshakes,
+    raw_server, relay_first_handshake, stall_handshakes,
 };
 use bytes::Bytes;
 use replication::quic::Refusal;
-use replication::quic::limits::{BULK, CALLS_WAITING_MAX, CONNECTIONS_PER_PEER_AND_CLASS, LOG, VOTE};
+use replication::quic::limits::{BACKOFF_MIN, BULK, CALLS_WAITING_MAX, CONNECTIONS_PER_PEER_AND_CLASS, LOG, VOTE};
 use replication::quic::{QuicTimeouts, QuicTransport};
 use replication::{Class, Transport, TransportError};
 
@@ -537,6 +537,31 @@ async fn a_peer_that_closed_is_unreachable_and_is_reached_at_its_new_address() {
     a.add_peer(&moved);
     wait_until_reached(&a, 2).await;
     assert!(moved.request_count() > 0);
+}
+
+#[tokio::test]
+async fn handshake_that_is_answered_after_its_dial_has_failed_is_used() {
+    let ca = Authority::new();
+    let dial = Duration::from_millis(200);
+    for is_dialing_again in [false, true] {
+        let a = Node::with_timeouts(&ca, 1, QuicTimeouts { dial, ..LONG_TIMEOUTS });
+        let b = Node::start(&ca, 2);
+        let relay = tokio::net::UdpSocket::bind("127.0.0.1:0").await.expect("a port");
+        a.peers.set(node_id(2), vec![relay.local_addr().expect("bound")]);
+        assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
+        if is_dialing_again {
+            tokio::time::sleep(BACKOFF_MIN).await;
+            let mut call = a.transport.call(node_id(2), Class::Log, Bytes::new(), LONG_TIMEOUT);
+            assert!(call.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());
+        }
+        tokio::spawn(relay_first_handshake(relay, b.transport.local_addr()));
+        eventually("the handshake is complete", || {
+            !b.peers.addresses(node_id(1)).is_empty()
+        })
+        .await;
+        wait_until_reached(&a, 2).await;
+        assert_eq!(b.transport.refused_handshakes(), 0);
+    }
 }
 
 /// Retries a call until the dial backoff is over.

@@ -11,7 +11,7 @@ use mail_model::NodeId;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{Connection, Endpoint};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, date_time_ymd};
-use replication::quic::limits::{HANDSHAKES_MAX, VOTE};
+use replication::quic::limits::{CONNECTION_ID_BYTES, HANDSHAKES_MAX, VOTE};
 use replication::quic::{PeerTable, QuicConfig, QuicTimeouts, QuicTransport, server_name};
 use replication::{BoxFuture, Class, Handler, Transport, TransportError};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -385,5 +385,25 @@ pub(crate) async fn stall_handshakes(ca: &Authority, to: &Node) {
     tokio::select! {
         () = forward => {}
         () = eventually("a handshake is refused", || to.transport.refused_handshakes() > 0) => {}
+    }
+}
+
+/// Forwards datagrams between a caller and `callee`, including those that already wait at `relay`. Of the caller's handshakes, only
+/// the first gets through.
+pub(crate) async fn relay_first_handshake(relay: tokio::net::UdpSocket, callee: SocketAddr) {
+    const LONG_HEADER: u8 = 0b1000_0000;
+    // RFC 9000 section 17.2: the source id follows the destination id and its own length.
+    let source_id = |packet: &[u8]| packet[7 + usize::from(packet[5])..][..CONNECTION_ID_BYTES].to_vec();
+    let mut buffer = vec![0; 1 << 16];
+    let (_, caller) = relay.peek_from(&mut buffer).await.expect("a packet");
+    let first_id = source_id(&buffer);
+    loop {
+        let (len, from) = relay.recv_from(&mut buffer).await.expect("a packet");
+        let packet = &buffer[..len];
+        if from == callee {
+            relay.send_to(packet, caller).await.expect("it is sent");
+        } else if packet[0] & LONG_HEADER == 0 || source_id(packet) == first_id {
+            relay.send_to(packet, callee).await.expect("it is sent");
+        }
     }
 }
