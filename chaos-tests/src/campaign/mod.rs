@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::AddAssign;
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 pub use self::fault_kind::FaultKind;
 pub use self::limits::NODES;
@@ -202,6 +202,7 @@ fn run_on_this_thread(
     faults: &[FaultKind],
     network: Option<&PrivateNetwork>,
 ) -> Result<Report, Violation> {
+    let started_at = Instant::now();
     let mut cluster = match faults.iter().any(|fault| fault.needs_mounts()) {
         false => Cluster::start(shape_of(nodes)),
         true => Cluster::start_on_mounts(shape_of(nodes), seed),
@@ -210,7 +211,7 @@ fn run_on_this_thread(
     let may_rebuild = faults.contains(&FaultKind::Rot);
     report.counts = run_with_clients(&mut cluster, seed, may_rebuild, |world, cluster| {
         world.set_pace(pace_ms_max);
-        Rounds::new(world, cluster, network, &mut report, load).run(rounds, faults)
+        Rounds::new(world, cluster, network, &mut report, load).run(rounds, faults, started_at)
     })?;
     Ok(report)
 }

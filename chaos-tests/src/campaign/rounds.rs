@@ -63,8 +63,9 @@ impl<'r> Rounds<'r> {
         }
     }
 
-    /// Runs `rounds` rounds, each with one of `faults`. Every fault is used once before any repeats.
-    pub(super) fn run(mut self, rounds: u32, faults: &[FaultKind]) -> Result<(), Violation> {
+    /// Runs `rounds` rounds, each with one of `faults`. Every fault is used once before any repeats. Prints a line at the start of
+    /// each round, with the time since `started_at`.
+    pub(super) fn run(mut self, rounds: u32, faults: &[FaultKind], started_at: Instant) -> Result<(), Violation> {
         for node in self.cluster.nodes() {
             self.witnesses
                 .extend(Witness::of_node(self.world, node, &mut self.rng)?);
@@ -87,6 +88,8 @@ impl<'r> Rounds<'r> {
             let hits_all_nodes = fault
                 .all_nodes_period()
                 .is_some_and(|period| times.is_multiple_of(period));
+            let seconds = started_at.elapsed().as_secs();
+            println!("round {round} of {rounds}: {fault}, {seconds} s after the start");
             self.world.begin_round(round);
             self.pause(UP_MS_MIN..UP_MS_MAX);
             self.longest_pause = Duration::ZERO;

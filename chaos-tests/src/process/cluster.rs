@@ -19,7 +19,7 @@ use tempfile::TempDir;
 
 use super::backoff::Backoff;
 use super::demo::Demo;
-use super::limits::{GREETING_TIMEOUT, LOG_LINES, START_TIMEOUT, START_TIMEOUT_PER_NODE, WAIT_TIMEOUT};
+use super::limits::{GREETING_TIMEOUT, LOG_LINES, LOGS_SHOWN_MAX, START_TIMEOUT, START_TIMEOUT_PER_NODE, WAIT_TIMEOUT};
 use super::ports::Ports;
 use super::programs::Programs;
 use super::template::Template;
@@ -643,15 +643,18 @@ impl Cluster {
         &self.dir
     }
 
-    /// Shows the end of each node's log on standard error.
+    /// Shows the ends of the first nodes' logs on standard error, and says where the other logs are.
     pub fn print_log_tails(&self) {
-        for node in self.nodes() {
+        for node in self.nodes().take(usize::from(LOGS_SHOWN_MAX)) {
             let path = self.node_dir(node).join("log");
             let log = fs::read(&path).unwrap_or_default();
             let log = String::from_utf8_lossy(&log);
             let mut last: Vec<&str> = log.lines().rev().take(LOG_LINES).collect();
             last.reverse();
             eprintln!("the end of {}:\n{}\n", path.display(), last.join("\n"));
+        }
+        if self.shape.nodes > LOGS_SHOWN_MAX {
+            eprintln!("the logs of the other nodes are in {}/n*/log", self.dir.display());
         }
     }
 }

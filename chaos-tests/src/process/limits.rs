@@ -34,6 +34,8 @@ pub const LINE_BYTES_MAX: u64 = 1 << 20;
 pub const LITERAL_BYTES_MAX: usize = 64 << 20;
 /// Lines of a node's log that are shown when a test fails.
 pub const LOG_LINES: usize = 30;
+/// Nodes whose logs are shown when a test fails.
+pub const LOGS_SHOWN_MAX: u16 = 5;
 
 const _: () = assert!(REPLY_TIMEOUT.as_secs() < WAIT_TIMEOUT.as_secs());
 const _: () = assert!(WAIT_TIMEOUT.as_secs() < START_TIMEOUT.as_secs());
