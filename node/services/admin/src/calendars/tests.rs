@@ -254,7 +254,8 @@ async fn securing_revokes_every_link_of_the_person_and_no_other() {
     let ann = handle(&node, node.account(ANN).await).await;
     node.call(room(&[ANN])).await;
     let room_id = AccountId(node.call(ListRooms { after: None }).await.rows[0].account);
-    let access = &node.node.services.session.access;
+    let services = &node.node.services;
+    let access = mailbox::Access::new(services.store.clone(), services.directory.clone());
     let as_manager = access.open(&ann, room_id).await.unwrap().unwrap().account;
     add_link(&ann, "own").await;
     add_link(&as_manager, "by Ann").await;
