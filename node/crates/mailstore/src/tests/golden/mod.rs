@@ -257,11 +257,11 @@ const LOGS: &[(&str, &str)] = &[
     ("level-27/directory-versions", "270b9bbe3ffd92b9"),
     ("level-27/directory-account-batches", "bf4fd602ffa34cf9"),
     ("level-27/mail-account-batches", "ee02a9bd1618dbb7"),
-    ("level-28/mail-calendars", ""),
-    ("level-28/mail-scheduling", ""),
-    ("level-28/mail-full-outbox", ""),
-    ("level-28/mail-shared-calendars", ""),
-    ("level-28/directory-app-passwords", ""),
+    ("level-28/mail-calendars", "0fa418b86eb685ed"),
+    ("level-28/mail-scheduling", "f5a870eb38791e6f"),
+    ("level-28/mail-full-outbox", "39913a4647e67afd"),
+    ("level-28/mail-shared-calendars", "6c826d9445d8a873"),
+    ("level-28/directory-app-passwords", "8bf96d16555979dd"),
 ];
 
 /// A script that records a log.
