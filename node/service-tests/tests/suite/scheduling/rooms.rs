@@ -9,7 +9,7 @@ use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreSpace};
 use mailstore::record::{BookingPolicy, CollectionSettings, ItemPlace, SchedulingSettings};
 use node_testing::OtherNode;
 use node_testing::shares::{add_office, share_with};
-use scheduling::{Answer, EventDeletion, Participation, import_put};
+use scheduling::{Answer, EventDeletion, EventWrite, Participation, import_put};
 
 use super::{ANN, BOB, CID, MORNING, World, answer_in, copy_of, event, mails, meeting, place, stored, text_of, until};
 
@@ -241,15 +241,11 @@ async fn restore_returns_an_event_that_a_room_still_has_in_another_calendar() {
     let list = backup.calendars().list(Freshness::Latest).await.unwrap();
     let (first, second) = (CollectionId::default(), list.named("second").unwrap().id);
     for (account, collection) in [(&backup, first), (&backup, second), (&room, first)] {
-        let mut expander = world.scheduling.expander("");
-        let entry = split(&event("a", MORNING), &mut expander).unwrap().entries.remove(0);
+        // Unlike an import, a client may store an event without attendees in two calendars.
         let name = "a.ics".to_owned();
-        let put = import_put(
-            ItemPlace { collection, name },
-            ItemCondition::absent(),
-            entry.object.unwrap(),
-        );
-        account.calendars().run(put.into()).await.unwrap();
+        let place = ItemPlace { collection, name };
+        let write = EventWrite::new(place, ItemCondition::absent(), event("a", MORNING));
+        world.scheduling.store(account, write).await.unwrap();
     }
     let filter = RestoreFilter {
         only_calendars: Some(Vec::new()),
