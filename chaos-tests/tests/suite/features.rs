@@ -10,7 +10,7 @@ fn i23_jmap_and_lists_work_while_nodes_are_killed() {
 
 #[test]
 fn i19_i24_filters_and_address_books_work_while_nodes_are_killed() {
-    run_python_scenario("features.py", &["sieve", "carddav"]);
+    run_python_scenario("features.py", &["sieve", "carddav", "caldav"]);
 }
 
 #[test]
@@ -21,6 +21,16 @@ fn i22_i29_website_logins_and_sign_in_work_while_nodes_are_killed() {
 #[test]
 fn sharing_survives_revocation_a_kill_and_a_move_of_the_owner() {
     run_python_scenario("features.py", &["sharing"]);
+}
+
+#[test]
+fn invitations_arrive_once_although_their_leader_is_killed() {
+    run_python_scenario("features.py", &["invitations"]);
+}
+
+#[test]
+fn five_hundred_people_are_invited_and_answer_while_leaders_are_killed() {
+    run_python_scenario("invitations.py", &[]);
 }
 
 #[test]

@@ -19,6 +19,7 @@ mod reload;
 mod restored;
 mod setup;
 mod state_dir;
+mod subscriptions;
 mod training;
 mod wiring;
 mod workers;
@@ -279,7 +280,7 @@ pub async fn run(
         calls: calls.clone(),
     };
     background.extend(workers::start_sending(
-        delivery,
+        &wiring,
         &status,
         &setup.node,
         &sessions,

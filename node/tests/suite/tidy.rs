@@ -35,7 +35,9 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("dav-wire", &["mail-model"]),
     ("vcard", &["mail-model"]),
     ("calendar", &["mail-model", "vcard"]),
+    ("itip", &["calendar", "mail-message", "mail-model"]),
     ("localization", &[]),
+    ("jscalendar", &["calendar", "jmap-wire"]),
     ("jscontact", &["mail-model", "vcard"]),
     (
         "user-files",
@@ -72,6 +74,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
         &[
             "admin-api",
             "backup-archive",
+            "calendar",
             "cluster-config",
             "inspect",
             "ldap-tree",
@@ -109,11 +112,12 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
         &["delivery", "dkim", "membership", "net", "node-base", "smtp-wire"],
     ),
     ("list-server", &["accounts", "delivery", "dkim", "node-base"]),
+    ("scheduling", &["delivery", "mailbox", "net", "node-base"]),
     ("alerts", &["delivery", "membership", "node-base", "outbound"]),
     ("migration", &["auth", "mailbox", "membership", "node-base"]),
     ("directory-sync", &["accounts", "auth", "node-base"]),
     ("ingress", &["dkim", "membership", "net", "node-base"]),
-    ("backup", &["membership", "node-base"]),
+    ("backup", &["membership", "node-base", "scheduling"]),
     (
         "node-testing",
         &[
@@ -131,14 +135,22 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
         "imap-server",
         &["auth", "imap-wire", "mail-session", "mailbox", "net", "node-base"],
     ),
-    ("people-book", &[]),
+    ("people-book", &["node-base"]),
     (
-        "carddav-server",
-        &["dav-wire", "mailbox", "net", "node-base", "people-book"],
+        "dav-server",
+        &["dav-wire", "mailbox", "net", "node-base", "people-book", "scheduling"],
     ),
     (
         "jmap-server",
-        &["delivery", "mailbox", "net", "node-base", "people-book", "screening"],
+        &[
+            "delivery",
+            "mailbox",
+            "net",
+            "node-base",
+            "people-book",
+            "scheduling",
+            "screening",
+        ],
     ),
     ("pop3-server", &["auth", "mail-session", "net", "pop3-wire"]),
     (
@@ -173,6 +185,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "node-base",
             // Only with the feature `testing`.
             "node-testing",
+            "scheduling",
             "screening",
         ],
     ),
@@ -185,8 +198,9 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "delivery",
             "ingress",
             "jmap-server",
-            "carddav-server",
+            "dav-server",
             "people-book",
+            "scheduling",
             "list-server",
             "mailbox",
             "membership",
@@ -284,6 +298,8 @@ const PURE_CRATES: &[&str] = &[
     "dav-wire",
     "vcard",
     "calendar",
+    "itip",
+    "jscalendar",
     "jscontact",
     "localization",
     "user-files",
@@ -518,7 +534,7 @@ fn module_dependencies_follow_the_layering() {
 /// A handle that comes straight from the store has the owner's rights, whoever asks.
 #[test]
 fn protocols_open_accounts_only_through_access() {
-    let servers = ["imap-server", "jmap-server", "carddav-server"].map(|name| format!("node/services/{name}/src/"));
+    let servers = ["imap-server", "jmap-server", "dav-server"].map(|name| format!("node/services/{name}/src/"));
     let mut findings = Vec::new();
     for (path, text) in sources() {
         if servers.iter().any(|dir| path.starts_with(dir)) && !path.contains("tests") {
@@ -820,7 +836,6 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ("node/crates/shelf/src/manifest.rs", &["BLOB_FILE_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
     ("node/crates/shelf/src/piece.rs", &["HEADER_BYTES"]),
-    ("node/crates/shelf/src/range_cache.rs", &["ROW_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/record.rs", &["HEADER_BYTES"]),
     ("node/crates/shelf/src/state_cache.rs", &["ROW_OVERHEAD_BYTES"]),
     (

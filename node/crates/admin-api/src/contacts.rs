@@ -1,6 +1,6 @@
 //! The address books of an account.
 
-use mail_model::{CardOrigin, CardTag};
+use mail_model::{ItemOrigin, ItemTag};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -20,16 +20,6 @@ pub struct AddressBook {
     pub name: String,
     /// The name that clients show.
     pub title: String,
-}
-
-impl AddressBook {
-    /// Whether this is its title or its name, in any letter case.
-    #[must_use]
-    pub fn is_called(&self, text: &str) -> bool {
-        [&self.title, &self.name]
-            .iter()
-            .any(|name| name.to_lowercase() == text.to_lowercase())
-    }
 }
 
 /// Creates a book, unless one has this title. The reply is its id.
@@ -65,11 +55,11 @@ pub struct StoredCard {
     /// Its book and name.
     pub location: CardLocation,
     /// The hash of its vCard.
-    pub tag: CardTag,
+    pub tag: ItemTag,
     /// Its vCard.
     pub vcard: String,
     /// The imports that have touched it, the oldest first.
-    pub origins: Vec<CardOrigin>,
+    pub origins: Vec<ItemOrigin>,
 }
 
 /// Reads the next checksums of the imported entries whose cards the owner has deleted. The reply has numbered rows of them, and is
@@ -97,34 +87,34 @@ pub struct CardChange {
     /// Its book and name.
     pub location: CardLocation,
     /// The tag that it has to have; `None` if it has to be absent.
-    pub tag: Option<CardTag>,
+    pub tag: Option<ItemTag>,
     /// Its new vCard. `None` deletes it to undo an import, so a later import adds it again.
     #[schemars(extend("x-secret" = true))]
     pub vcard: Option<String>,
     /// Its new origins.
-    pub origins: Vec<CardOrigin>,
+    pub origins: Vec<ItemOrigin>,
 }
 
-/// The result of a [`CardChange`].
+/// The result of a change of one card or event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum CardChangeOutcome {
     /// It has taken effect.
     Done,
-    /// The card or its book has changed since it was read.
+    /// It, its book or its calendar has changed since it was read.
     Conflict,
     /// It cannot be made, for this reason.
     Refused(String),
 }
 
-/// Selects deleted cards. All conditions must match.
+/// Selects deleted cards or events. All conditions must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct DeletedCardFilter {
-    /// Cards that were deleted at this time or later, in milliseconds since 1970.
+    /// Those that were deleted at this time or later, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
-    /// Cards that were deleted before this time.
+    /// Those that were deleted before this time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub before_ms: Option<u64>,
     /// A case-insensitive substring of the name or of an address.

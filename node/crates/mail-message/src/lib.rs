@@ -14,7 +14,6 @@ mod base_subject;
 mod body_text;
 mod budget;
 mod charset;
-mod collation;
 mod date;
 mod downgrade;
 mod encoded_word;
@@ -46,7 +45,6 @@ pub use address_list::addresses;
 pub use base_subject::is_reply_or_forward;
 pub use body_text::BodyText;
 pub use charset::{CharsetReader, decode_charset};
-pub use collation::collation_key;
 pub use date::SentDate;
 pub use downgrade::{Downgrader, Edits, downgraded, encoded_words, quoted};
 pub use encoded_word::{decode_text, decode_text_strictly, unfold};
@@ -54,6 +52,7 @@ pub use header_charset::HeaderCharset;
 pub use header_filter::HeaderFilter;
 pub use header_text::{Field, FieldReader};
 pub use imap_form::{append_body, append_body_structure, append_envelope, append_nstring, append_string};
+pub use mail_model::collation_key;
 pub use message_id::{message_id, message_ids};
 pub use params::{ContentField, Param, comment_len, param_value};
 pub use part::{Disposition, Envelope, EnvelopeAddress, MimeFields, Part, PartKind, RawText, Structure, ThreadKeys};
@@ -68,5 +67,5 @@ pub use transfer::{TransferEncoding, TransferReader};
 pub use write::{
     Author, AutoReply, DefaultFields, Dsn, DsnAction, DsnText, HeaderTooLarge, MessageRewriter, Notice, Notification,
     Received, Rejection, ReportedRecipient, authors, delivered_to_field, encoded_field, one_line, return_path_field,
-    rfc5322_date, was_authenticated, wrapped,
+    rfc5322_date, text_part, was_authenticated, wrapped,
 };

@@ -1,11 +1,12 @@
 //! Records what an import has changed in a card, and takes it back.
 
-use mail_model::{CardOrigin, ImportUndo, Splice};
+use mail_model::{ImportUndo, ItemOrigin, Splice};
 
 use crate::VCard;
 
-/// It has 53 bits, so that a JSON number holds it exactly.
-pub(crate) fn checksum(text: &str) -> u64 {
+/// The checksum that origins have of a text. It has 53 bits, so that a JSON number holds it exactly.
+#[must_use]
+pub fn checksum(text: &str) -> u64 {
     let hash = blake3::hash(text.as_bytes());
     u64::from_be_bytes(std::array::from_fn(|index| hash.as_bytes()[index])) >> 11
 }
@@ -54,7 +55,7 @@ pub enum Undo {
     /// It has created the card.
     Delete,
     /// The vCard and the origins before it.
-    Restore(String, Vec<CardOrigin>),
+    Restore(String, Vec<ItemOrigin>),
     /// Somebody has edited the card since.
     Edited,
     /// This later import has to be undone first.
@@ -63,7 +64,7 @@ pub enum Undo {
 
 /// Finds out how to take the import with this ID out of a card.
 #[must_use]
-pub fn undo(vcard: &str, origins: &[CardOrigin], import_ms: u64) -> Undo {
+pub fn undo(vcard: &str, origins: &[ItemOrigin], import_ms: u64) -> Undo {
     let Some(first) = origins.iter().position(|origin| origin.import_ms == import_ms) else {
         return Undo::Nothing;
     };

@@ -4,7 +4,7 @@
 //! items stay in a service.
 
 mod account_move;
-mod carddav_server;
+mod dav_server;
 mod imap_server;
 mod jmap_server;
 mod list_server;
@@ -12,5 +12,6 @@ mod mail_session;
 mod managesieve_server;
 mod people_book;
 mod pop3_server;
+mod scheduling;
 mod smtp_server;
 mod training;

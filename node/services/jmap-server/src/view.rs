@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::Rights;
+use mail_model::{CollectionKind, Rights};
 use mailstore::Account;
 use mailstore::front::Freshness;
 use mailstore::query::{AccountRights, VisibleVersions};
@@ -41,7 +41,7 @@ impl View {
         Ok(view)
     }
 
-    async fn without_settings(account: &Account) -> Result<Self> {
+    pub(crate) async fn without_settings(account: &Account) -> Result<Self> {
         let rights = match account.is_shared() {
             true => Box::pin(account.rights(Freshness::Seen)).await?,
             false => AccountRights::OWNER,
@@ -56,7 +56,7 @@ impl View {
     /// The form of the states of one kind of data. Read it before the data, so that a state is never newer than they are.
     pub(crate) async fn read_format(account: &Account, kind: DataKind) -> Result<StateFormat> {
         let view = match kind {
-            DataKind::Mailbox | DataKind::MailboxProperties | DataKind::Book => {
+            DataKind::Mailbox | DataKind::MailboxProperties | DataKind::Book | DataKind::Calendar => {
                 Self::read(account, Freshness::Latest).await?
             }
             _ => Self::without_settings(account).await?,
@@ -69,21 +69,36 @@ impl View {
     }
 
     pub(crate) fn format(&self, kind: DataKind) -> StateFormat {
-        let (rights, settings) = (&self.rights, self.settings.as_ref());
+        let rights = &self.rights;
+        let choices = |kind: Option<CollectionKind>| self.settings.as_ref().map(|settings| settings.of_kind(kind));
         match kind {
             DataKind::Email | DataKind::Thread | DataKind::Delivery => {
-                StateFormat::of_mail(rights.readable_mailboxes().as_ref())
+                StateFormat::of_emails(rights.readable_mailboxes().as_ref())
             }
             DataKind::Mailbox | DataKind::MailboxProperties => {
-                StateFormat::of_mail(settings.map(|settings| (rights.whole, &rights.mailboxes, settings)))
+                StateFormat::of_mail(choices(None).map(|choices| (rights.whole, &rights.mailboxes, choices)))
                     .with_version(self.versions.map(|versions| versions.mailbox_properties))
             }
             DataKind::Book => {
-                StateFormat::of_contacts(settings.map(|settings| (rights.whole, &rights.books, settings)))
+                let choices = choices(Some(CollectionKind::Books));
+                StateFormat::of_collections(choices.map(|choices| (rights.whole, &rights.books, choices)))
             }
             DataKind::Card => {
                 let readable = rights.books.iter().filter(|(_, it)| it.contains(Rights::PRESET_READ));
-                StateFormat::of_contacts((!self.reads_all()).then(|| BTreeSet::from_iter(readable.map(|(id, _)| id))))
+                let readable = (!self.reads_all()).then(|| BTreeSet::from_iter(readable.map(|(id, _)| *id)));
+                StateFormat::of_cards(readable.as_ref())
+            }
+            DataKind::Calendar => {
+                let choices = choices(Some(CollectionKind::Calendars));
+                StateFormat::of_collections(choices.map(|choices| (rights.whole, &rights.calendars, choices)))
+            }
+            DataKind::CalendarEvent => {
+                // `a` decides whether private events show.
+                let seeing = Rights::PRESET_READ | Rights::ADMINISTER;
+                let granted = Vec::from_iter(rights.calendars.iter().map(|(id, it)| (*id, *it & seeing)));
+                StateFormat::of_collections(
+                    (!rights.whole.contains(seeing)).then_some((rights.whole & seeing, granted)),
+                )
             }
             DataKind::Identity | DataKind::Submission => StateFormat::default(),
         }

@@ -1,5 +1,5 @@
 //! The people of the site as a read-only address book, for CardDAV and JMAP. It shows what LDAP shows to a person who has logged in.
-//! [`PrincipalBook`] lists them together with the teams, for sharing.
+//! [`PrincipalBook`] lists them together with the teams, for sharing, and [`RoomCache`] knows which shared accounts are rooms.
 //!
 //! Invariants
 //! - A card depends only on its person, so it has the same bytes and tag at every node.
@@ -9,17 +9,20 @@
 
 mod cache;
 mod card;
+pub mod limits;
 mod principal;
+mod rooms;
 
 use std::sync::Arc;
 
 use cluster_directory::{Directory, Unavailable};
-use mail_model::CardTag;
+use mail_model::ItemTag;
 use mailstore::derive_id;
 
 use self::cache::{Cache, Follower, Update, load_accounts};
 pub use self::card::PersonCard;
 pub use self::principal::{Principal, PrincipalBook, PrincipalKind, Principals};
+pub use self::rooms::RoomCache;
 
 /// Loads the book when a client asks for it, and then follows the changes to persons. Cheap to clone.
 #[derive(Clone)]
@@ -35,7 +38,7 @@ pub struct People {
     /// Ordered by id.
     pub cards: Vec<PersonCard>,
     /// The hash of all cards.
-    pub tag: CardTag,
+    pub tag: ItemTag,
 }
 
 impl PeopleBook {
@@ -72,9 +75,9 @@ impl PeopleBook {
     }
 }
 
-fn tag_of(cards: &[PersonCard]) -> CardTag {
+fn tag_of(cards: &[PersonCard]) -> ItemTag {
     let tags = Vec::from_iter(cards.iter().map(|card| &card.tag.0[..]));
-    CardTag(derive_id(&tags))
+    ItemTag(derive_id(&tags))
 }
 
 impl Follower for People {
@@ -101,7 +104,7 @@ impl People {
     /// The card whose id has this text, which is also its name without `.vcf`.
     #[must_use]
     pub fn card(&self, id: &str) -> Option<&PersonCard> {
-        let id = mail_model::CardId::parse(id)?;
+        let id = mail_model::ItemId::parse(id)?;
         let index = self.cards.binary_search_by_key(&id, |card| card.id).ok()?;
         Some(&self.cards[index])
     }

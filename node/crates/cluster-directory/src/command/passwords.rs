@@ -56,7 +56,7 @@ pub struct AddAppPassword {
     /// The stored credentials of the app password.
     #[n(3)]
     pub credentials: Vec<Credential>,
-    /// See [`AppPassword::scopes`]. Needs level 16.
+    /// See [`AppPassword::scopes`]. Needs level 16, and [`Scope::Calendars`] level 28.
     #[n(4)]
     pub scopes: Option<Vec<Scope>>,
     /// See [`AppPassword::expires_ms`]. Needs level 16.
@@ -105,6 +105,10 @@ impl RenewCredentials {
 }
 
 impl AddAppPassword {
+    pub(super) fn opens_calendars(&self) -> bool {
+        self.scopes.iter().flatten().any(|scope| *scope == Scope::Calendars)
+    }
+
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let mut record = load_verified_account(txn, applied, self.account, self.version)?;
         ensure_credentials(&self.credentials)?;
@@ -233,6 +237,20 @@ mod tests {
         let credentials = Vec::new();
         replica.apply_ok(RestoreAccount { account, credentials });
         assert_eq!(replica.account(account).app_passwords, []);
+    }
+
+    #[test]
+    fn the_scope_for_calendars_needs_its_level() {
+        let (replica, phone) = ann_with_phone();
+        let add = AddAppPassword {
+            name: "tablet".to_owned(),
+            scopes: Some(vec![Scope::Mail, Scope::Calendars]),
+            ..phone
+        };
+        let mut replica = replica.at_level(Level(Level::CALENDARS.0 - 1));
+        let rejection = replica.apply_rejected(add.clone());
+        assert!(matches!(rejection, Rejection::Unreadable { .. }));
+        replica.at_level(Level::CALENDARS).apply_ok(add);
     }
 
     #[test]

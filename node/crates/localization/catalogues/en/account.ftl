@@ -268,12 +268,19 @@ account-sharing-preset = { $preset ->
 # $letters are IMAP rights, such as lrs.
 account-sharing-letters = rights { $letters }
 # $rights is account-sharing-preset or account-sharing-letters.
-account-sharing-whole = All mail and contacts: { $rights }
+account-sharing-whole = All mail, contacts and calendars: { $rights }
 account-sharing-folder = Folder { $name }: { $rights }
 account-sharing-book = Address book { $name }: { $rights }
+account-sharing-calendar = Calendar { $name }: { $rights }
+# In place of $rights: the reader sees when the calendar is busy, and no event.
+account-sharing-busy-times = only busy times
+# In place of a person's name, for a calendar that is published by a secret link.
+account-sharing-link = Anyone with the link
+account-sharing-link-unused = Created on { $created }, never used
+account-sharing-link-used = Created on { $created }, last used on { $used }
 account-sharing-sends-on-behalf = Send on behalf of the account
 account-sharing-sends-as = Send as the account
-account-sharing-single = Single folders or address books
+account-sharing-single = Single folders, address books or calendars
 account-sharing-folders-unavailable = Single folders cannot be shown at the moment
 account-sharing-team = Team { $name }
 account-sharing-everyone = Everyone
@@ -443,15 +450,17 @@ account-apps-name = Name of the device
 account-apps-scopes = It opens
 account-apps-opens-mail = Mail
 account-apps-opens-contacts = Contacts, by CardDAV and JMAP
+account-apps-opens-calendars = Calendars, by CalDAV and JMAP
 account-apps-opens-ldap = LDAP: the organisation's address book, and websites that use your mail password
 account-apps-make = Make it
 account-apps-too-many = { $limit ->
     [one] You have { $limit } app password. Revoke one first.
    *[other] You have { $limit } app passwords. Revoke one first.
 }
-# An item in the column "Opens", like the next.
+# An item in the column "Opens", like the next two.
 account-apps-scope-mail = mail
 account-apps-scope-contacts = contacts
+account-apps-scope-calendars = calendars
 # In the column "Last log-in".
 account-apps-never-used = never
 account-apps-exists = You have an app password of this name already.
@@ -567,6 +576,11 @@ account-activity-contacts = { $action ->
     [uncertain] May have changed your contacts
    *[read] Looked at your contacts
 }
+account-activity-calendars = { $action ->
+    [changed] Changed your calendars
+    [uncertain] May have changed your calendars
+   *[read] Looked at your calendars
+}
 account-activity-folders = { $action ->
     [changed] Changed your list of folders
     [uncertain] May have changed your list of folders
@@ -623,6 +637,7 @@ account-service-submission = Sending (SMTP)
 account-service-smtp = Mail from other sites
 account-service-push = Notifications (JMAP push)
 account-service-carddav = Contacts (CardDAV)
+account-service-caldav = Calendars (CalDAV)
 account-service-sharing = Shared mailboxes
 account-service-managesieve = Filters (ManageSieve)
 account-service-ldap = Address book (LDAP)
@@ -658,6 +673,8 @@ account-fault-no-search = the server does not answer a search
 account-fault-no-jmap = the server does not serve JMAP
 account-fault-no-carddav = the server does not serve CardDAV
 account-fault-no-carddav-login = the server offers no log-in for CardDAV
+account-fault-no-caldav = the server does not serve CalDAV
+account-fault-no-caldav-login = the server offers no log-in for CalDAV
 account-fault-no-console = the server does not serve the console
 account-fault-no-api = the server does not serve the API
 account-fault-no-webmail = the server does not serve webmail
@@ -700,6 +717,8 @@ account-setup-server-starttls = server <code>{ $host }</code>, port { $port }, 
 account-setup-jmap-url = session URL <code>{ $url }</code>
 account-setup-contacts-heading = Contacts
 account-setup-contacts = To keep your contacts here, add a CardDAV account to your mail client or phone. The profile for Apple devices includes it.
+account-setup-calendars-heading = Calendars
+account-setup-calendars = To keep your calendars here, add a CalDAV account to your calendar app or phone. The profile for Apple devices includes it.
 account-setup-url = URL
 account-setup-user-name = User name
 account-setup-contacts-login = your full mail address, with your password or an <a>app password</a>

@@ -7,10 +7,10 @@ use std::collections::HashSet;
 
 use encoding_rs::Encoding;
 use jmap_wire::{Arguments, MethodError, Object};
-use mail_model::{BookId, Footprint};
-use mailstore::command::{ContactOutcome, ContactRejection};
+use mail_model::{CollectionId, Footprint};
+use mailstore::command::{CollectionOutcome, CollectionRejection};
 use mailstore::front::Freshness;
-use mailstore::query::Card;
+use mailstore::query::Item;
 use mailstore::record::DataKind;
 use serde_json::{Value, json};
 use tokio::sync::OwnedSemaphorePermit;
@@ -62,7 +62,9 @@ pub(crate) async fn import(call: &mut Call<'_>, mut arguments: Arguments) -> Res
     let includes_deleted: Option<bool> = arguments.optional("includeDeleted")?;
     let options = take_options(&mut arguments)?;
     arguments.finish()?;
-    let book = book_id.map_or(Some(BookId::default()), |id| BookId::parse(&call.resolve(id)));
+    let book = book_id.map_or(Some(CollectionId::default()), |id| {
+        CollectionId::parse(&call.resolve(id))
+    });
     let book = book.ok_or_else(no_such_book)?;
     let (file, reservation) = match read_file(call, &blob_id, options).await? {
         (Ok(file), reservation) => (file, reservation),
@@ -80,11 +82,17 @@ pub(crate) async fn import(call: &mut Call<'_>, mut arguments: Arguments) -> Res
         .into_response(Some(source)))
 }
 
-fn take_options(arguments: &mut Arguments) -> Result<ReadOptions> {
+/// Takes the argument `charset`, which is that of a file that is not in Unicode.
+pub(crate) fn take_charset(arguments: &mut Arguments) -> Result<Option<&'static Encoding>, MethodError> {
     let encoding = arguments.optional::<String>("charset")?.map(|label| {
         Encoding::for_label_no_replacement(label.as_bytes())
             .ok_or_else(|| MethodError::invalid("charset is not a label such as windows-1252"))
     });
+    encoding.transpose()
+}
+
+fn take_options(arguments: &mut Arguments) -> Result<ReadOptions> {
+    let encoding = take_charset(arguments)?;
     let date_order = match arguments.optional::<String>("dateOrder")?.as_deref() {
         None => None,
         Some("dmy") => Some(DateOrder::Dmy),
@@ -92,7 +100,7 @@ fn take_options(arguments: &mut Arguments) -> Result<ReadOptions> {
         Some(_) => return Err(MethodError::invalid("dateOrder is dmy or mdy").into()),
     };
     Ok(ReadOptions {
-        encoding: encoding.transpose()?,
+        encoding,
         date_order,
         memory_bytes_max: Some(JMAP_CONTACT_IMPORT_MEMORY_BYTES_MAX),
     })
@@ -116,7 +124,7 @@ async fn read_file(
     if blob.stored_bytes() > JMAP_CONTACT_FILE_BYTES_MAX {
         return Err(file_too_large());
     }
-    let permit = call.jmap.contact_imports.clone().acquire_owned().await;
+    let permit = call.jmap.imports.clone().acquire_owned().await;
     let mut reservation = Reservation {
         _permit: permit.expect("the semaphore is never closed"),
         memory: call.charge_memory(0)?,
@@ -171,7 +179,7 @@ async fn merge(
     let mut set = SetCall::begin(call, DataKind::Card, None).await?;
     let mut attempts = 0;
     loop {
-        let books = call.account.contacts(Freshness::Latest).await?.books;
+        let books = call.account.books().list(Freshness::Latest).await?.collections;
         if !books.iter().any(|book| book.id == target.book) {
             return Err(no_such_book());
         }
@@ -180,7 +188,7 @@ async fn merge(
         let mut plan;
         (plan, file, reservation) =
             in_background(move || (Plan::new(&file, &cards, deleted, &target), file, reservation)).await?;
-        let outcomes = set.run_contacts(call, std::mem::take(&mut plan.operations)).await?;
+        let outcomes = set.run_collections(call, std::mem::take(&mut plan.operations)).await?;
         attempts += 1;
         if attempts == JMAP_ATTEMPTS_MAX || !outcomes.iter().any(is_conflict) {
             return Ok(plan.finish(&file, &outcomes));
@@ -188,11 +196,11 @@ async fn merge(
     }
 }
 
-fn is_conflict(outcome: &ContactOutcome) -> bool {
-    use ContactRejection::{ConditionFailed, NoSuchBook, NoSuchCard, UidConflict};
+fn is_conflict(outcome: &CollectionOutcome) -> bool {
+    use CollectionRejection::{ConditionFailed, NoSuchCollection, NoSuchItem, UidConflict};
     matches!(
         outcome,
-        ContactOutcome::Rejected(ConditionFailed | NoSuchBook | NoSuchCard | UidConflict(_))
+        CollectionOutcome::Rejected(ConditionFailed | NoSuchCollection | NoSuchItem | UidConflict(_))
     )
 }
 
@@ -203,7 +211,7 @@ async fn deleted_entries(call: &Call<'_>, target: &Target) -> Result<Vec<u64>> {
         return Ok(checksums);
     }
     loop {
-        let page = call.account.deleted_entries_after(after).await?;
+        let page = call.account.books().deleted_entries_after(after).await?;
         let Some((last, _)) = page.last() else {
             return Ok(checksums);
         };
@@ -212,8 +220,8 @@ async fn deleted_entries(call: &Call<'_>, target: &Target) -> Result<Vec<u64>> {
     }
 }
 
-async fn all_cards(call: &Call<'_>, reservation: &mut Reservation) -> Result<Vec<Card>> {
-    let (mut cards, mut bytes) = (Vec::<Card>::new(), 0);
+async fn all_cards(call: &Call<'_>, reservation: &mut Reservation) -> Result<Vec<Item>> {
+    let (mut cards, mut bytes) = (Vec::<Item>::new(), 0);
     loop {
         let page = call.next_cards(cards.last().map(|card| card.row.clone()), true).await?;
         if page.is_empty() {
@@ -221,7 +229,7 @@ async fn all_cards(call: &Call<'_>, reservation: &mut Reservation) -> Result<Vec
         }
         let contents = page.iter().filter_map(|card| card.data.as_ref());
         bytes += contents
-            .map(|data| estimated_memory(data.vcard.as_bytes()))
+            .map(|data| estimated_memory(data.text.as_bytes()))
             .sum::<usize>();
         if bytes > JMAP_CONTACT_IMPORT_MEMORY_BYTES_MAX {
             let description = "the address books are too large to compare; ask an administrator to import the file";

@@ -4,7 +4,6 @@
 
 mod book;
 mod card;
-mod changes;
 mod copy;
 mod filter;
 mod import;
@@ -14,26 +13,27 @@ mod query;
 mod set;
 mod write;
 
-use mail_model::{BookId, CardId};
+use jmap_wire::Arguments;
+use mail_model::{CollectionId, ItemId};
+use mailbox::emails::Changes;
 use mailstore::StoreError;
-use mailstore::limits::CARDS_PER_QUERY;
-use mailstore::query::{Card, CardRef};
-use mailstore::record::{CardData, CardPlace, CardRow, ContactsHead, DataKind};
+use mailstore::limits::ITEMS_PER_QUERY;
+use mailstore::query::{Item, ItemRef};
+use mailstore::record::{DataKind, ItemData, ItemPlace, ItemRow, LogState};
 use people_book::{PeopleBook, PersonCard};
 use vcard::{InvalidCard, VCard};
 
 pub(crate) use self::book::{get as get_books, set as set_books};
 pub(crate) use self::card::get as get_cards;
-pub(crate) use self::changes::{of_books as book_changes, of_cards as card_changes};
 pub(crate) use self::copy::copy;
-pub(crate) use self::import::{import, no_such_book};
+pub(crate) use self::import::{import, no_such_book, take_charset};
 pub(crate) use self::media::read_blob;
 pub(crate) use self::query::{query, query_changes};
 pub(crate) use self::set::{set as set_cards, set_with as set_cards_with};
 use crate::call::Call;
+use crate::changes::ChangesArguments;
 use crate::error::{Failure, Result};
-use crate::view::View;
-use crate::{Jmap, User, state};
+use crate::{Jmap, User, collections, state};
 
 impl Jmap {
     pub(crate) fn has_contacts(&self, user: &User) -> bool {
@@ -51,20 +51,41 @@ pub(crate) fn read_only() -> Failure {
     Failure::new("accountReadOnly", "only an administrator can change the site's people")
 }
 
-impl Call<'_> {
-    async fn contacts_head(&self) -> Result<ContactsHead> {
-        Ok(self.states().await?.contacts.unwrap_or_default())
-    }
+pub(crate) async fn book_changes(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let arguments = ChangesArguments::take(arguments)?;
+    let changes = changes_since(call, DataKind::Book, &arguments.since, arguments.max).await?;
+    collections::changes::respond(&arguments, changes)
+}
 
+pub(crate) async fn card_changes(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let arguments = ChangesArguments::take(arguments)?;
+    let changes = changes_since(call, DataKind::Card, &arguments.since, arguments.max).await?;
+    collections::changes::respond(&arguments, changes)
+}
+
+/// Like [`collections::changes::since`], also for the site's people, who have no log.
+async fn changes_since(call: &Call<'_>, kind: DataKind, old: &str, max: usize) -> Result<(Changes<String>, String)> {
+    if call.people.is_none() {
+        return collections::changes::since(call, kind, old, max).await;
+    }
+    if call.contacts_state(kind).await? != old {
+        return Err(Failure::cannot_calculate_changes());
+    }
+    let none = Changes {
+        objects: Vec::new(),
+        state: LogState::default(),
+        has_more: false,
+    };
+    Ok((none, old.to_owned()))
+}
+
+impl Call<'_> {
     /// The state of the books or the cards of the current method's account.
     async fn contacts_state(&self, kind: DataKind) -> Result<String> {
         Ok(match (&self.people, kind) {
             (Some(_), DataKind::Book) => state::digest(self.people_title()),
             (Some(people), _) => people.tag.to_string(),
-            (None, _) => {
-                let format = View::read_format(&self.account, kind).await?;
-                format.format(self.contacts_head().await?.state(kind))
-            }
+            (None, _) => collections::changes::state(self, kind).await?,
         })
     }
 
@@ -73,65 +94,70 @@ impl Call<'_> {
     }
 
     /// One page of these cards, with their content. It has at least one.
-    async fn first_cards(&self, ids: &[CardId]) -> Result<Vec<Option<Card>>> {
-        let ids = ids.iter().take(CARDS_PER_QUERY);
+    async fn first_cards(&self, ids: &[ItemId]) -> Result<Vec<Option<Item>>> {
+        let ids = ids.iter().take(ITEMS_PER_QUERY);
         Ok(match &self.people {
             Some(people) => ids.map(|id| people.card(&id.to_string()).map(card_of_person)).collect(),
             None => {
-                (self
-                    .account
-                    .get_cards(&Vec::from_iter(ids.copied().map(CardRef::Id)), true))
-                .await?
+                let wanted = Vec::from_iter(ids.copied().map(ItemRef::Id));
+                self.account.books().get_items(&wanted, true).await?
             }
         })
     }
 
-    async fn card(&self, id: CardId) -> Result<Option<Card>> {
+    async fn card(&self, id: ItemId) -> Result<Option<Item>> {
         Ok(self.first_cards(&[id]).await?.pop().flatten())
     }
 
     /// The page of cards that follows `after`. Empty at the end.
-    async fn next_cards(&self, after: Option<CardRow>, with_data: bool) -> Result<Vec<Card>> {
+    async fn next_cards(&self, after: Option<ItemRow>, with_data: bool) -> Result<Vec<Item>> {
         let Some(people) = &self.people else {
             return Ok(self
                 .account
-                .list_cards(None, after.map(|row| row.place), with_data)
+                .books()
+                .list_items(None, after.map(|row| row.place), with_data)
                 .await?);
         };
         let start = after.map_or(0, |last| people.cards.partition_point(|card| card.id <= last.id));
         Ok(people.cards[start..]
             .iter()
-            .take(CARDS_PER_QUERY)
+            .take(ITEMS_PER_QUERY)
             .map(card_of_person)
             .collect())
     }
 }
 
-fn card_of_person(person: &PersonCard) -> Card {
-    let row = CardRow {
+fn card_of_person(person: &PersonCard) -> Item {
+    let row = ItemRow {
         id: person.id,
-        place: CardPlace {
-            book: BookId::default(),
+        place: ItemPlace {
+            collection: CollectionId::default(),
             name: String::new(),
         },
         uid: vcard::uuid_text(person.id.0),
         tag: person.tag,
         bytes: person.vcard.len() as u32,
         modified_ms: 0,
+        event: None,
+        kept_schedule_tag: None,
     };
-    let data = Some(CardData {
-        vcard: person.vcard.clone(),
+    let data = Some(ItemData {
+        text: person.vcard.clone(),
         origins: Vec::new(),
     });
-    Card { row, data }
+    Item {
+        row,
+        data,
+        private_text: None,
+    }
 }
 
-fn parse(card: &Card) -> Result<VCard, InvalidCard> {
-    VCard::parse(card.data.as_ref().map_or("", |data| &data.vcard))
+fn parse(card: &Item) -> Result<VCard, InvalidCard> {
+    VCard::parse(card.data.as_ref().map_or("", |data| &data.text))
 }
 
 /// For reading. A card that cannot be parsed still has its UID.
-fn parse_or_empty(card: &Card) -> VCard {
+fn parse_or_empty(card: &Item) -> VCard {
     parse(card).unwrap_or_else(|_| VCard::new(&card.row.uid))
 }
 

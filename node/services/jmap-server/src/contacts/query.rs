@@ -7,13 +7,13 @@ use std::sync::Arc;
 use jmap_wire::{Arguments, Comparator, MethodError, QueryChangesArguments, Window};
 use jscontact::search::{self, Field, Time};
 use mail_message::collation_key;
-use mail_model::CardId;
-use mailstore::query::Card;
+use mail_model::ItemId;
+use mailstore::query::Item;
 use mailstore::record::DataKind;
 use vcard::VCard;
 
 use super::filter::{Filter, FoldedTexts};
-use super::{changes, in_background, parse_or_empty};
+use super::{changes_since, in_background, parse_or_empty};
 use crate::call::Call;
 use crate::changes::removed_and_affected;
 use crate::error::{Failure, Result};
@@ -69,8 +69,8 @@ impl Query {
     }
 
     /// The cards of a page that match, each with all its sort keys as one string of bytes.
-    fn select(&self, page: &[Card]) -> Vec<(CardId, Vec<u8>)> {
-        let select = |card: &Card| {
+    fn select(&self, page: &[Item]) -> Vec<(ItemId, Vec<u8>)> {
+        let select = |card: &Item| {
             let vcard = parse_or_empty(card);
             let directed =
                 |(key, is_descending): &(SortKey, bool)| key.of(&vcard).map(|it| if *is_descending { !it } else { it });
@@ -122,7 +122,7 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
     let query = Query::take(call, &mut arguments)?;
     let request = QueryChangesArguments::take(&mut arguments)?;
     arguments.finish()?;
-    let (changes, state) = changes::since(call, DataKind::Card, &request.since, usize::MAX).await?;
+    let (changes, state) = changes_since(call, DataKind::Card, &request.since, usize::MAX).await?;
     let results = query.results(call).await?;
     if call.contacts_state(DataKind::Card).await? != state {
         return Err(Failure::cannot_calculate_changes());

@@ -16,6 +16,7 @@ use mailstore::Account;
 use mailstore::front::{AccountFeed, FeedNotification};
 use mailstore::record::TypeStates;
 use node_base::clock::now_ms;
+use serde_json::json;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
@@ -23,6 +24,7 @@ use self::follower::Follower;
 use crate::error::Result;
 use crate::limits::{JMAP_PUSHED_ACCOUNTS_MAX, JMAP_SHARED_ACCOUNT_TIMEOUT};
 use crate::state;
+use crate::type_states::Scopes;
 
 /// The states of shared accounts, by owner.
 pub(crate) type SharedStates = BTreeMap<AccountId, SharedTypeStates>;
@@ -97,11 +99,11 @@ impl SharedWatch {
     }
 
     /// The states of the accounts that have answered so far. Cancel safe.
-    pub(crate) async fn current(&mut self, has_contacts: bool) -> Result<SharedStates> {
+    pub(crate) async fn current(&mut self, scopes: Scopes) -> Result<SharedStates> {
         self.needs_listing |= self.shares.take_change().await;
         if self.needs_listing {
             let accounts = self.access.owners(&self.person).await?;
-            self.follow(accounts, has_contacts);
+            self.follow(accounts, scopes);
             self.needs_listing = false;
         }
         let deadline = *(self.first_deadline).get_or_insert_with(|| Instant::now() + JMAP_SHARED_ACCOUNT_TIMEOUT);
@@ -115,7 +117,7 @@ impl SharedWatch {
         }
     }
 
-    fn follow(&mut self, mut accounts: Vec<SharedAccount>, has_contacts: bool) {
+    fn follow(&mut self, mut accounts: Vec<SharedAccount>, scopes: Scopes) {
         accounts.sort_by_key(|shared| shared.standing.grantees == [Grantee::Everyone]);
         accounts.truncate(JMAP_PUSHED_ACCOUNTS_MAX);
         if accounts.is_empty() {
@@ -127,7 +129,7 @@ impl SharedWatch {
         for SharedAccount { account, .. } in accounts {
             let owner = account.id();
             let follower = former.remove(&owner).inspect(Follower::wake);
-            let start = || Follower::start(self.directory.clone(), account, has_contacts, self.signals.0.clone());
+            let start = || Follower::start(self.directory.clone(), account, scopes, self.signals.0.clone());
             let follower = follower.unwrap_or_else(start);
             self.followers.insert(owner, follower);
         }
@@ -157,7 +159,7 @@ pub(crate) fn changed_accounts(known: &SharedStates, current: &SharedStates) -> 
 pub(crate) fn digest_of(shared: &SharedStates) -> Option<String> {
     let mut versions = Vec::new();
     for (owner, states) in shared {
-        versions.extend(states.iter().map(|(name, state)| (owner, name, &state.version)));
+        versions.extend(states.iter().map(|(name, state)| (owner.0, name, &state.version)));
     }
-    (!shared.is_empty()).then(|| state::digest(format!("{versions:?}")))
+    (!shared.is_empty()).then(|| state::digest(json!(versions).to_string()))
 }

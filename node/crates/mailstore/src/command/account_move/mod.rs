@@ -19,9 +19,10 @@ use crate::record::{Amount, Arrival, MoveCursor, MoveRow, MoveState, SubmissionS
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{
-    AccountTxn, BodySource, Holding, INBOX, account_row, announce_push_subscriptions, mailbox_row, submission_row,
+    AccountTxn, BodySource, Holding, INBOX, account_row, announce_calendar_work, announce_push_subscriptions,
+    mailbox_row, submission_row,
 };
-use crate::tables::AccountTable;
+use crate::tables::{self, AccountTable};
 use crate::{codec, key};
 
 pub use rows::MovedRow;
@@ -98,7 +99,12 @@ impl GroupCommand for ChangeMove {
     type Reply = bool;
 
     fn level(&self) -> Level {
-        Level::ACCOUNT_MOVES
+        // The target may reach a level later than the source, and must store no row of that level before.
+        let needs_calendars = |row: &MovedRow| row.key.first().copied().is_some_and(tables::needs_calendars);
+        match &self.step {
+            MoveStep::AddRows(_, rows, _) if rows.iter().any(needs_calendars) => Level::CALENDARS,
+            _ => Level::ACCOUNT_MOVES,
+        }
     }
 
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
@@ -131,6 +137,7 @@ impl GroupCommand for ChangeMove {
                 if holding.is_live() != marker.redirect().is_none() {
                     buffer.emit(account.0, RELOCATED_EVENT.to_vec());
                     announce_push_subscriptions(buffer, account)?;
+                    announce_calendar_work(buffer, account)?;
                 }
             }
         }

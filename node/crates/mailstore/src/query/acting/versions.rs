@@ -2,20 +2,25 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{DEPTH_MAX, MailboxId, Rights};
+use mail_model::{CollectionKind, DEPTH_MAX, Level, MailboxId, Rights};
 
 use crate::actor::Actor;
 use crate::codec;
 use crate::id::derive_number;
+use crate::key::collections::Home;
 use crate::query::{AccountStates, VisibleVersions};
-use crate::record::MailboxRow;
+use crate::record::{CollectionsHead, MailboxRow};
 use crate::rows::{Failure, Rows};
-use crate::state::{Visitor, all_mailboxes, books, hidden_placeholders};
+use crate::state::{Visitor, all_collections, all_mailboxes, hidden_placeholders};
 
 type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 
 /// `states` are those of the same moment. A recovery may use a number again, so each digest includes the epoch.
-pub(super) fn read(visitor: &Visitor<'_, impl Rows>, states: &AccountStates) -> Result<VisibleVersions, Failure> {
+pub(super) fn read(
+    visitor: &Visitor<'_, impl Rows>,
+    states: &AccountStates,
+    level: Level,
+) -> Result<VisibleVersions, Failure> {
     let (actor, all) = (visitor.actor, all_mailboxes(visitor.rows, visitor.account)?);
     let (epoch, hidden) = (states.log.last.epoch, hidden_placeholders(&all, actor));
     let (mut properties, mut messages, mut arrivals) = (Vec::new(), Vec::new(), Vec::new());
@@ -28,18 +33,29 @@ pub(super) fn read(visitor: &Visitor<'_, impl Rows>, states: &AccountStates) -> 
             arrivals.extend(codec::encode(&(place, row.uid_next)));
         }
     }
-    let (epoch, mut contacts) = (states.contacts.unwrap_or_default().last.epoch, Vec::new());
-    for book in books(visitor.rows, visitor.account)? {
-        if actor.rights_with(book.grants.as_ref()).contains(Rights::PRESET_READ) {
-            contacts.extend(codec::encode(&(epoch, book.id, book.position)));
-        }
-    }
+    let calendars =
+        (level >= Level::CALENDARS).then(|| of_collections(visitor, CollectionKind::Calendars, states.calendars));
     Ok(VisibleVersions {
         mailbox_properties: derive_number(&[properties.as_slice()]),
         messages: derive_number(&[messages.as_slice()]),
         arrivals: derive_number(&[arrivals.as_slice()]),
-        contacts: derive_number(&[contacts.as_slice()]),
+        contacts: of_collections(visitor, CollectionKind::Books, states.contacts)?,
+        calendars: calendars.transpose()?.unwrap_or(0),
     })
+}
+
+fn of_collections(
+    visitor: &Visitor<'_, impl Rows>,
+    kind: CollectionKind,
+    head: Option<CollectionsHead>,
+) -> Result<u64, Failure> {
+    let (epoch, mut positions) = (head.unwrap_or_default().last.epoch, Vec::new());
+    for row in all_collections(visitor.rows, Home::new(visitor.account, kind))? {
+        if (visitor.actor.rights_with(row.grants.as_ref())).contains(Rights::PRESET_READ) {
+            positions.extend(codec::encode(&(epoch, row.id, row.position)));
+        }
+    }
+    Ok(derive_number(&[positions.as_slice()]))
 }
 
 fn is_readable(actor: &Actor, row: &MailboxRow) -> bool {

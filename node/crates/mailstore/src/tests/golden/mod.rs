@@ -62,6 +62,7 @@ mod level_26_shares;
 mod level_26_snooze;
 mod level_27_accounts;
 mod level_27_versions;
+mod level_28_calendars;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -256,6 +257,11 @@ const LOGS: &[(&str, &str)] = &[
     ("level-27/directory-versions", "270b9bbe3ffd92b9"),
     ("level-27/directory-account-batches", "bf4fd602ffa34cf9"),
     ("level-27/mail-account-batches", "ee02a9bd1618dbb7"),
+    ("level-28/mail-calendars", "0fa418b86eb685ed"),
+    ("level-28/mail-scheduling", "f5a870eb38791e6f"),
+    ("level-28/mail-full-outbox", "39913a4647e67afd"),
+    ("level-28/mail-shared-calendars", "6c826d9445d8a873"),
+    ("level-28/directory-app-passwords", "8bf96d16555979dd"),
 ];
 
 /// A script that records a log.
@@ -523,6 +529,7 @@ fn every_script_has_its_log() {
         .chain(level_26_snooze::SCRIPTS)
         .chain(level_27_versions::SCRIPTS)
         .chain(level_27_accounts::SCRIPTS)
+        .chain(level_28_calendars::SCRIPTS)
         .chain(level_23_rename::SCRIPTS)
         .chain(level_21::SCRIPTS)
         .chain(level_22_drafts::SCRIPTS)

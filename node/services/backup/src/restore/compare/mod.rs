@@ -1,8 +1,10 @@
 //! Compares the archived state of an account with the result of its restore (DESIGN D43), and names what is not there.
 //!
 //! Invariant: it shares no decision with the copy. It reads both accounts again, identifies things by their content, and takes
-//! from the copy only what the report claims: the folder into which each folder went, and the messages that lack a body.
+//! from the copy only what the report claims: the folder into which each folder went, the messages that lack a body, and why a
+//! room has not got an event.
 
+mod collections;
 mod grants;
 mod mail;
 mod members;
@@ -10,7 +12,7 @@ mod objects;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{LeftOut, RestoredAccount};
 use mail_model::{MailboxId, Uid};
@@ -47,6 +49,8 @@ pub(super) struct Comparison<'a> {
     pub(super) place: Place,
     /// The past messages of which the report already says that they lack a body.
     pub(super) lacking: &'a BTreeSet<(MailboxId, Uid)>,
+    /// The descriptions of the past events for which a room was not free, by their tags.
+    pub(super) overlapping: &'a BTreeMap<[u8; 16], String>,
 }
 
 /// Why something is not in the result.
@@ -57,6 +61,10 @@ enum Reason {
     /// A restore with these options is not meant to bring it back.
     Note(&'static str),
 }
+
+const NO_ROOM: Reason =
+    Reason::Fault("not in the account after the restore; make room if it is at a limit, and repeat");
+const CHANGED: Reason = Reason::Note("changed since, and the present value stays");
 
 /// What is left out, by kind and reason.
 #[derive(Default)]
@@ -109,9 +117,9 @@ impl Comparison<'_> {
 
     /// Returns the findings, and whether another attempt would have the same.
     async fn attempt(&self, row: &mut RestoredAccount) -> Result<(Findings, bool), StoreError> {
-        if self.filter.only_books.is_some() {
+        if self.filter.selects_only_collections() {
             let mut findings = Findings::default();
-            self.compare_cards(&mut findings).await?;
+            Box::pin(self.compare_collections(&mut findings)).await?;
             return Ok((findings, true));
         }
         let (mut findings, before) = (Findings::default(), self.live.account.list(Freshness::Latest).await?);
@@ -119,7 +127,7 @@ impl Comparison<'_> {
         self.compare_metadata(&before, &row.folders, &mut findings).await?;
         self.compare_grants(&before, &row.folders, &mut findings).await?;
         row.inactive_script = self.compare_scripts(&mut findings).await?;
-        self.compare_cards(&mut findings).await?;
+        Box::pin(self.compare_collections(&mut findings)).await?;
         self.compare_jmap_objects(&mut findings).await?;
         let is_complete = findings.0.iter().all(|row| !row.needs_attention);
         let is_certain = is_complete || before == self.live.account.list(Freshness::Latest).await?;

@@ -3,10 +3,14 @@
 use cluster_config::admin::RestoredFolder;
 use mail_model::{Grantee, GroupId, Rights, ScriptName};
 use mailstore::command::{
-    CardCondition, ContactOperation, ContactOutcome, GrantChange, GrantUpdate, PutCard, ScriptChange,
+    CalendarOperation, CollectionOperation, CollectionOutcome, GrantChange, GrantUpdate, ItemCondition, PutItem,
+    ScriptChange,
 };
 use mailstore::front::{RestoreMode, RestoreSpace};
-use mailstore::record::{BookSettings, CardPlace, ObjectValue};
+use mailstore::record::{
+    BookingPolicy, CalendarSettings, Collection, CollectionSettings, Component, EventFacts, ItemPlace, LinkHash,
+    ObjectValue, SchedulingSettings, Span,
+};
 use mailstore::testing::{ANN, Cluster, ONE, name, uid};
 use sieve::{AutoReply, Forward, Settings};
 
@@ -27,6 +31,7 @@ struct Fixture {
     backup: Cluster,
     ann: Account,
     work: MailboxId,
+    overlapping: BTreeMap<[u8; 16], String>,
 }
 
 impl Fixture {
@@ -40,6 +45,7 @@ impl Fixture {
             backup,
             ann,
             work,
+            overlapping: BTreeMap::new(),
         }
     }
 
@@ -85,6 +91,7 @@ impl Fixture {
             filter,
             place,
             lacking: &BTreeSet::new(),
+            overlapping: &self.overlapping,
         };
         comparison.run(&mut row).await.unwrap();
         row
@@ -219,13 +226,13 @@ async fn scripts_and_cards_are_named_until_they_are_back_and_no_forwarding_retur
     ] {
         scene.ann.change_scripts(change, None).await.unwrap();
     }
-    let place = CardPlace {
-        book: mail_model::BookId::default(),
+    let place = ItemPlace {
+        collection: mail_model::CollectionId::default(),
         name: "a.vcf".to_owned(),
     };
-    let card = PutCard::new(place, CardCondition::absent(), "a".to_owned(), "text".to_owned());
-    let put = ContactOperation::PutCard(Box::new(card));
-    scene.ann.run_contact_operation(put).await.unwrap();
+    let card = PutItem::new(place, ItemCondition::absent(), "a".to_owned(), "text".to_owned());
+    let put = CollectionOperation::PutItem(Box::new(card));
+    scene.ann.books().run(put).await.unwrap();
     scene.backup = scene.cluster.fork(ONE);
     (scene.cluster, scene.ann) = empty_account().await;
     scene.ann.create(name("Work")).await.unwrap();
@@ -245,7 +252,8 @@ async fn scripts_and_cards_are_named_until_they_are_back_and_no_forwarding_retur
     ann.change_scripts(reply, None).await.unwrap();
     let selection = ann.select_to_restore(&past, &all, &mode).await.unwrap();
     ann.restore_scripts(&selection).await.unwrap();
-    ann.restore_contacts(&past, &selection, "R", &mut Unlimited)
+    ann.books()
+        .restore(&past, &selection, "R", &mut Unlimited)
         .await
         .unwrap();
     let row = scene.compare(&all, Place::AnyFolder, &folders).await;
@@ -257,16 +265,21 @@ async fn scripts_and_cards_are_named_until_they_are_back_and_no_forwarding_retur
 async fn a_restore_of_books_is_compared_with_those_books_only() {
     let mut scene = Fixture::new().await;
     for title in ["Club", "Other"] {
-        let mut settings = BookSettings::new(title.to_lowercase(), title.to_owned());
+        let mut settings = CollectionSettings::new(title.to_lowercase(), title.to_owned());
         settings.properties = Some([("{x}color".to_owned(), "red".to_owned())].into());
-        let created = scene.ann.run_contact_operation(ContactOperation::CreateBook(settings));
-        let Ok(ContactOutcome::Book(book)) = created.await else {
+        let created = scene.ann.books().run(CollectionOperation::CreateCollection(settings));
+        let Ok(CollectionOutcome::Collection(book)) = created.await else {
             panic!("no book");
         };
         let (name, text) = (title.to_owned(), title.to_owned());
-        let card = PutCard::new(CardPlace { book, name }, CardCondition::absent(), text.clone(), text);
-        let put = ContactOperation::PutCard(Box::new(card));
-        scene.ann.run_contact_operation(put).await.unwrap();
+        let card = PutItem::new(
+            ItemPlace { collection: book, name },
+            ItemCondition::absent(),
+            text.clone(),
+            text,
+        );
+        let put = CollectionOperation::PutItem(Box::new(card));
+        scene.ann.books().run(put).await.unwrap();
     }
     scene.backup = scene.cluster.fork(ONE);
     (scene.cluster, scene.ann) = empty_account().await;
@@ -284,14 +297,17 @@ async fn a_restore_of_books_is_compared_with_those_books_only() {
     let unknown = ann.select_to_restore(&past, &books(&["Clubs"]), &mode).await;
     assert!(unknown.unwrap_err().to_string().contains("\"Club\""));
     let selection = ann.select_to_restore(&past, &club, &mode).await.unwrap();
-    assert_eq!((selection.folders.len(), selection.selected_cards()), (0, 1));
-    ann.restore_contacts(&past, &selection, "R", &mut Unlimited)
+    let cards = selection.items(mail_model::CollectionKind::Books);
+    assert_eq!((selection.folders.len(), cards.selected()), (0, 1));
+    ann.books()
+        .restore(&past, &selection, "R", &mut Unlimited)
         .await
         .unwrap();
     assert_eq!(summary(&scene.compare(&club, place, &[]).await), "");
 
-    let without_color = BookSettings::new("other".to_owned(), "Other".to_owned());
-    ann.run_contact_operation(ContactOperation::CreateBook(without_color))
+    let without_color = CollectionSettings::new("other".to_owned(), "Other".to_owned());
+    ann.books()
+        .run(CollectionOperation::CreateCollection(without_color))
         .await
         .unwrap();
     assert_eq!(
@@ -299,8 +315,83 @@ async fn a_restore_of_books_is_compared_with_those_books_only() {
         "1 WebDAV property!, 1 card!"
     );
     let selection = ann.select_to_restore(&past, &all, &mode).await.unwrap();
-    ann.restore_contacts(&past, &selection, "R", &mut Unlimited)
+    ann.books()
+        .restore(&past, &selection, "R", &mut Unlimited)
         .await
         .unwrap();
     assert_eq!(summary(&scene.compare(&all, place, &[]).await), "");
+}
+
+#[tokio::test]
+async fn calendars_are_named_until_they_are_back_and_no_link_or_grant_returns() {
+    let (mut scene, all, place) = (Fixture::new().await, RestoreFilter::default(), Place::AnyFolder);
+    let settings = CollectionSettings {
+        calendar: Some(CalendarSettings {
+            color: "red".to_owned(),
+            ..CalendarSettings::default()
+        }),
+        ..CollectionSettings::new("club".to_owned(), "Club".to_owned())
+    };
+    let calendars = scene.ann.calendars();
+    let created = calendars.run(CollectionOperation::CreateCollection(settings));
+    let Ok(CollectionOutcome::Collection(collection)) = created.await else {
+        panic!("no calendar");
+    };
+    let [name, uid, text] = ["a.ics", "a", "text"].map(str::to_owned);
+    let event = PutItem {
+        event: Some(EventFacts {
+            component: Component::Event,
+            span: Span::ALL,
+            is_private: false,
+        }),
+        ..PutItem::new(ItemPlace { collection, name }, ItemCondition::absent(), uid, text)
+    };
+    let scheduling = SchedulingSettings {
+        booking: Some(BookingPolicy::default()),
+        ..SchedulingSettings::default()
+    };
+    let operations = vec![
+        event.into(),
+        CalendarOperation::AddLink(collection, LinkHash::of(b"secret"), true).into(),
+        CalendarOperation::SetScheduling(scheduling).into(),
+    ];
+    calendars.run_all(operations).await.unwrap();
+    let update = GrantUpdate::of(Grantee::Everyone, GrantChange::Replace(Rights::PRESET_READ));
+    let granted = scene.ann.store_grants(Collection::Calendar(collection), update);
+    granted.await.unwrap();
+    scene.backup = scene.cluster.fork(ONE);
+    (scene.cluster, scene.ann) = empty_account().await;
+
+    let only_books = RestoreFilter {
+        only_books: Some(Vec::new()),
+        ..RestoreFilter::default()
+    };
+    let only_calendars = RestoreFilter {
+        only_calendars: Some(Vec::new()),
+        ..RestoreFilter::default()
+    };
+    assert_eq!(summary(&scene.compare(&only_books, place, &[]).await), "");
+    assert_eq!(
+        summary(&scene.compare(&only_calendars, place, &[]).await),
+        "1 setting!, 1 calendar!, 1 event!"
+    );
+    let description = "Plans: the room is booked already";
+    scene.overlapping = BTreeMap::from([(PutItem::tag_of("text").0, description.to_owned())]);
+    let booked = scene.compare(&only_calendars, place, &[]).await.left_out.pop().unwrap();
+    assert!(booked.needs_attention && booked.names == [description], "{booked:?}");
+    scene.overlapping.clear();
+    let beside = scene.restore(&all, Place::Beside).await;
+    assert_eq!(summary(&scene.compare(&all, Place::Beside, &beside).await), "1 event");
+
+    let (ann, past, mode) = (&scene.ann, scene.past(), RestoreMode::InPlace { with_copies: false });
+    let selection = ann.select_to_restore(&past, &only_calendars, &mode).await.unwrap();
+    ann.calendars()
+        .restore(&past, &selection, "R", &mut Unlimited)
+        .await
+        .unwrap();
+    let folders = scene.restore(&all, place).await;
+    assert_eq!(
+        summary(&scene.compare(&all, place, &folders).await),
+        "1 grant, 1 calendar link"
+    );
 }

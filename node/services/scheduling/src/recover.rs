@@ -1,0 +1,86 @@
+//! Undelete and restore of events. The store cannot search for conflicts, so it stores them through [`Scheduling::import`].
+
+use std::collections::BTreeSet;
+
+use calendar::Calendar;
+use calendar::limits::QUOTED_CHARACTERS_MAX;
+use futures::future::BoxFuture;
+use mailstore::command::{CollectionOperation, PutItem};
+use mailstore::front::{ItemWriter, RecoveredItems, RestoreSelection, RestoreSpace, WriteOutcome};
+use mailstore::{Account, StoreError};
+
+use crate::context::Scheduling;
+use crate::error::Error;
+
+/// Leaves out the events for which a room is not free, and describes each by its title and the reason.
+struct EventWriter {
+    service: Scheduling,
+    account: Account,
+}
+
+impl ItemWriter for EventWriter {
+    fn write(&self, puts: Vec<CollectionOperation>) -> BoxFuture<'_, Result<Vec<WriteOutcome>, StoreError>> {
+        Box::pin(async move {
+            let mut outcomes = match self.service.import(&self.account, puts.clone()).await {
+                Ok(outcomes) => outcomes,
+                Err(Error::Store(error)) => return Err(error),
+                Err(error) => return Err(StoreError::Inconsistent(error.to_string())),
+            };
+            for (operation, outcome) in puts.iter().zip(&mut outcomes) {
+                if let (CollectionOperation::PutItem(put), Err(reason)) = (operation, outcome) {
+                    *reason = format!("{}: {reason}", title_of(put));
+                }
+            }
+            Ok(outcomes)
+        })
+    }
+}
+
+impl Scheduling {
+    /// Recovers the events that were deleted at these positions, and their calendars.
+    ///
+    /// # Errors
+    /// If the store fails. Some events may be back.
+    pub fn undelete<'a>(
+        &'a self,
+        account: &'a Account,
+        positions: BTreeSet<u64>,
+    ) -> BoxFuture<'a, Result<RecoveredItems, StoreError>> {
+        Box::pin(async move {
+            let (calendars, writer) = (account.calendars(), self.event_writer(account));
+            let undeleting = calendars.undelete_with(positions, Some(&writer));
+            Box::pin(undeleting).await
+        })
+    }
+
+    /// Restores the calendars and events of a selection. The title of a calendar for former versions begins with `title`.
+    ///
+    /// # Errors
+    /// If the store fails, or `space` refuses an entry. Some events may be back.
+    pub fn restore<'a, S: RestoreSpace>(
+        &'a self,
+        (backup, account): (&'a Account, &'a Account),
+        selection: &'a RestoreSelection,
+        title: &'a str,
+        space: &'a mut S,
+    ) -> BoxFuture<'a, Result<RecoveredItems, StoreError>> {
+        Box::pin(async move {
+            let (calendars, writer) = (account.calendars(), self.event_writer(account));
+            let restoring = calendars.restore_with(backup, selection, title, space, Some(&writer));
+            Box::pin(restoring).await
+        })
+    }
+
+    fn event_writer(&self, account: &Account) -> EventWriter {
+        let (service, account) = (self.clone(), account.clone());
+        EventWriter { service, account }
+    }
+}
+
+/// The beginning of its summary, or else of its name.
+fn title_of(put: &PutItem) -> String {
+    let event = Calendar::parse(&put.text).unwrap_or_default();
+    let summary = event.main().and_then(|main| main.text("SUMMARY"));
+    let title = summary.as_deref().unwrap_or(&put.place.name);
+    title.chars().take(QUOTED_CHARACTERS_MAX).collect()
+}

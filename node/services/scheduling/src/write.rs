@@ -1,0 +1,323 @@
+//! The one path by which a user stores, moves or deletes an event.
+//!
+//! Invariant: the alarms of an event are its owner's. Whoever else writes it neither changes nor adds any.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use calendar::{Calendar, Component, Time};
+use futures::future::BoxFuture;
+use itip::{PutOptions, Role, Scheduler};
+use mailstore::Account;
+use mailstore::command::{CollectionOperation, CollectionRejection, ItemCondition};
+use mailstore::query::ItemRef;
+use mailstore::record::{CollectionsHead, ItemPlace, ItemRow, LogState};
+
+use crate::context::Scheduling;
+use crate::delegate::Delegate;
+use crate::deleted::Deleted;
+use crate::error::Result;
+use crate::facts::is_added_by_mail;
+use crate::load::check_cost;
+use crate::snapshot::{Former, Prepared, Snapshot, Stored, with_attempts};
+use crate::view::{is_alarm_state, remove_alarms};
+
+/// A new event, or a new version of one.
+#[derive(Clone, Debug)]
+pub struct EventWrite {
+    /// Where it is stored.
+    pub place: ItemPlace,
+    /// Where it has been, if it moves within the account.
+    pub moved_from: Option<ItemPlace>,
+    /// What has to be at the old place.
+    pub condition: ItemCondition,
+    /// The iCalendar object, as the client gave it.
+    pub text: String,
+    /// The state that all events of the account have to be in.
+    pub state: Option<LogState>,
+    /// Whether it causes no message.
+    pub is_silent: bool,
+    /// Whether a new event fails if another calendar with scheduling has its UID. A meeting always does.
+    pub needs_unique_uid: bool,
+}
+
+impl EventWrite {
+    /// A write that sends the messages which the change calls for.
+    #[must_use]
+    pub fn new(place: ItemPlace, condition: ItemCondition, text: String) -> Self {
+        Self {
+            place,
+            moved_from: None,
+            condition,
+            text,
+            state: None,
+            is_silent: false,
+            needs_unique_uid: false,
+        }
+    }
+}
+
+/// The deletion of an event.
+#[derive(Clone, Debug)]
+pub struct EventDeletion {
+    /// Where it is.
+    pub place: ItemPlace,
+    /// What has to be there.
+    pub condition: ItemCondition,
+    /// The state that all events of the account have to be in.
+    pub state: Option<LogState>,
+    /// Whether it causes no message.
+    pub is_silent: bool,
+}
+
+impl EventDeletion {
+    /// A deletion that cancels a meeting, or declines an invitation.
+    #[must_use]
+    pub fn new(place: ItemPlace, condition: ItemCondition) -> Self {
+        Self {
+            place,
+            condition,
+            state: None,
+            is_silent: false,
+        }
+    }
+}
+
+impl Scheduling {
+    /// Stores an event or a task, and has its messages sent.
+    ///
+    /// # Errors
+    /// If the text is invalid, the change is not allowed, a condition does not hold, or the store fails.
+    pub fn store<'a>(&'a self, account: &'a Account, write: EventWrite) -> BoxFuture<'a, Result<Stored>> {
+        Box::pin(async move {
+            let text = write.text.clone();
+            let sent = Arc::new(self.run_heavy(account, move || Calendar::parse(&text)).await??);
+            with_attempts(|| self.try_store(account, &write, &sent)).await
+        })
+    }
+
+    async fn try_store(&self, account: &Account, write: &EventWrite, sent: &Arc<Calendar>) -> Result<Option<Stored>> {
+        let (snapshot, calendar) = (Snapshot::read(self, account).await?, write.place.collection);
+        snapshot.check_writable(calendar)?;
+        let former = snapshot
+            .replaced(write.moved_from.as_ref(), &write.place, &write.condition)
+            .await?;
+        let (scheduler, mut rival, mut deleted) = (snapshot.scheduler(calendar), None, None);
+        let mut delegate = None;
+        if let Some(uid) = sent.uid() {
+            if account.is_shared() && !write.is_silent && snapshot.has_scheduling(calendar) {
+                let addresses = self.identities(account.own_account().id()).await?;
+                if scheduler.is_meeting_of(sent, &addresses) {
+                    delegate = Some(Box::pin(Delegate::read(&snapshot, addresses, &uid)).await?);
+                }
+            }
+            match &former {
+                Some(former) if former.row.uid != uid => {
+                    return Err(CollectionRejection::UidConflict(former.row.place.clone()).into());
+                }
+                None if !write.is_silent && snapshot.has_scheduling(calendar) => {
+                    let item = snapshot.item_with_uid(&uid).await?;
+                    rival = item
+                        .filter(|item| is_added_by_mail(&item.row))
+                        .and_then(|item| Former::of(item).ok());
+                    if delegate.is_some() || scheduler.role(sent) == Some(Role::Organizer) {
+                        deleted = Box::pin(snapshot.last_deleted(&uid)).await?;
+                    }
+                }
+                _ => {}
+            }
+        }
+        let change = Change {
+            sent: sent.clone(),
+            place: write.place.clone(),
+            former,
+            rival,
+            deleted,
+            delegate,
+            options: PutOptions {
+                merges_answers: write.condition.if_schedule_tag.is_some(),
+                is_silent: write.is_silent,
+            },
+            is_by_owner: !account.is_shared(),
+        };
+        let mut prepared = self.run_heavy(account, move || change.decide(scheduler)).await??;
+        prepared.put.needs_unique_uid |= write.needs_unique_uid;
+        let is_verbatim = prepared.put.text == write.text;
+        let stored = snapshot.commit(prepared, write.state).await?;
+        Ok(stored.map(|stored| Stored { is_verbatim, ..stored }))
+    }
+
+    /// Moves an event within its account. Its text stays, and nothing is sent. `state` is as in [`EventWrite`].
+    ///
+    /// # Errors
+    /// As [`Self::store`].
+    pub fn relocate<'a>(
+        &'a self,
+        account: &'a Account,
+        from: ItemPlace,
+        to: ItemPlace,
+        condition: ItemCondition,
+        state: Option<LogState>,
+    ) -> BoxFuture<'a, Result<Stored>> {
+        Box::pin(async move { with_attempts(|| self.try_relocate(account, &from, &to, &condition, state)).await })
+    }
+
+    async fn try_relocate(
+        &self,
+        account: &Account,
+        from: &ItemPlace,
+        to: &ItemPlace,
+        condition: &ItemCondition,
+        state: Option<LogState>,
+    ) -> Result<Option<Stored>> {
+        let snapshot = Snapshot::read(self, account).await?;
+        let former = snapshot.replaced(Some(from), to, condition).await?;
+        let former = former.ok_or(CollectionRejection::NoSuchItem)?;
+        let (mut scheduler, place) = (snapshot.scheduler(to.collection), to.clone());
+        let keep = move || Prepared::new(scheduler.put(None, &former.parse()?, AS_IT_IS)?, place, Some(&former));
+        let prepared = self.run_heavy(account, keep).await??;
+        let stored = snapshot.commit(prepared, state).await?;
+        Ok(stored.map(|stored| Stored {
+            is_verbatim: true,
+            ..stored
+        }))
+    }
+
+    /// Deletes an event, a task, or a message of the scheduling inbox. Returns the calendars of the account after that.
+    ///
+    /// # Errors
+    /// If it is not there or not allowed, a condition does not hold, or the store fails.
+    pub fn delete<'a>(
+        &'a self,
+        account: &'a Account,
+        deletion: EventDeletion,
+    ) -> BoxFuture<'a, Result<CollectionsHead>> {
+        Box::pin(async move { with_attempts(|| self.try_delete(account, &deletion)).await })
+    }
+
+    async fn try_delete(&self, account: &Account, deletion: &EventDeletion) -> Result<Option<CollectionsHead>> {
+        let (snapshot, place) = (Snapshot::read(self, account).await?, deletion.place.clone());
+        let item = snapshot.item(ItemRef::Place(place.clone())).await?;
+        let former = Former::of(item.ok_or(CollectionRejection::NoSuchItem)?)?;
+        check_condition(&deletion.condition, Some(&former.row))?;
+        let condition = ItemCondition::unchanged(former.row.tag);
+        let mut announces = false;
+        if !deletion.is_silent && snapshot.has_scheduling(place.collection) {
+            snapshot.check_writable(place.collection)?;
+            let mut scheduler = snapshot.scheduler(place.collection);
+            // An event whose times cannot be read must still be deletable.
+            let decide = move || {
+                former
+                    .parse()
+                    .is_ok_and(|copy| scheduler.announces_deletion(&copy) == Ok(true))
+            };
+            announces = self.run_heavy(account, decide).await?;
+        }
+        let operation = if announces {
+            snapshot.check_may_send().await?;
+            CollectionOperation::DeleteAndAnnounce(place, condition)
+        } else {
+            CollectionOperation::DeleteItem(place, condition)
+        };
+        Ok(snapshot.run(operation, deletion.state).await?.map(|(_, head)| head))
+    }
+}
+
+/// Without a former version, this only checks a text.
+pub(crate) const AS_IT_IS: PutOptions = PutOptions {
+    merges_answers: false,
+    is_silent: true,
+};
+
+fn check_condition(condition: &ItemCondition, row: Option<&ItemRow>) -> Result<()> {
+    let has_schedule_tag = |tag| row.map(ItemRow::schedule_tag) == Some(tag);
+    if condition.holds(row.map(|row| row.tag)) && condition.if_schedule_tag.is_none_or(has_schedule_tag) {
+        return Ok(());
+    }
+    Err(CollectionRejection::ConditionFailed.into())
+}
+
+impl Snapshot<'_> {
+    /// The event that a write replaces, if the user's condition holds for it.
+    async fn replaced(
+        &self,
+        from: Option<&ItemPlace>,
+        to: &ItemPlace,
+        condition: &ItemCondition,
+    ) -> Result<Option<Former>> {
+        let item = self.item(ItemRef::Place(from.unwrap_or(to).clone())).await?;
+        // A missing right counts before the condition (RFC 9110 13.2.1).
+        let former = item.map(Former::of).transpose()?;
+        check_condition(condition, former.as_ref().map(|former| &former.row))?;
+        if from.is_some_and(|from| from != to) {
+            if former.is_none() {
+                return Err(CollectionRejection::NoSuchItem.into());
+            }
+            if self.item(ItemRef::Place(to.clone())).await?.is_some() {
+                return Err(CollectionRejection::ConditionFailed.into());
+            }
+        }
+        Ok(former)
+    }
+}
+
+struct Change {
+    sent: Arc<Calendar>,
+    place: ItemPlace,
+    former: Option<Former>,
+    /// The copy with this UID that mail has added. Thunderbird accepts an invitation by storing its own copy, under another name.
+    rival: Option<Former>,
+    /// What has had the UID of a new meeting of the owner.
+    deleted: Option<Deleted>,
+    /// The writer, if the text names that person as its organizer, and not the owner.
+    delegate: Option<Delegate>,
+    options: PutOptions,
+    is_by_owner: bool,
+}
+
+impl Change {
+    fn decide(self, mut scheduler: Scheduler) -> Result<Prepared> {
+        if let Some(deleted) = &self.deleted
+            && let Some(copy) = deleted.parse()
+        {
+            scheduler.follow_deletion(&copy, deleted.time);
+        }
+        let is_unanswered = |rival: &Former| rival.parse().is_ok_and(|copy| scheduler.is_unanswered(&copy));
+        let former = self.former.or(self.rival.filter(is_unanswered));
+        let stored = former.as_ref().map(Former::parse).transpose()?;
+        let mut sent = self.sent;
+        if let Some(delegate) = &self.delegate
+            && let Some(meeting) = delegate.hand_over(&mut scheduler, stored.as_ref(), &sent)?
+        {
+            sent = Arc::new(meeting);
+        }
+        if !self.is_by_owner {
+            keep_alarms(stored.as_ref(), Arc::make_mut(&mut sent));
+        }
+        let write = scheduler.put(stored.as_ref(), &sent, self.options)?;
+        // A client may have taken it from a stranger's mail.
+        if write.role == Some(Role::Attendee) {
+            check_cost(&sent)?;
+        }
+        Prepared::new(write, self.place, former.as_ref())
+    }
+}
+
+/// An instance that has had no override gets the alarms of its series.
+fn keep_alarms(stored: Option<&Calendar>, sent: &mut Calendar) {
+    remove_alarms(sent);
+    let id_of = |item: &Component| item.first("RECURRENCE-ID").and_then(|id| Time::of(id).ok());
+    let items = stored.into_iter().flat_map(Calendar::items);
+    let sources: HashMap<Option<Time>, &Component> = items.map(|item| (id_of(item), item)).collect();
+    for item in sent.items_mut() {
+        let Some(source) = sources.get(&id_of(item)).or_else(|| sources.get(&None)) else {
+            continue;
+        };
+        for property in source.properties().filter(|property| is_alarm_state(&property.name)) {
+            item.push(property.clone());
+        }
+        for alarm in source.components().filter(|component| component.name() == "VALARM") {
+            item.push_component(alarm.clone());
+        }
+    }
+}
