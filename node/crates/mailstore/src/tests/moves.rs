@@ -389,17 +389,22 @@ async fn waiting_invitations_move_with_their_cursors_and_bodies() {
     super::calendars::run(&ann, [events::announced(events::event(events::DEFAULT, "a", "text"))]).await;
     let number = ann.scheduling_work().await.unwrap().outbox[0].number;
     let (copy, store) = (copied(&cluster).await, cluster.mailstore());
-    super::calendars::run(&ann, [CalendarOperation::AdvanceOutbox(number, 3)]).await;
+    // With only one entry here, the body would get the same id in both groups.
+    for cursor in 1..=3 {
+        super::calendars::run(&ann, [CalendarOperation::AdvanceOutbox(number, cursor)]).await;
+    }
     let (mut delivery, recipients) = (one_shot_delivery(), [recipient_in_group(ANN, ONE)]);
     delivery.author = Some(AuthorProof::Confirmed);
     let body = cluster.body(&[ONE], INVITATION).await;
     let mut results = store.deliver(body, &delivery, &recipients).await.results;
     results.remove(0).unwrap();
+    let former_id = ann.scheduling_work().await.unwrap().incoming[0].body;
     switch(&cluster, copy).await;
     clear_source(&cluster).await;
 
     let ann = store.account(ANN, TWO);
     let incoming = ann.scheduling_work().await.unwrap().incoming;
+    assert_ne!(incoming[0].body, former_id);
     let change = ann.outbox_change(number).await.unwrap().unwrap();
     assert_eq!((change.row.cursor, change.after.as_deref()), (3, Some("text")));
     let bytes = ann.read_by_id(incoming[0].body).await.unwrap().read_head(1_000).await;

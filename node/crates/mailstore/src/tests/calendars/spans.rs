@@ -1,6 +1,6 @@
 //! The query by span finds exactly the events that overlap a period, and reads few rows for that.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -45,26 +45,19 @@ fn the_index_agrees_with_a_comparison_of_all_spans() {
     let (mut group, mut rng) = (new_group(), StdRng::seed_from_u64(28));
     for round in 0..3 {
         // The same text with another span is a change too.
-        let puts = (0..80).map(|number| {
-            let Span { start, end } = random_span(&mut rng);
-            during(start, end, event(DEFAULT, &number.to_string(), "text"))
-        });
-        group.run(change(Vec::from_iter(puts)));
+        let mut events = BTreeMap::from_iter((0..80).map(|number: u32| (number.to_string(), random_span(&mut rng))));
+        let puts = (events.iter()).map(|(uid, span)| during(span.start, span.end, event(DEFAULT, uid, "text")));
+        group.run(change(puts));
         group.operate(delete(DEFAULT, &round.to_string()));
-        let events = Vec::from_iter(
-            group
-                .items()
-                .into_iter()
-                .map(|it| (it.row.event.unwrap().span, it.row.uid)),
-        );
-        let edges = events.iter().flat_map(|(span, _)| [span.start, span.end]);
+        events.remove(&round.to_string());
+        let edges = events.values().flat_map(|span| [span.start, span.end]);
         let seconds = edges.flat_map(|edge| [edge.saturating_sub(1), edge]).map(|start| Span {
             start,
             end: start.saturating_add(1),
         });
         for wanted in seconds.chain([Span::ALL]) {
-            let overlapping = (events.iter()).filter(|(span, _)| span.start < wanted.end && span.end > wanted.start);
-            let expected = BTreeSet::from_iter(overlapping.map(|(_, uid)| uid.clone()));
+            let overlapping = (events.iter()).filter(|(_, span)| span.start < wanted.end && span.end > wanted.start);
+            let expected = BTreeSet::from_iter(overlapping.map(|(uid, _)| uid.clone()));
             assert_eq!(found_in(&group, wanted), expected, "{wanted:?}");
         }
         group.check();

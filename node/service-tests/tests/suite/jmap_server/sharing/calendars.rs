@@ -119,3 +119,22 @@ async fn event_of_a_shared_calendar_is_pushed_to_its_reader() {
     let expected = json!({office.owner.account_id(): {EVENT: office.reader.state(EVENT).await}});
     assert_eq!(next_change(&mut source).await, expected);
 }
+
+#[tokio::test]
+async fn reader_of_single_calendars_cannot_use_a_uid_twice() {
+    let (_node, office) = start().await;
+    let calendar = shared_calendar(&office, json!({"mayReadItems": true, "mayWriteAll": true})).await;
+    let other = office.owner.create("Calendar", json!({"name": "Other"})).await;
+    grant(
+        &office.owner,
+        "Calendar",
+        &other,
+        &office.person,
+        json!({"mayReadItems": true}),
+    )
+    .await;
+    let id = add_event(&office.owner, &other, json!({"uid": "u"})).await;
+    let twin = json!({"create": {"new": event(json!({"uid": "u", "calendarIds": {&calendar: true}}))}});
+    let response = office.reader.call("CalendarEvent/set", twin).await;
+    assert_eq!(response["notCreated"]["new"]["existingId"], id, "{response}");
+}
