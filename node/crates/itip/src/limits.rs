@@ -12,8 +12,8 @@ pub const ANSWERED_MEETING_BYTES_MAX: usize = 640 << 10;
 pub const ENCODED_PART_BYTES_MAX: usize = 4 * OBJECT_BYTES_MAX;
 /// The text that one change or message may copy: its series, once for each instance that it looks at. One that needs more is refused.
 pub const COPIED_BYTES_MAX: usize = 64 << 20;
-/// The days of a series in which a room looks for conflicts.
-pub const BOOKING_SEARCH_DAYS: u32 = 731;
+/// The days of two series in which a room looks for conflicts. After these 28 years, dates and weekdays repeat.
+pub const BOOKING_SEARCH_DAYS: u32 = 10_227;
 /// The conflicts that a room names when it declines.
 pub const NAMED_CONFLICTS_MAX: usize = 10;
 

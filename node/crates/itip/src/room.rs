@@ -1,7 +1,8 @@
 //! A room or an instrument answers an invitation by itself.
 //!
 //! Invariants
-//! - It accepts no item with an instance that overlaps the busy time of another event.
+//! - It accepts no item with an instance that overlaps the busy time of another event. Two series are compared for
+//!   [`BOOKING_SEARCH_DAYS`] from the start of the later one, or from now.
 //! - An invitation that waits for a manager is busy time too, so the manager's approval cannot cause a conflict.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -15,6 +16,8 @@ use crate::meeting::{Key, Meeting};
 use crate::participant::Answer;
 use crate::scheduler::{Scheduler, Write};
 use crate::times::{DAY, start_of, time_of};
+
+const SEARCH_SECONDS: i64 = BOOKING_SEARCH_DAYS as i64 * DAY;
 
 /// Which invitations a room accepts, if it is free.
 #[derive(Clone, Copy, Debug, Default)]
@@ -147,28 +150,29 @@ impl Scheduler {
             .collect();
         let first = meeting.items.values().filter_map(|item| item.timing.start).min();
         let last = meeting.items.values().filter_map(|item| item.timing.end).max();
-        let horizon = self.now.max(first.unwrap_or(self.now)) + i64::from(BOOKING_SEARCH_DAYS) * DAY;
+        let horizon = self.now.max(first.unwrap_or(self.now)) + SEARCH_SECONDS;
         let searched = Window::new(self.now, horizon.max(last.unwrap_or(horizon) + DAY));
         let mut instances = self.times.expander.instances(&calendar, searched)?;
-        let end = instances
-            .iter()
-            .map(|instance| instance.utc.end)
-            .fold(searched.end, i64::max);
+        // Other series are expanded only as far as the request reaches.
+        let start = instances
+            .first()
+            .map_or(self.now, |instance| instance.utc.start.saturating_sub(1));
+        let ends = instances.iter().map(|instance| instance.utc.end.saturating_add(1));
+        let requested = Window::new(self.now.max(start), ends.fold(self.now, i64::max));
         let calendar_bytes = calendar.to_string().len();
         let mut taken = Vec::new();
         for other in others {
             let lines = other.items().filter_map(|item| self.owner.line(item));
             let addresses = Vec::from_iter(BTreeSet::from_iter(lines.filter_map(address_of)));
-            taken.extend(
-                self.times
-                    .expander
-                    .busy(&other, Window::new(self.now, end), &addresses)?,
-            );
-            // An endless series can also meet a booking that begins after the search.
+            taken.extend(self.times.expander.busy(&other, requested, &addresses)?);
+            // An endless series can also meet a booking, or another series, that begins later.
             for window in later_items(&other, searched.end) {
                 self.times.spend(calendar_bytes)?;
-                instances.extend(self.times.expander.instances(&calendar, window)?);
-                taken.extend(self.times.expander.busy(&other, window, &addresses)?);
+                let later = self.times.expander.instances(&calendar, window)?;
+                if !later.is_empty() {
+                    taken.extend(self.times.expander.busy(&other, window, &addresses)?);
+                    instances.extend(later);
+                }
             }
         }
         let kind = BusyKind::Busy;
@@ -189,13 +193,14 @@ impl Scheduler {
     }
 }
 
-/// The times of the items that end after `end`. A day on each side covers every zone.
+/// The times of the items, and the searched years of a series, after `end`. A day on each side covers every zone.
 fn later_items(calendar: &Calendar, end: i64) -> impl Iterator<Item = Window> {
     calendar.items().filter_map(move |item| {
         let start = start_of(item)?.wall;
         let length = item.first("DURATION").and_then(|length| Duration::parse(&length.value));
         let length = length.map_or(DAY, Duration::total_seconds);
         let last = time_of(item, "DTEND").map_or(start + length, |time| time.wall) + DAY;
+        let last = last + item.first("RRULE").map_or(0, |_| SEARCH_SECONDS);
         Some(Window::new(end.max(start - DAY), last)).filter(|window| window.start < window.end)
     })
 }

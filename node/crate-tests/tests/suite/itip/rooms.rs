@@ -87,15 +87,28 @@ fn room_declines_only_the_instance_that_is_moved_onto_a_booking() {
 
 #[test]
 fn endless_series_meets_a_booking_after_the_search() {
-    let far = meeting("DTSTART:20310302T093000Z DURATION:PT1H");
+    let far = meeting("DTSTART:20610302T093000Z DURATION:PT1H");
     let endless = format!("{ONCE} RRULE:FREQ=DAILY");
-    let first = vec![hour("20310302T090000Z")];
+    let first = vec![hour("20610302T090000Z")];
     let objection = decision(&endless, std::slice::from_ref(&far), Policy::default());
     assert_eq!(objection, Some(Objection::Conflicts { first, count: 1 }));
     let conflicts = room()
         .scheduler()
         .conflicts(&far, &mut std::iter::once(meeting(&endless)));
-    assert_eq!(conflicts, Ok(vec![hour("20310302T093000Z")]));
+    assert_eq!(conflicts, Ok(vec![hour("20610302T093000Z")]));
+}
+
+#[test]
+fn series_that_first_meet_after_years_have_a_conflict() {
+    let request = format!("{ONCE} RRULE:FREQ=WEEKLY;INTERVAL=20");
+    // The first pair meets in 2033. The second begins after the search of the request's own years.
+    for (start, weeks, meets) in [("20260309", 21, true), ("20700303", 21, true), ("20260309", 20, false)] {
+        let other = meeting(&format!(
+            "DTSTART:{start}T090000Z DURATION:PT1H RRULE:FREQ=WEEKLY;INTERVAL={weeks}"
+        ));
+        let objection = decision(&request, &[other], Policy::default());
+        assert_eq!(objection.is_some(), meets, "{start} {weeks}");
+    }
 }
 
 #[test]

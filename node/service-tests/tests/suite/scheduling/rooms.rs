@@ -91,6 +91,15 @@ async fn series_is_declined_for_a_distant_booking_and_the_conflict_is_named() {
 }
 
 #[tokio::test]
+async fn room_declines_a_series_that_it_cannot_check() {
+    let (world, _room) = with_room(BookingPolicy::default()).await;
+    for (minute, answer) in [("00", "ACCEPTED"), ("30", "DECLINED")] {
+        let lines = format!("DTSTART:20700303T09{minute}00Z DURATION:PT10M RRULE:FREQ=HOURLY");
+        assert_eq!(book(&world, minute, &lines).await, answer);
+    }
+}
+
+#[tokio::test]
 async fn moved_booking_is_answered_again_and_frees_its_time() {
     let (world, _room) = with_room(BookingPolicy::default()).await;
     let ann = world.account(ANN).await;

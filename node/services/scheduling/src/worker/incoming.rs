@@ -8,10 +8,10 @@
 
 use std::sync::Arc;
 
-use calendar::{Calendar, address_of};
+use calendar::{Calendar, CalendarError, address_of};
 use delivery::MailReader;
 use delivery::log::{DeliveryRecord, LoggedOutcome};
-use itip::{Author, Ignored, Incoming, Method, Objection, Policy, Role, Trust};
+use itip::{Answer, Author, Ignored, Incoming, Method, Objection, Policy, Role, Trust};
 use mail_model::{Address, CollectionId, EmailId};
 use mailstore::command::{
     CalendarWorker, CollectionOperation, CollectionOutcome, CollectionRejection, Operation, PutItem,
@@ -266,13 +266,21 @@ impl Message<'_> {
             minutes_max: policy.minutes_max,
             days_ahead_max: policy.days_ahead_max,
         };
-        let mut scheduler = snapshot.scheduler(put.place.collection);
+        // The search may use up the budget of the first.
+        let [mut scheduler, mut spare] = [put.place.collection; 2].map(|calendar| snapshot.scheduler(calendar));
         let book = move || -> Result<(PutItem, &'static str)> {
             if let Some(former) = &former {
                 scheduler.answers_after(&former.parse()?)?;
             }
             let comment = |objection: &Objection| explain(&service, language, objection);
-            let booking = scheduler.book(&copy, &mut parsed(others), policy, &comment)?;
+            let booking = match scheduler.book(&copy, &mut parsed(others), policy, &comment) {
+                // A room declines what it cannot check. A stored booking stays as it is.
+                Err(error @ (CalendarError::TooManySteps | CalendarError::TooManyInstances)) if former.is_none() => {
+                    let write = spare.answer(&copy, None, Answer::Declined, &error.to_string())?;
+                    return Ok((Prepared::new(write, put.place, None)?.put, "declined"));
+                }
+                booking => booking?,
+            };
             let answer = match (booking.objection.is_some(), booking.needs_approval) {
                 (true, _) => "declined",
                 (false, true) => "pending",
