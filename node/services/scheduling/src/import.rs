@@ -3,11 +3,12 @@
 //! Invariants
 //! - An entry with a booking of a room takes effect only in the state in which its conflicts were searched, and its bookings do not
 //!   overlap each other.
+//! - A reader of single calendars adds no second copy of a hidden meeting.
 //! - An event is left out only for a booking that is stored, never for one that the store may still reject.
 
 use calendar::Calendar;
 use futures::future::BoxFuture;
-use mailstore::command::{CollectionOperation, PutItem};
+use mailstore::command::{CollectionOperation, ItemCondition, PutItem};
 use mailstore::front::WriteOutcome;
 use mailstore::record::{DataKind, LogState, Span};
 use mailstore::{Account, Rejection};
@@ -16,7 +17,7 @@ use crate::context::{Scheduling, now_seconds};
 use crate::error::{Error, Result};
 use crate::snapshot::{Snapshot, with_attempts};
 
-/// The store's outcome of an operation, or the reason why a room does not get its event.
+/// The store's outcome of an operation, or the reason why its event is left out.
 pub type ImportOutcome = WriteOutcome;
 
 impl Scheduling {
@@ -46,9 +47,10 @@ impl Scheduling {
         operations: &[CollectionOperation],
     ) -> Result<Option<Vec<ImportOutcome>>> {
         let snapshot = Snapshot::read(self, account).await?;
+        let is_partial = account.has_partial_reader().await?;
         let (mut batch, mut state) = (Vec::new(), None);
         for operation in &operations[..CollectionOperation::count_for_one_command(operations)] {
-            let checked = Box::pin(snapshot.check_import(operation, &batch)).await;
+            let checked = Box::pin(snapshot.check_import(operation, &batch, is_partial)).await;
             match checked {
                 Ok(required) => state = state.or(required),
                 Err(error @ Error::Store(_)) => return Err(error),
@@ -77,14 +79,24 @@ impl Snapshot<'_> {
         (self.has_bookings(put.place.collection) && span.end > now_seconds()).then_some((&**put, span))
     }
 
-    /// [`Self::check_room`] for an operation that follows `earlier` in one entry.
+    /// [`Self::check_room`] for an operation that follows `earlier` in one entry. `is_partial` says that calendars may be hidden.
     async fn check_import(
         &self,
         operation: &CollectionOperation,
         earlier: &[CollectionOperation],
+        is_partial: bool,
     ) -> Result<Option<LogState>> {
+        let mut of_uid = None;
+        if is_partial
+            && let CollectionOperation::PutItem(put) = operation
+            && self.has_role(put.place.collection, put.text.clone()).await?
+        {
+            self.check_only_copy(&put.uid, put.condition == ItemCondition::absent())
+                .await?;
+            of_uid = Some(self.state());
+        }
         let Some((put, span)) = self.booking_in(operation) else {
-            return Ok(None);
+            return Ok(of_uid);
         };
         let mut pending = Vec::new();
         for other in earlier {
@@ -99,6 +111,6 @@ impl Snapshot<'_> {
         let text = put.text.clone();
         let parse = move || Calendar::parse(&text);
         let event = self.service.run_heavy(self.account, parse).await??;
-        self.check_room(put, event, pending).await
+        Ok(self.check_room(put, event, pending, None).await?.or(of_uid))
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! | job | file |
 //! |---|---|
-//! | store, move or delete an event | `write`, `snapshot`, `deleted`, `delegate` |
+//! | store, split, move or delete an event | `write`, `snapshot`, `deleted`, `delegate` |
 //! | import, undelete or restore events | `import`, `recover` |
 //! | answer an invitation, or apply a mail for its reader | `answer` |
 //! | find instances and busy times, as the reader may see them | `range`, `free_busy`, `view` |

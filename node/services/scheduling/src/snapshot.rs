@@ -3,6 +3,7 @@
 //! Invariants
 //! - The rules of scheduling see the stored text, never a reader's view of it.
 //! - An event that takes the time of a room is stored only in the state in which its conflicts were searched.
+//! - A reader of single calendars adds a meeting only in the state in which no hidden calendar has its UID.
 
 use calendar::{Calendar, CalendarError, Kind};
 use itip::{Owner, Scheduler, Write};
@@ -154,14 +155,19 @@ impl<'a> Snapshot<'a> {
     }
 
     pub(crate) async fn is_meeting(&self, item: &Item) -> Result<bool> {
-        let scheduler = self.scheduler(item.row.place.collection);
         let text = item.data.as_ref().map(|data| data.text.clone()).unwrap_or_default();
+        self.has_role(item.row.place.collection, text).await
+    }
+
+    /// Whether the text would be a meeting of the owner in this calendar.
+    pub(crate) async fn has_role(&self, calendar: CollectionId, text: String) -> Result<bool> {
+        let scheduler = self.scheduler(calendar);
         let has_role = move || Calendar::parse(&text).is_ok_and(|event| scheduler.role(&event).is_some());
         self.service.run_heavy(self.account, has_role).await
     }
 
     /// The store lets a reader of single calendars reuse any UID. A second copy of a meeting would get the mail for the first.
-    async fn check_only_copy(&self, uid: &str, is_new: bool) -> Result<()> {
+    pub(crate) async fn check_only_copy(&self, uid: &str, is_new: bool) -> Result<()> {
         let owner = self.owner();
         let mut rows = owner.events_with_uid(uid).await?;
         if rows.iter().any(|row| self.list.get(row.place.collection).is_none()) {
@@ -222,8 +228,8 @@ impl<'a> Snapshot<'a> {
         self.list.head.state(DataKind::CalendarEvent)
     }
 
-    /// The texts of the other events that may take the time of a room in `span`, whoever asks.
-    pub(crate) async fn bookings(&self, uid: &str, span: Span) -> Result<Vec<String>> {
+    /// The texts of the events with other UIDs that may take the time of a room in `span`, whoever asks.
+    pub(crate) async fn bookings(&self, uids: &[String], span: Span) -> Result<Vec<String>> {
         let room = self.owner();
         let span = Span {
             start: span.start.max(now_seconds()),
@@ -248,7 +254,7 @@ impl<'a> Snapshot<'a> {
                 if bytes > RANGE_BYTES_MAX {
                     return Err(CalendarError::TooManySteps.into());
                 }
-                let others = page.into_iter().filter(|item| item.row.uid != uid);
+                let others = page.into_iter().filter(|item| !uids.contains(&item.row.uid));
                 texts.extend(others.filter_map(|item| Some(item.data?.text)));
             }
         }
@@ -261,12 +267,13 @@ impl<'a> Snapshot<'a> {
     }
 
     /// Refuses an event for which a room is not free. Returns the state in which that holds, if it matters. `pending` has the texts
-    /// of the bookings that the same entry stores.
+    /// of the bookings that the same entry stores. The stored event with the UID `replaced` does not count.
     pub(crate) async fn check_room(
         &self,
         put: &PutItem,
         event: Calendar,
         pending: Vec<String>,
+        replaced: Option<String>,
     ) -> Result<Option<LogState>> {
         let is_opaque =
             |item: &calendar::Component| Kind::of(item) == Some(Kind::Event) && !item.has("TRANSP", "TRANSPARENT");
@@ -274,7 +281,8 @@ impl<'a> Snapshot<'a> {
         let Some(facts) = put.event.filter(|_| is_booking) else {
             return Ok(None);
         };
-        let mut others = self.bookings(&put.uid, facts.span).await?;
+        let uids = Vec::from_iter(replaced.into_iter().chain([put.uid.clone()]));
+        let mut others = self.bookings(&uids, facts.span).await?;
         others.extend(pending);
         let mut scheduler = self.scheduler(put.place.collection);
         let search = move || scheduler.conflicts(&event, &mut parsed(others));
@@ -290,24 +298,54 @@ impl<'a> Snapshot<'a> {
         Ok(Some(self.state()))
     }
 
-    /// Stores a user's change. `state` is the one that the user demands. `None` if it has to be decided again.
-    pub(crate) async fn commit(&self, prepared: Prepared, state: Option<LogState>) -> Result<Option<Stored>> {
-        let Prepared {
-            put,
-            calendar,
-            former,
-            is_meeting,
-        } = prepared;
+    /// Checks a user's change, which may follow `earlier` in one entry. Returns the state in which the result holds, if it matters.
+    async fn check_change(&self, prepared: &Prepared, earlier: Option<&PutItem>) -> Result<Option<LogState>> {
+        let (put, is_new) = (&prepared.put, prepared.former.is_none());
         self.check_writable(put.place.collection)?;
         if put.announcement.is_some() {
             self.check_may_send().await?;
         }
-        if is_meeting && self.account.is_shared() {
-            Box::pin(self.check_only_copy(&put.uid, former.is_none())).await?;
+        let mut of_uid = None;
+        if prepared.is_meeting && self.account.is_shared() {
+            Box::pin(self.check_only_copy(&put.uid, is_new)).await?;
+            if is_new && self.account.has_partial_reader().await? {
+                of_uid = Some(self.state());
+            }
         }
-        let of_room = Box::pin(self.check_room(&put, calendar, Vec::new())).await?;
+        let booking = earlier.filter(|earlier| self.has_bookings(earlier.place.collection));
+        let pending = Vec::from_iter(booking.map(|booking| booking.text.clone()));
+        let replaced = earlier.map(|earlier| earlier.uid.clone());
+        let of_room = Box::pin(self.check_room(put, prepared.calendar.clone(), pending, replaced)).await?;
+        Ok(of_room.or(of_uid))
+    }
+
+    /// Stores a user's change. `state` is the one that the user demands. `None` if it has to be decided again.
+    pub(crate) async fn commit(&self, prepared: Prepared, state: Option<LogState>) -> Result<Option<Stored>> {
+        Box::pin(self.commit_after(None, prepared, state)).await
+    }
+
+    /// Like [`Self::commit`], after the change of another event in the same entry. Both take effect, or neither.
+    pub(crate) async fn commit_after(
+        &self,
+        earlier: Option<Prepared>,
+        prepared: Prepared,
+        state: Option<LogState>,
+    ) -> Result<Option<Stored>> {
+        let mut required = state;
+        if let Some(earlier) = &earlier {
+            required = required.or(Box::pin(self.check_change(earlier, None)).await?);
+        }
+        let earlier = earlier.map(|earlier| earlier.put);
+        required = required.or(Box::pin(self.check_change(&prepared, earlier.as_ref())).await?);
+        let Prepared {
+            put,
+            former,
+            is_meeting,
+            ..
+        } = prepared;
         let (keeps_schedule_tag, has_moved) = (put.keeps_schedule_tag, put.moved_from.is_some());
-        let (outcome, head) = match self.run(put.into(), state.or(of_room)).await {
+        let operations = Vec::from_iter(earlier.into_iter().chain([put]).map(CollectionOperation::from));
+        let (outcome, head) = match self.run(operations, required).await {
             Ok(Some(done)) => done,
             Ok(None) => return Ok(None),
             Err(error) if state.is_none() && error.is_store(Rejection::StateMismatch) => return Ok(None),
@@ -328,14 +366,21 @@ impl<'a> Snapshot<'a> {
         }))
     }
 
-    /// `None` if the event is no longer the one that was read.
+    /// Runs all operations or none, and returns the outcome of the last. `None` if an event is no longer the one that was read.
     pub(crate) async fn run(
         &self,
-        operation: CollectionOperation,
+        operations: Vec<CollectionOperation>,
         state: Option<LogState>,
     ) -> Result<Option<(CollectionOutcome, CollectionsHead)>> {
+        let mut calendars = self.account.calendars();
+        if operations.len() > 1 {
+            if CollectionOperation::count_for_one_command(&operations) < operations.len() {
+                return Err(CollectionRejection::TooLarge.into());
+            }
+            calendars = calendars.atomically();
+        }
         let condition = state.map(|state| (DataKind::CalendarEvent, state));
-        let mut changed = self.account.calendars().change(condition, vec![operation]).await?;
+        let mut changed = calendars.change(condition, operations).await?;
         match changed.outcomes.pop() {
             Some(CollectionOutcome::Rejected(CollectionRejection::ConditionFailed)) => Ok(None),
             Some(CollectionOutcome::Rejected(rejection)) => Err(rejection.into()),

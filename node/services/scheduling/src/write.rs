@@ -1,4 +1,4 @@
-//! The one path by which a user stores, moves or deletes an event.
+//! The one path by which a user stores, splits, moves or deletes an event.
 //!
 //! Invariant: the alarms of an event are its owner's. Whoever else writes it neither changes nor adds any.
 
@@ -97,7 +97,56 @@ impl Scheduling {
     }
 
     async fn try_store(&self, account: &Account, write: &EventWrite, sent: &Arc<Calendar>) -> Result<Option<Stored>> {
-        let (snapshot, calendar) = (Snapshot::read(self, account).await?, write.place.collection);
+        let snapshot = Snapshot::read(self, account).await?;
+        let change = Box::pin(self.read_change(&snapshot, write, sent)).await?;
+        let scheduler = snapshot.scheduler(write.place.collection);
+        let mut prepared = self.run_heavy(account, move || change.decide(scheduler)).await??;
+        prepared.put.needs_unique_uid |= write.needs_unique_uid;
+        let is_verbatim = prepared.put.text == write.text;
+        let stored = snapshot.commit(prepared, write.state).await?;
+        Ok(stored.map(|stored| Stored { is_verbatim, ..stored }))
+    }
+
+    /// Stores the first part of a series, and its second part as a new event, or neither. The messages about the first are sent
+    /// first, so a room is free when it is asked again. Only the `state` of `first` counts. Returns the second part.
+    ///
+    /// # Errors
+    /// As [`Self::store`].
+    pub fn split<'a>(
+        &'a self,
+        account: &'a Account,
+        first: EventWrite,
+        second: EventWrite,
+    ) -> BoxFuture<'a, Result<Stored>> {
+        Box::pin(async move { with_attempts(|| self.try_split(account, &first, &second)).await })
+    }
+
+    async fn try_split(&self, account: &Account, first: &EventWrite, second: &EventWrite) -> Result<Option<Stored>> {
+        let snapshot = Snapshot::read(self, account).await?;
+        let (ended, series) = Box::pin(self.prepare_part(&snapshot, first, None)).await?;
+        let (continued, _) = Box::pin(self.prepare_part(&snapshot, second, series)).await?;
+        Box::pin(snapshot.commit_after(Some(ended), continued, first.state)).await
+    }
+
+    /// Also returns the event that the part replaces.
+    async fn prepare_part(
+        &self,
+        snapshot: &Snapshot<'_>,
+        write: &EventWrite,
+        continues: Option<Former>,
+    ) -> Result<(Prepared, Option<Former>)> {
+        let (account, text) = (snapshot.account, write.text.clone());
+        let sent = Arc::new(self.run_heavy(account, move || Calendar::parse(&text)).await??);
+        let mut change = self.read_change(snapshot, write, &sent).await?;
+        change.continues = continues;
+        let (former, scheduler) = (change.former.clone(), snapshot.scheduler(write.place.collection));
+        let prepared = self.run_heavy(account, move || change.decide(scheduler)).await??;
+        Ok((prepared, former))
+    }
+
+    /// Reads what the decision about a write depends on.
+    async fn read_change(&self, snapshot: &Snapshot<'_>, write: &EventWrite, sent: &Arc<Calendar>) -> Result<Change> {
+        let (account, calendar) = (snapshot.account, write.place.collection);
         snapshot.check_writable(calendar)?;
         let former = snapshot
             .replaced(write.moved_from.as_ref(), &write.place, &write.condition)
@@ -108,7 +157,7 @@ impl Scheduling {
             if account.is_shared() && !write.is_silent && snapshot.has_scheduling(calendar) {
                 let addresses = self.identities(account.own_account().id()).await?;
                 if scheduler.is_meeting_of(sent, &addresses) {
-                    delegate = Some(Box::pin(Delegate::read(&snapshot, addresses, &uid)).await?);
+                    delegate = Some(Box::pin(Delegate::read(snapshot, addresses, &uid)).await?);
                 }
             }
             match &former {
@@ -127,24 +176,20 @@ impl Scheduling {
                 _ => {}
             }
         }
-        let change = Change {
+        Ok(Change {
             sent: sent.clone(),
             place: write.place.clone(),
             former,
             rival,
             deleted,
+            continues: None,
             delegate,
             options: PutOptions {
                 merges_answers: write.condition.if_schedule_tag.is_some(),
                 is_silent: write.is_silent,
             },
             is_by_owner: !account.is_shared(),
-        };
-        let mut prepared = self.run_heavy(account, move || change.decide(scheduler)).await??;
-        prepared.put.needs_unique_uid |= write.needs_unique_uid;
-        let is_verbatim = prepared.put.text == write.text;
-        let stored = snapshot.commit(prepared, write.state).await?;
-        Ok(stored.map(|stored| Stored { is_verbatim, ..stored }))
+        })
     }
 
     /// Moves an event within its account. Its text stays, and nothing is sent. `state` is as in [`EventWrite`].
@@ -219,7 +264,10 @@ impl Scheduling {
         } else {
             CollectionOperation::DeleteItem(place, condition)
         };
-        Ok(snapshot.run(operation, deletion.state).await?.map(|(_, head)| head))
+        Ok(snapshot
+            .run(vec![operation], deletion.state)
+            .await?
+            .map(|(_, head)| head))
     }
 }
 
@@ -269,6 +317,8 @@ struct Change {
     rival: Option<Former>,
     /// What has had the UID of a new meeting of the owner.
     deleted: Option<Deleted>,
+    /// The series of which it is the second part. That has the owner's alarms.
+    continues: Option<Former>,
     /// The writer, if the text names that person as its organizer, and not the owner.
     delegate: Option<Delegate>,
     options: PutOptions,
@@ -292,7 +342,8 @@ impl Change {
             sent = Arc::new(meeting);
         }
         if !self.is_by_owner {
-            keep_alarms(stored.as_ref(), Arc::make_mut(&mut sent));
+            let series = self.continues.as_ref().map(Former::parse).transpose()?;
+            keep_alarms(stored.as_ref().or(series.as_ref()), Arc::make_mut(&mut sent));
         }
         let write = scheduler.put(stored.as_ref(), &sent, self.options)?;
         // A client may have taken it from a stranger's mail.

@@ -1,6 +1,6 @@
 //! Invitations, answers, changes and cancellations between accounts of the site.
 
-use calendar::Time;
+use calendar::{Time, split};
 use cluster_directory::AddAlias;
 use cluster_directory::testing::{address, address_targets};
 use mail_model::{CollectionId, Grantee, Rights, SendRight};
@@ -11,7 +11,7 @@ use mailstore::command::{
 use mailstore::query::ItemRef;
 use mailstore::record::{Collection, CollectionSettings, DataKind, ItemPlace};
 use node_testing::shares::share_with;
-use scheduling::{Answer, Error, EventDeletion, EventWrite, Participation};
+use scheduling::{Answer, Error, EventDeletion, EventWrite, Participation, import_put};
 
 use super::{ANN, BOB, CID, MORNING, World, answer_in, copy_of, event, mails, meeting, place, stored, text_of};
 
@@ -368,6 +368,11 @@ async fn event_with_the_same_uid_does_not_get_the_mail_for_a_meeting() {
     let second = write(meeting("m", ANN, &[BOB, CID], MORNING));
     let refused = world.scheduling.store(&as_cid, second).await;
     assert!(matches!(refused, Err(Error::NotAllowed { .. })), "{refused:?}");
+    let (text, mut expander) = (meeting("m", ANN, &[BOB, CID], MORNING), world.scheduling.expander(""));
+    let entry = split(&text, &mut expander).unwrap().entries.remove(0);
+    let put = import_put(place("m"), ItemCondition::absent(), entry.object.unwrap());
+    let imported = world.scheduling.import(&as_cid, vec![put.into()]).await.unwrap();
+    assert!(imported[0].is_err(), "{imported:?}");
     let plain = write(event("m", MORNING));
     world.scheduling.store(&as_cid, plain).await.unwrap();
 
@@ -376,6 +381,30 @@ async fn event_with_the_same_uid_does_not_get_the_mail_for_a_meeting() {
     world.settle().await;
     let mut items = bob.calendars().get_items(&[ItemRef::Id(row.id)], true).await.unwrap();
     assert!(items.remove(0).unwrap().data.unwrap().text.contains("SUMMARY:Aims"));
+}
+
+#[tokio::test]
+async fn reader_and_owner_who_add_one_meeting_at_once_leave_one_copy() {
+    let world = World::new().await;
+    let (bob, cid) = (world.account(BOB).await, world.account(CID).await);
+    let creation = CollectionOperation::CreateCollection(CollectionSettings::new("own".to_owned(), "Own".to_owned()));
+    let Ok(CollectionOutcome::Collection(collection)) = bob.calendars().run(creation).await else {
+        panic!("the calendar was not created");
+    };
+    let (access, calendar) = (world.access(), Collection::Calendar(CollectionId::default()));
+    let update = GrantUpdate::of(Grantee::Account(cid.id()), GrantChange::Replace(Rights::PRESET_WRITE));
+    access.change_grants(&bob, calendar, update).await.unwrap();
+    let (as_cid, scheduling) = (world.shared(CID, &bob).await, &world.scheduling);
+    for number in 0..10 {
+        let uid = format!("m{number}");
+        let write = |place| EventWrite::new(place, ItemCondition::absent(), meeting(&uid, ANN, &[BOB], MORNING));
+        let name = format!("{uid}.ics");
+        let (by_owner, by_reader) = tokio::join!(
+            scheduling.store(&bob, write(ItemPlace { collection, name })),
+            scheduling.store(&as_cid, write(place(&uid)))
+        );
+        assert_ne!(by_owner.is_ok(), by_reader.is_ok());
+    }
 }
 
 #[tokio::test]

@@ -110,6 +110,35 @@ async fn moved_booking_is_answered_again_and_frees_its_time() {
     assert_eq!(answer_in(&copy_of(&ann, "a").await, ROOM), "ACCEPTED");
 }
 
+/// The writes that cut the daily series `a` after its second day, and continue it at `start`.
+fn split_at(start: &str, place_of_second: ItemPlace) -> (EventWrite, EventWrite) {
+    let first = event("a", &format!("{MORNING} RRULE:FREQ=DAILY;COUNT=2"));
+    let second = event("b", &format!("DTSTART:{start} DURATION:PT1H RRULE:FREQ=DAILY;COUNT=2"));
+    (
+        EventWrite::new(place("a"), ItemCondition::default(), first),
+        EventWrite::new(place_of_second, ItemCondition::absent(), second),
+    )
+}
+
+#[tokio::test]
+async fn split_stores_both_parts_or_neither() {
+    let (world, room) = with_room(BookingPolicy::default()).await;
+    let series = event("a", &format!("{MORNING} RRULE:FREQ=DAILY;COUNT=4"));
+    world.put(&room, &series).await.unwrap();
+    // The first overlaps the first part. Only the store refuses the name of the second.
+    for (start, name) in [("20700304T093000Z", "b"), ("20700305T093000Z", "b/b")] {
+        let (first, second) = split_at(start, place(name));
+        assert!(world.scheduling.split(&room, first, second).await.is_err(), "{start}");
+        assert_eq!(text_of(&room, "a").await, series);
+        assert!(stored(&room, "b").await.is_none());
+    }
+    // This overlaps only the instances that it replaces.
+    let (first, second) = split_at("20700305T093000Z", place("b"));
+    let new = world.scheduling.split(&room, first, second).await.unwrap();
+    assert_eq!(stored(&room, "b").await.unwrap().row.id, new.id);
+    assert!(text_of(&room, "a").await.contains("COUNT=2"));
+}
+
 #[tokio::test]
 async fn policy_declines_and_a_manager_answers_the_rest() {
     let policy = BookingPolicy {

@@ -1,9 +1,6 @@
 //! `CalendarEvent/set`.
 //!
-//! A change of "this and following" splits the series, which takes up to three entries. None of them loses an instance:
-//! 1. The second part is stored as a new event, without attendees. It is deleted again if the next step is refused.
-//! 2. The first part is ended. That tells the attendees, and frees the rooms.
-//! 3. The second part gets its attendees. So a room is asked only once it is free.
+//! A change of "this and following" splits the series. One entry stores both parts.
 
 use calendar::Calendar;
 use jmap_wire::{Arguments, Object, SetArguments, SetError, changed_properties, into_object, patch_paths};
@@ -23,8 +20,9 @@ use super::write::{Edit, Writer, existing, open};
 use super::{new_place, take_zone};
 use crate::call::Call;
 use crate::capability::EXTENSIONS;
-use crate::collections::{CALENDAR_IDS, item_error, only_collection};
-use crate::error::{Failure, Refused, Result, for_object};
+use crate::collections::{CALENDAR_IDS, item_error, kept_changing, only_collection};
+use crate::error::{Refused, Result, for_object};
+use crate::limits::JMAP_ATTEMPTS_MAX;
 use crate::set_call::SetCall;
 
 /// What the change of an instance applies to.
@@ -162,44 +160,33 @@ impl Run {
     async fn update_following(
         &mut self,
         call: &mut Call<'_>,
-        item: Item,
+        mut item: Item,
         target: Option<CollectionId>,
         (key, patch): (String, Object),
     ) -> Result<Value, Refused> {
-        let (id, calendar) = (item.row.id, item.row.place.collection);
-        if !self.list.rights(calendar).contains(Rights::WRITE) {
+        if !self.list.rights(item.row.place.collection).contains(Rights::WRITE) {
             return Err(SetError::new("forbidden", "you cannot change the events of this calendar").into());
         }
-        let (original, change) = (item.clone(), (key.clone(), patch.clone()));
-        let part = self.writer.edit(call, move |editor, context| {
-            second_part(editor, &open(context, original)?, change)
-        });
-        let Some([alone, whole]) = part.await? else {
-            self.writer
-                .rewrite(call, item, target, Edit::PatchSeries(key, patch))
-                .await?;
-            return Ok(json!({"baseEventId": id.to_string()}));
-        };
-        let (place, has_attendees) = (new_place(target.unwrap_or(calendar)), alone != whole);
-        let write = EventWrite::new(place.clone(), ItemCondition::absent(), alone);
-        let new = self.writer.store_once(call, write).await?;
-        let unchanged = ItemCondition::unchanged(new.tag);
-        if let Err(error) = for_object(self.writer.rewrite(call, item, None, Edit::EndBefore(key)).await)? {
-            let is_undone = for_object(self.writer.delete(call, place, unchanged).await)?;
-            return Err(if is_undone == Ok(true) {
-                error.into()
-            } else {
-                half_split(error).into()
+        for _ in 0..JMAP_ATTEMPTS_MAX {
+            let (row, original, change) = (item.row.clone(), item.clone(), (key.clone(), patch.clone()));
+            let parts = self.writer.edit(call, move |editor, context| {
+                both_parts(editor, &open(context, original)?, change)
             });
+            let Some([first, second]) = parts.await? else {
+                self.writer
+                    .rewrite(call, item, target, Edit::PatchSeries(key, patch))
+                    .await?;
+                return Ok(json!({"baseEventId": row.id.to_string()}));
+            };
+            let place = new_place(target.unwrap_or(row.place.collection));
+            let first = EventWrite::new(row.place, ItemCondition::unchanged(row.tag), first);
+            let second = EventWrite::new(place, ItemCondition::absent(), second);
+            if let Some(new) = self.writer.split(call, first, second).await? {
+                return Ok(json!({"baseEventId": new.id.to_string()}));
+            }
+            item = existing(call, row.id).await?;
         }
-        if has_attendees {
-            let stored = self
-                .writer
-                .store_once(call, EventWrite::new(place, unchanged, whole))
-                .await;
-            for_object(stored)?.map_err(half_split)?;
-        }
-        Ok(json!({"baseEventId": new.id.to_string()}))
+        Err(kept_changing(CollectionKind::Calendars).into())
     }
 
     async fn destroy(&mut self, call: &mut Call<'_>, id: &str) -> Result<(), Refused> {
@@ -236,31 +223,18 @@ impl Run {
     }
 }
 
-/// The text of the second part of a series without its attendees, and with them. `None` if there is no first part.
-fn second_part(
+/// The texts of the first and the second part of a series. `None` if there is no first part.
+fn both_parts(
     editor: &mut Editor<'_>,
     calendar: &Calendar,
     (key, patch): (String, Object),
 ) -> Result<Option<[String; 2]>, jscalendar::Refusal> {
-    if editor.end_before(calendar, &key)?.is_none() {
+    let Some(first) = editor.end_before(calendar, &key)? else {
         return Ok(None);
-    }
+    };
     if !jscalendar::is_origin(calendar, editor.addresses) {
         return Err(SetError::new("forbidden", "only the organizer can split a series").into());
     }
-    let mut part = editor.continue_from(calendar, &key, &Uuid::new_v4().to_string(), patch)?;
-    // A refusal of the last step would leave the series half split.
-    editor.expander.check(&part)?;
-    let whole = part.to_string();
-    part.items_mut().for_each(|item| item.remove("ATTENDEE"));
-    Ok(Some([part.to_string(), whole]))
-}
-
-fn half_split(error: SetError) -> Failure {
-    let error = Value::from(error);
-    let cause = error["description"].as_str().unwrap_or_default();
-    Failure::new(
-        "serverPartialFail",
-        format!("the series is split only in part: {cause}"),
-    )
+    let second = editor.continue_from(calendar, &key, &Uuid::new_v4().to_string(), patch)?;
+    Ok(Some([first.to_string(), second.to_string()]))
 }

@@ -153,8 +153,25 @@ impl Writer {
         Ok(stored)
     }
 
+    /// Stores both parts of a series, or neither. Returns the second, or `None` if the first is not as its condition says.
+    pub(super) async fn split(
+        &mut self,
+        call: &mut Call<'_>,
+        mut first: EventWrite,
+        mut second: EventWrite,
+    ) -> Result<Option<Stored>, Refused> {
+        first.state = self.set.condition().map(|(_, state)| state);
+        (first.is_silent, second.is_silent) = (self.is_silent, self.is_silent);
+        let result = call.jmap.scheduling.split(&call.account, first, second).await;
+        let stored = unless_conflict(call, result).await?;
+        if let Some(stored) = &stored {
+            self.record(call, stored.head);
+        }
+        Ok(stored)
+    }
+
     /// False if the event is not as the condition says.
-    pub(super) async fn delete(
+    async fn delete(
         &mut self,
         call: &mut Call<'_>,
         place: ItemPlace,

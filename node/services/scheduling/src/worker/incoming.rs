@@ -255,7 +255,10 @@ impl Message<'_> {
     ) -> Result<(PutItem, &'static str)> {
         let (service, put, copy) = (snapshot.service.clone(), received.put, received.calendar);
         let others = snapshot
-            .bookings(&put.uid, put.event.map_or(Span::ALL, |facts| facts.span))
+            .bookings(
+                std::slice::from_ref(&put.uid),
+                put.event.map_or(Span::ALL, |facts| facts.span),
+            )
             .await?;
         let language = match self.credentials.addresses.first() {
             Some(author) => service.delivery.mail_language(MailReader::Address(author)).await,

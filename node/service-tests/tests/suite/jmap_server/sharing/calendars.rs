@@ -68,6 +68,27 @@ async fn delegate_neither_sees_nor_removes_the_alerts_of_the_owner() {
 }
 
 #[tokio::test]
+async fn split_by_a_delegate_keeps_the_alerts_of_the_owner() {
+    let (_node, office) = start().await;
+    let calendar = shared_calendar(&office, json!({"mayReadItems": true, "mayWriteAll": true})).await;
+    let properties = json!({
+        "alerts": {"a": {"trigger": {"offset": "-PT5M"}}},
+        "recurrenceRule": {"frequency": "weekly", "count": 4},
+    });
+    add_event(&office.owner, &calendar, properties).await;
+    let filter = json!({"after": "2070-03-15T00:00:00", "before": "2070-03-20T00:00:00"});
+    let query = json!({"filter": filter, "expandRecurrences": true});
+    let third = text(&office.reader.call("CalendarEvent/query", query).await["ids"][0]);
+    let split = json!({"update": {&third: {"title": "New"}}, "scope": "following"});
+    let response = office.reader.call("CalendarEvent/set", split).await;
+    let second = office
+        .owner
+        .get(EVENT, &text(&response["updated"][&third]["baseEventId"]))
+        .await;
+    assert!(second["title"] == "New" && second["alerts"].is_object(), "{second}");
+}
+
+#[tokio::test]
 async fn name_and_colour_are_those_of_the_reader() {
     let (_node, office) = start().await;
     let id = shared_calendar(&office, json!({"mayReadItems": true})).await;
