@@ -59,6 +59,22 @@ impl Scheduler {
         Ok(Some(meeting))
     }
 
+    /// Whether the attendees would get a message about this change, if the meeting were in the delegate's own calendar.
+    ///
+    /// # Errors
+    /// If its times cannot be read.
+    pub fn concerns_guests(
+        &mut self,
+        stored: &Calendar,
+        sent: &Calendar,
+        delegate: &[Address],
+    ) -> Result<bool, CalendarError> {
+        let own = std::mem::replace(&mut self.owner.addresses, delegate.to_vec());
+        let outgoing = self.messages(Some(stored), Some(sent), &[]);
+        self.owner.addresses = own;
+        Ok(!outgoing?.is_empty())
+    }
+
     fn is_delegate(&self, line: &Property, delegate: &[Address]) -> bool {
         address(line).is_some_and(|address| is_among(&address, delegate) && !self.owner.has(&address))
     }

@@ -1,6 +1,8 @@
 //! Somebody stores a meeting in the calendar of another account, and is named as its organizer. See [`Scheduler::take_over`].
 //!
-//! Invariant: a meeting whose invitations the delegate's own account has sent never gets another organizer.
+//! Invariants
+//! - A meeting whose invitations the delegate's own account has sent never gets another organizer.
+//! - The delegate's change is refused if the attendees have to learn of it, and no account would tell them.
 
 use calendar::Calendar;
 use itip::{Role, Scheduler};
@@ -46,6 +48,12 @@ impl Delegate {
         if meeting.is_some() && self.has_original {
             let text = "your own calendar has this meeting, and it cannot move to another account; invite that account instead";
             return Err(Error::not_allowed("unique-scheduling-object-resource", text));
+        }
+        if let Some(stored) = stored.filter(|_| meeting.is_none() && !self.has_original)
+            && scheduler.concerns_guests(stored, sent, &self.addresses)?
+        {
+            let text = "the attendees would not learn of this change: you organize this meeting, so move it to your own calendar first";
+            return Err(Error::not_allowed("allowed-organizer-scheduling-object-change", text));
         }
         Ok(meeting)
     }

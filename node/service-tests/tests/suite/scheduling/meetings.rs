@@ -290,7 +290,13 @@ async fn meeting_that_the_delegate_has_sent_keeps_its_organizer() {
         ..EventWrite::new(place("c"), ItemCondition::absent(), copied.clone())
     };
     assert!(world.scheduling.store(&as_ann, silent).await.unwrap().is_verbatim);
+    let coloured = copied.replace("SUMMARY", "COLOR:red\r\nSUMMARY");
+    assert!(world.put(&as_ann, &coloured).await.unwrap().is_verbatim);
     let renamed = copied.replace("Plans", "Aims");
+    let refused = world.put(&as_ann, &renamed).await.unwrap_err();
+    assert!(refused.to_string().contains("would not learn"), "{refused}");
+    // Her own copy tells the attendees.
+    world.put(&ann, &renamed).await.unwrap();
     assert!(world.put(&as_ann, &renamed).await.unwrap().is_verbatim);
 }
 
