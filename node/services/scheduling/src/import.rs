@@ -111,6 +111,6 @@ impl Snapshot<'_> {
         let text = put.text.clone();
         let parse = move || Calendar::parse(&text);
         let event = self.service.run_heavy(self.account, parse).await??;
-        Ok(self.check_room(put, event, pending, None).await?.or(of_uid))
+        Ok(self.check_room(put, &event, pending, None).await?.or(of_uid))
     }
 }

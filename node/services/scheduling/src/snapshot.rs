@@ -271,7 +271,7 @@ impl<'a> Snapshot<'a> {
     pub(crate) async fn check_room(
         &self,
         put: &PutItem,
-        event: Calendar,
+        event: &Calendar,
         pending: Vec<String>,
         replaced: Option<String>,
     ) -> Result<Option<LogState>> {
@@ -284,7 +284,7 @@ impl<'a> Snapshot<'a> {
         let uids = Vec::from_iter(replaced.into_iter().chain([put.uid.clone()]));
         let mut others = self.bookings(&uids, facts.span).await?;
         others.extend(pending);
-        let mut scheduler = self.scheduler(put.place.collection);
+        let (mut scheduler, event) = (self.scheduler(put.place.collection), event.clone());
         let search = move || scheduler.conflicts(&event, &mut parsed(others));
         let conflicts = self.service.run_heavy(self.account, search).await??;
         if let Some(first) = conflicts.first() {
@@ -315,7 +315,7 @@ impl<'a> Snapshot<'a> {
         let booking = earlier.filter(|earlier| self.has_bookings(earlier.place.collection));
         let pending = Vec::from_iter(booking.map(|booking| booking.text.clone()));
         let replaced = earlier.map(|earlier| earlier.uid.clone());
-        let of_room = Box::pin(self.check_room(put, prepared.calendar.clone(), pending, replaced)).await?;
+        let of_room = Box::pin(self.check_room(put, &prepared.calendar, pending, replaced)).await?;
         Ok(of_room.or(of_uid))
     }
 
