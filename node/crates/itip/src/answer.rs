@@ -1,12 +1,13 @@
 //! The owner answers an invitation, for the whole meeting or for one instance.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use calendar::{Calendar, CalendarError, Time, set_parameter};
 
 use crate::error::{Refusal, Result};
 use crate::meeting::{Key, Meeting};
-use crate::participant::{AGENT, Answer, SENT, STATUS};
+use crate::participant::{AGENT, Answer, SENT, STATUS, has_parameter};
 use crate::scheduler::{Role, Scheduler, Write};
 
 impl Scheduler {
@@ -66,6 +67,27 @@ impl Scheduler {
         Ok(())
     }
 
+    /// Thunderbird marks an invitation or update that it takes from a mail with `SCHEDULE-AGENT=CLIENT`, but at its default
+    /// settings it then sends no reply. Returns such a copy without the mark, so that the server replies. `None` for any other.
+    #[must_use]
+    pub fn take_over_reply(&self, stored: Option<&Calendar>, sent: &Calendar) -> Option<Calendar> {
+        let mut organizers = sent.items().filter_map(|item| item.first("ORGANIZER"));
+        let is_marked = organizers.any(|line| has_parameter(line, AGENT, "CLIENT"));
+        if !is_marked || self.role(sent) != Some(Role::Attendee) {
+            return None;
+        }
+        let is_from_new_mail = match stored {
+            Some(stored) => !mails_taken(sent).is_subset(&mails_taken(stored)),
+            // A published event lacks this property, and needs no reply.
+            None => sent.items().any(|item| item.first("X-MOZ-INVITED-ATTENDEE").is_some()),
+        };
+        is_from_new_mail.then(|| {
+            let mut copy = sent.clone();
+            set_organizer_parameter(&mut copy, AGENT, None);
+            copy
+        })
+    }
+
     fn keys_of_series_answer(&self, meeting: &Meeting, answer: Answer) -> Vec<Key> {
         let of_series = meeting.series().and_then(|series| self.owner.answer(&series.component));
         let follows = |old: Answer| {
@@ -93,6 +115,15 @@ impl Scheduler {
         write.announces = announces;
         Ok(write)
     }
+}
+
+/// The `SEQUENCE` and `DTSTAMP` of the mails from which Thunderbird has taken the items.
+fn mails_taken(copy: &Calendar) -> BTreeSet<(String, Option<String>)> {
+    let versions = copy.items().filter_map(|item| {
+        let sequence = item.text("X-MOZ-RECEIVED-SEQUENCE")?;
+        Some((sequence, item.text("X-MOZ-RECEIVED-DTSTAMP")))
+    });
+    versions.collect()
 }
 
 fn set_organizer_parameter(copy: &mut Calendar, name: &str, value: Option<&str>) {

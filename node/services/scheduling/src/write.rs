@@ -39,6 +39,8 @@ pub struct EventWrite {
     pub is_silent: bool,
     /// Whether a new event fails if another calendar with scheduling has its UID. A meeting always does.
     pub needs_unique_uid: bool,
+    /// See [`Scheduler::take_over_reply`].
+    pub is_from_thunderbird: bool,
 }
 
 impl EventWrite {
@@ -53,6 +55,7 @@ impl EventWrite {
             state: None,
             is_silent: false,
             needs_unique_uid: false,
+            is_from_thunderbird: false,
         }
     }
 }
@@ -189,6 +192,7 @@ impl Scheduling {
                 is_silent: write.is_silent,
             },
             is_by_owner: !account.is_shared(),
+            is_from_thunderbird: write.is_from_thunderbird,
         })
     }
 
@@ -323,6 +327,7 @@ struct Change {
     delegate: Option<Delegate>,
     options: PutOptions,
     is_by_owner: bool,
+    is_from_thunderbird: bool,
 }
 
 impl Change {
@@ -340,6 +345,11 @@ impl Change {
             && let Some(meeting) = delegate.hand_over(&mut scheduler, stored.as_ref(), &sent)?
         {
             sent = Arc::new(meeting);
+        }
+        if self.is_from_thunderbird
+            && let Some(copy) = scheduler.take_over_reply(stored.as_ref(), &sent)
+        {
+            sent = Arc::new(copy);
         }
         if !self.is_by_owner {
             let series = self.continues.as_ref().map(Former::parse).transpose()?;

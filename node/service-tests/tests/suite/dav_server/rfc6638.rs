@@ -176,6 +176,56 @@ async fn rfc9110_s9_3_4_answer_under_a_new_name_is_created_and_replaces_the_unan
     );
 }
 
+const THUNDERBIRD: &str = "Mozilla/5.0 Gecko/20100101 Thunderbird/153.0";
+const FROM_INVITATION: &str = "X-MOZ-RECEIVED-SEQUENCE:0 X-MOZ-RECEIVED-DTSTAMP:20260101T000000Z";
+
+/// Stores an answer as Thunderbird does for a mail, and returns the answer that Ann has after that.
+async fn answer_mail(world: &World, ann: &Client, name: &str, agent: &str, (answer, lines): (&str, &str)) -> String {
+    let (address, lines) = (format!("{name}@demo.test"), format!("{MORNING} {lines}"));
+    let line = format!(";RSVP=TRUE:mailto:{address}");
+    let text = meeting("m", ANN, &[BOB, CID], &lines)
+        .replace(&format!("NEEDS-ACTION{line}"), &format!("{answer}{line}"))
+        .replace("ORGANIZER:", "ORGANIZER;SCHEDULE-AGENT=CLIENT:");
+    let attendee = Client::with_calendars(&world.node.services, name).await;
+    let put = attendee
+        .send("PUT", "calendar/own", &[("user-agent", agent)], text)
+        .await;
+    assert!(matches!(put.status, 201 | 204), "{put:?}");
+    world.settle().await;
+    answer_at(ann, &address).await
+}
+
+#[tokio::test]
+async fn s7_1_reply_is_left_to_the_client_unless_thunderbird_has_just_read_a_mail() {
+    let (world, ann, _) = with_meeting().await;
+    let from_update = FROM_INVITATION.replace("20260101", "20260102");
+    for (name, agent, copy, expected) in [
+        ("user2", "other", ("ACCEPTED", FROM_INVITATION), "NEEDS-ACTION"),
+        ("user2", THUNDERBIRD, ("TENTATIVE", FROM_INVITATION), "NEEDS-ACTION"),
+        ("user2", THUNDERBIRD, ("DECLINED", from_update.as_str()), "DECLINED"),
+        ("user3", THUNDERBIRD, ("ACCEPTED", FROM_INVITATION), "ACCEPTED"),
+    ] {
+        assert_eq!(answer_mail(&world, &ann, name, agent, copy).await, expected, "{copy:?}");
+    }
+}
+
+#[tokio::test]
+async fn s7_1_thunderbird_answers_an_invitation_that_the_calendar_lacks_but_no_published_event() {
+    let (world, ann, _) = with_meeting().await;
+    let invited = format!("{FROM_INVITATION} X-MOZ-INVITED-ATTENDEE:mailto:{CID}");
+    for (name, lines, expected) in [
+        ("user2", FROM_INVITATION, "NEEDS-ACTION"),
+        ("user3", invited.as_str(), "ACCEPTED"),
+    ] {
+        let attendee = Client::with_calendars(&world.node.services, name).await;
+        let href = only_member(&attendee, "calendar/").await;
+        let deleted = attendee.send("DELETE", &href, &[("schedule-reply", "F")], "").await;
+        deleted.assert(204, "");
+        let answer = answer_mail(&world, &ann, name, THUNDERBIRD, ("ACCEPTED", lines)).await;
+        assert_eq!(answer, expected);
+    }
+}
+
 #[tokio::test]
 async fn s3_2_3_meeting_is_moved_without_a_message_and_is_in_one_calendar_only() {
     let (_world, ann, _) = with_meeting().await;

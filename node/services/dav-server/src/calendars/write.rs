@@ -21,6 +21,7 @@ pub(crate) async fn put(scope: &Scope, source: &AccountCollections, place: ItemP
     let text = text.map_err(|_| Precondition::ValidData.refusal("the entry is not in UTF-8"))?;
     let write = EventWrite {
         is_silent: !allows_schedule_reply(headers.schedule_reply.as_deref())?,
+        is_from_thunderbird: headers.is_thunderbird,
         ..EventWrite::new(place, headers.change_condition(CollectionKind::Calendars)?, text)
     };
     let stored = store(scope, source, write).await?;
