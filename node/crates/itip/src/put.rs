@@ -10,7 +10,7 @@ use crate::scheduler::{Role, Scheduler, Write};
 /// What the headers of a PUT ask for.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct PutOptions {
-    /// It has `If-Schedule-Tag-Match`, so the client may not know the latest answers of others.
+    /// The client may not know the latest answers of others, as with `If-Schedule-Tag-Match`.
     pub merges_answers: bool,
     /// It is to send nothing, as with `Schedule-Reply: F`.
     pub is_silent: bool,

@@ -39,7 +39,7 @@ pub struct EventWrite {
     pub is_silent: bool,
     /// Whether a new event fails if another calendar with scheduling has its UID. A meeting always does.
     pub needs_unique_uid: bool,
-    /// See [`Scheduler::take_over_reply`].
+    /// Whether the client is Thunderbird, whose answers and repeated writes have rules of their own.
     pub is_from_thunderbird: bool,
 }
 
@@ -57,6 +57,12 @@ impl EventWrite {
             needs_unique_uid: false,
             is_from_thunderbird: false,
         }
+    }
+
+    /// Whether the client may not have the latest answers. Thunderbird knows no schedule tag. When an answer has changed the entity
+    /// tag, it offers to repeat the write without a condition.
+    fn may_lack_answers(&self) -> bool {
+        self.condition.if_schedule_tag.is_some() || (self.is_from_thunderbird && self.condition.if_match.is_none())
     }
 }
 
@@ -188,7 +194,7 @@ impl Scheduling {
             continues: None,
             delegate,
             options: PutOptions {
-                merges_answers: write.condition.if_schedule_tag.is_some(),
+                merges_answers: write.may_lack_answers(),
                 is_silent: write.is_silent,
             },
             is_by_owner: !account.is_shared(),

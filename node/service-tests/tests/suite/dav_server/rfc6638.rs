@@ -227,6 +227,24 @@ async fn s7_1_thunderbird_answers_an_invitation_that_the_calendar_lacks_but_no_p
 }
 
 #[tokio::test]
+async fn s3_2_10_answer_survives_a_write_that_thunderbird_repeats_without_its_condition() {
+    let (world, ann, _) = with_meeting().await;
+    let (old, agent) = (ann.get("calendar/m").await.body, ("user-agent", THUNDERBIRD));
+    answer_mail(&world, &ann, "user2", THUNDERBIRD, ("ACCEPTED", FROM_INVITATION)).await;
+    let repeated = ann
+        .send("PUT", "calendar/m", &[agent], old.replace("Plans", "Aims"))
+        .await;
+    repeated.assert(204, "");
+    assert_eq!(answer_at(&ann, BOB).await, "ACCEPTED");
+
+    // A client that has seen the answer asks again in this way.
+    let seen = ann.get("calendar/m").await;
+    let headers = [agent, ("if-match", seen.header("etag"))];
+    ann.send("PUT", "calendar/m", &headers, old).await.assert(204, "");
+    assert_eq!(answer_at(&ann, BOB).await, "NEEDS-ACTION");
+}
+
+#[tokio::test]
 async fn s3_2_3_meeting_is_moved_without_a_message_and_is_in_one_calendar_only() {
     let (_world, ann, _) = with_meeting().await;
     ann.send("MKCALENDAR", "work/", &[], "").await.assert(201, "");
