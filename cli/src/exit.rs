@@ -25,10 +25,15 @@ pub(crate) const UNCERTAIN: u8 = 5;
 /// The exit status for an error.
 #[must_use]
 pub fn from_error(error: &anyhow::Error) -> ExitCode {
-    let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<CallError>());
-    if causes.any(CallError::is_uncertain) {
+    if is_uncertain(error) {
         UNCERTAIN.into()
     } else {
         NOT_DONE.into()
     }
+}
+
+/// Whether an error leaves the outcome of a change unknown.
+pub(crate) fn is_uncertain(error: &anyhow::Error) -> bool {
+    let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<CallError>());
+    causes.any(CallError::is_uncertain)
 }

@@ -1,10 +1,13 @@
-//! Tests of `account import` against mock nodes: its warnings, and its final comparison.
+//! Tests of `account import` against mock nodes: its warnings, its exit statuses and its final comparison.
 
 use std::fs;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde_json::{Value, json};
 
 use super::daily::{run, site};
+use super::site::Site;
 
 /// The result of a row for an existing account, with further fields.
 fn plan(changes: &[&str], fields: &[(&str, bool)]) -> Value {
@@ -104,4 +107,54 @@ fn teams_are_compared_after_their_import() {
     for expected in ["differs after the import: members", "is missing after the import"] {
         assert!(stderr.contains(expected), "{stderr}");
     }
+}
+
+/// Imports an account with a team, and refuses the call `refused_path`. Returns the status, the output, the notes, and whether the
+/// account was imported.
+fn import_with_refusal(refused_path: &'static str) -> (i32, String, String, bool) {
+    let is_imported = Arc::new(AtomicBool::new(false));
+    let (mut site, is_imported_at_node) = (Site::new(), is_imported.clone());
+    site.mock_node(0, move |path| {
+        let path = path.strip_prefix("/v1/")?;
+        if path == refused_path {
+            return Some((409, json!({"kind": "refused", "error": "not now"}).to_string()));
+        }
+        if path == "account/import" {
+            is_imported_at_node.store(true, Ordering::Relaxed);
+        }
+        let reply = match path {
+            "upgrade" => json!({"allowed": {"level": 24}, "nodes": [], "groups": []}),
+            "account/import" | "account/import/check" if is_imported_at_node.load(Ordering::Relaxed) => {
+                json!([plan(&[], &[("has_mailboxes", true)])])
+            }
+            "account/import/check" => json!([plan(&["name"], &[])]),
+            _ => page(json!([])),
+        };
+        Some((200, reply.to_string()))
+    });
+    site.close(1);
+    let file = site.path("people.csv");
+    fs::write(&file, "address,name,teams\nann@a.org,Ann,Lab\n").unwrap();
+    let (status, stdout, stderr) = run(&site, &format!("account import {} --json", file.display()));
+    (status, stdout, stderr, is_imported.load(Ordering::Relaxed))
+}
+
+#[test]
+fn refusal_before_the_first_change_has_status_1_and_does_not_blame_the_file() {
+    for path in ["domain/list", "team/list"] {
+        let (status, _, stderr, is_imported) = import_with_refusal(path);
+        assert!(status == 1 && !is_imported, "{path}: {stderr}");
+        assert!(stderr.contains("not now") && !stderr.contains("people.csv"), "{stderr}");
+    }
+}
+
+#[test]
+fn import_that_stops_partway_has_status_3() {
+    let (status, _, stderr, _) = import_with_refusal("account/import");
+    assert!(status == 3 && stderr.contains("stopped partway"), "{stderr}");
+
+    let (status, stdout, stderr, is_imported) = import_with_refusal("account/list");
+    assert!(status == 3 && is_imported, "{stderr}");
+    assert!(stderr.contains("the teams are not all imported"), "{stderr}");
+    assert_eq!(serde_json::from_str::<Value>(&stdout).unwrap()["updated"], 1);
 }

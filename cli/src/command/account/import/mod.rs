@@ -36,8 +36,8 @@ use self::table::{Entry, ReadOptions, Table};
 use self::unusable_passwords::{UnusablePassword, drop_refused_passwords};
 use crate::admin_client::AdminClient;
 use crate::command::date_order::DateOrderOption;
-use crate::command::{Global, block_on, domain, level, note};
-use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
+use crate::command::{Global, block_on, domain, level, note, team};
+use crate::exit::{self, NEEDS_ATTENTION, NOT_DONE};
 use crate::input_file;
 use crate::limits::IMPORT_ERRORS_SHOWN_MAX;
 use crate::output::{self, Rows};
@@ -57,8 +57,8 @@ use crate::output::{self, Rows};
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast account import people.csv --dry-run\n  \
     holdfast account import people.csv --generate-passwords passwords.csv --must-change-password\n\n\
-    If any line has an error, it exits with status 1 and imports nothing. If a line fails later, or differs in the \
-    final comparison, or an account does not get its password or POSIX attributes because they are unusable, \
+    If any line has an error, it exits with status 1 and imports nothing. If it stops partway, or a line fails later or \
+    differs in the final comparison, or an account does not get its password or POSIX attributes because they are unusable, \
     it exits with status 3.")]
 pub(in crate::command) struct Import {
     /// The file, or - for standard input
@@ -124,7 +124,7 @@ struct ChangedAccount {
 }
 
 pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> anyhow::Result<ExitCode> {
-    let mut table = read_table(global, client, import).with_context(|| format!("read {}", import.file.display()))?;
+    let mut table = read_table(global, client, import)?;
     drop_unsupported(global, client, &mut table)?;
     let reason = match import.without_posix {
         true => "as --without-posix says",
@@ -157,24 +157,40 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
         note(&format!("nothing was imported; lines with errors: {count}"));
         return Ok(NOT_DONE.into());
     }
+    if !team_entries.is_empty() {
+        // A token that is limited to some domains fails here, before any account has changed.
+        let readable = global.block_on(team::fetch_all(client))?;
+        readable.context("nothing was imported, because the file has teams")?;
+    }
     note_copied_people(&planned);
     settle_passwords(import, &mut planned)?;
     let errors = if import.dry_run {
         Vec::new()
     } else {
-        apply(global, client, &planned)?
+        match apply(global, client, &planned) {
+            Ok(errors) => errors,
+            Err(error) => return stopped_partway(error),
+        }
     };
     let new_accounts = import.dry_run.then(|| planned_accounts(&planned));
     let mut report = Report::new(import.dry_run, planned, errors);
-    let teams = teams::import(global, client, team_entries, new_accounts)
-        .context("the teams are not all imported; run the import again to complete it")?;
+    report.errors.extend(unusable_posix);
+    report.unusable_passwords = unusable_passwords;
+    let teams = match teams::import(global, client, team_entries, new_accounts) {
+        Ok(teams) => teams,
+        Err(error) if import.dry_run => return Err(error),
+        Err(error) => {
+            print_report(global, &report)?;
+            return stopped_partway(
+                error.context("the teams are not all imported; run the import again to complete it"),
+            );
+        }
+    };
     (report.teams_created, report.teams_updated) = (teams.created, teams.updated);
     if report.created + report.teams_created > 0 {
         crate::command::posix::note_used_up_range(global, client);
     }
-    report.errors.extend(unusable_posix);
     report.errors.extend(teams.errors);
-    report.unusable_passwords = unusable_passwords;
     print_report(global, &report)?;
     print_unusable_passwords(global, &report.unusable_passwords);
     if report.errors.is_empty() {
@@ -187,6 +203,15 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
         "lines that were imported partly or not at all: {}; fix the causes, and run the import again",
         report.errors.len()
     ));
+    Ok(NEEDS_ATTENTION.into())
+}
+
+/// Ends an import that has begun to make changes. Status 1 would say that nothing has changed.
+fn stopped_partway(error: anyhow::Error) -> anyhow::Result<ExitCode> {
+    if exit::is_uncertain(&error) {
+        return Err(error);
+    }
+    note(&format!("{error:#}"));
     Ok(NEEDS_ATTENTION.into())
 }
 
@@ -223,7 +248,8 @@ fn planned_accounts(planned: &[Planned]) -> Vec<AccountRow> {
 }
 
 fn read_table(global: &Global, client: &AdminClient, import: &Import) -> anyhow::Result<Table> {
-    let text = input_file::read_text(&import.file, import.encoding)?;
+    let reading = || format!("read {}", import.file.display());
+    let text = input_file::read_text(&import.file, import.encoding).with_context(reading)?;
     let domains = global.block_on(domain::fetch_all(client))??.into_iter();
     let domains = Vec::from_iter(domains.filter(|row| row.alias_of.is_none()).map(|row| row.domain));
     let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
@@ -234,8 +260,12 @@ fn read_table(global: &Global, client: &AdminClient, import: &Import) -> anyhow:
         ignores_posix: import.without_posix
             || !global.block_on(level::has_reached(client, Level::POSIX_ACCOUNTS))??,
     };
-    if ldif::is_ldif(&text) {
-        let (mut table, notes) = entries::parse(&text, client.config().ldap.as_ref(), &options)?;
+    parse_table(client, &text, &options).with_context(reading)
+}
+
+fn parse_table(client: &AdminClient, text: &str, options: &ReadOptions<'_>) -> anyhow::Result<Table> {
+    if ldif::is_ldif(text) {
+        let (mut table, notes) = entries::parse(text, client.config().ldap.as_ref(), options)?;
         table.has_old_passwords = true;
         notes.iter().for_each(|text| note(&output::escaped(text)));
         ensure!(
@@ -244,7 +274,7 @@ fn read_table(global: &Global, client: &AdminClient, import: &Import) -> anyhow:
         );
         return Ok(table);
     }
-    let table = Table::parse(&text, &options)?;
+    let table = Table::parse(text, options)?;
     table.notes.iter().for_each(|text| note(text));
     ensure!(
         table.entries.len() + table.errors.len() > 0,
