@@ -154,6 +154,8 @@ def check_tool(demo: Demo, work: Path) -> None:
     assert "needs the permission" in run(f"account quota {CID} 1G", status=1)
     assert "needs the permission queue" in run("queue list", status=1)
     assert "needs the permission view-cluster" in run("check", status=1)
+    refusal = run(f"trace {CID}", create_token(demo, "machines --role operator"), status=1)
+    assert refusal == "holdfast: this needs the permission trace\n", refusal
     assert "does not work with --token" in run(f"--dir {demo.directory} ca issue --admin eve --out eve", status=1)
     everything = create_token(demo, "everything --role administrator")
     demo.submit(1, CID, "exported")

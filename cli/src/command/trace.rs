@@ -9,7 +9,7 @@ use cluster_config::NodeConfig;
 use futures::future::join_all;
 
 use super::{Global, moment, note};
-use crate::admin_client::AdminClient;
+use crate::admin_client::{AdminClient, CallError};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{TRACE_RECORDS_DEFAULT, TRACE_RECORDS_MAX};
 use crate::output::{self, Cell, Rows, Tone};
@@ -83,7 +83,7 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
     if arguments.before.is_some() && arguments.since > arguments.before {
         note("no line can match, because the time of --since is later than that of --until");
     }
-    let trace = global.block_on(search(&client, &call))?;
+    let trace = global.block_on(search(&client, &call))??;
     trace.unanswered.iter().for_each(|missing| note(&missing.error));
     let unreachable = Vec::from_iter(trace.unanswered.iter().map(|missing| missing.node.as_str()));
     let (records, partly_read) = (trace.records, trace.partly_read);
@@ -136,7 +136,7 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
 
 /// Lets one node ask the others, because each node that the tool calls writes an audit record, which all nodes then store. The tool
 /// itself asks the nodes that are left out: they may run an older release, or be cut off only from that node.
-async fn search(client: &AdminClient, call: &Call) -> ClusterTrace {
+async fn search(client: &AdminClient, call: &Call) -> Result<ClusterTrace, CallError> {
     let mut nodes = Vec::from_iter(&client.config().nodes);
     let mut trace = ClusterTrace::default();
     if let Ok(reply) = client.call_any(&TraceCluster(call.clone())).await {
@@ -147,13 +147,14 @@ async fn search(client: &AdminClient, call: &Call) -> ClusterTrace {
     for (node, answer) in nodes.iter().zip(answers) {
         match answer {
             Ok(reply) => trace.add(call, node.name.as_str(), reply),
+            Err(error) if client.has_token() && error.is_denied() => return Err(error),
             Err(error) => trace.unanswered.push(Unanswered {
                 node: node.name.to_string(),
                 error: error.to_string(),
             }),
         }
     }
-    trace
+    Ok(trace)
 }
 
 /// Keeps those of `nodes` whose logs `trace` lacks, and no longer lists them as unanswered.
