@@ -134,7 +134,8 @@ pub const CONNECTION_ID_BYTES: usize = 8;
 /// Timeout for the first answer from an address. With [`INITIAL_RTT`], a lost first datagram is retransmitted twice within this time.
 pub const DIAL_TIMEOUT: Duration = Duration::from_millis(1_500);
 
-/// How long a handshake stays open after [`DIAL_TIMEOUT`], so that an overloaded node can still complete it.
+/// How long a handshake stays open after [`DIAL_TIMEOUT`], so that an overloaded node can still complete it. QUIC's idle timeout
+/// also applies, and ends an unanswered bulk handshake after [`IDLE_TIMEOUT`].
 pub const LATE_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// The initial round-trip estimate. Nodes are assumed to be in one building or one town.
