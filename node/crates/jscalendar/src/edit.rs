@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use crate::change::{change_series, changes};
 use crate::exceptions::{has_range, is_series, main_of, retain_overrides, series_mut, without_exceptions};
+use crate::first_date::follow_rule;
 use crate::instance::{find_instance, override_of, put_override};
 use crate::json::member;
 use crate::movement::Movement;
@@ -110,6 +111,7 @@ impl Editor<'_> {
             new = self.change_override(&new, &new_id, &own, (times != old).then_some(times))?;
         }
         if changed.contains_key(RULE) {
+            follow_rule(calendar, &mut new, self.expander)?;
             let mut plain = new.clone();
             retain_overrides(&mut plain, |_| Ok(false))?;
             retain_overrides(&mut new, |id| Ok(self.expander.instance(&plain, id)?.is_some()))?;

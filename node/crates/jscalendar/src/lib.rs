@@ -14,6 +14,7 @@ mod change;
 mod edit;
 mod exceptions;
 mod fields;
+mod first_date;
 mod instance;
 mod json;
 mod links;

@@ -108,6 +108,24 @@ fn new_rule_drops_the_overrides_of_instances_that_are_gone() {
 }
 
 #[test]
+fn series_starts_at_the_first_date_of_its_new_rule() {
+    let weekly = |day: &str| {
+        let rule = json!({"frequency": "weekly", "byDay": [{"day": day}], "count": 2});
+        object(json!({"recurrenceRule": rule}))
+    };
+    let old = event(&[WEEKLY, OVERRIDE]);
+    let all = edit(|editor| editor.patch_series(&old, THIRD, weekly("th")));
+    assert_eq!(instances(&all), ["03-19T09:00 Lab", "03-26T09:00 Lab"]);
+    assert_eq!(view(&all)["duration"], "PT1H");
+    let following = edit(|editor| editor.continue_from(&old, THIRD, "new", weekly("th")));
+    assert_eq!(instances(&following), ["04-02T09:00 Lab", "04-09T09:00 Lab"]);
+
+    let apart = event(&["DTSTART:20260317T090000Z RRULE:FREQ=WEEKLY;BYDAY=MO;COUNT=3"]);
+    let shorter = edit(|editor| editor.patch_series(&apart, "20260323T090000Z", weekly("mo")));
+    assert_eq!(instances(&shorter), ["03-17T09:00", "03-23T09:00"]);
+}
+
+#[test]
 fn each_instance_of_a_split_series_is_in_exactly_one_part() {
     let old = event(&[WEEKLY, OVERRIDE]);
     for (key, earlier) in [(THIRD, 1), ("20260406T090000", 2), ("20260413T090000", 3)] {
