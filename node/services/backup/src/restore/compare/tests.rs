@@ -360,7 +360,8 @@ async fn calendars_are_named_until_they_are_back_and_no_link_or_grant_returns() 
     let granted = scene.ann.store_grants(Collection::Calendar(collection), update);
     granted.await.unwrap();
     scene.backup = scene.cluster.fork(ONE);
-    (scene.cluster, scene.ann) = empty_account().await;
+    let without_calendar = Fixture::new().await;
+    (scene.cluster, scene.ann) = (without_calendar.cluster, without_calendar.ann);
 
     let only_books = RestoreFilter {
         only_books: Some(Vec::new()),
