@@ -2,7 +2,7 @@
 //!
 //! Invariant: all items of the result have the same `SEQUENCE`, and it is no lower than any before.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use calendar::{Calendar, Property, set_parameter};
 use mail_model::Address;
@@ -11,8 +11,8 @@ use crate::error::Result;
 use crate::item::{Item, Version};
 use crate::meeting::Meeting;
 use crate::participant::{
-    ANSWERED, ASKED, Answer, FORCE_SEND, Owner, SENT, STATUS, address, asked, attendee_address, copy_parameters,
-    has_parameter, is_scheduled, set_answer, set_asked,
+    ANSWERED, ASKED, Answer, FORCE_SEND, Owner, SENT, STATUS, address, answered, asked, attendee_address,
+    copy_parameters, has_parameter, is_scheduled, set_answer, set_asked,
 };
 use crate::personal::keep_personal;
 use crate::put::PutOptions;
@@ -40,7 +40,7 @@ impl Scheduler {
             forget_replies(&mut meeting);
             (self.cancellation.unwrap_or_default(), self.cancellation.is_some())
         } else {
-            let is_significant = self.revise(&former, &mut meeting, options.merges_answers)?;
+            let is_significant = self.revise(&former, &mut meeting, options)?;
             (former.version(), is_significant)
         };
         let next = old.next(self.now);
@@ -70,7 +70,13 @@ impl Scheduler {
 
     /// Decides which answers still count. Whoever is asked again has no [`ASKED`] afterwards. Returns whether `SEQUENCE` has to
     /// rise (RFC 5546 2.1.4).
-    fn revise(&mut self, former: &Meeting, meeting: &mut Meeting, merges_answers: bool) -> Result<bool> {
+    fn revise(&mut self, former: &Meeting, meeting: &mut Meeting, options: PutOptions) -> Result<bool> {
+        let mut unseen = BTreeSet::new();
+        if options.is_unconditional {
+            unseen = unseen_answers(former, meeting);
+        }
+        let merges_answers = options.merges_answers || !unseen.is_empty();
+        let is_merged = |address: &Address| options.merges_answers || unseen.contains(address);
         let has_lost_range = former
             .items
             .iter()
@@ -90,7 +96,7 @@ impl Scheduler {
                 .as_deref()
                 .filter(|old| !is_series_moved && !is_included_again && !item.moves(old));
             if let Some(old) = old.filter(|_| merges_answers) {
-                item.copy_answers(old, |address| !self.owner.has(address));
+                item.copy_answers(old, |address| is_merged(address) && !self.owner.has(address));
             }
             let changed = revise_lines(item, old, &asked_for_series, &self.owner);
             is_significant |= !changed.is_empty()
@@ -180,6 +186,30 @@ fn revise_lines(
         }
     });
     changed
+}
+
+/// The attendees whose last reply the client's text does not have. That is unknown if the client drops our parameters.
+fn unseen_answers(former: &Meeting, meeting: &Meeting) -> BTreeSet<Address> {
+    let mut lines = meeting.items.values().flat_map(|item| item.component.all("ATTENDEE"));
+    if !lines.any(|line| asked(line).is_some()) {
+        return BTreeSet::new();
+    }
+    let (stored, seen) = (last_replies(former), last_replies(meeting));
+    let addresses = stored.keys().chain(seen.keys());
+    let unseen = addresses.filter(|address| stored.get(*address) != seen.get(*address));
+    unseen.cloned().collect()
+}
+
+/// The `DTSTAMP` of the last reply of each attendee who has sent one.
+fn last_replies(meeting: &Meeting) -> BTreeMap<Address, i64> {
+    let mut stamps = BTreeMap::<Address, i64>::new();
+    for line in meeting.items.values().flat_map(|item| item.component.all("ATTENDEE")) {
+        if let Some((address, stamp)) = address(line).zip(answered(line)) {
+            let last = stamps.entry(address).or_insert(stamp);
+            *last = stamp.max(*last);
+        }
+    }
+    stamps
 }
 
 fn has_recipients(meeting: &Meeting, owner: &Owner) -> bool {

@@ -10,8 +10,11 @@ use crate::scheduler::{Role, Scheduler, Write};
 /// What the headers of a PUT ask for.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct PutOptions {
-    /// The client may not know the latest answers of others, as with `If-Schedule-Tag-Match`.
+    /// It has `If-Schedule-Tag-Match`, so the client may not know the latest answers of others.
     pub merges_answers: bool,
+    /// It has no `If-Match`, as when Evolution saves, or Thunderbird repeats a write after a conflict. The answers that an
+    /// organizer's text shows to be unknown to the client then stay.
+    pub is_unconditional: bool,
     /// It is to send nothing, as with `Schedule-Reply: F`.
     pub is_silent: bool,
 }

@@ -39,7 +39,7 @@ pub struct EventWrite {
     pub is_silent: bool,
     /// Whether a new event fails if another calendar with scheduling has its UID. A meeting always does.
     pub needs_unique_uid: bool,
-    /// Whether the client is Thunderbird, whose answers and repeated writes have rules of their own.
+    /// See [`Scheduler::take_over_reply`].
     pub is_from_thunderbird: bool,
 }
 
@@ -57,12 +57,6 @@ impl EventWrite {
             needs_unique_uid: false,
             is_from_thunderbird: false,
         }
-    }
-
-    /// Whether the client may not have the latest answers. Thunderbird knows no schedule tag. When an answer has changed the entity
-    /// tag, it offers to repeat the write without a condition.
-    fn may_lack_answers(&self) -> bool {
-        self.condition.if_schedule_tag.is_some() || (self.is_from_thunderbird && self.condition.if_match.is_none())
     }
 }
 
@@ -194,7 +188,8 @@ impl Scheduling {
             continues: None,
             delegate,
             options: PutOptions {
-                merges_answers: write.may_lack_answers(),
+                merges_answers: write.condition.if_schedule_tag.is_some(),
+                is_unconditional: write.condition.if_match.is_none(),
                 is_silent: write.is_silent,
             },
             is_by_owner: !account.is_shared(),
@@ -284,6 +279,7 @@ impl Scheduling {
 /// Without a former version, this only checks a text.
 pub(crate) const AS_IT_IS: PutOptions = PutOptions {
     merges_answers: false,
+    is_unconditional: false,
     is_silent: true,
 };
 

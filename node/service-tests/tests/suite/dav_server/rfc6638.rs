@@ -227,20 +227,17 @@ async fn s7_1_thunderbird_answers_an_invitation_that_the_calendar_lacks_but_no_p
 }
 
 #[tokio::test]
-async fn s3_2_10_answer_survives_a_write_that_thunderbird_repeats_without_its_condition() {
+async fn s3_2_10_write_without_a_condition_keeps_only_the_answers_that_the_client_has_not_seen() {
     let (world, ann, _) = with_meeting().await;
-    let (old, agent) = (ann.get("calendar/m").await.body, ("user-agent", THUNDERBIRD));
+    let old = ann.get("calendar/m").await.body;
     answer_mail(&world, &ann, "user2", THUNDERBIRD, ("ACCEPTED", FROM_INVITATION)).await;
-    let repeated = ann
-        .send("PUT", "calendar/m", &[agent], old.replace("Plans", "Aims"))
-        .await;
-    repeated.assert(204, "");
+    let edited = old.replace("NEEDS-ACTION", "TENTATIVE");
+    ann.send("PUT", "calendar/m", &[], edited).await.assert(204, "");
     assert_eq!(answer_at(&ann, BOB).await, "ACCEPTED");
+    assert_eq!(answer_at(&ann, CID).await, "TENTATIVE");
 
-    // A client that has seen the answer asks again in this way.
-    let seen = ann.get("calendar/m").await;
-    let headers = [agent, ("if-match", seen.header("etag"))];
-    ann.send("PUT", "calendar/m", &headers, old).await.assert(204, "");
+    let asks_again = ann.get("calendar/m").await.body.replace("ACCEPTED", "NEEDS-ACTION");
+    ann.send("PUT", "calendar/m", &[], asks_again).await.assert(204, "");
     assert_eq!(answer_at(&ann, BOB).await, "NEEDS-ACTION");
 }
 
