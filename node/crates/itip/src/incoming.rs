@@ -19,6 +19,8 @@ pub struct Incoming {
     pub(crate) uid: String,
     /// Only zones and items.
     pub(crate) calendar: Calendar,
+    /// Whether its `PRODID` is that of Cyrus, whose `SEQUENCE` may be one too high.
+    pub(crate) is_from_cyrus: bool,
 }
 
 impl Incoming {
@@ -91,13 +93,19 @@ impl Incoming {
         let method = methods
             .into_iter()
             .find(|method| method.name().eq_ignore_ascii_case(name));
+        let is_from_cyrus = calendar.text("PRODID").is_some_and(|id| id.contains("CyrusIMAP.org"));
         calendar.retain(|_| false);
         for property in Calendar::new().properties() {
             calendar.push(property.clone());
         }
         calendar.retain_components(|component| Kind::of(component).is_some() || component.name() == "VTIMEZONE");
         calendar.items_mut().for_each(remove_private);
-        Ok(Self { method, uid, calendar })
+        Ok(Self {
+            method,
+            uid,
+            calendar,
+            is_from_cyrus,
+        })
     }
 
     /// `None` for a method that is never applied, and for a plain calendar.

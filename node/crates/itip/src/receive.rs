@@ -95,7 +95,12 @@ impl Scheduler {
         for item in message.items_mut() {
             item.set(organizer.clone());
         }
-        self.apply_update(&message, stored.unwrap_or(&Calendar::new()), method == Method::Cancel)
+        self.apply_update(
+            &message,
+            stored.unwrap_or(&Calendar::new()),
+            method == Method::Cancel,
+            incoming.is_from_cyrus,
+        )
     }
 
     fn check_organizer(

@@ -1,6 +1,7 @@
 //! Tests of the crate `itip`. Ann is the organizer. The clock stands still, so no order depends on it.
 
 mod any_message;
+mod cyrus;
 mod random;
 mod rfc5546;
 mod rfc6047;
@@ -21,6 +22,7 @@ const MOVED: &str = "RECURRENCE-ID:20260309T090000Z DTSTART:20260309T110000Z DUR
 const ALARM: &str = "BEGIN:VALARM ACTION:DISPLAY TRIGGER:-PT5M END:VALARM";
 const MERGING: PutOptions = PutOptions {
     merges_answers: true,
+    is_unconditional: false,
     is_silent: false,
 };
 

@@ -31,6 +31,10 @@ impl Scheduler {
                 result => outcome = outcome.or(result),
             }
         }
+        if let Some(declined) = self.decline_excluded(&meeting, &reply, author) {
+            meeting = declined;
+            outcome = Ok(());
+        }
         outcome?;
         let mut write = self.write(&meeting.to_calendar())?;
         if meeting.items.len() > item_count && write.text.len() > ANSWERED_MEETING_BYTES_MAX {
@@ -38,6 +42,28 @@ impl Scheduler {
         }
         write.keeps_schedule_tag = true;
         Ok(write)
+    }
+
+    /// Cyrus declines an instance by an `EXDATE` in its reply for the series. Returns `None` if that changes nothing. It also does if
+    /// the meeting would get too large, so that the answer for the series still counts.
+    fn decline_excluded(&mut self, meeting: &Meeting, reply: &Meeting, author: Author<'_>) -> Option<Meeting> {
+        let mut refusal = reply.series().filter(|_| !reply.excluded.is_empty())?.clone();
+        refusal.component.edit(|line| {
+            if line.name == "ATTENDEE" {
+                set_answer(line, Answer::Declined);
+            }
+        });
+        let (mut declined, mut is_changed) = (meeting.clone(), false);
+        for key in reply.excluded.keys().copied().map(Some) {
+            if reply.items.contains_key(&key) || meeting.excludes(key) {
+                continue;
+            }
+            match self.apply_answer(&mut declined, key, &refusal, author) {
+                Err(Ignored::Invalid(_)) => return None,
+                result => is_changed |= result.is_ok(),
+            }
+        }
+        (is_changed && declined.to_calendar().to_string().len() <= ANSWERED_MEETING_BYTES_MAX).then_some(declined)
     }
 
     fn apply_answer(

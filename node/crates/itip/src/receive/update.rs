@@ -10,7 +10,7 @@ use calendar::{Calendar, Property};
 
 use crate::deletion::Deletions;
 use crate::error::{Ignored, Result};
-use crate::item::Item;
+use crate::item::{Item, Version};
 use crate::meeting::{Key, Meeting};
 use crate::participant::{
     AGENT, ANSWERED, Answer, COMMENT, STATUS, UNLISTED, answered, asked, attendee_line, copy_parameters, parameter,
@@ -36,6 +36,7 @@ impl Scheduler {
         message: &Calendar,
         stored: &Calendar,
         is_cancellation: bool,
+        is_from_cyrus: bool,
     ) -> Result<Write, Ignored> {
         let (mut message, copy) = if is_cancellation {
             let (copy, message) = Meeting::read_both(stored, message, &mut self.times)?;
@@ -44,6 +45,9 @@ impl Scheduler {
         } else {
             Meeting::read_both(message, stored, &mut self.times)?
         };
+        if is_from_cyrus {
+            order_by_stamp(&mut message, &copy);
+        }
         if is_cancellation {
             message.items.values_mut().for_each(Item::cancel);
         } else {
@@ -61,7 +65,8 @@ impl Scheduler {
             is_series_moved: false,
         };
         let is_series_new = self.merge_series(&mut merge)?;
-        let is_current = self.merge_overrides(&mut merge, is_series_new)? || merge.message.series().is_some();
+        let is_current =
+            self.merge_overrides(&mut merge, is_series_new, &old_deletions)? || merge.message.series().is_some();
         if is_series_new {
             self.replace_older_overrides(&mut merge)?;
         }
@@ -149,7 +154,7 @@ impl Scheduler {
     }
 
     /// Returns whether any override of the message is not outdated.
-    fn merge_overrides(&mut self, merge: &mut Merge, is_series_new: bool) -> Result<bool> {
+    fn merge_overrides(&mut self, merge: &mut Merge, is_series_new: bool, deletions: &Deletions) -> Result<bool> {
         let (new_series, old_series) = (merge.message.series(), merge.former.series());
         let mut is_current = false;
         for (&key, item) in merge.message.items.iter().filter(|(key, _)| key.is_some()) {
@@ -166,13 +171,15 @@ impl Scheduler {
                 continue;
             }
             let old = merge.former.instance(key, &mut self.times)?;
+            // A deleted instance that returns does not take the answer for the series.
+            let was_deleted = key.is_some_and(|position| deletions.contains_key(&position));
             let new = match old.as_deref() {
                 Some(old) if merge.is_cancellation => cancelled(old, item),
                 old => self.adopt(
                     item,
                     old,
                     old_series,
-                    old.is_some_and(|old| item.timing.moves(&old.timing)),
+                    was_deleted || old.is_some_and(|old| item.timing.moves(&old.timing)),
                 ),
             };
             if new.has_range && new.is_cancelled {
@@ -265,11 +272,18 @@ impl Scheduler {
             .series()
             .and_then(|series| self.owner.line(&series.component));
         let asked_for_series = series_line.and_then(asked);
+        // Other servers raise `SEQUENCE` without asking again.
+        let is_still_declined = |position: i64| {
+            let item = merge.message.items.get(&Some(position));
+            let line = item.and_then(|item| self.owner.line(&item.component));
+            line.is_some_and(|line| asked(line).is_none() && Answer::of(line) == Answer::Declined)
+        };
         deletions.retain(|position, deletion| match merge.result.items.get(&Some(*position)) {
             Some(item) if item.is_cancelled => {
                 deletion.sequence = deletion.sequence.max(item.version.sequence);
                 true
             }
+            Some(_) if is_still_declined(*position) => true,
             Some(item) => self
                 .owner
                 .line(&item.component)
@@ -287,6 +301,24 @@ impl Scheduler {
         new.items.keys().eq(old.items.keys())
             && new.excluded.keys().eq(old.excluded.keys())
             && new.items.values().zip(old.items.values()).all(is_same)
+    }
+}
+
+/// Cyrus raises `SEQUENCE` in an invitation, but not in the organizer's copy. So its next update or cancellation has the lower number
+/// again. Its `DTSTAMP` is the time of sending, and decides where the two disagree by that one step.
+fn order_by_stamp(message: &mut Meeting, copy: &Meeting) {
+    for (key, item) in &mut message.items {
+        let Some(old) = copy.items.get(key).or(copy.series()) else {
+            continue;
+        };
+        let (new, old) = (item.version, old.version);
+        let step = if new.stamp < old.stamp { 1 } else { -1 };
+        if new.sequence - old.sequence == step {
+            item.set_version(Version {
+                stamp: new.stamp,
+                ..old
+            });
+        }
     }
 }
 
