@@ -1,6 +1,6 @@
 //! Generated rules get the same instances from us as from `recurring-ical-events` and libical. `peers.py` generates them.
 //!
-//! `recurring-ical-events` judges whole events with exceptions, around changes of the clock. libical judges rules in wall time.
+//! Both judge whole events with exceptions, around changes of the clock.
 //! Where they depart from RFC 5545, the script avoids the case or corrects the result. `recurrence.rs` tests the RFC's result.
 //!
 //! | case | RFC 5545 | `recurring-ical-events` 3.8 |
@@ -14,10 +14,21 @@
 //! | `BYDAY` with and without numbers | either matches | both have to match |
 //! | yearly `BYMONTHDAY` or `BYWEEKNO` alone | the month or weekday of the start (3.3.10) | all months or weekdays |
 //!
-//! libical 3.0 has faults in `BYWEEKNO`, in `BYSETPOS` with times or more often than monthly, and in negative days that limit a
-//! rule. It also gets no rule that is more frequent than daily and has a `BY` part. It counts a day twice for a negative
-//! `BYSETPOS` if `BYMONTHDAY` or `BYYEARDAY` names it twice (`31,-1`). It counts a weekly `INTERVAL` from the week before the
-//! start if, in the order Sunday to Saturday, all days of `BYDAY` precede `WKST` and one precedes the start.
+//! | case | RFC 5545 | libical 3.0 |
+//! |---|---|---|
+//! | a skipped or repeated time | has the offset from before the change (3.3.5) | may have the later offset |
+//! | a rule whose time is skipped on some day | keeps its time on other days (3.3.10) | also moves later instances |
+//! | a rule more frequent than daily, in a zone | counts in local time (3.3.10) | counts elapsed time |
+//! | `DURATION` in seconds across a change of the clock | is exact (3.3.6) | is added to the wall time |
+//! | a start that the rule does not match | is an instance (3.8.5.3) | is left out |
+//! | `RDATE` with `TZID` | is in that zone (3.8.5.2) | is in UTC |
+//! | the end of whole days | is excluded (3.6.1) | is included |
+//! | `RANGE=THISANDFUTURE` | moves the later instances (3.8.4.4) | is not applied |
+//!
+//! libical also misreads the zone data of São Paulo for 2014. It has faults in `BYWEEKNO`, in `BYSETPOS` with times or more often
+//! than monthly, and in negative days that limit a rule. It also gets no rule that is more frequent than daily and has a `BY`
+//! part. It counts a day twice for a negative `BYSETPOS` if `BYMONTHDAY` or `BYYEARDAY` names it twice (`31,-1`). It may count a
+//! weekly `INTERVAL` from the week before the start if, in the order Sunday to Saturday, all days of `BYDAY` precede `WKST`.
 
 use std::env;
 use std::path::PathBuf;
