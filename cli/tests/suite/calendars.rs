@@ -99,6 +99,24 @@ fn import_names_a_bad_entry_and_an_event_that_the_account_lacks_afterwards() {
 }
 
 #[test]
+fn import_that_stops_says_that_its_numbers_are_only_the_plan() {
+    let mut site = Site::new();
+    site.mock_node(0, |path| {
+        let (status, reply) = match path {
+            "/v1/calendar/list" => (200, json!([{"id": "1", "name": "calendar", "title": "Calendar"}])),
+            "/v1/calendar/change" => (409, json!({"kind": "refused", "error": "no space"})),
+            _ => (200, json!([])),
+        };
+        Some((status, reply.to_string()))
+    });
+    site.close(1);
+    let file = site.path("a.ics");
+    fs::write(&file, object(EVENT)).unwrap();
+    let (status, _, stderr) = run(&site, &format!("calendar import a@b.org {}", file.display()));
+    assert!(status != 0 && stderr.contains("only the plan"), "{stderr}");
+}
+
+#[test]
 fn one_file_never_goes_to_two_accounts() {
     let (site, paths) = account(&[]);
     let (list, file) = (site.path("list"), site.path("a.ics"));
@@ -135,6 +153,30 @@ fn export_has_the_settings_of_its_calendar_and_no_subscription() {
         &serde_json::from_str::<Value>(&stdout).expect(&stderr),
     );
     assert!(fs::read_to_string(site.path("out/Work.ics")).unwrap().contains(EVENT));
+}
+
+#[test]
+fn title_of_a_calendar_counts_before_the_name_of_another() {
+    let site = site(|path| {
+        Some(match path {
+            "/v1/calendar/list" => json!([
+                {"id": "1", "name": "work", "title": "Private"},
+                {"id": "2", "name": "a", "title": "Work"},
+            ]),
+            _ => json!([]),
+        })
+    });
+    let (_, text, stderr) = run(&site, "calendar export a@b.org --calendar work");
+    assert!(text.contains("\nX-WR-CALNAME:Work\r"), "{text}{stderr}");
+}
+
+#[test]
+fn export_refuses_a_directory_that_exists() {
+    let (site, _paths) = account(&[Some("2")]);
+    let dir = site.path("out");
+    fs::create_dir(&dir).unwrap();
+    let (status, _, stderr) = run(&site, &format!("calendar export a@b.org {}/", dir.display()));
+    assert!(status == 1 && stderr.contains("name a new directory"), "{stderr}");
 }
 
 #[test]

@@ -165,7 +165,9 @@ impl Import {
             }
             let (indexes, changes) = changes(&candidates, &decisions, &account, &targets);
             report.has_written |= !changes.is_empty();
-            let outcomes = calls::change::<CalendarRow>(client, person, &changes).await?;
+            let outcomes = calls::change::<CalendarRow>(client, person, &changes).await;
+            let note = "the import has stopped, so its numbers are only the plan; repeat the command to finish";
+            let outcomes = outcomes.inspect_err(|_| report.notes.push(note.to_owned()))?;
             if outcomes.contains(&CardChangeOutcome::Conflict) {
                 continue;
             }

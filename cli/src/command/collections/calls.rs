@@ -32,10 +32,11 @@ impl<C: Collection> Contents<C> {
         Ok(contents)
     }
 
-    /// The collection with this title or name, in any letter case.
+    /// The collection with this title, or else this name, in any letter case. A name may be a former title.
     pub(in crate::command) fn find(&self, text: &str) -> Option<&C> {
         let is_text = |name: &str| name.to_lowercase() == text.to_lowercase();
-        (self.collections.iter()).find(|it| is_text(it.title()) || is_text(it.name()))
+        let titled = self.collections.iter().find(|it| is_text(it.title()));
+        titled.or_else(|| self.collections.iter().find(|it| is_text(it.name())))
     }
 
     pub(in crate::command) fn collection_of(&self, item: &StoredItem) -> Option<&C> {

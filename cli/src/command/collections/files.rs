@@ -5,6 +5,7 @@ use std::io::{self, BufWriter, ErrorKind};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
+use anyhow::ensure;
 use mail_model::CollectionKind;
 use mail_transfer::Error;
 
@@ -48,6 +49,7 @@ pub(in crate::command) async fn export<C: Collection>(
 
 /// Creates `dir`, with a file for each collection that has items.
 pub(in crate::command) fn write_directory<C: Collection>(contents: &Contents<C>, dir: &Path) -> anyhow::Result<()> {
+    ensure!(!dir.exists(), "it exists already; name a new directory");
     DirBuilder::new().mode(0o700).create(dir)?;
     for collection in &contents.collections {
         let items = Vec::from_iter((contents.items.iter()).filter(|item| item.location.collection == collection.id()));

@@ -47,10 +47,12 @@ pub(super) async fn find_to_read(node: &CallContext, address: &str, kind: Collec
     Ok(account)
 }
 
-/// The collection that an administrator means: by its name, or else by its title in any letter case.
+/// The collection that an administrator means: by its title in any letter case, or else by its name, which may be a former title.
+/// The name also decides between equal titles.
 pub(super) fn called<'l>(list: &'l CollectionList, text: &str) -> Option<&'l CollectionRow> {
     let has_title = |row: &&CollectionRow| row.settings.title.to_lowercase() == text.to_lowercase();
-    list.named(text).or_else(|| list.collections.iter().find(has_title))
+    let named = list.named(text);
+    named.into_iter().chain(&list.collections).find(has_title).or(named)
 }
 
 /// Returns the id of the collection with the title in `settings`, which is created if necessary. Its name is chosen here.

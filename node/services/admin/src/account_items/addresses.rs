@@ -162,7 +162,7 @@ async fn plan_erasure<'a>(node: &'a CallContext, person: &Person) -> Result<Vec<
         account: person.id,
         retention_ms: 0,
     };
-    let text = "erase the mail, the contacts and all settings of the account".to_owned();
+    let text = "erase the mail, the contacts, the calendars and all settings of the account".to_owned();
     let mut steps = vec![Step::command(text, node, command)];
     for address in &person.account.addresses {
         if let Err(ResolveError::Moved(to)) = node.directory.resolve(address).await {

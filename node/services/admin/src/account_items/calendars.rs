@@ -1,10 +1,17 @@
-//! The calendars of an account. The nodes fetch its subscriptions in its name, so those end when the person leaves.
+//! The calendars of an account. The nodes fetch its subscriptions in its name, so those end when the person leaves. No
+//! event cancels the person's meetings.
 
 use admin_api::CalendarRow;
 use async_trait::async_trait;
+use calendar::{Calendar, address_of};
 use inspect::amounts::time;
+use mail_model::Address;
 use mailstore::command::CollectionOperation;
 use mailstore::front::Freshness;
+use mailstore::query::{CollectionList, SpanCursor};
+use mailstore::record::Span;
+use node_base::clock::now_ms;
+use tokio::task::spawn_blocking;
 
 use super::kind::{Event, Item, ItemKind, Person, Step};
 use crate::failure::ApiError;
@@ -35,16 +42,28 @@ impl ItemKind for Calendars {
         person: &'a Person,
         event: &'a Event,
     ) -> Result<Vec<Step<'a>>, ApiError> {
-        let ends_subscriptions = match event {
-            Event::Leave { .. } => true,
+        let is_departure = match event {
+            Event::Leave { .. } | Event::Remove => true,
             Event::Secure { .. } => false,
-            Event::Rename { .. } | Event::Remove | Event::Erase => return Ok(Vec::new()),
+            Event::Rename { .. } | Event::Erase => return Ok(Vec::new()),
         };
         let (mail, mut steps) = (person.mail(node), Vec::new());
         if !mail.calendars().is_supported() {
             return Ok(steps);
         }
         let list = mail.calendars().list(Freshness::Latest).await?;
+        if is_departure {
+            let meetings = count_organized(&mail, &list, &person.account.addresses).await?;
+            if meetings > 0 {
+                steps.push(Step::review(format!(
+                    "attendees and rooms keep the future meetings that the account has organized: {meetings}. A room's manager \
+                     can delete its bookings"
+                )));
+            }
+        }
+        if matches!(event, Event::Remove) {
+            return Ok(steps);
+        }
         for (stored, row) in list.collections.iter().zip(calendars::rows(&list)) {
             let Some(source) = row.source else { continue };
             let name = format!("the subscription {:?} to a calendar at {}", row.title, source.host);
@@ -52,7 +71,7 @@ impl ItemKind for Calendars {
                 person.mail(node),
                 CollectionOperation::DeleteCollection(stored.id, true),
             );
-            steps.push(if ends_subscriptions {
+            steps.push(if is_departure {
                 Step::change(format!("end {name}"), async move {
                     mail.calendars().run(deletion).await?;
                     Ok(())
@@ -63,6 +82,45 @@ impl ItemKind for Calendars {
         }
         Ok(steps)
     }
+}
+
+/// The meetings that one of `addresses` organizes, and that are not over. A span includes the day after its event.
+async fn count_organized(
+    mail: &mailstore::Account,
+    list: &CollectionList,
+    addresses: &[Address],
+) -> Result<usize, ApiError> {
+    let future = Span {
+        start: (now_ms() / 1000).cast_signed(),
+        end: i64::MAX,
+    };
+    let mut count = 0;
+    for row in &list.collections {
+        if !row.has_scheduling() {
+            continue;
+        }
+        let mut page = mail.events_in_span(row.id, future, None, true).await?;
+        while let Some(after) = page.last().map(|event| SpanCursor::after(&event.row)) {
+            let addresses = addresses.to_vec();
+            let counted = spawn_blocking(move || {
+                let contents = page.into_iter().filter_map(|event| event.data);
+                contents.filter(|data| is_organized(&data.text, &addresses)).count()
+            });
+            count += counted.await.map_err(ApiError::unavailable)?;
+            page = mail.events_in_span(row.id, future, Some(after), true).await?;
+        }
+    }
+    Ok(count)
+}
+
+fn is_organized(text: &str, addresses: &[Address]) -> bool {
+    Calendar::parse(text).unwrap_or_default().items().any(|item| {
+        let organizer = item.first("ORGANIZER").and_then(address_of);
+        let organizer = organizer.and_then(|text| Address::new(&text).ok());
+        organizer.is_some_and(|address| addresses.contains(&address))
+            && item.first("ATTENDEE").is_some()
+            && !item.has("STATUS", "CANCELLED")
+    })
 }
 
 fn item(row: &CalendarRow) -> Item {

@@ -249,6 +249,50 @@ async fn only_a_shared_account_is_published_and_the_link_is_revoked_by_its_id() 
 }
 
 #[tokio::test]
+async fn title_of_a_calendar_counts_before_the_name_of_another() {
+    let node = AdminNode::new().await;
+    let ann = handle(&node, node.account(ANN).await).await;
+    for (name, title) in [("work", "Private"), ("a", "Work"), ("b", "Club"), ("club", "Club")] {
+        let settings = CollectionSettings {
+            calendar: Some(CalendarSettings::default()),
+            ..CollectionSettings::new(name.to_owned(), title.to_owned())
+        };
+        let create = CollectionOperation::CreateCollection(settings);
+        ann.calendars().run(create).await.unwrap();
+    }
+    let list = ann.calendars().list(Freshness::Latest).await.unwrap();
+    for (text, name) in [("work", "a"), ("private", "work"), ("b", "b"), ("club", "club")] {
+        assert_eq!(collections::called(&list, text).unwrap().settings.name, name);
+    }
+}
+
+#[tokio::test]
+async fn leaving_and_removal_count_the_meetings_that_attendees_keep() {
+    let node = AdminNode::new().await;
+    node.account(ANN).await;
+    let changed = |uid: &str, old: &str, new: &str| {
+        let mut change = meeting(&format!("{uid}.ics"), uid);
+        change.text = change.text.map(|text| text.replace(old, new));
+        change
+    };
+    let changes = vec![
+        meeting("a.ics", "a"),
+        changed("series", "DTSTART:2090", "RRULE:FREQ=WEEKLY\r\nDTSTART:2020"),
+        changed("over", "DTSTART:2090", "DTSTART:2020"),
+        changed("invited", ANN, "eve@demo.test"),
+        changed("alone", "ATTENDEE", "X-NOBODY"),
+        changed("cancelled", "CLASS:PRIVATE", "STATUS:CANCELLED"),
+    ];
+    store(&node, changes).await;
+    let leave: LeaveAccount = serde_json::from_value(json!({"address": ANN})).unwrap();
+    let address = ANN.to_owned();
+    for report in [node.call(leave).await, node.call(RemoveAccount { address }).await] {
+        let step = report.steps.iter().find(|step| step.kind == "calendar").unwrap();
+        assert!(step.text.contains("has organized: 2."), "{}", step.text);
+    }
+}
+
+#[tokio::test]
 async fn securing_revokes_every_link_of_the_person_and_no_other() {
     let node = AdminNode::new().await;
     let ann = handle(&node, node.account(ANN).await).await;
