@@ -181,6 +181,15 @@ fn refusal_is_not_retried_and_includes_advice() {
 }
 
 #[test]
+fn list_of_accounts_is_advised_only_for_a_missing_account() {
+    let mut site = Site::new();
+    let refusal = "{\"kind\":\"refused\",\"error\":\"the account has no calendar x\"}";
+    site.node(0, Some((409, refusal)));
+    let refused = site.run(&["calendar", "publish", "a@b.c", "--calendar", "x"]);
+    refused.assert_result(1, &["the account has no calendar x\n"]);
+}
+
+#[test]
 fn rejected_administrator_is_not_reported_as_all_nodes_down() {
     let mut site = Site::new();
     let refused = "{\"kind\":\"refused\",\"error\":\"the certificate is not taken any more\"}";
