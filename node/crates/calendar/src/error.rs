@@ -85,6 +85,9 @@ pub enum CalendarError {
     /// It exceeds a limit of one file.
     #[error("the file has more than {FILE_BYTES_MAX} bytes or {COMPONENTS_PER_FILE} entries, or too large time zones")]
     FileTooLarge,
+    /// The file is compressed, as the export of Google is.
+    #[error("it is a ZIP or gzip file; unpack it, and import the .ics files")]
+    Compressed,
     /// This line of a file is not text in UTF-8, UTF-16 or the given charset.
     #[error("the charset of line {0} is unknown; name the charset, or save the file as UTF-8")]
     UnknownCharset(usize),
@@ -115,6 +118,7 @@ impl CalendarError {
             | Self::InvalidValue { .. }
             | Self::InvalidRule { .. }
             | Self::UnknownZone(_)
+            | Self::Compressed
             | Self::UnknownCharset(_) => "valid-calendar-data",
         }
     }

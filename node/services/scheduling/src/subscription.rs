@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use calendar::{Calendar, CalendarError, Cost, Entry, Expander, Object, decode, raw_property, split};
+use calendar::{Calendar, CalendarError, Cost, Entry, Expander, Object, decode_part, raw_property, split};
 use cluster_directory::Read;
 use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
@@ -209,7 +209,8 @@ impl SubscriptionWorker {
 
 /// The events of a file, and the number of its entries that cannot be used.
 fn read_file(bytes: &[u8], collection: CollectionId) -> std::result::Result<(Vec<PutItem>, usize), String> {
-    let file = decode(bytes, None).and_then(|text| split(&text, &mut Expander::new(jiff::tz::db())));
+    // A subscriber can neither name the charset nor change the file.
+    let file = decode_part(bytes, None).and_then(|text| split(&text, &mut Expander::new(jiff::tz::db())));
     let entries = file.map_err(|error| error.to_string())?.entries;
     if entries.len() > SUBSCRIPTION_EVENTS_MAX {
         return Err(format!("the calendar has more than {SUBSCRIPTION_EVENTS_MAX} entries"));

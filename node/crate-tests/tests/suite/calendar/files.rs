@@ -114,6 +114,15 @@ fn other_charset_is_never_guessed() {
 }
 
 #[test]
+fn compressed_file_is_not_taken_for_another_charset() {
+    for bytes in [&b"PK\x03\x04\xff"[..], b"\x1f\x8b\x08"] {
+        for charset in [None, Some(WINDOWS_1252)] {
+            assert_eq!(decode(bytes, charset), Err(CalendarError::Compressed));
+        }
+    }
+}
+
+#[test]
 fn faulty_entry_is_reported_and_affects_no_other() {
     let good = |uid: &str| format!("BEGIN:VEVENT\nUID:{uid}\nDTSTART:20260302\nEND:VEVENT\n");
     let cut = good("b").replace("END:VEVENT", "BEGIN:VALARM");

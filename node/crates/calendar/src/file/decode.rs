@@ -13,12 +13,13 @@ use crate::limits::FILE_BYTES_MAX;
 /// Returns text with CRLF as line ends, and without a byte-order mark. `charset` is that of text which is not Unicode.
 ///
 /// # Errors
-/// [`CalendarError::FileTooLarge`] or [`CalendarError::UnknownCharset`].
+/// [`CalendarError::FileTooLarge`], [`CalendarError::Compressed`] or [`CalendarError::UnknownCharset`].
 pub fn decode(bytes: &[u8], charset: Option<&'static Encoding>) -> Result<String> {
     if bytes.len() > FILE_BYTES_MAX {
         return Err(CalendarError::FileTooLarge);
     }
     let of_whole_file = match bytes {
+        [b'P', b'K', 3, 4, ..] | [0x1f, 0x8b, ..] => return Err(CalendarError::Compressed),
         [0xff, 0xfe, ..] | [_, 0, ..] => Some(UTF_16LE),
         [0xfe, 0xff, ..] | [0, ..] => Some(UTF_16BE),
         // ISO-2022-JP is valid UTF-8, but has escape sequences.
@@ -35,7 +36,7 @@ pub fn decode(bytes: &[u8], charset: Option<&'static Encoding>) -> Result<String
     Ok(text.replace("\r\n", "\n").replace('\r', "\n").replace('\n', "\r\n"))
 }
 
-/// [`decode`] for a part of a mail. It reads Windows-1252 if `charset` is missing or wrong.
+/// [`decode`] for a part of a mail or a response. It reads Windows-1252 if `charset` is missing or wrong.
 ///
 /// # Errors
 /// As [`decode`].

@@ -24,7 +24,7 @@ use super::{ANN, BOB, MORNING, Running, World, event, service, until};
 
 #[derive(Default)]
 struct Server {
-    file: Mutex<String>,
+    file: Mutex<Vec<u8>>,
     /// The host of each connection.
     connections: Mutex<Vec<String>>,
 }
@@ -40,8 +40,8 @@ impl Connector for Server {
         let ((client, mut server), file) = (duplex(1 << 16), lock(&self.file).clone());
         tokio::spawn(async move {
             server.read_u8().await?;
-            let response = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n{file}", file.len());
-            server.write_all(response.as_bytes()).await?;
+            let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n", file.len());
+            server.write_all(&[head.into_bytes(), file].concat()).await?;
             server.read_to_end(&mut Vec::new()).await
         });
         let stream: Box<dyn Stream> = Box::new(client);
@@ -82,7 +82,7 @@ async fn fetched(account: &Account, id: CollectionId) -> FetchState {
 }
 
 async fn fetch_again(account: &Account, id: CollectionId, server: &Server, file: &str) -> FetchState {
-    file.clone_into(&mut lock(&server.file));
+    *lock(&server.file) = file.as_bytes().to_vec();
     let due = CalendarOperation::RecordFetch(id, FetchState::default());
     account.calendars().run(due.into()).await.unwrap();
     fetched(account, id).await
@@ -100,7 +100,7 @@ async fn subscription_follows_its_source_and_survives_its_faults() {
     let (world, server) = (World::new().await, Arc::new(Server::default()));
     let ann = world.account(ANN).await;
     let file = event("a", MORNING) + &event("b", MORNING);
-    file.clone_into(&mut lock(&server.file));
+    *lock(&server.file) = file.as_bytes().to_vec();
     let (_worker, id) = (start(&world, &server), subscribe(&ann, "holidays.test").await);
     assert_eq!(fetched(&ann, id).await.error, None);
     assert_eq!(uids(&ann).await, ["a", "b"]);
@@ -127,6 +127,17 @@ async fn subscription_follows_its_source_and_survives_its_faults() {
             .contains("left out: 1")
     );
     assert_eq!(uids(&ann).await, ["b", "c"]);
+}
+
+#[tokio::test]
+async fn source_in_windows_1252_is_read() {
+    let (world, server) = (World::new().await, Arc::new(Server::default()));
+    let ann = world.account(ANN).await;
+    let file = event("fête", MORNING);
+    *lock(&server.file) = file.chars().map(|letter| u8::try_from(letter).unwrap()).collect();
+    let (_worker, id) = (start(&world, &server), subscribe(&ann, "holidays.test").await);
+    assert_eq!(fetched(&ann, id).await.error, None);
+    assert_eq!(uids(&ann).await, ["fête"]);
 }
 
 #[tokio::test]
