@@ -84,7 +84,7 @@ pub struct Examined {
 /// The event that a mail offers.
 enum Offer {
     Message(Incoming),
-    /// It has no method, or is published.
+    /// It has no method, is published, or is a request without an organizer.
     Plain(Calendar, String),
 }
 
@@ -94,7 +94,10 @@ impl Offer {
         let mut whole = Calendar::parse(&repair(&part.text))?;
         let uid = part.uid.or_else(|| whole.items().next()?.text("UID"));
         whole.retain_components(|component| Kind::of(component).is_none() || component.text("UID") == uid);
-        let is_plain = whole.has("METHOD", "PUBLISH") || (whole.first("METHOD").is_none() && !is_answered);
+        // Booking systems send requests without an organizer, which nobody can answer.
+        let is_booking = whole.has("METHOD", "REQUEST") && whole.items().all(|item| item.first("ORGANIZER").is_none());
+        let may_be_plain = is_booking || whole.first("METHOD").is_none();
+        let is_plain = whole.has("METHOD", "PUBLISH") || (may_be_plain && !is_answered);
         if !is_plain {
             return Ok(Self::Message(Incoming::parse(&whole.to_string(), Some("REQUEST"))?));
         }

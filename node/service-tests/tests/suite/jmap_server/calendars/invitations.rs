@@ -100,6 +100,17 @@ async fn parse_compares_an_invitation_with_the_calendar_and_apply_answers_it() {
 }
 
 #[tokio::test]
+async fn request_without_an_organizer_is_added_as_a_plain_event() {
+    let (_node, client) = start().await;
+    let booking = file("METHOD:REQUEST", &["UID:t DTSTART:20700303T090000Z SUMMARY:Train"]);
+    let blob = client.upload(booking.as_bytes()).await;
+    let applied = client.call("CalendarEvent/apply", json!({"blobId": blob})).await;
+    assert_eq!(client.get(EVENT, &text(&applied["eventId"])).await["title"], "Train");
+    assert_eq!(parse(&client, &blob).await[INVITATION]["state"], "current");
+    assert_eq!(announcements(&client).await, 0);
+}
+
+#[tokio::test]
 async fn attendee_answers_one_instance_and_cannot_change_the_meeting() {
     let (_node, client) = start().await;
     client
