@@ -302,13 +302,19 @@ $(if $(CORPUS),python3 -B $(CLIENTS)/cyrus.py)
 python3 -B $(CLIENTS)/jmap_clients.py $(DEBUG) $(JMAP_LIBRARIES) $(CORPUS)
 endef
 
+CALDAV_TESTER = $(CARGO_TARGET_DIR)/caldav-tester
 SCENARIOS += carddav-clients
-carddav-clients.help = sync address books with Thunderbird, vdirsyncer and Evolution while nodes are killed
+carddav-clients.help = sync address books and calendars with Thunderbird, vdirsyncer and Evolution while nodes are killed
 carddav-clients.defaults = SEED=1
 carddav-clients.build = build
 carddav-clients.packages = carddav
 carddav-clients.root = yes
-carddav-clients.run = python3 -B $(CLIENTS)/carddav_clients.py $(DEBUG) $(SEED)
+define carddav-clients.run
+python3 -B $(CLIENTS)/carddav_clients.py $(DEBUG) $(SEED)
+python3 -m venv $(CALDAV_TESTER)
+$(CALDAV_TESTER)/bin/pip install --quiet caldav-server-tester==1.7.0 caldav==3.7.0 vobject==0.9.13
+$(CALDAV_TESTER)/bin/python -B $(CLIENTS)/caldav_cyrus.py $(DEBUG)
+endef
 
 SCENARIOS += sharing-clients
 sharing-clients.help = compare ACL commands with Dovecot, share folders with Roundcube, Thunderbird and neomutt, and kill nodes during MOVE
