@@ -7,6 +7,7 @@ import { userZone, type Span } from './clock';
 import { ghost } from './drag';
 import { invitedOf, isOff, ownAnswer, PARTICIPANT_ID, type Answer, type Entry } from './event';
 import { isSameSpan, timePatch } from './moves';
+import { reminderFor } from './preferences';
 import { chooseScope, scopesOf } from './scope-dialog';
 import { refreshEvents } from './store';
 import { describeSpan, titleOf } from './words';
@@ -47,7 +48,10 @@ function restoreFocus(mark: string): void {
 
 export async function answerEvent({ event, calendar }: Entry, answer: Answer): Promise<void> {
   const scope = await chooseScope(messages.answers[answer], scopesOf(event));
-  const patch = { [`participants/${event[PARTICIPANT_ID] ?? ''}/participationStatus`]: answer };
+  const patch = {
+    [`participants/${event[PARTICIPANT_ID] ?? ''}/participationStatus`]: answer,
+    ...reminderFor(event, calendar.accountId, ownAnswer(event), answer),
+  };
   if (scope) await updateEvent(calendar.accountId, event.id, patch, scope);
 }
 

@@ -1,6 +1,6 @@
 // The view of the calendar: its bar, a grid or the agenda, and the list of calendars.
 import { CalendarDays, ChevronLeft, ChevronRight, CircleAlert, ListChecks, Plus } from 'lucide-preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { navigate } from '../router';
 import { text } from '../text';
 import { describeError } from '../text/error';
@@ -109,7 +109,7 @@ function Calendars(props: Props) {
     m: () => setKind('month'),
     a: () => setKind('agenda'),
   });
-  const panel = <Panel onDate={goTo} />;
+  const panel = <Panel day={day} onDate={goTo} />;
   return (
     <>
       <div class="bar calendar-bar">
@@ -156,16 +156,21 @@ function Calendars(props: Props) {
   );
 }
 
-function Panel({ onDate }: { onDate: (day: Wall) => void }) {
+function Panel({ day, onDate }: { day: Wall; onDate: (day: Wall) => void }) {
+  const field = useRef<HTMLInputElement>(null);
+  // What is half typed stays while the view is rendered again.
+  useLayoutEffect(() => {
+    if (field.current && field.current.value !== dateText(day)) field.current.value = dateText(day);
+  }, [day]);
   const choose = (value: string) => {
-    const day = parseDate(value);
-    if (day !== undefined) onDate(day);
+    const chosen = parseDate(value);
+    if (chosen !== undefined) onDate(chosen);
   };
   return (
     <div class="calendar-panel">
       <label class="field">
         {messages.goToDate}
-        <input type="date" {...DATE_LIMITS} onInput={(event) => choose(event.currentTarget.value)} />
+        <input ref={field} type="date" {...DATE_LIMITS} onInput={(event) => choose(event.currentTarget.value)} />
       </label>
       <CalendarList />
     </div>

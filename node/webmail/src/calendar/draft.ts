@@ -5,7 +5,18 @@
 import { distinct, isSameEmail, isValidEmail, parseAddresses } from '../compose/addresses';
 import type { Address, Patch } from '../jmap/types';
 import { text } from '../text';
-import { DAY_MS, dayOf, HOUR_MS, lastDayOf, localText, MINUTE_MS, toInstant, type Span, type Wall } from './clock';
+import {
+  DAY_MS,
+  dayOf,
+  HOUR_MS,
+  lastDayOf,
+  localText,
+  MINUTE_MS,
+  toInstant,
+  weekdayOf,
+  type Span,
+  type Wall,
+} from './clock';
 import {
   addressOf,
   invitedOf,
@@ -94,6 +105,14 @@ export function draftOf(event: WholeEvent, userZone: string, owner: string): Eve
 export function withStart(draft: EventDraft, start: Wall): EventDraft {
   const repeat = followStart(draft.repeat, draft.start, start, draft.isInSeries);
   return { ...draft, start, end: draft.end + start - draft.start, repeat };
+}
+
+/** The start is an instance whatever the rule says, so a new weekly series begins on the first of its weekdays. */
+export function onFirstWeekday(draft: EventDraft): EventDraft {
+  const { start, end, repeat, isInSeries } = draft;
+  if (isInSeries || repeat.frequency !== 'weekly' || repeat.weekdays.length === 0) return draft;
+  const byMs = Math.min(...repeat.weekdays.map((weekday) => (weekday - weekdayOf(start) + 7) % 7)) * DAY_MS;
+  return { ...draft, start: start + byMs, end: end + byMs };
 }
 
 /** For an event of whole days. */

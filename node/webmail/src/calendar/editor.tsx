@@ -1,6 +1,7 @@
 // The dialog that creates or edits an event.
 import { useSignal } from '@preact/signals';
 import { useState } from 'preact/hooks';
+import { accountId } from '../jmap/session';
 import { text } from '../text';
 import { UserError } from '../text/error';
 import { openDialog } from '../ui/dialog';
@@ -8,7 +9,16 @@ import { DialogForm } from '../ui/dialog-form';
 import { run, showToast } from '../ui/toast';
 import { CalendarSelect } from './calendar-select';
 import { userZone, type Span } from './clock';
-import { draftOf, invitedIn, newDraft, patchOf, problemOf, propertiesOf, type EventDraft } from './draft';
+import {
+  draftOf,
+  invitedIn,
+  newDraft,
+  onFirstWeekday,
+  patchOf,
+  problemOf,
+  propertiesOf,
+  type EventDraft,
+} from './draft';
 import { SERIES_RULE, type Calendar, type WholeEvent } from './event';
 import { CheckField, edit } from './fields';
 import { PeopleFields } from './people-fields';
@@ -51,7 +61,7 @@ export async function addEvent(span: Span): Promise<void> {
 export async function editEvent(event: WholeEvent, calendar: Calendar): Promise<void> {
   const account = calendar.accountId;
   const before = draftOf(event, userZone, addressOfAccount(account));
-  const choices = writableCalendars().filter(({ accountId }) => accountId === account);
+  const choices = writableCalendars().filter((other) => other.accountId === account);
   const save = async (after: EventDraft, chosen: Calendar) => {
     const patch = patchOf(event, before, after);
     if (chosen.id !== calendar.id) patch.calendarIds = { [chosen.id]: true };
@@ -79,29 +89,40 @@ function Editor({ before, event, close, ...props }: Props & { close: (savedIn?: 
   const [calendar, setCalendar] = useState(props.calendar);
   const { title, place, description, isBusy, isPrivate } = draft.value;
   const isOrigin = event?.isOrigin ?? true;
+  // Only the owner of a calendar has reminders and private events in it.
+  const isOwn = calendar.accountId === accountId();
   const choose = (chosen: Calendar) => {
     setCalendar(chosen);
     if (!event) edit(draft, { organizer: addressOfAccount(chosen.accountId) });
   };
+  const result = () =>
+    onFirstWeekday(isOwn || event ? draft.peek() : { ...draft.peek(), alerts: [], isPrivate: false });
   const submit = async () => {
-    const problem = problemOf(before, draft.peek());
-    if (problem) throw new UserError(problem);
-    if (await props.save(draft.peek(), calendar)) close(calendar);
+    if (await props.save(result(), calendar)) close(calendar);
   };
+  const calendarField = <CalendarSelect choices={props.choices} value={calendar} onChange={choose} />;
   return (
-    <DialogForm class="calendar-editor" onSubmit={submit} onCancel={() => close()}>
+    <DialogForm
+      class="calendar-editor"
+      check={() => problemOf(before, result())}
+      onSubmit={submit}
+      onCancel={() => close()}
+    >
       {isOrigin ? (
         <>
-          <label class="field">
-            {messages.title}
-            <input
-              value={title}
-              dir="auto"
-              autocomplete="off"
-              autofocus
-              onInput={({ currentTarget }) => edit(draft, { title: currentTarget.value })}
-            />
-          </label>
+          <div class="calendar-name">
+            <label class="field">
+              {messages.title}
+              <input
+                value={title}
+                dir="auto"
+                autocomplete="off"
+                autofocus
+                onInput={({ currentTarget }) => edit(draft, { title: currentTarget.value })}
+              />
+            </label>
+            {calendarField}
+          </div>
           <WhenFields draft={draft} />
           <RepeatFields draft={draft} storedRule={event?.[SERIES_RULE]} />
           <PeopleFields draft={draft} stored={event && before} />
@@ -125,13 +146,15 @@ function Editor({ before, event, close, ...props }: Props & { close: (savedIn?: 
           </label>
         </>
       ) : (
-        <p class="faint">{messages.notOrganizer}</p>
+        <>
+          <p class="faint">{messages.notOrganizer}</p>
+          {calendarField}
+        </>
       )}
-      <AlertFields draft={draft} />
-      <CalendarSelect choices={props.choices} value={calendar} onChange={choose} />
+      {isOwn && <AlertFields draft={draft} />}
       <div>
         <CheckField label={messages.isBusy} value={isBusy} onChange={(isOn) => edit(draft, { isBusy: isOn })} />
-        {isOrigin && (
+        {isOrigin && isOwn && (
           <CheckField
             label={messages.isPrivate}
             value={isPrivate}

@@ -27,7 +27,8 @@ export function stateOf(event: Instance): keyof typeof text.calendar.states | un
   const answer = ownAnswer(event);
   if (event.status === 'cancelled') return 'cancelled';
   if (answer === 'needs-action') return 'unanswered';
-  return answer === 'declined' || answer === 'tentative' ? answer : undefined;
+  if (answer === 'declined' || answer === 'tentative') return answer;
+  return event.status === 'tentative' ? 'tentative' : undefined;
 }
 
 /** Shows a new event at `span` until its editor is closed. */
@@ -51,10 +52,7 @@ export function EventButton(props: { entry: Entry; shape: 'block' | 'bar'; shown
   const { event, key } = entry;
   const isMoving = useComputed(() => ghost.value?.key === key).value;
   const [isMovable, state, place] = [mayMove(entry), stateOf(event), withoutBidiControls(placeOf(event))];
-  const label = formatList(
-    [titleOf(event), describeSpan(entry), state ? text.calendar.states[state] : '', place].filter(Boolean),
-    'plain',
-  );
+  const facts = [describeSpan(entry), state ? text.calendar.states[state] : '', place].filter(Boolean);
   /** Where the keys have put it so far. */
   const nudged = () => {
     const current = ghost.peek();
@@ -94,8 +92,7 @@ export function EventButton(props: { entry: Entry; shape: 'block' | 'bar'; shown
       type="button"
       class={classes.filter(Boolean).join(' ')}
       style={{ ...props.style, '--color': entryColor(entry) }}
-      title={label}
-      aria-label={label}
+      title={formatList([titleOf(event), ...facts], 'plain')}
       aria-describedby={isMovable ? KEYS_HINT_ID : undefined}
       data-mark={markOf(entry, entry.start)}
       onPointerDown={onPointerDown}
@@ -103,11 +100,23 @@ export function EventButton(props: { entry: Entry; shape: 'block' | 'bar'; shown
       onBlur={cancel}
       onClick={onClick}
     >
-      {shape === 'bar' && !entry.isAllDay && <span class="calendar-time">{formatWall('time', entry.start)}</span>}
-      <bdi class="calendar-title">{titleOf(event)}</bdi>
-      {shape === 'block' && <span class="calendar-time">{describeHours(entry)}</span>}
-      {shape === 'block' && place && <bdi class="calendar-time">{place}</bdi>}
+      <span class="calendar-text">
+        {shape === 'bar' && !entry.isAllDay && <Aside>{formatWall('time', entry.start)}</Aside>}
+        <bdi class="calendar-title">{titleOf(event)}</bdi>
+        {shape === 'block' && <Aside>{describeHours(entry)}</Aside>}
+        {shape === 'block' && place && <Aside>{place}</Aside>}
+      </span>
+      <span class="visually-hidden"> {formatList(facts, 'plain')}</span>
       {isMovable && !isShort && lastDayOf(entry) === shownUntil && <span class="calendar-grip" />}
     </button>
+  );
+}
+
+/** It shows only where there is room, so a screen reader gets a text of its own. */
+function Aside({ children }: { children: string }) {
+  return (
+    <bdi class="calendar-aside" aria-hidden>
+      {children}
+    </bdi>
   );
 }

@@ -51,7 +51,7 @@ function Attendees({ attendees }: { attendees: Attendee[] }) {
 /** `current` is a `participationStatus`. */
 export function AnswerButtons(props: { current?: string | null; isBusy: boolean; onAnswer: (answer: Answer) => void }) {
   return (
-    <div class="calendar-buttons" role="group" aria-label={text.calendar.answer}>
+    <div class="calendar-buttons calendar-answers" role="group" aria-label={text.calendar.answer}>
       {ANSWERS.map((answer) => (
         <Button
           key={answer}

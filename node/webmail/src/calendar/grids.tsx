@@ -17,6 +17,8 @@ const FIRST_SHOWN_HOUR = 7;
 const LANES_MAX = 4;
 /** These must match `.calendar-row` in `calendar.css`. */
 const [HEADING_REM, LANE_REM] = [1.875, 1.625];
+/** These must match `.calendar-hours`, and the padding and the lines of `.calendar-event`. */
+const [HOUR_REM, PADDING_REM, LINE_REM] = [3.2, 0.3, 0.9375];
 
 const HOURS = Array.from({ length: 23 }, (_, index) => (index + 1) * HOUR_MS);
 
@@ -25,6 +27,11 @@ const extentStyle = ({ top, bottom }: { top: number; bottom: number }) => ({
   '--from': top / DAY_MS,
   '--size': (bottom - top) / DAY_MS,
 });
+
+/** The whole lines of text that fit into a block. */
+function linesIn({ top, bottom }: { top: number; bottom: number }): number {
+  return Math.floor((((bottom - top) / HOUR_MS) * HOUR_REM - PADDING_REM) / LINE_REM);
+}
 
 function DayLink({ day, today, hasWeekday }: { day: Wall; today: Wall; hasWeekday?: boolean }) {
   return (
@@ -94,7 +101,12 @@ function DayColumn(props: { day: Wall; entries: Entry[]; now: Wall }) {
           entry={item}
           shape="block"
           shownUntil={day}
-          style={{ ...extentStyle(extent), '--column': column / columns, '--width': width / columns }}
+          style={{
+            ...extentStyle(extent),
+            '--column': column / columns,
+            '--width': width / columns,
+            '--lines': linesIn(extent),
+          }}
         />
       ))}
       {dayOf(now) === day && <div class="calendar-now" style={{ '--from': (now - day) / DAY_MS }} />}

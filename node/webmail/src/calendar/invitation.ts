@@ -8,6 +8,7 @@ import { DAY_MS, dayOf, lastDayOf, userZone } from './clock';
 import {
   instantsOf,
   isOff,
+  organizerOf,
   PARTICIPANT_ID,
   spanOf,
   WHOLE_PROPERTIES,
@@ -17,9 +18,10 @@ import {
 } from './event';
 import { overlaps } from './free-times';
 import { byStart } from './layout';
-import { loadCalendars, loadEntries } from './reads';
+import { reminderFor } from './preferences';
+import { loadCalendars, loadEntries, loadEvent } from './reads';
 import { summaryOf, type Summary } from './words';
-import { change } from './writes';
+import { change, updateEvent } from './writes';
 
 export const STANDING = 'holdfast.invalid:invitation';
 
@@ -40,6 +42,8 @@ export interface Standing {
 export interface ParsedEvent extends WholeEvent {
   method: string | null;
   recurrenceOverrides: object | null;
+  /** Set if the message is about single instances of a series. */
+  recurrenceId: string | null;
   /** Only if the user can use the calendars of the account. */
   [STANDING]?: Standing | null;
 }
@@ -63,7 +67,7 @@ export async function loadInvitation({ accountId, blobId, size }: Part): Promise
     accountId,
     blobIds: [blobId],
     timeZone: userZone,
-    properties: [...WHOLE_PROPERTIES, 'recurrenceOverrides'],
+    properties: [...WHOLE_PROPERTIES, 'recurrenceOverrides', 'recurrenceId'],
   });
   const [event, ...others] = parsed?.[blobId] ?? [];
   if (!event) throw new UserError(text.message.invitation.unreadable);
@@ -72,9 +76,11 @@ export async function loadInvitation({ accountId, blobId, size }: Part): Promise
 
 export function invitationOf(event: ParsedEvent, otherEvents: number, zone: string): Invitation {
   const { method, status } = event;
-  const kind = method === 'reply' ? 'reply' : method === 'request' ? 'invitation' : 'event';
+  const kind = method === 'reply' ? 'reply' : method === 'request' && organizerOf(event) ? 'invitation' : 'event';
   const isCancelled = method === 'cancel' || (status === 'cancelled' && kind !== 'reply');
-  return { ...summaryOf(event, zone), kind: isCancelled ? 'cancellation' : kind, event, otherEvents };
+  const summary = summaryOf(event, zone);
+  if (event.recurrenceId && !summary.repeats) summary.repeats = text.message.invitation.oneDate;
+  return { ...summary, kind: isCancelled ? 'cancellation' : kind, event, otherEvents };
 }
 
 export function offerOf({ kind, event, otherEvents }: Invitation): Offer {
@@ -98,8 +104,17 @@ export function offerOf({ kind, event, otherEvents }: Invitation): Offer {
 }
 
 /** Brings the calendar up to the message, and then sends the answer. Doing it again changes nothing. */
-export function applyInvitation({ accountId, blobId }: Part, event: ParsedEvent, answer?: Answer): Promise<unknown> {
-  return change('CalendarEvent/apply', accountId, { blobId, uid: event.uid ?? undefined, participationStatus: answer });
+export async function applyInvitation({ accountId, blobId }: Part, event: ParsedEvent, answer?: Answer): Promise<void> {
+  const args = { blobId, uid: event.uid ?? undefined, participationStatus: answer };
+  const { eventId } = await change<{ eventId: Id | null }>('CalendarEvent/apply', accountId, args);
+  if (!eventId || !answer) return;
+  const patch = reminderFor(
+    await loadEvent(accountId, eventId),
+    accountId,
+    event[STANDING]?.participationStatus,
+    answer,
+  );
+  if (patch.alerts) await updateEvent(accountId, eventId, patch, 'instance');
 }
 
 /** The other events on the days of an invitation that make the account busy. A series counts with its first date. */

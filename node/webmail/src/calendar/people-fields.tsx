@@ -127,7 +127,7 @@ function FreeTimes({ draft, stored }: DraftProps & { stored?: EventDraft }) {
       <div class="calendar-line">
         <IconButton icon={ChevronLeft} label={messages.previousDay} onClick={() => moveTo(start - DAY_MS)} />
         <IconButton icon={ChevronRight} label={messages.nextDay} onClick={() => moveTo(start + DAY_MS)} />
-        <span class="truncate">{formatWall('day', day)}</span>
+        <span>{formatWall('shortDay', day)}</span>
         {!isAllDay && (
           <Button kind="quiet" aria-disabled={!times} onClick={findNext}>
             {messages.findNext}

@@ -4,6 +4,7 @@ import { JmapError } from '../jmap/errors';
 import { askEach, Batch, call, chunks, type Call } from '../jmap/request';
 import { accountId, coreLimit, session } from '../jmap/session';
 import type { Address, GetResponse, Id, QueryResponse } from '../jmap/types';
+import { text } from '../text';
 import { compareText } from '../text/locale';
 import { DAY_MS, localText, toInstant, toWall, userZone } from './clock';
 import {
@@ -21,6 +22,8 @@ import type { Period } from './periods';
 
 const AVAILABILITY = 'urn:ietf:params:jmap:principals:availability';
 
+/** What the server calls the default calendar until somebody renames it. */
+const INITIAL_NAME = 'Calendar';
 /** For each account and period. More would block the browser. */
 const INSTANCES_MAX = 5_000;
 
@@ -54,6 +57,10 @@ function unanswered(accounts: Id[], answers: { account: Id }[]): Id[] {
   return accounts.filter((id) => !answers.some(({ account }) => account === id));
 }
 
+function nameOf({ isDefault, name }: Calendar): string {
+  return isDefault && name === INITIAL_NAME ? text.calendar.title : name;
+}
+
 /** Without lists of tasks, and without calendars of which the user may see only the busy times. */
 export async function loadCalendars(accounts: Id[]): Promise<{ calendars: Calendar[]; failed: Id[] }> {
   const answers = await ask(accounts, 1, (batch, account) =>
@@ -62,7 +69,7 @@ export async function loadCalendars(accounts: Id[]): Promise<{ calendars: Calend
   const calendars = answers.flatMap(({ account, result }) =>
     result.list
       .filter((calendar) => calendar[ACCEPTS_EVENTS] && calendar.myRights.mayReadItems)
-      .map((calendar) => ({ ...calendar, accountId: account }))
+      .map((calendar) => ({ ...calendar, accountId: account, name: nameOf(calendar) }))
       .sort(
         (a, b) => Number(b.isDefault) - Number(a.isDefault) || a.sortOrder - b.sortOrder || compareText(a.name, b.name),
       ),

@@ -30,7 +30,8 @@ const CLOCK = { hour: 'numeric', minute: '2-digit' } as const;
 const FORMS = {
   day: DAY,
   dayAndTime: { ...DAY, ...CLOCK },
-  time: CLOCK,
+  shortDay: { weekday: 'short', day: 'numeric', month: 'short' },
+  time: { timeStyle: 'short' },
   hour: { hour: 'numeric' },
   date: { dateStyle: 'medium' },
   longDay: { weekday: 'long', day: 'numeric', month: 'long' },

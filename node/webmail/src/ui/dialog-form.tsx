@@ -10,6 +10,8 @@ export function DialogForm(props: {
   class?: string;
   /** The label of the button, and what it says while `onSubmit` runs. */
   action?: { idle: string; busy: string };
+  /** Says what is wrong with the fields, if anything. That is shown from an attempt to save until it is corrected. */
+  check?: () => string | undefined;
   onSubmit: () => Promise<void>;
   onCancel: () => void;
   children: ComponentChildren;
@@ -17,11 +19,15 @@ export function DialogForm(props: {
   const { idle, busy } = props.action ?? { idle: text.common.save, busy: text.common.saving };
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<{ error: unknown }>();
+  const [fault, setFault] = useState<string>();
   const submit = (event: Event) => {
     event.preventDefault();
     if (isBusy) return;
-    setBusy(true);
+    const found = props.check?.();
+    setFault(found);
     setProblem(undefined);
+    if (found) return;
+    setBusy(true);
     props
       .onSubmit()
       .catch((error: unknown) => setProblem({ error }))
@@ -31,6 +37,11 @@ export function DialogForm(props: {
     <form class={`dialog-form ${props.class ?? ''}`} onSubmit={submit}>
       {props.children}
       <div class="dialog-footer">
+        {fault && fault === props.check?.() && (
+          <p class="notice bad user-text" role="alert">
+            {fault}
+          </p>
+        )}
         {problem && (
           <p class="notice bad user-text" role="alert">
             <span>{describeError(problem.error)}</span>

@@ -135,7 +135,8 @@ describe('calendar', () => {
     await card.getByText('This message is outdated.').waitFor();
     assert.equal(await button(card, 'Accept').count(), 0);
     await card.getByRole('link', { name: 'Show in calendar' }).click();
-    await shown(page, 'Budget').getByText(/15:00/).waitFor();
+    await shown(page, 'Budget').filter({ hasText: '15:00' }).click();
+    await dialog(page).getByText('10 minutes before').waitFor();
   });
 
   it('invites a person and a room at a free time, and shows their answers', async () => {
@@ -157,6 +158,7 @@ describe('calendar', () => {
     await dialog(page)
       .getByRole('button', { name: /^Remove .?nobody/ })
       .click();
+    await dialog(page).getByRole('alert').waitFor({ state: 'detached' });
     await field(page, 'Attendees').fill(`${guest.address},`);
     await field(page, 'Add a room').selectOption({ label: 'Room 4' });
     await dialog(page)
@@ -193,7 +195,7 @@ describe('calendar', () => {
     await hasTimes(account, 'Run', '03-30 08:00-09:30');
     await settled(page);
     await page.keyboard.press('z');
-    await shown(page, 'Run').getByText(/11:00/).waitFor();
+    await shown(page, 'Run').filter({ hasText: '11:00' }).waitFor();
 
     await shown(page, 'Run').focus();
     for (const key of ['Shift+ArrowUp', 'Escape', 'Shift+ArrowLeft', 'Shift+ArrowDown', 'Control+Shift+ArrowDown'])
@@ -202,6 +204,22 @@ describe('calendar', () => {
     await page.keyboard.press('Enter');
     await hasTimes(account, 'Run', '03-29 09:15-10:30');
     await column(page, '2036-03-29').locator('.calendar-event:focus').waitFor();
+  });
+
+  it('moves an event with a finger that has rested on it', async () => {
+    const account = site.account(1);
+    await addEvent(account, 'Swim', '2036-07-01T09:00');
+    const phone = await openCalendar(1, 'day/2036-07-01', PHONE);
+    const browser = await phone.context().newCDPSession(phone);
+    const touch = async (type: 'touchStart' | 'touchMove', hour: number) => {
+      const [x, y] = await pointAt(phone, '2036-07-01', hour);
+      await browser.send('Input.dispatchTouchEvent', { type, touchPoints: [{ x, y }] });
+    };
+    await touch('touchStart', 9.3);
+    await phone.locator('.calendar-ghost').waitFor();
+    for (const hour of [10.3, 11.3]) await touch('touchMove', hour);
+    await browser.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+    await hasTimes(account, 'Swim', '07-01 09:00-10:00');
   });
 
   it('changes this, the following and all events of a series', async () => {

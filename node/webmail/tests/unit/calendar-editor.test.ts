@@ -6,6 +6,7 @@ import { DAY_MS, HOUR_MS } from '../../src/calendar/clock';
 import {
   draftOf,
   newDraft,
+  onFirstWeekday,
   patchOf,
   problemOf,
   propertiesOf,
@@ -161,4 +162,15 @@ test('what cannot be saved is named', () => {
     problems.untilBeforeStart,
   );
   assert.match(problem({ typed: 'bob' }) ?? '', /bob/);
+});
+
+test('a new weekly series begins on the first of its weekdays', () => {
+  const monday = newDraft(span('2026-03-02T09:00', '2026-03-02T10:00'), BERLIN, OWNER);
+  const timesWith = (...weekdays: number[]) => {
+    const repeat = { ...monday.repeat, frequency: 'weekly', weekdays } as const;
+    const { start, duration } = propertiesOf(onFirstWeekday({ ...monday, repeat }));
+    return [start, duration];
+  };
+  assert.deepEqual(timesWith(0, 4), ['2026-03-05T09:00:00', 'PT60M']);
+  assert.deepEqual(timesWith(1, 4), ['2026-03-02T09:00:00', 'PT60M']);
 });

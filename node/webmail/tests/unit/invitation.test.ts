@@ -18,7 +18,11 @@ const PARTICIPANTS: ParsedEvent['participants'] = {
 };
 
 function read(changes: Partial<ParsedEvent>, zone = 'UTC', otherEvents = 0) {
-  return invitationOf({ ...event(), method: null, recurrenceOverrides: null, ...changes }, otherEvents, zone);
+  return invitationOf(
+    { ...event(), method: null, recurrenceOverrides: null, recurrenceId: null, ...changes },
+    otherEvents,
+    zone,
+  );
 }
 
 test('a time is shown in the zone of the user, and whole days end on their last day', () => {
@@ -48,6 +52,7 @@ test('rules and reminders are put into words', () => {
     read({ recurrenceRule: { frequency: 'daily' }, recurrenceOverrides }).repeats,
     'Every day, with exceptions',
   );
+  assert.equal(read({ recurrenceId: '2026-03-02T09:00:00' }).repeats, 'This concerns only one date of the series.');
   for (const rule of [
     { frequency: 'yearly', byWeekNo: [20] },
     { frequency: 'constructor' },
@@ -91,6 +96,9 @@ test('the card offers what fits the message and the calendar', () => {
   assert.equal(offer('request', 'outdated', { isCancelled: true }), 'wasCancelled');
   assert.equal(offer('request', 'current', { own: 'pa' }), 'isStored');
   assert.equal(offer('publish', 'new', { others: 2 }), 'addAll');
+  const unknown = { state: 'new', eventId: null, participationStatus: null, isCancelled: false } as const;
+  // Without an organizer, nobody could get an answer.
+  assert.deepEqual(offerOf(read({ method: 'request', [STANDING]: unknown })), { action: 'add' });
   // At a site without calendars.
   assert.deepEqual(offerOf(read({ method: 'request' })), {});
 });

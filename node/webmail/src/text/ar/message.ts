@@ -284,5 +284,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}، حتى ${date}`,
     withExceptions: (rule: string) => `${rule}، مع استثناءات`,
     irregular: 'في عدة تواريخ',
+    oneDate: 'يخص هذا موعدًا واحدًا فقط من السلسلة.',
   },
 };

@@ -213,5 +213,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, bis ${date}`,
     withExceptions: (rule: string) => `${rule}, mit Ausnahmen`,
     irregular: 'An mehreren Terminen',
+    oneDate: 'Dies betrifft nur einen Termin der Serie.',
   },
 };

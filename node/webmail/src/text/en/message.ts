@@ -198,5 +198,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, until ${date}`,
     withExceptions: (rule: string) => `${rule}, with exceptions`,
     irregular: 'On several dates',
+    oneDate: 'This concerns only one date of the series.',
   },
 };

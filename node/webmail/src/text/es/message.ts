@@ -199,5 +199,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, hasta el ${date}`,
     withExceptions: (rule: string) => `${rule}, con excepciones`,
     irregular: 'En varias fechas',
+    oneDate: 'Esto solo afecta a una fecha de la serie.',
   },
 };

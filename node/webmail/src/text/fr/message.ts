@@ -216,5 +216,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, jusqu’au ${date}`,
     withExceptions: (rule: string) => `${rule}, avec des exceptions`,
     irregular: 'À plusieurs dates',
+    oneDate: 'Cela ne concerne qu’une date de la série.',
   },
 };

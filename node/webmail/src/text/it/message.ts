@@ -209,5 +209,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, fino al giorno ${date}`,
     withExceptions: (rule: string) => `${rule}, con eccezioni`,
     irregular: 'In più date',
+    oneDate: 'Riguarda una sola data della serie.',
   },
 };

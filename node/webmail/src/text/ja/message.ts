@@ -190,5 +190,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}、${date}まで`,
     withExceptions: (rule: string) => `${rule}、例外あり`,
     irregular: '複数の日程',
+    oneDate: '繰り返しの予定のうち、この回だけが対象です。',
   },
 };

@@ -202,5 +202,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, tot en met ${date}`,
     withExceptions: (rule: string) => `${rule}, met uitzonderingen`,
     irregular: 'Op meerdere datums',
+    oneDate: 'Dit betreft maar één datum van de reeks.',
   },
 };

@@ -246,5 +246,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, do ${date}`,
     withExceptions: (rule: string) => `${rule}, z wyjątkami`,
     irregular: 'W kilku terminach',
+    oneDate: 'Dotyczy to tylko jednego terminu z serii.',
   },
 };

@@ -197,5 +197,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}, até ${date}`,
     withExceptions: (rule: string) => `${rule}, com exceções`,
     irregular: 'Em várias datas',
+    oneDate: 'Isto se refere a apenas uma data da série.',
   },
 };

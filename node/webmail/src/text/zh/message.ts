@@ -184,5 +184,6 @@ export const message = {
     until: (rule: string, date: string) => `${rule}，直到 ${date}`,
     withExceptions: (rule: string) => `${rule}，有例外`,
     irregular: '多个日期',
+    oneDate: '这仅涉及重复日程中的一次。',
   },
 };
