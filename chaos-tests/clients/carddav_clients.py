@@ -1,5 +1,5 @@
 """Thunderbird, vdirsyncer, Evolution and a JMAP client share an address book at different nodes of a demo, while nodes are killed.
-Needs root.
+Then `caldav_clients.py` does the same for calendars. Needs root.
 
 carddav_clients.py PROGRAMS [SEED [KILLS]]
 """
@@ -12,6 +12,7 @@ import random
 import sys
 import threading
 
+import caldav_clients
 import shared_books
 from address_books import BOOK, OWNER, Dav, Vdirsyncer, assert_same, changed, root_url, two_writers_give_one_412
 from cards import APPLE, AWKWARD, by_uid, card
@@ -146,7 +147,8 @@ def jmap_changes_one_line(site, vdirsyncer):
 
 def evolution_syncs_both_ways(site, home, vdirsyncer):
     before = vdirsyncer.cards()
-    found = evolution(home, site.ca_file, root_url(site, 3) + BOOK[1:])
+    with evolution(home, site.ca_file) as backend:
+        found = backend.call("edit_book", root_url(site, 3) + BOOK[1:])
     assert sorted(found) == sorted(before), found
     vdirsyncer.sync()
     after = vdirsyncer.cards()
@@ -212,6 +214,7 @@ def main(programs, seed="1", kills="8"):
         two_writers_give_one_412(site, [1, 3], RACES)
         print(f"Two writers of one card get one 412 in each of {RACES} rounds", flush=True)
         shared_books.run(site, work)
+        caldav_clients.run(site, work / "calendars")
         kills_lose_no_card(site, int(kills), random.Random(seed))
 
 

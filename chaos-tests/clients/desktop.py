@@ -1,9 +1,10 @@
-"""Thunderbird, and Evolution's backend as a CardDAV client. Both need root, and a network namespace that has only loopback."""
+"""Thunderbird, and Evolution's backend as a client of CardDAV and CalDAV. Both need root, and a network namespace that has only loopback."""
 
 import contextlib
 import json
 import os
 import pathlib
+import select
 import signal
 import socket
 import subprocess
@@ -11,7 +12,7 @@ import subprocess
 from address_books import OWNER
 from rig.demo import PASSWORD
 from rig.host import background, is_listening
-from rig.wait import until
+from rig.wait import PATIENCE_S, until
 
 SCRIPTS = pathlib.Path(__file__).resolve().parent / "carddav"
 MARIONETTE_PORT = 2828
@@ -103,10 +104,25 @@ def thunderbird(home, ca, script=SCRIPTS / "with_thunderbird.js"):
             yield Thunderbird(connection.makefile("rwb"), script)
 
 
-def evolution(home, ca, url):
-    """Runs `carddav/with_evolution.py` on the book at this URL, and returns what it prints."""
+class Evolution:
+    """Calls the functions of `carddav/with_evolution.py`."""
+
+    def __init__(self, process):
+        self.process = process
+
+    def call(self, function, *arguments):
+        print(json.dumps([function, *arguments]), file=self.process.stdin, flush=True)
+        assert select.select([self.process.stdout], [], [], PATIENCE_S)[0], f"Evolution hangs in {function}"
+        answer = json.loads(self.process.stdout.readline())
+        assert "error" not in answer, (function, answer)
+        return answer["result"]
+
+
+@contextlib.contextmanager
+def evolution(home, ca):
+    """It gets a bus of its own."""
     # Only the system's Python has the system's libraries.
-    command = ["dbus-run-session", "/usr/bin/python3", "-B", SCRIPTS / "with_evolution.py", url, OWNER, PASSWORD]
+    command = ["dbus-run-session", "/usr/bin/python3", "-B", SCRIPTS / "with_evolution.py", OWNER, PASSWORD]
     variables = {"GIO_USE_NETWORK_MONITOR": "base", "GIO_USE_PROXY_RESOLVER": "dummy", "GSETTINGS_BACKEND": "memory"}
-    with confined(home, ca, ["timeout", "120", *command], variables, stdout=subprocess.PIPE) as process:
-        return json.loads(process.stdout.readline())
+    with confined(home, ca, command, variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        yield Evolution(process)

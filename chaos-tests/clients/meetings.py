@@ -15,15 +15,15 @@ UID = "lab-meeting"
 CALDAV = "urn:ietf:params:xml:ns:caldav"
 QUERY = f"""<calendar-query xmlns="{CALDAV}" xmlns:D="DAV:"><D:prop><D:getetag/><calendar-data/></D:prop>
 <filter><comp-filter name="VCALENDAR"><comp-filter name="VEVENT"><prop-filter name="UID">
-<text-match>{UID}</text-match></prop-filter></comp-filter></comp-filter></filter></calendar-query>"""
+<text-match>{{uid}}</text-match></prop-filter></comp-filter></comp-filter></filter></calendar-query>"""
 ANSWERS = ("ACCEPTED", "TENTATIVE", "DECLINED")
 CLIENTS = 4
 
 
-def meeting(attendees: Iterable[str]) -> str:
-    lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//test//EN", "BEGIN:VEVENT", f"UID:{UID}"]
+def meeting(attendees: Iterable[str], uid: str = UID, organizer: str = ANN) -> str:
+    lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//test//EN", "BEGIN:VEVENT", f"UID:{uid}"]
     lines += ["DTSTAMP:20260101T000000Z", "DTSTART:20700303T090000Z", "DURATION:PT1H", "SUMMARY:Lab meeting"]
-    lines += [f"ORGANIZER:mailto:{ANN}"]
+    lines += [f"ORGANIZER:mailto:{organizer}"]
     lines += [f"ATTENDEE;PARTSTAT=NEEDS-ACTION;RSVP=TRUE:mailto:{address}" for address in attendees]
     return "\r\n".join([*lines, "END:VEVENT", "END:VCALENDAR", ""])
 
@@ -37,8 +37,8 @@ def answers_in(lines: list[str]) -> dict[str, str]:
 class Person:
     """A CalDAV client that uses any running node, and repeats a request until it has a definite answer."""
 
-    def __init__(self, demo: Demo, address: str) -> None:
-        self.demo, self.address = demo, address
+    def __init__(self, demo: Demo, address: str, uid: str = UID) -> None:
+        self.demo, self.address, self.uid = demo, address, uid
         self.calendar = f"/dav/calendars/{address}/calendar/"
         self.tls = ssl.create_default_context(cafile=demo.ca_file)
 
@@ -62,7 +62,8 @@ class Person:
 
     def copy(self) -> tuple[str, str, list[str]] | None:
         """The path, the ETag and the unfolded lines of the meeting, or `None`."""
-        status, body = self.request("REPORT", self.calendar, QUERY, {"Content-Type": "application/xml", "Depth": "1"})
+        query = QUERY.format(uid=self.uid)
+        status, body = self.request("REPORT", self.calendar, query, {"Content-Type": "application/xml", "Depth": "1"})
         assert status == 207, (status, body)
         found = ElementTree.fromstring(body).findall("{DAV:}response")
         assert len(found) <= 1, f"{self.address} has the meeting twice"
