@@ -10,6 +10,7 @@
 //!
 //! Must not know: what calls mean.
 
+mod failover;
 mod token;
 
 use std::io;
@@ -32,7 +33,7 @@ use tokio_rustls::client::TlsStream;
 
 pub(crate) use self::token::TokenEndpoint;
 use crate::bootstrap;
-use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, CONNECT_TIMEOUT, REPLY_TIMEOUT};
+use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, CONNECT_TIMEOUT, QUERY_FAILOVER_DELAY, REPLY_TIMEOUT};
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
@@ -269,17 +270,31 @@ impl AdminClient {
         nodes: impl IntoIterator<Item = &'n NodeConfig>,
         call: &C,
     ) -> Result<C::Reply, CallError> {
-        let mut errors = Vec::new();
+        self.call_with_failover(nodes, call, None).await
+    }
+
+    /// Like [`Self::call_any`], for a cheap read of a group that may be down. Every node waits for such a group, so after a slow
+    /// failure the other nodes are asked concurrently.
+    pub(crate) async fn query_any<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
+        let sequential_time = (!C::IS_CHANGE).then_some(QUERY_FAILOVER_DELAY);
+        self.call_with_failover(&self.config.nodes, call, sequential_time).await
+    }
+
+    async fn call_with_failover<'n, C: Call>(
+        &self,
+        nodes: impl IntoIterator<Item = &'n NodeConfig>,
+        call: &C,
+        sequential_time: Option<Duration>,
+    ) -> Result<C::Reply, CallError> {
+        let mut calls = Vec::new();
         for node in nodes {
-            match self.call(node, call).await {
-                Ok(reply) => return Ok(reply),
-                // The same node of the API would get it again.
-                Err(error) if self.has_token() && C::INFO.place == Place::AnyNode => return Err(error),
-                Err(error) if error.had_no_effect() => errors.push(error),
-                Err(error) => return Err(error),
+            // The same node of the API would get it again.
+            if self.has_token() && C::INFO.place == Place::AnyNode {
+                return self.call(node, call).await;
             }
+            calls.push(self.call(node, call));
         }
-        Err(CallError::AllNodesFailed(errors))
+        failover::first_reply(calls, sequential_time).await
     }
 
     /// Like [`Self::call_any`], for a call that can be repeated. Waits for a failover.

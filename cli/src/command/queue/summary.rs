@@ -79,7 +79,7 @@ async fn fetch_sums(
     let query_group = async |group| {
         let filter = filter.clone();
         client
-            .call_any(&SumQueue {
+            .query_any(&SumQueue {
                 group,
                 filter,
                 by: group_by,
