@@ -5,7 +5,7 @@ use calendar::{Calendar, Component};
 use crate::error::Ignored;
 use crate::incoming::Incoming;
 use crate::meeting::Meeting;
-use crate::participant::{Answer, set_answer};
+use crate::participant::{Answer, address, organizer_of, set_answer};
 use crate::receive::{Author, Trust};
 use crate::scheduler::{Role, Scheduler};
 
@@ -20,8 +20,10 @@ impl Scheduler {
         for item in declined.items_mut().filter(|item| !is_cancelled(item)) {
             self.owner.edit(item, |line| set_answer(line, Answer::Declined));
         }
+        // Only its organizer's mail can add a meeting.
+        let organizer = organizer_of(&incoming.calendar).and_then(address);
         let author = Author {
-            addresses: &[],
+            addresses: organizer.as_slice(),
             teams: &[],
             trust: Trust::Approved,
         };

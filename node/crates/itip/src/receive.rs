@@ -2,7 +2,7 @@
 //!
 //! | message | its confirmed author has to be |
 //! |---|---|
-//! | about a new meeting | known, and its organizer or `SENT-BY` |
+//! | about a new meeting | known, and its organizer. Anybody can claim to act for another in `SENT-BY` |
 //! | an update or cancellation | the stored organizer or its stored `SENT-BY` |
 //! | a reply | the attendee who answers, or a member of an invited team |
 
@@ -14,6 +14,7 @@ use mail_model::Address;
 
 use crate::error::Ignored;
 use crate::incoming::Incoming;
+use crate::meeting::Meeting;
 use crate::outgoing::Method;
 use crate::participant::{address, has_several_organizers, is_among, organizer_of, parameter};
 use crate::scheduler::{Role, Scheduler, Write};
@@ -49,9 +50,12 @@ impl Author<'_> {
     }
 
     fn acts_for(&self, organizer: &Property) -> bool {
-        let sent_by = parameter(organizer, "SENT-BY").map(|sender| raw_property("ORGANIZER", sender));
-        self.trust == Trust::Approved || self.is(organizer) || sent_by.is_some_and(|sender| self.is(&sender))
+        sent_by(organizer).is_some_and(|sender| is_among(&sender, self.addresses))
     }
+}
+
+fn sent_by(organizer: &Property) -> Option<Address> {
+    address(&raw_property("ORGANIZER", parameter(organizer, "SENT-BY")?))
 }
 
 impl Scheduler {
@@ -91,10 +95,15 @@ impl Scheduler {
         let organizer = organizer
             .filter(|_| !has_several_organizers(&message))
             .ok_or(Ignored::NoOrganizer)?;
-        self.check_organizer(organizer, stored, author)?;
+        let organizer = self.check_organizer(organizer, stored, author)?;
         for item in message.items_mut() {
             item.set(organizer.clone());
         }
+        let is_own_request = method == Method::Request && author.is(organizer);
+        let stored = match stored {
+            Some(copy) if is_own_request && self.overrules_sender(&message, copy, incoming.is_from_cyrus)? => None,
+            other => other,
+        };
         self.apply_update(
             &message,
             stored.unwrap_or(&Calendar::new()),
@@ -103,26 +112,48 @@ impl Scheduler {
         )
     }
 
-    fn check_organizer(
+    /// Returns the line to store. Whoever only acts for the organizer cannot change it.
+    fn check_organizer<'c>(
         &self,
-        organizer: &Property,
-        stored: Option<&Calendar>,
+        organizer: &'c Property,
+        stored: Option<&'c Calendar>,
         author: Author<'_>,
-    ) -> Result<(), Ignored> {
+    ) -> Result<&'c Property, Ignored> {
         if self.owner.is(organizer) {
             return Err(Ignored::OwnMeeting);
         }
-        let entitled = match stored {
+        let known = match stored {
             Some(stored) => {
                 let same = organizer_of(stored).filter(|line| address(line) == address(organizer));
-                same.ok_or(Ignored::OtherOrganizer)?
+                Some(same.ok_or(Ignored::OtherOrganizer)?)
             }
             None if author.trust < Trust::Known => return Err(Ignored::Stranger),
-            None => organizer,
+            None => None,
         };
-        if !author.acts_for(entitled) {
-            return Err(Ignored::NotFromOrganizer);
+        if author.trust == Trust::Approved || author.is(organizer) {
+            return Ok(organizer);
         }
-        Ok(())
+        known
+            .filter(|line| author.acts_for(line))
+            .ok_or(Ignored::NotFromOrganizer)
+    }
+
+    /// Whether the organizer's own request replaces the whole copy. It does if the copy has a `SENT-BY` that the request does not
+    /// confirm, and a version that the organizer cannot have sent: one from the future, or an earlier one with a higher `SEQUENCE`.
+    fn overrules_sender(&mut self, request: &Calendar, copy: &Calendar, is_from_cyrus: bool) -> Result<bool, Ignored> {
+        let sender = organizer_of(copy).and_then(sent_by);
+        if sender.is_none() || sender == organizer_of(request).and_then(sent_by) {
+            return Ok(false);
+        }
+        let (request, copy) = Meeting::read_both(request, copy, &mut self.times)?;
+        let Some(new) = request.series().map(|series| series.version) else {
+            return Ok(false);
+        };
+        let stamp = copy.version().stamp;
+        if stamp > new.stamp {
+            return Ok(stamp > self.now);
+        }
+        let highest = new.sequence + i64::from(is_from_cyrus);
+        Ok(copy.series().is_some_and(|old| old.version.sequence > highest))
     }
 }

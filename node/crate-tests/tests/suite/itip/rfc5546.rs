@@ -276,6 +276,41 @@ fn s6_1_1_nobody_changes_a_meeting_in_the_organizers_name() {
 }
 
 #[test]
+fn s6_1_1_own_mail_of_the_organizer_counts_before_a_claim_in_sent_by() {
+    let by_eve = |lines: &str| {
+        let text = meeting_text(&format!("{ONCE} @bob {lines}")).replace("Plan", "Fake");
+        Incoming::parse(
+            &text.replace(";CN=Ann", ";SENT-BY=\"mailto:eve@a.test\""),
+            Some("REQUEST"),
+        )
+        .unwrap()
+    };
+    let by_ann = |lines: &str| foreign("REQUEST", &format!("{ONCE} @bob {lines}"));
+    let (earlier, now) = ("DTSTAMP:20260201T000000Z", "DTSTAMP:20260301T000000Z");
+    for version in [format!("SEQUENCE:98 {earlier}"), "DTSTAMP:20990101T000000Z".to_owned()] {
+        let (mut bob, forged) = (User::new("bob"), by_eve(&version));
+        let reason = bob.receive(&forged, "eve", Trust::Known).unwrap_err();
+        assert_eq!(reason, Ignored::NotFromOrganizer);
+        bob.receive(&forged, "eve", Trust::Approved).unwrap();
+        assert!(!bob.scheduler().stays_deleted(&by_ann(now), bob.copy.as_ref()));
+        bob.receive(&by_ann(now), "ann", Trust::Confirmed).unwrap();
+        assert_eq!(bob.agenda("bob"), "0302T09 Plan NEEDS-ACTION");
+        let reason = bob.receive(&forged, "eve", Trust::Known).unwrap_err();
+        assert_eq!(reason, Ignored::NotFromOrganizer);
+    }
+
+    // Eve cannot hide that the copy is hers. A mail of Ann from before it is still outdated.
+    let mut bob = User::new("bob");
+    bob.receive(&by_eve(earlier), "eve", Trust::Approved).unwrap();
+    let unmarked = by_ann(&format!("SEQUENCE:99 {earlier}"));
+    bob.receive(&unmarked, "eve", Trust::Known).unwrap();
+    let late = by_ann("DTSTAMP:20260101T000000Z");
+    assert_eq!(bob.receive(&late, "ann", Trust::Known).unwrap_err(), Ignored::Outdated);
+    bob.receive(&by_ann(now), "ann", Trust::Known).unwrap();
+    assert!(!bob.text().contains("SEQUENCE:99"));
+}
+
+#[test]
 fn s6_1_2_reply_changes_only_the_answer_of_its_author() {
     let (mut ann, mut bob) = accepted(ONCE);
     let later = "DTSTAMP:20260301T100000Z DTSTART:20260303T090000Z SUMMARY:Other";
