@@ -100,6 +100,20 @@ async fn room_declines_a_series_that_it_cannot_check() {
 }
 
 #[tokio::test]
+async fn room_declines_an_update_that_it_cannot_check() {
+    let (world, room) = with_room(BookingPolicy::default()).await;
+    let hourly = "DTSTART:20700303T090000Z DURATION:PT10M RRULE:FREQ=HOURLY";
+    assert_eq!(book(&world, "other", hourly).await, "ACCEPTED");
+    let once = "DTSTART:20700303T093000Z DURATION:PT10M";
+    assert_eq!(book(&world, "m", once).await, "ACCEPTED");
+    assert_eq!(
+        book(&world, "m", &format!("{once} RRULE:FREQ=HOURLY")).await,
+        "DECLINED"
+    );
+    assert_eq!(answer_in(&copy_of(&room, "m").await, ROOM), "DECLINED");
+}
+
+#[tokio::test]
 async fn moved_booking_is_answered_again_and_frees_its_time() {
     let (world, _room) = with_room(BookingPolicy::default()).await;
     let ann = world.account(ANN).await;

@@ -273,14 +273,16 @@ impl Message<'_> {
         let [mut scheduler, mut spare] = [put.place.collection; 2].map(|calendar| snapshot.scheduler(calendar));
         let book = move || -> Result<(PutItem, &'static str)> {
             if let Some(former) = &former {
-                scheduler.answers_after(&former.parse()?)?;
+                let stored = former.parse()?;
+                scheduler.answers_after(&stored)?;
+                spare.answers_after(&stored)?;
             }
             let comment = |objection: &Objection| explain(&service, language, objection);
             let booking = match scheduler.book(&copy, &mut parsed(others), policy, &comment) {
-                // A room declines what it cannot check. A stored booking stays as it is.
-                Err(error @ (CalendarError::TooManySteps | CalendarError::TooManyInstances)) if former.is_none() => {
+                // A room declines what it cannot check.
+                Err(error @ (CalendarError::TooManySteps | CalendarError::TooManyInstances)) => {
                     let write = spare.answer(&copy, None, Answer::Declined, &error.to_string())?;
-                    return Ok((Prepared::new(write, put.place, None)?.put, "declined"));
+                    return Ok((Prepared::new(write, put.place, former.as_ref())?.put, "declined"));
                 }
                 booking => booking?,
             };
