@@ -33,6 +33,7 @@ mod free_busy;
 mod incoming;
 mod item;
 pub mod limits;
+mod lost_address;
 mod mail;
 mod meeting;
 mod organizer;

@@ -29,6 +29,7 @@ mod import;
 mod leader;
 pub mod limits;
 mod load;
+mod lost_address;
 mod range;
 mod recover;
 mod snapshot;

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use calendar::{Calendar, Component, Time};
 use futures::future::BoxFuture;
 use itip::{PutOptions, Role, Scheduler};
+use mail_model::Address;
 use mailstore::Account;
 use mailstore::command::{CollectionOperation, CollectionRejection, ItemCondition};
 use mailstore::query::ItemRef;
@@ -19,6 +20,7 @@ use crate::deleted::Deleted;
 use crate::error::Result;
 use crate::facts::is_added_by_mail;
 use crate::load::check_cost;
+use crate::lost_address::refusal_of_change;
 use crate::snapshot::{Former, Prepared, Snapshot, Stored, with_attempts};
 use crate::view::{is_alarm_state, remove_alarms};
 
@@ -179,6 +181,10 @@ impl Scheduling {
                 _ => {}
             }
         }
+        let lost_address = match &former {
+            Some(former) => Box::pin(snapshot.lost_address(former)).await?,
+            None => None,
+        };
         Ok(Change {
             sent: sent.clone(),
             place: write.place.clone(),
@@ -187,6 +193,7 @@ impl Scheduling {
             deleted,
             continues: None,
             delegate,
+            lost_address,
             options: PutOptions {
                 merges_answers: write.condition.if_schedule_tag.is_some(),
                 is_unconditional: write.condition.if_match.is_none(),
@@ -255,6 +262,9 @@ impl Scheduling {
         if !deletion.is_silent && snapshot.has_scheduling(place.collection) {
             snapshot.check_writable(place.collection)?;
             let mut scheduler = snapshot.scheduler(place.collection);
+            if let Some(address) = Box::pin(snapshot.lost_address(&former)).await? {
+                scheduler.assume_address(address);
+            }
             // An event whose times cannot be read must still be deletable.
             let decide = move || {
                 former
@@ -327,6 +337,8 @@ struct Change {
     continues: Option<Former>,
     /// The writer, if the text names that person as its organizer, and not the owner.
     delegate: Option<Delegate>,
+    /// The address from which the owner has sent `former`, and which the account no longer has.
+    lost_address: Option<Address>,
     options: PutOptions,
     is_by_owner: bool,
     is_from_thunderbird: bool,
@@ -357,7 +369,13 @@ impl Change {
             let series = self.continues.as_ref().map(Former::parse).transpose()?;
             keep_alarms(stored.as_ref().or(series.as_ref()), Arc::make_mut(&mut sent));
         }
+        if let Some(address) = &self.lost_address {
+            scheduler.assume_address(address.clone());
+        }
         let write = scheduler.put(stored.as_ref(), &sent, self.options)?;
+        if let Some(address) = self.lost_address.filter(|_| write.announces) {
+            return Err(refusal_of_change(&address));
+        }
         // A client may have taken it from a stranger's mail.
         if write.role == Some(Role::Attendee) {
             check_cost(&sent)?;

@@ -1,6 +1,7 @@
 //! The service `scheduling` on the node in memory, with its real worker. Nothing sends the mail for other sites.
 
 mod incoming;
+mod lost_address;
 mod meetings;
 mod reading;
 mod rooms;

@@ -34,14 +34,25 @@ use crate::limits::{INVITATION_RECIPIENTS_MAX, SCHEDULING_BLOCKED_EVENTS_MAX, SC
 struct Messages {
     scheduler: Scheduler,
     outgoing: Outgoing,
+    /// See [`Scheduler::lost_address`].
+    lost_address: Option<Address>,
 }
 
 impl Messages {
     fn derive(mut scheduler: Scheduler, change: &OutboxChange) -> std::result::Result<Self, CalendarError> {
         let before = change.before.as_deref().map(Calendar::parse).transpose()?;
         let after = change.after.as_deref().map(Calendar::parse).transpose()?;
+        let latest = after.as_ref().or(before.as_ref());
+        let lost_address = latest.and_then(|copy| scheduler.lost_address(copy));
+        if let Some(address) = &lost_address {
+            scheduler.assume_address(address.clone());
+        }
         let outgoing = scheduler.messages(before.as_ref(), after.as_ref(), &change.row.resend_to)?;
-        Ok(Self { scheduler, outgoing })
+        Ok(Self {
+            scheduler,
+            outgoing,
+            lost_address,
+        })
     }
 
     fn batch(mut self, cursor: u32) -> Option<(Self, Batch)> {
@@ -156,7 +167,7 @@ impl<'a> Change<'a> {
                 return Ok(false);
             }
         };
-        let mut outcome = Ok(true);
+        let (lost_address, mut outcome) = (messages.lost_address.clone(), Ok(true));
         loop {
             let Some((rest, batch)) = service.run_heavy(account, move || messages.batch(cursor)).await? else {
                 return outcome;
@@ -165,7 +176,7 @@ impl<'a> Change<'a> {
                 let advance = CalendarOperation::AdvanceOutbox(self.row.number, cursor);
                 account.calendars().run(advance.into()).await?;
             }
-            if let Err(error) = Box::pin(self.send_batch(&batch)).await {
+            if let Err(error) = Box::pin(self.send_batch(&batch, lost_address.as_ref())).await {
                 counter!(SENT, "result" => "deferred").increment(batch.recipients.len() as u64);
                 outcome = Err(error);
             }
@@ -174,7 +185,14 @@ impl<'a> Change<'a> {
     }
 
     /// Fails if it has to be repeated. Those who can get their messages have them even so.
-    async fn send_batch(&self, batch: &Batch) -> Result<()> {
+    async fn send_batch(&self, batch: &Batch, lost_address: Option<&Address>) -> Result<()> {
+        if let Some(address) = lost_address {
+            let line = |to: &Address| format!("{to}: you no longer have the address {address}");
+            let lines = Vec::from_iter(batch.recipients.iter().map(line));
+            Box::pin(self.notify_author(batch, &lines)).await?;
+            counter!(SENT, "result" => "refused").increment(lines.len() as u64);
+            return Ok(());
+        }
         let mut refused = Box::pin(self.submit(batch)).await?;
         let mut outcome = Ok(());
         if refused.values().any(is_temporary) && !self.has_waited_for_deferred().await? {
@@ -184,7 +202,11 @@ impl<'a> Change<'a> {
         if refused.is_empty() {
             return outcome;
         }
-        Box::pin(self.notify_author(batch, &refused)).await?;
+        let mut lines = Vec::new();
+        for (address, refusal) in &refused {
+            lines.push(format!("{address}: {}", describe(refusal).1));
+        }
+        Box::pin(self.notify_author(batch, &lines)).await?;
         if outcome.is_ok() {
             counter!(SENT, "result" => "refused").increment(refused.len() as u64);
         }
@@ -251,14 +273,13 @@ impl<'a> Change<'a> {
         delivery.mail_language(MailReader::Account(self.sender.account)).await
     }
 
-    async fn notify_author(&self, batch: &Batch, refused: &BTreeMap<Address, Refusal>) -> Result<()> {
+    /// `refused` has a line for each recipient, with the reason.
+    async fn notify_author(&self, batch: &Batch, refused: &[String]) -> Result<()> {
         let language = self.language(&[]).await;
         let title = batch.messages.first().map(|message| title_of(language, message));
         let title = title.unwrap_or_default();
-        let mut text = language.format("mail-invitation-failed", &[("title", (&title).into())]) + "\n";
-        for (address, refusal) in refused {
-            text += &format!("\n{address}: {}", describe(refusal).1);
-        }
+        let first = language.format("mail-invitation-failed", &[("title", (&title).into())]);
+        let text = format!("{first}\n\n{}", refused.join("\n"));
         let notice = OwnerNotice {
             key: format!(
                 "invitation {} {} {} {}",
