@@ -27,6 +27,7 @@ mod answer;
 mod attendee;
 mod delegate;
 mod deleted_copy;
+mod deleted_instance;
 mod deletion;
 mod error;
 mod free_busy;

@@ -236,13 +236,18 @@ impl Scheduling {
             let compare = move || -> Result<Examined> {
                 let stored = viewer.event(item.clone());
                 let copy = Former::of(item)?.parse()?;
+                let participation = if offer.instance().is_some_and(|id| scheduler.has_deleted(&copy, &id)) {
+                    Some(itip::Answer::Declined.name().to_owned())
+                } else {
+                    participation_in(&copy, offer.instance(), &addresses)
+                };
                 Ok(Examined {
                     standing: offer
                         .merge(&mut scheduler, Some(&copy))?
                         .err()
                         .unwrap_or(Standing::Newer),
                     stored,
-                    participation: participation_in(&copy, offer.instance(), &addresses),
+                    participation,
                 })
             };
             self.run_heavy(account, compare).await?
@@ -286,7 +291,17 @@ impl Scheduling {
         let mut scheduler = snapshot.scheduler(place.collection);
         let decide = move || -> Result<Option<(Prepared, bool)>> {
             let stored = former.as_ref().map(Former::parse).transpose()?;
-            let merged = offer.merge(&mut scheduler, stored.as_ref())?;
+            let mut merged = offer.merge(&mut scheduler, stored.as_ref())?;
+            if participation.is_some()
+                && matches!(merged, Err(Standing::Current))
+                && let (Offer::Message(request), Some(copy), Some(instance)) = (&*offer, &stored, offer.instance())
+                && scheduler.has_deleted(copy, &instance)
+            {
+                if participation == Some(Participation::Declined) {
+                    return Ok(None);
+                }
+                merged = Ok(scheduler.restore_deleted(request, copy, &instance)?);
+            }
             let is_merged = merged.is_ok();
             let write = match (merged, participation) {
                 (Ok(write), None) => write,

@@ -200,6 +200,20 @@ fn s3_2_2_3_deleted_instance_is_declined_and_stays_deleted() {
 }
 
 #[test]
+fn s3_2_2_3_restored_instance_sends_its_answer_even_if_the_request_has_it() {
+    let (_, mut bob) = accepted(WEEKLY);
+    bob.add_lines("EXDATE:20260309T090000Z,20260316T090000Z");
+    let lines = format!("{MOVED} SEQUENCE:1 DTSTAMP:20260301T010000Z @bob=ACCEPTED");
+    let (request, id) = (super::foreign("REQUEST", &lines), time("20260309T090000Z"));
+    assert!(bob.scheduler().has_deleted(&bob.calendar(), &id));
+    let write = bob.scheduler().restore_deleted(&request, &bob.calendar(), &id).unwrap();
+    bob.store(&write);
+    let posts = bob.answer(Some(&id), Answer::Accepted);
+    assert_eq!(topics(&posts), "ann Reply(Accepted) 0309");
+    assert_eq!(bob.agenda("bob"), "0302T09 Plan ACCEPTED, 0309T11 Plan ACCEPTED");
+}
+
+#[test]
 fn s3_2_2_4_deletion_by_an_attendee_declines() {
     let (mut ann, mut bob) = accepted(WEEKLY);
     let posts = bob.delete();

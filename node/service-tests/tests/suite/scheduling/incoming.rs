@@ -128,6 +128,46 @@ async fn user_accepts_the_invitation_of_a_stranger() {
 }
 
 #[tokio::test]
+async fn deleted_instance_is_declined_until_its_latest_mail_is_accepted() {
+    let world = World::new().await;
+    let (ann, scheduling) = (world.account(ANN).await, &world.scheduling);
+    let part = |lines: &str| MailPart {
+        text: request("m", ZOE, lines),
+        uid: None,
+    };
+    let moved = |sequence: u32| {
+        part(&format!(
+            "RECURRENCE-ID:20700310T090000Z DTSTART:20700310T1{sequence}0000Z DURATION:PT1H SEQUENCE:{sequence}"
+        ))
+    };
+    let (accepted, declined) = (Some(Participation::Accepted), Some(Participation::Declined));
+    for mail in [part(&format!("{MORNING} RRULE:FREQ=WEEKLY;COUNT=3")), moved(2)] {
+        scheduling.apply(&ann, mail, accepted, None).await.unwrap();
+    }
+    let mut copy = copy_of(&ann, "m").await;
+    copy.retain_components(|item| item.first("RECURRENCE-ID").is_none());
+    for series in copy.items_mut() {
+        series.push(calendar::raw_property("EXDATE", "20700310T090000Z"));
+    }
+    world.put(&ann, &copy.to_string()).await.unwrap();
+    let examined = scheduling.examine(&ann, moved(2)).await.unwrap();
+    assert_eq!(examined.participation.as_deref(), Some("DECLINED"));
+
+    scheduling.apply(&ann, moved(2), declined, None).await.unwrap();
+    assert!(scheduling.apply(&ann, moved(1), accepted, None).await.is_err());
+    assert!(text_of(&ann, "m").await.contains("EXDATE"));
+
+    scheduling.apply(&ann, moved(2), accepted, None).await.unwrap();
+    let examined = scheduling.examine(&ann, moved(2)).await.unwrap();
+    assert_eq!(examined.participation.as_deref(), Some("ACCEPTED"));
+    let text = text_of(&ann, "m").await;
+    assert!(
+        !text.contains("EXDATE") && text.contains("DTSTART:20700310T120000Z"),
+        "{text}"
+    );
+}
+
+#[tokio::test]
 async fn mail_causes_no_work_while_calendars_are_off() {
     let mut world = World::new().await;
     let off = OtherNode::with_delivery(&world.node, |it| it.settings.has_calendars = false);
