@@ -33,7 +33,7 @@ use tokio_rustls::client::TlsStream;
 
 pub(crate) use self::token::TokenEndpoint;
 use crate::bootstrap;
-use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, CONNECT_TIMEOUT, QUERY_FAILOVER_DELAY, REPLY_TIMEOUT};
+use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, CONNECT_TIMEOUT, REPLY_TIMEOUT};
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
@@ -247,7 +247,7 @@ impl AdminClient {
         })
     }
 
-    /// Tries the nodes in order until one handles the call.
+    /// Tries the nodes in order until one handles the call. A cheap read goes to the others concurrently if its group seems to be down.
     ///
     /// # Errors
     /// See [`CallError`].
@@ -270,22 +270,6 @@ impl AdminClient {
         nodes: impl IntoIterator<Item = &'n NodeConfig>,
         call: &C,
     ) -> Result<C::Reply, CallError> {
-        self.call_with_failover(nodes, call, None).await
-    }
-
-    /// Like [`Self::call_any`], for a cheap read of a group that may be down. Every node waits for such a group, so after a slow
-    /// failure the other nodes are asked concurrently.
-    pub(crate) async fn query_any<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
-        let sequential_time = (!C::IS_CHANGE).then_some(QUERY_FAILOVER_DELAY);
-        self.call_with_failover(&self.config.nodes, call, sequential_time).await
-    }
-
-    async fn call_with_failover<'n, C: Call>(
-        &self,
-        nodes: impl IntoIterator<Item = &'n NodeConfig>,
-        call: &C,
-        sequential_time: Option<Duration>,
-    ) -> Result<C::Reply, CallError> {
         let mut calls = Vec::new();
         for node in nodes {
             // The same node of the API would get it again.
@@ -294,7 +278,7 @@ impl AdminClient {
             }
             calls.push(self.call(node, call));
         }
-        failover::first_reply(calls, sequential_time).await
+        failover::first_reply(calls, failover::sequential_time::<C>()).await
     }
 
     /// Like [`Self::call_any`], for a call that can be repeated. Waits for a failover.

@@ -170,7 +170,7 @@ pub const CALL_ATTEMPTS_MAX: usize = 5;
 /// Pause between those attempts.
 pub const CALL_RETRY_DELAY: Duration = Duration::from_secs(2);
 
-/// How long the nodes are asked for a group's queue one after the other.
+/// How long the nodes are asked one after the other for a cheap read.
 pub const QUERY_FAILOVER_DELAY: Duration = Duration::from_secs(5);
 
 /// Nodes that are asked at a time after that.

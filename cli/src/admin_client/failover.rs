@@ -2,14 +2,25 @@
 
 use std::time::{Duration, Instant};
 
+use admin_api::{Call, Permission, Place};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
 use super::CallError;
-use crate::limits::QUERY_FAILOVER_CONCURRENCY;
+use crate::limits::{QUERY_FAILOVER_CONCURRENCY, QUERY_FAILOVER_DELAY};
 
-/// Runs `calls` in order, and returns the first reply, or the first error that forbids another attempt. If calls still fail after
-/// `sequential_time`, the remaining ones run concurrently. A change must not have that time.
+/// The argument of [`first_reply`] for a call. Every node waits for a group that is down, so cheap reads do not ask all in turn.
+/// Reads with other permissions may check, search or export much data, or ask all nodes.
+pub(super) fn sequential_time<C: Call>() -> Option<Duration> {
+    let is_cheap = matches!(
+        C::INFO.permission,
+        Permission::ViewAccounts | Permission::ViewSettings | Permission::Support | Permission::Queue
+    );
+    (is_cheap && !C::IS_CHANGE && C::INFO.place == Place::AnyNode).then_some(QUERY_FAILOVER_DELAY)
+}
+
+/// Runs `calls` in order, and returns the first reply, or the first error that forbids another attempt. If a node replies that it is
+/// unavailable after `sequential_time`, the remaining calls run concurrently. A change must not have that time.
 pub(super) async fn first_reply<T, F: Future<Output = Result<T, CallError>>>(
     calls: Vec<F>,
     sequential_time: Option<Duration>,
@@ -21,12 +32,16 @@ pub(super) async fn first_reply<T, F: Future<Output = Result<T, CallError>>>(
         running.extend(waiting.by_ref().take(free));
         match running.next().await {
             Some(Ok(reply)) => return Ok(reply),
-            Some(Err(error)) if error.had_no_effect() => errors.push(error),
+            Some(Err(error)) if error.had_no_effect() => {
+                // A node that is down says nothing about the group.
+                let is_reply = matches!(error, CallError::Failed { .. });
+                if is_reply && sequential_time.is_some_and(|time| started.elapsed() >= time) {
+                    concurrency = QUERY_FAILOVER_CONCURRENCY;
+                }
+                errors.push(error);
+            }
             Some(Err(error)) => return Err(error),
             None => return Err(CallError::AllNodesFailed(errors)),
-        }
-        if sequential_time.is_some_and(|time| started.elapsed() >= time) {
-            concurrency = QUERY_FAILOVER_CONCURRENCY;
         }
     }
 }
@@ -35,6 +50,7 @@ pub(super) async fn first_reply<T, F: Future<Output = Result<T, CallError>>>(
 mod tests {
     use std::future::pending;
 
+    use admin_api::{ChangeQueue, CheckAccount, Failure, FailureCode, FindAccount, GetUsage, ListQueue};
     use futures::FutureExt;
 
     use super::*;
@@ -42,13 +58,17 @@ mod tests {
     #[derive(Clone, Copy)]
     enum Node {
         Fails,
+        Closes,
         Hangs,
         Replies,
     }
 
     async fn call(node: Node) -> Result<(), CallError> {
         match node {
-            Node::Fails => Err(CallError::NoAnswer {
+            Node::Fails => Err(CallError::Failed {
+                failure: Failure::new(FailureCode::Unavailable, "no leader"),
+            }),
+            Node::Closes => Err(CallError::NoAnswer {
                 node: String::new(),
                 is_change: false,
                 detail: String::new(),
@@ -71,6 +91,16 @@ mod tests {
         assert!(outcome(&nodes, Some(Duration::MAX)).is_none());
         assert!(outcome(&nodes, None).is_none());
         assert!(outcome(&nodes[1..], Some(Duration::ZERO)).is_none());
+        assert!(outcome(&[Node::Closes, Node::Hangs, Node::Replies], Some(Duration::ZERO)).is_none());
+    }
+
+    #[test]
+    fn only_cheap_reads_become_concurrent() {
+        assert!(sequential_time::<FindAccount>().is_some());
+        assert!(sequential_time::<GetUsage>().is_some());
+        assert!(sequential_time::<ListQueue>().is_some());
+        assert!(sequential_time::<CheckAccount>().is_none());
+        assert!(sequential_time::<ChangeQueue>().is_none());
     }
 
     #[test]

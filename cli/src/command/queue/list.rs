@@ -149,7 +149,7 @@ pub(super) async fn fetch(
         let (filter, after) = (filter.clone(), None);
         let (mut call, mut rows) = (ListQueue { group, filter, after }, Vec::new());
         loop {
-            let mut page = client.query_any(&call).await?;
+            let mut page = client.call_any(&call).await?;
             rows.append(&mut page.rows);
             call.after = page.next.take().filter(|_| all);
             if call.after.is_none() {

@@ -111,7 +111,7 @@ async fn fetch_group(
     let (filter, after) = (filter.clone(), None);
     let (mut call, mut rows) = (ListScheduled { group, filter, after }, Vec::new());
     loop {
-        let page = client.query_any(&call).await?;
+        let page = client.call_any(&call).await?;
         rows.extend(page.rows);
         call.after = page.next.filter(|_| all);
         if call.after.is_none() {

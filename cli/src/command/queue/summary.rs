@@ -79,7 +79,7 @@ async fn fetch_sums(
     let query_group = async |group| {
         let filter = filter.clone();
         client
-            .query_any(&SumQueue {
+            .call_any(&SumQueue {
                 group,
                 filter,
                 by: group_by,
