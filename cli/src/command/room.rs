@@ -1,6 +1,6 @@
 //! `holdfast room`: rooms and instruments, which answer invitations by themselves.
 
-use admin_api::{AddRoom, BookingRules, ChangeRoom, GranteeName, ListRooms, RoomRow};
+use admin_api::{AddRoom, BookingRules, ChangeRoom, GetRoom, GranteeName, ListRooms, RoomRow};
 use clap::{Subcommand, ValueEnum};
 
 use super::size::{self, Size};
@@ -130,6 +130,14 @@ fn add(global: &Global, client: &AdminClient, add: &Add) -> anyhow::Result<()> {
 
 fn set(global: &Global, client: &AdminClient, set: &Set) -> anyhow::Result<()> {
     let address = set.address.as_str();
+    if set.off {
+        // The node accepts this, so that the call can be repeated.
+        let get = GetRoom {
+            address: address.to_owned(),
+        };
+        let room = account::call_for_account(global, client, &get)?;
+        anyhow::ensure!(room.is_some(), "{address} is not a room: see holdfast room list");
+    }
     let call = ChangeRoom {
         address: address.to_owned(),
         ends_booking: set.off,

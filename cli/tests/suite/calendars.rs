@@ -211,3 +211,33 @@ fn undelete_names_an_event_for_which_the_room_is_not_free() {
     assert!(stdout.contains("Seminar"), "{stdout}");
     assert_documented("calendar undelete", &serde_json::from_str::<Value>(&stdout).unwrap());
 }
+
+#[test]
+fn subscription_is_listed_and_exported_if_it_is_named() {
+    let (site, _paths) = account(&[Some("3"), Some("3"), Some("3")]);
+    for (line, is_shown) in [
+        ("calendar list a@b.org --events --calendar Club", true),
+        ("calendar export a@b.org --calendar Club", true),
+        ("calendar list a@b.org --events", false),
+    ] {
+        let (status, stdout, stderr) = run(&site, line);
+        assert_eq!((status, stdout.contains("Seminar")), (0, is_shown), "{line}: {stderr}");
+    }
+}
+
+#[test]
+fn only_a_room_is_switched_off() {
+    let room =
+        json!({"account": 1, "address": "r@b.org", "name": null, "state": "active", "rules": {}, "managers": []});
+    for (shown, expected) in [(room, 0), (Value::Null, 1)] {
+        let cluster = site(move |path| {
+            Some(match path {
+                "/v1/room/show" => shown.clone(),
+                _ => json!({"warnings": []}),
+            })
+        });
+        let (status, _, stderr) = run(&cluster, "room set r@b.org --off");
+        assert_eq!(status, expected, "{stderr}");
+        assert_eq!(stderr.contains("is not a room"), expected == 1, "{stderr}");
+    }
+}

@@ -21,8 +21,8 @@ use crate::command::{Global, per_account};
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast calendar export ann@example.org work.ics --calendar Work\n  \
 holdfast calendar export '*' 'calendars/{{address}}/'\n\n\
-Subscriptions to outside calendars are left out. One file for all calendars also leaves out those named 'Restored ...', which have former \
-versions. An account that a pattern selects gets no file if it has no events.\n\n{ACCOUNTS_HELP}\n\n\
+Subscriptions are left out, unless --calendar names one. One file for all calendars also leaves out those named 'Restored ...', which have \
+former versions. An account that a pattern selects gets no file if it has no events.\n\n{ACCOUNTS_HELP}\n\n\
 Exit status: 0 done; 1 nothing was exported; 3 some accounts were not exported"))]
 pub(in crate::command) struct Export {
     /// The accounts
@@ -73,12 +73,12 @@ impl Export {
     }
 
     async fn fetch(&self, client: &AdminClient, person: &Person) -> anyhow::Result<Calendars> {
-        let mut calendars = Calendars::fetch(client, person).await?;
+        let mut calendars = Calendars::fetch_named(client, person, self.calendar.as_deref()).await?;
         // A file must not have two events with one UID.
         if self.calendar.is_none() && !self.is_directory() {
             calendars.remove(|row| row.is_restored);
         }
-        calendars.only(self.calendar.as_deref())
+        Ok(calendars)
     }
 
     fn write(&self, path: &Path, calendars: &Calendars) -> anyhow::Result<()> {

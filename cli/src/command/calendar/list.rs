@@ -26,7 +26,7 @@ pub(in crate::command) struct List {
     /// List the events and tasks, each with the file and the ID of the imports that it is from
     #[arg(long)]
     events: bool,
-    /// With --events: only this calendar
+    /// With --events: only this calendar; the events of a subscription are listed only in this way
     #[arg(long, value_name = "TITLE", requires = "events")]
     calendar: Option<String>,
 }
@@ -55,7 +55,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, list: &List) -> anyhow:
             report.calendars = Some(CalendarRow::list(client, person.address.to_string()).await?);
             return Ok(());
         }
-        let calendars = Calendars::fetch(client, person).await?.only(list.calendar.as_deref())?;
+        let calendars = Calendars::fetch_named(client, person, list.calendar.as_deref()).await?;
         let mut events = Vec::from_iter(calendars.items.iter().map(|item| event_row(&calendars, item)));
         events.sort_by(|one, other| (&one.calendar, &one.day).cmp(&(&other.calendar, &other.day)));
         report.events = Some(events);

@@ -8,7 +8,7 @@ use crate::admin_client::{AdminClient, CallError, if_known};
 use crate::command::transfer::accounts::Person;
 use crate::limits::CARD_BYTES_PER_CALL;
 
-/// The collections of one kind in an account, and all their items. Subscriptions are left out.
+/// The collections of one kind in an account, and all their items. Subscriptions are left out, unless one is asked for.
 pub(in crate::command) struct Contents<C> {
     /// The default one is the first.
     pub(in crate::command) collections: Vec<C>,
@@ -17,6 +17,27 @@ pub(in crate::command) struct Contents<C> {
 
 impl<C: Collection> Contents<C> {
     pub(in crate::command) async fn fetch(client: &AdminClient, person: &Person) -> Result<Self, CallError> {
+        let mut contents = Self::fetch_with_subscriptions(client, person).await?;
+        contents.remove(C::is_subscription);
+        Ok(contents)
+    }
+
+    /// Only the collection with this title, which may be a subscription. Without a title, like [`Self::fetch`].
+    pub(in crate::command) async fn fetch_named(
+        client: &AdminClient,
+        person: &Person,
+        title: Option<&str>,
+    ) -> anyhow::Result<Self> {
+        if title.is_none() {
+            return Ok(Self::fetch(client, person).await?);
+        }
+        let mut contents = Self::fetch_with_subscriptions(client, person).await?;
+        // The account's own collection counts before a subscription with the same title.
+        contents.collections.sort_by_key(C::is_subscription);
+        contents.only(title)
+    }
+
+    async fn fetch_with_subscriptions(client: &AdminClient, person: &Person) -> Result<Self, CallError> {
         let mut items = Vec::<StoredItem>::new();
         loop {
             let after = items.last().map(|item| item.location.clone());
@@ -27,9 +48,7 @@ impl<C: Collection> Contents<C> {
         }
         // The collections come last, so that one that is created meanwhile is known.
         let collections = C::list(client, person.address.to_string()).await?;
-        let mut contents = Self { collections, items };
-        contents.remove(C::is_subscription);
-        Ok(contents)
+        Ok(Self { collections, items })
     }
 
     /// The collection with this title, or else this name, in any letter case. A name may be a former title.

@@ -26,7 +26,7 @@ pub(super) trait Collection: Sized {
 
     fn title(&self) -> &str;
 
-    /// Whether its items are fetched from elsewhere, so that no import or export concerns them.
+    /// Whether its items are fetched from elsewhere, so that no import and no export of all concerns them.
     fn is_subscription(&self) -> bool;
 
     /// What messages call the item with this text.
