@@ -27,8 +27,8 @@ pub(in crate::command) enum Address {
     /// Remove an address from its account, unless it is the account's only address
     #[command(after_help = "Example:\n  holdfast account address remove ann@example.org\n\n\
         Mail for the address is refused from then on, and the rights of others to send as it end. \
-        Its roles in mailing lists go to the primary address. Changes to meetings that were organized from it no longer reach \
-        their attendees.")]
+        Its roles in mailing lists go to the primary address. Meetings that were organized from it refuse changes, and \
+        deleting one notifies no attendee.")]
     Remove {
         /// The address
         address: String,
