@@ -82,18 +82,18 @@ def thunderbird_answers_in_the_calendar(site: Demo, bird: Thunderbird) -> None:
 def thunderbird_moves(site: Demo, bird: Thunderbird) -> None:
     """It stores the event in the new calendar, and then deletes it from the old one."""
     ann = Person(site, ANN, "weekly")
-    ann.request("MKCALENDAR", f"/dav/calendars/{ANN}/work/", "", {})
-    assert bird.call("discover", root_url(site, 1))["work"] is False
+    ann.request("MKCALENDAR", f"/dav/calendars/{ANN}/club/", "", {})
+    assert bird.call("discover", root_url(site, 1))["club"] is False
     bird.call("create", "calendar", event("plain", *ONCE))
     _, bob = invited_by_bob(site, "unanswered")
     bird.call("sync", "calendar")
     for uid in ("plain", "unanswered"):
-        bird.call("move", "calendar", uid, "work")
+        bird.call("move", "calendar", uid, "club")
         assert not Person(site, ANN, uid).copy()
     before = ann.copy()
-    assert bird.call("failsToMove", "calendar", "weekly", "work")
+    assert bird.call("failsToMove", "calendar", "weekly", "club")
     assert ann.copy() == before and not mails(bob)
-    assert bird.call("titles", "work").keys() == {"plain", "unanswered"}
+    assert bird.call("titles", "club").keys() == {"plain", "unanswered"}
     print("Thunderbird moves an event to another calendar. It cannot move a meeting, which stays intact", flush=True)
 
 
