@@ -91,7 +91,10 @@ impl LinkHash {
     /// What people call the link by. It does not open the calendar.
     #[must_use]
     pub fn id(self) -> String {
-        format!("{:016x}", u64::from_be_bytes(std::array::from_fn(|index| self.0[index])))
+        format!(
+            "{:016x}",
+            u64::from_be_bytes(std::array::from_fn(|index| self.0[index]))
+        )
     }
 }
 
