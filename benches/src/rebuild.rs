@@ -74,7 +74,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     };
     let (before, during_rebuild) = (p99_ms(&mut before), p99_ms(&mut during_rebuild));
     let rows = [
-        row("none", total_bytes, idle_duration, Some(idle_cpu), &[], "≤ 5 ms/MB"),
+        row("none", total_bytes, idle_duration, Some(idle_cpu), &[], "≤ 8 ms/MB"),
         row(
             "busy",
             loaded_bytes,

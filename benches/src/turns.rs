@@ -197,10 +197,7 @@ impl Bench {
             second.is_none() || kinds != [Kind::Dovecot],
             "--beside compares builds of Holdfast, but --servers names only Dovecot"
         );
-        let memory = options
-            .floor
-            .then(|| TempDir::with_prefix_in("holdfast-bench-", "/dev/shm"));
-        let memory = memory.transpose().context("make a directory in /dev/shm")?;
+        let memory = options.floor.then(floor_temp_dir).transpose()?;
         let (disk_dir, other_port) = (temp_dir.path(), options.each.base_port + SECOND_BUILD_PORT_OFFSET);
         // A starting cluster mostly waits, so start all concurrently.
         let servers = thread::scope(|scope| {
@@ -334,6 +331,11 @@ pub(crate) fn server_temp_dir(dir: &Path) -> anyhow::Result<TempDir> {
         .permissions(std::os::unix::fs::PermissionsExt::from_mode(0o755))
         .tempdir_in(dir);
     temp_dir.with_context(|| format!("make a directory in {}", dir.display()))
+}
+
+/// Creates a directory in memory, for the servers of `--floor`.
+pub(crate) fn floor_temp_dir() -> anyhow::Result<TempDir> {
+    TempDir::with_prefix_in("holdfast-bench-", "/dev/shm").context("make a directory in /dev/shm")
 }
 
 /// Creates the clients' runtime. It has one thread, which leaves the rest of the machine to the servers.

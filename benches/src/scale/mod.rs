@@ -25,6 +25,7 @@ use cluster_config::limits::{DEMO_NODES_MAX, GROUPS_MAX};
 use self::sheet::{Goal, Sheet};
 use self::site::Site;
 use crate::limits::{SCALE_ACCOUNTS_MAX, SCALE_ADDED_GROUPS, SCALE_FIRST_ACCOUNTS, SCALE_GROUPS, SECONDS_MAX};
+use crate::turns;
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -49,6 +50,19 @@ pub(crate) struct Options {
     /// Seconds that an import should take at most. If the previous one was too slow for that, the cluster gets fewer accounts
     #[arg(long, default_value_t = 900, value_parser = value_parser!(u32).range(1..))]
     import_seconds: u32,
+    /// Run the clusters in /dev/shm instead, as the floor: the best result that savings in disk I/O could reach
+    #[arg(long)]
+    floor: bool,
+}
+
+impl Options {
+    fn start(&self, dir: &Path, nodes: u16, groups: u16) -> anyhow::Result<Site> {
+        let temp_dir = match self.floor {
+            true => turns::floor_temp_dir()?,
+            false => turns::server_temp_dir(dir)?,
+        };
+        Site::start(temp_dir, nodes, groups)
+    }
 }
 
 #[derive(Clone, Copy, ValueEnum)]
@@ -112,7 +126,7 @@ fn grow_nodes(dir: &Path, options: &Options) -> Sheet {
     let mut sheet = Sheet::new("nodes", NODE_GOALS);
     for nodes in &options.nodes {
         sheet.add_column(u64::from(*nodes));
-        if let Some(mut site) = sheet.check("start the cluster", Site::start(dir, *nodes, SCALE_GROUPS)) {
+        if let Some(mut site) = sheet.check("start the cluster", options.start(dir, *nodes, SCALE_GROUPS)) {
             measure(&mut sheet, &mut site, options, 1);
             sheet.record([commands::ADD_NODE], commands::add_node(&mut site));
         }
@@ -122,7 +136,7 @@ fn grow_nodes(dir: &Path, options: &Options) -> Sheet {
 
 fn grow_accounts(dir: &Path, options: &Options) -> Sheet {
     let mut sheet = Sheet::new("accounts", ACCOUNT_GOALS);
-    let Some(mut site) = sheet.check("start the cluster", Site::start(dir, 3, SCALE_GROUPS)) else {
+    let Some(mut site) = sheet.check("start the cluster", options.start(dir, 3, SCALE_GROUPS)) else {
         return sheet;
     };
     let (budget, mut rate) = (Duration::from_secs(options.import_seconds.into()), f64::INFINITY);
@@ -153,7 +167,7 @@ fn grow_groups(dir: &Path, options: &Options) -> Sheet {
     let mut sheet = Sheet::new("groups", GROUP_GOALS);
     for groups in &options.groups {
         sheet.add_column(u64::from(*groups));
-        if let Some(mut site) = sheet.check("start the cluster", Site::start(dir, 1, *groups)) {
+        if let Some(mut site) = sheet.check("start the cluster", options.start(dir, 1, *groups)) {
             measure(&mut sheet, &mut site, options, SCALE_ADDED_GROUPS);
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -43,8 +43,7 @@ pub(super) struct Site {
 
 impl Site {
     /// Starts a cluster with [`SCALE_FIRST_ACCOUNTS`].
-    pub(super) fn start(dir: &Path, nodes: u16, groups: u16) -> anyhow::Result<Self> {
-        let temp_dir = turns::server_temp_dir(dir)?;
+    pub(super) fn start(temp_dir: TempDir, nodes: u16, groups: u16) -> anyhow::Result<Self> {
         let dir = temp_dir.path().join("holdfast");
         // Older demos write no file with more than nine nodes, but they run one.
         let text = cluster_file(&DemoShape {
