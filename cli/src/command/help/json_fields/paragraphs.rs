@@ -1,0 +1,752 @@
+//! The text that describes each command's `--json` output.
+
+/// Paragraphs of help, each with the commands that show it. An option after a command selects another output of that command.
+pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
+    (
+        &[
+            "account add",
+            "account address add",
+            "account address remove",
+            "account allowance",
+            "account app-password revoke",
+            "account disable",
+            "account enable",
+            "account erase",
+            "account forward",
+            "account identity clear",
+            "account leave",
+            "account lock",
+            "account referral",
+            "account openid reset",
+            "account passwd",
+            "account quota",
+            "account remove",
+            "account rename",
+            "account restore",
+            "account second-factor remove",
+            "account secure",
+            "account send-as add",
+            "account send-as remove",
+            "account set",
+            "account ssh-key add",
+            "account ssh-key remove",
+            "account trust",
+            "account unlock",
+            "alias add",
+            "alias remove",
+            "announce",
+            "class set",
+            "class unset",
+            "domain add",
+            "domain detail",
+            "domain remove",
+            "index rebuild",
+            "ldap application remove",
+            "ldap source unlink",
+            "mailbox use",
+            "mailing-list member add",
+            "mailing-list member remove",
+            "policy set",
+            "role add",
+            "role limit",
+            "role remove",
+            "room add",
+            "room set",
+            "token revoke",
+            "shared add",
+            "shared convert",
+            "shared grant",
+            "shared remove",
+            "shared revoke",
+            "shelf drain",
+            "shelf reopen",
+            "shelf replace",
+            "shelf scrub",
+            "shelf trust",
+            "sieve activate",
+            "sieve check",
+            "sieve deactivate",
+            "sieve put",
+            "sieve remove",
+            "team add",
+            "team member add",
+            "team member remove",
+            "team remove",
+            "team set",
+        ],
+        "A change reports `what` was changed, and what was `done` to it.",
+    ),
+    (&["shelf list"], "Array of `shelves`, each with its `node`."),
+    (
+        &["account add", "account restore", "shared add"],
+        "It adds the id of the `account`, and its `group`.",
+    ),
+    (
+        &["status"],
+        "`problems`, the worst first: `kind` (see monitoring.md), `subject`, `description`, `advice`; `nodes`, \
+         `groups`, `survives_now` (a sentence) and `survival`, as described below; `weakened`: each `node` with \
+         several replicas of `groups` of which another node has none, and that `reason` in words; `resizing`, until \
+         it is done: the `goal`, and what is `pending` in words; `held`: whose allowance mail is `charged_to`, and \
+         for how many `deliveries`, or that it `is_restored`; `undeliverable`: the `messages` and `bytes` that are \
+         kept, which is not a warning; `certificates` whose orders fail, as in `certificate list`; `sending`: \
+         sentences on unused sender addresses and on DKIM keys; `filters`: for each `node`, `filter` and `host` its \
+         `trouble` if it has any, whether it `is_scanner` and `defers` mail when absent; `screening`: sentences on \
+         other trouble with incoming mail; `backup`: sentences on its trouble; `backup_summary`: its `place` (null: \
+         off), and `complete_ms`, when the last full run began.",
+    ),
+    (
+        &["status"],
+        "Each of the `nodes` has `name`, `state` (`up`; `down`; `isolated`: it answers this tool, but most other \
+         nodes cannot reach it), `reason`, `version`, `knows` (the highest level that this program knows), `pid`, \
+         `uptime_s`, `replicas`, `leads`, `needs_restart` (settings that all nodes share have changed in its file), \
+         `index_backlog` (messages that wait for its search index), `shelves`, and background `workers`: `name`, \
+         `state` (`running`, `failing` or `done`), `panics`, `last_panic`.",
+    ),
+    (
+        &["status", "shelf list"],
+        "Each of the `shelves` has `name`, `state` (`starting`, `healthy`, `suspect`, `failed`, `stalled`, \
+         `link-down`, `full` or `damaged`), `reason`, `free_bytes`, `total_bytes`, `used_percent`, `is_filling_up`, \
+         `scrubbed_ms` (when all of it was last read from its disk).",
+    ),
+    (
+        &["status"],
+        "Each of the `groups` has `group` (its number), `leader` (its shelf, or null), `is_changing` (its voters \
+         change, and it needs a majority of the old and of the new ones), `replicas`.",
+    ),
+    (
+        &["status"],
+        "Each of the `replicas` has `replica`, `node`, `shelf`, `state` (`leader`, `follower`, `learner` or `down`), \
+         `lag` in log entries.",
+    ),
+    (
+        &["status"],
+        "`survival` says which losses are survived without a break in `service`, and which without losing `mail`. \
+         Each of the two has `nodes_any` and `shelves_any` (how many may fail at once), `nodes` and `shelves` (each \
+         of these may be lost by itself), `nodes_not` and `shelves_not` (none of these may be lost), and \
+         `without_majority` (groups that have no majority already).",
+    ),
+    (
+        &["backup run"],
+        "`place`, `run_ms`, `is_complete`, the number of `groups`, those `lacking` a verified base, each `group` with \
+         `missing` `pieces` of bodies, `added_bytes`, `errors`.",
+    ),
+    (
+        &["backup status"],
+        "`place` (null: none), `schedule` as `backup schedule` has it (`at_minute`, `time_zone`, `every_days`, \
+         `log_every_s`), `next_run_ms`, `troubles`, and `groups`: `archived_ms`, `behind_s`, and the latest `base` \
+         (with its `missing_pieces` of bodies, unless it `is_unverified`), `gap`, `running` base and `error` or null.",
+    ),
+    (
+        &["selftest"],
+        "`verdict` (`ok`, `impaired` or `down`), `findings` (sentences), nodes that are `away`, and `checks`: `node`, \
+         `service` (`imap`, `pop3`, `submission`, `smtp`, `jmap`, `push`, `webmail`, `carddav`, `caldav`, `sharing`, `managesieve`, \
+         `ldap`, `console`, `api`, `web` or `mta-sts`), `mode` (`plaintext`, `starttls` or `tls`), `port`, `state` (see service-page.md), \
+         `reason`.",
+    ),
+    (&["announce"], "It adds the announcement's `number`."),
+    (&["announce --list"], "array of `number`, `time_ms`, `text`."),
+    (&["sign-in"], "The `link`, valid `until_ms`."),
+    (
+        &["account list", "account show"],
+        "Array of `account` (its id), `group`, `state` (`active`, `disabled` or `creating`), `addresses`, \
+         `quota_bytes` (0: no limit; null: that of `policy show`), `created_ms`, `name`, `given_name`, `surname`, \
+         `uid`, `uuid`, `is_locked`, `end_date`, `is_expired`, `lacks_password`, `must_change_password`, \
+         `last_login_ms`, `phone`, `room`, `department`, `is_hidden`, `has_second_factor`, `source_dn` and \
+         `source_status` (`active`, `blocked`, `suspended` or `removed`; null for a local account), `is_shared` if it is, \
+         `first_uid` (the uid in the \
+         DN, after a rename), and if set `ssh_keys`, `posix` (`uid_number`, `gid_number`, `home`, `shell`, `gecos`) and \
+         `is_posix_removed` (no automatic number). \
+         `--by-size` adds `used_bytes`, `messages`, `limit_bytes` (the quota in force; null: \
+         none), and the `deleted_bytes` and `deleted_messages` that undelete keeps, unless they are unknown, and \
+         `lacks_space` if the account's shelves are too full for new mail. `account \
+         show` has these fields for one account. `--without-scram` lists fewer accounts.",
+    ),
+    (
+        &["account show"],
+        "It adds the `items`: `kind`, `name`, `detail`; the names of all `kinds` that the account can have; and the \
+         `missing_kinds` that could not be read: `kind`, `error`.",
+    ),
+    (
+        &[
+            "account erase",
+            "account leave",
+            "account remove",
+            "account rename",
+            "account secure",
+            "shared remove",
+        ],
+        "It adds `dry_run`; the `steps`: `kind`, `effect` (`change`, `review`, `warning` or `blocker`), `text`, `error` (null \
+         unless the step failed); and the `missing_kinds` that could not be read: `kind`, `error`.",
+    ),
+    (
+        &["account secure"],
+        "Except in a dry run, it adds the generated `password` (null if there is none), and the `next_steps` in words.",
+    ),
+    (
+        &["account passwd"],
+        "It adds the items that are `remaining`, if there are any: `kind`, `name`, `detail`.",
+    ),
+    (
+        &["account identity clear"],
+        "It adds the changed `identities` as they were: `sender`, `name`, `reply_to`, `bcc`, `text_signature`, \
+         `html_signature`.",
+    ),
+    (
+        &["account report"],
+        "`address`, `directory`, `dry_run`, `is_complete`; the `parts`: `path`, `description`, `count` (null unless it is a \
+         list), `notes`, what is `missing`; and what is `not_included` in any report.",
+    ),
+    (
+        &["account import"],
+        "`dry_run`; how many accounts are `created`, `updated` and `unchanged`; `teams_created` and `teams_updated`; \
+         the changed `accounts`: `line`, `address`, `is_new`, the names of the `changes`; `errors`: `line`, `error`; \
+         `unusable_passwords`: `line`, `address`, `scheme`, `reason`.",
+    ),
+    (
+        &["import", "export", "mailbox merge"],
+        "`dry_run`; `accounts`: `address`, `error`, `missing_count`, the first that are `missing`, `notes`, how many \
+         messages were `compared`, and `folders`: `name`, `source_name`, the `messages`, `bytes` and `hash` of the \
+         source; how many were `added`, of those `renumbered`, or were `present`, `moved` or `deleted`; the source's \
+         `uid_validity` and `uid_next`, `has_source_numbers`.",
+    ),
+    (
+        &["contacts import"],
+        "`dry_run`, its ID `import_ms` (null: nothing changed), `notes`; `accounts`: `address`, `error`, sentences on \
+         `failures`, `notes`, the `namesakes`, `deleted_names`, non-ASCII `sample_names`, and `files`: `file`, \
+         `source`, `entries`, of which were `created`, `merged`, `skipped`, or left out as `deleted` by the owner.",
+    ),
+    (
+        &["contacts undo", "calendar undo"],
+        "`dry_run`, `import_ms`; `accounts`: `address`, `error`, how many were `deleted` and `restored`, and a \
+         sentence for each that is `kept`.",
+    ),
+    (
+        &["contacts list"],
+        "Array of `address`, `error`, and `cards`: `book`, `uid`, `name`, `addresses`, and `origins`: `import_ms`, \
+         `source`, `file`.",
+    ),
+    (
+        &["contacts export"],
+        "Array of `address`, `error`, `file` (null: none was written), the number of `cards`, `notes`.",
+    ),
+    (
+        &["contacts deleted"],
+        "`undelete_days` of the policy, the number of selected `cards`, and the `latest`: `deleted_ms`, `book`, \
+         `name`, `addresses` as one text, and `deleted_by` unless the owner deleted it.",
+    ),
+    (
+        &["contacts undelete", "contacts forget"],
+        "`what`, `done`, the number of `cards`, and how many are `left`.",
+    ),
+    (
+        &["calendar import"],
+        "`dry_run`, its ID `import_ms` (null: nothing changed), `notes`; `accounts`: `address`, `error`, sentences on \
+         `failures`, `notes`, `kept_titles`, `deleted_titles`, `is_compared`, and `files`: `file`, `calendar`, `entries`, \
+         of which were `created`, `updated`, `skipped`, left out for a version that is `kept`, or as `deleted` by the owner.",
+    ),
+    (
+        &["calendar list"],
+        "Array of `address`, `error`, and `calendars`: `id`, `name`, `title`, `description`, `color`, `time_zone`, the \
+         number of `events`, `is_restored`, the `source` of a subscription (`host`, `fetched_ms`, `error`), and `links`: \
+         `id`, `shows_details`, `created_ms`, `used_ms`.",
+    ),
+    (
+        &["calendar list --events"],
+        "array of `address`, `error`, and `events`: `calendar`, `uid`, `title`, its first `day`, and `origins`: \
+         `import_ms`, `source`, `file`.",
+    ),
+    (
+        &["calendar export"],
+        "Array of `address`, `error`, `file` (null: none was written), the number of `events`.",
+    ),
+    (&["calendar publish"], "The link's `id` and `url`."),
+    (&["calendar unpublish"], "`what`, `done`, the number of `links`."),
+    (
+        &["calendar deleted"],
+        "`undelete_days` of the policy, the number of selected `events`, and the `latest`: `deleted_ms`, `calendar`, \
+         `title`, its first `day`, and `deleted_by` unless the owner deleted it.",
+    ),
+    (
+        &["calendar undelete", "calendar forget"],
+        "`what`, `done`, the number of `events`, how many are `left`, and any `left_out` because a room is booked.",
+    ),
+    (
+        &["room list"],
+        "Array of `account` (its id), `address`, `name`, `state`, `rules` (`needs_approval`, `minutes_max`, \
+         `days_ahead_max`), and `managers`: each an `account`, a `team`, or `everyone`.",
+    ),
+    (
+        &["migrate status"],
+        "Array of `account`, `address`, `stage` (`importing`, `on-old-server`, `switching`, `switched`), `login`, \
+         `is_pending`, `messages`, `missing`, `copied_ms`, `paused_ms`, `has_password`, `error`, `notes`.",
+    ),
+    (
+        &["migrate start", "migrate switch", "migrate finish", "migrate stop"],
+        "Array of `address`, what was `done` or the `error`, and the `migration` afterwards, as in `migrate status`. \
+         `finish` adds `missing` if it has left something behind.",
+    ),
+    (
+        &["migrate verify"],
+        "Array of `address`, `error`, `messages`, `deleted`, `missing_count`, `missing`, `notes`.",
+    ),
+    (
+        &["migrate server"],
+        "Without arguments: `host`, `imap_port`, `pop3_port`, `sieve_port` (absent for 4190, 0 for none), `tls_name`, \
+         `certificates`, `master`.",
+    ),
+    (
+        &["account move"],
+        "Array of `address`, `from_group`, `to_group` (null: no move), and the `error` or what was `done`: `moved`, \
+         `requested`, `stopped` or `unchanged`.",
+    ),
+    (
+        &["account move --status"],
+        "array of `account`, `address` (null: removed), `from_group`, `to_group`, `state` (`waiting`, `copying`, \
+         `switching`, `waiting-for-backup`, `deleting-old-copy`, `stopping`, `stopped`, `failed`), `error`, \
+         `unanswered_group`, and the `progress` of a copy: `copied_bytes` of about `bytes`, `copied_messages` of \
+         about `messages`.",
+    ),
+    (
+        &["account move --superseded"],
+        "array of `account`, `address` (null: removed), and the `group` that keeps the copy.",
+    ),
+    (
+        &["account referral"],
+        "Without arguments: array of `address`, `moved_to`.",
+    ),
+    (
+        &[
+            "account lock",
+            "account unlock",
+            "account quota",
+            "account set",
+            "account openid reset",
+        ],
+        "With a pattern, @FILE or several addresses: array of `address`, and the `error` or what was `done`.",
+    ),
+    (
+        &["account forward"],
+        "With only an address: `kinds`, `items` and `missing_kinds` as in `account show`, for forwarding and scripts.",
+    ),
+    (
+        &["account list --removed"],
+        "array of `account`, `is_shared` if it was, `addresses` that it had, `removed_ms`, `kept_until_ms` (until when it can be restored; \
+         null while its mail is being erased).",
+    ),
+    (
+        &["account trust"],
+        "It adds whether the account `was_suspected`, and for how many recipients mail was `released`.",
+    ),
+    (
+        &["account forward", "account allowance"],
+        "Without arguments: array of `address`, `forwarded_to`, `keeps_copy`, `allowance` (`per_hour`, `per_day`; \
+         null: that of the cluster file).",
+    ),
+    (
+        &["account vacation"],
+        "`is_on`, `subject`, `text`, `first_day` and `last_day` (empty: no limit), also after a change.",
+    ),
+    (
+        &["sieve list"],
+        "`scripts`: `name`, `bytes`, `is_active`, `is_legacy` (saved before the language changed), `warnings`; of the \
+         account page: `vacation` as in `account vacation`, `vacation_state` in words, `forward_to`, \
+         `forward_error` if that is no address, and the generated `settings_script`.",
+    ),
+    (
+        &["sieve get"],
+        "The script, as one string. Octets that are not UTF-8 are read as Windows-1252; without `--json` they are unchanged.",
+    ),
+    (
+        &["sieve test"],
+        "`steps`, `actions`, and the `failure` or null, each with `script`, `line`, `text`.",
+    ),
+    (
+        &["mailbox list"],
+        "Array of `mailbox` (its id), `name`, `special_uses`, `special_use` (the first of them), `bytes`, `messages`, \
+         how many are `unseen` and marked as `deleted`, `is_subscribed`; for a restored folder `expires_ms`.",
+    ),
+    (
+        &["mailbox deleted"],
+        "`undelete_days` of the policy; the selected `messages` and their `bytes`; `folders`: `folder`, `is_whole` \
+         (the folder itself was deleted), `messages`, `bytes`, `first_ms` and `last_ms` of deletion; the `latest` \
+         messages, as many as `--limit` says: `folder`, `deleted_ms`, `arrived_ms`, `from`, `subject`, `bytes`, and \
+         `deleted_by` unless the owner deleted it; left out: `drafts`, and what is `still_there`: `folder`, `messages`.",
+    ),
+    (
+        &["mailbox undelete", "mailbox forget"],
+        "`what`, `done`, `messages`, `bytes`, the names of the `folders`, `drafts` and `still_there` as in `mailbox \
+         deleted`, and the `trouble` at which it stopped.",
+    ),
+    (
+        &["message find", "message remove"],
+        "The matching `messages`: `address`, `account` (its id), `folder`, `mailbox` (its id), `uid`, `arrived_ms`, \
+         `from`, `subject`, `is_read`; the accounts that are `unsearched`, wholly or in part: `address`, `error`.",
+    ),
+    (
+        &["message remove"],
+        "It adds `is_dry_run`, the number of messages `removed`, and `accounts`: `address`, `removed`, why others are \
+         `left`, and the command to `undo` it.",
+    ),
+    (
+        &["index status"],
+        "`nodes`: `node`, `is_enabled`, `is_checking` (a pass over all accounts is due or running), \
+         `waiting_accounts`, the `waiting_messages` found in them so far, `last_error`, and `shelves`: `shelf`, \
+         `state` (see operate.md), `accounts`, `bytes` (complete after the pass); the names of the nodes that are \
+         `unreachable` or run an `older_release`.",
+    ),
+    (&["index rebuild"], "It adds the `nodes` that have queued it."),
+    (
+        &["backup restore"],
+        "`dry_run`; the `messages` that came back, their `bytes`, and those that were `present` already; `folders` \
+         with these three, the `name` then, and `into`, the exact name now; `accounts`: `address`, `to`, `state_ms` \
+         (its last archived entry up to the moment), `folders`, `still_there`, the number of messages `lacking` a \
+         body and the `lacking_first`, the `needed_bytes` on each shelf and the `room_bytes` of the fullest, \
+         `metadata_entries` and `metadata_left_out`, the number of Sieve `scripts` and of JMAP `identities`, the \
+         `cards` of address books and the `cards_left_out` for lack of room, the `overwritten_cards` among them, the \
+         `selected_cards` of the archive, likewise `events`, `events_left_out`, `overwritten_events` and `selected_events`, the \
+         `script_names`, the `inactive_script` that was active then, `is_list` and the `added_members`, \
+         `is_shown_in_jmap`, `is_before_gap`, `is_compared`, `left_out` (each a `kind`, its `count`, the first \
+         `names`, the `reason`, and whether it `needs_attention`), `has_changed`, `trouble`; the `trouble` that \
+         aborted the restore.",
+    ),
+    (
+        &["session list", "session end"],
+        "Array of `node`, `number`, `account`, `address`, `protocol` (`imap`, `pop3`, `smtp`, `managesieve` or \
+         `jmap`), `peer`, `since_ms`, and the other account that the person has `logged_in_as`; `end` says how many it `ended`.",
+    ),
+    (
+        &["policy show"],
+        "`default_quota_bytes` (null: no limit), `default_domain`, `postmaster` (null: the first account), \
+         `time_zone` (null: UTC), `foreign_from` (`refuse` or `warn`), `send_as_hosts`, `undelete_days` (null before \
+         the upgrade to level 9), `undeliverable_days` (null before the upgrade to level 11), `undeliverable_bytes` \
+         (null: no limit), `junk_days` and `trash_days` (null: never), `second_factor` (`optional`, `web` or \
+         `required`), `password_reset`.",
+    ),
+    (
+        &["account app-password list"],
+        "Array of `name`, `made_ms`, `used_ms` (the first login on the last day of its use, in UTC; null: never), \
+         `scopes`, `end_date`.",
+    ),
+    (
+        &["account send-as missing"],
+        "Array of the account's `address`, `from`, `peer`, `seen_ms`.",
+    ),
+    (&["account send-as list"], "Array of the account's `address`, `from`."),
+    (
+        &["domain list"],
+        "Array of `domain`, `alias_of`, `catch_all`, `detail` (whether ann+anything reaches ann).",
+    ),
+    (
+        &["dns show"],
+        "`records`: `name`, `ttl` in seconds, `type`, `data`; the `floating_holder`.",
+    ),
+    (
+        &["spam-rule show"],
+        "Array of `account` (null for the site), `effect`, `pattern`, `comment`, `author`, `made_ms`, `expires_ms`, \
+         `is_expired`, `hits`, `last_hit_ms`.",
+    ),
+    (
+        &["spam-rule subscriptions"],
+        "Array of `node`, `name`, `effect`, `entries`, `age_s`, `hits`, `skipped`, `warning`.",
+    ),
+    (
+        &["filter test"],
+        "`sender`; `findings` with `step`, `action`, `reason`, `recipients` (empty for all), `fields`; `verdicts` \
+         with `recipient`, `is_forwarded`, `verdict`, `found`.",
+    ),
+    (
+        &["dns check"],
+        "Array of `check` (`delegation`, `name-server`, `name`, `mx`, `srv`, `srv-path`, `autoconfig`, \
+         `autodiscover`, `mta-sts`, `ptr`, `helo`, `spf`, `dkim`, `dmarc`, `alignment`), `name`, `verdict` (`ok`, \
+         `note`, `unknown`, `wrong`), what was `found`, and `why` it matters.",
+    ),
+    (
+        &["role list"],
+        "Array of `holder` (`account` or `team`), `role`, and `scope` (`cluster`, or its `domains`).",
+    ),
+    (
+        &["role limits"],
+        "Array of `domain`, the number of its `accounts`, `accounts_max` and `quota_bytes_max`.",
+    ),
+    (
+        &[
+            "room add",
+            "room set",
+            "shared convert",
+            "shared grant",
+            "shared revoke",
+        ],
+        "It adds `warnings`, one sentence each.",
+    ),
+    (
+        &["shared list"],
+        "Array of `account` (its id), `address`, `name`, `state`, and `members`: each an `account`, a `team`, or \
+         `everyone`.",
+    ),
+    (
+        &["shared show"],
+        "`address`, `is_shared`; the access that it has `given` and `received`: `owner`, `grantee` (an `account`, a \
+         `team`, or `everyone`), `collection` (a `folder`, `book` or `calendar`; null for the whole account), `rights` (letters of \
+         RFC 4314), `send` (`none`, `on_behalf` or `as`), `end_date`, `is_expired`; the owners that are `unavailable`.",
+    ),
+    (
+        &["team list", "team show"],
+        "Array of `name`, `uuid`, `description`, `addresses`, `members` (their addresses), nested `teams`, and \
+         `gid_number` if it has one. `team show` has the same for one team.",
+    ),
+    (
+        &["ldap application add", "ldap application password"],
+        "`name`, `dn`, `password`.",
+    ),
+    (&["ldap application list"], "Array of `name`, `created_ms`."),
+    (
+        &["posix show", "posix set"],
+        "`range` (the first and the last number, or null), `next_number`, `lowest_number`, `home_base`, `shell`, \
+         `gid_number` (null: private).",
+    ),
+    (
+        &["posix assign"],
+        "How many `accounts` and `teams` got a number, and the `skipped` ones with the reason.",
+    ),
+    (
+        &["account ssh-key list"],
+        "Array of `fingerprint`, `algorithm`, `comment`, `line`.",
+    ),
+    (
+        &["ldap sync"],
+        "`dry_run`, `error`; the `people` and `teams` found, and the people `ignored` for their domain; how many \
+         accounts and teams are `planned` and `changed`, and the first 10,000 `changes`: `action` (`add`, `adopt`, \
+         `change` or `remove`), `kind` (`account` or `team`), `name`, `details`; the number of `held_removals`, and \
+         the first that are `held`, in the same form; the number `skipped`, and the first `skip_reasons`; the \
+         people `without_password_time`.",
+    ),
+    (
+        &["ldap source status"],
+        "`servers`: `node`, `url`, `error`; `problems` as in `status`; `last_sync`: `ended_ms`, `is_stale`, `error`, \
+         and of the last complete copy `succeeded_ms`, `people`, `teams`, `held_removals`, `skipped`, `skip_reasons`, \
+         `without_password_time`; `warnings`.",
+    ),
+    (
+        &["mailing-list list"],
+        "Array of `address`, `members`, `description`, `archive`, `is_paused`; all but the first are null if its \
+         group does not answer.",
+    ),
+    (
+        &["mailing-list show"],
+        "`address`, all `addresses`, `url`, `members`, `settings`, and how many wait: `incoming`, `held`, `requests`, \
+         `outgoing`, `digest`, `restored`.",
+    ),
+    (
+        &["mailing-list member list"],
+        "Array of `address`, `name`, `state` (`active`, `paused`, `disabled`), `is_digest`, `is_moderated`, \
+         `is_from_team`, `joined_ms`, `bounce_days`, `last_bounce_ms`, `bounce_reason`.",
+    ),
+    (
+        &["mailing-list member add", "mailing-list member remove"],
+        "It adds how many `members` it has changed, how many were `existing` or are `paused` instead, and `errors`: \
+         `line`, `error`.",
+    ),
+    (
+        &["mailing-list held"],
+        "`posts`: `number`, `held_ms`, `reason`, `author`, `is_proven`, `subject`, `bytes`, `is_for_owners`; \
+         `requests` to join, as in `member list`.",
+    ),
+    (
+        &["mailing-list import"],
+        "`dry_run`; `lists`: `address`, `settings` (`created`, `replaced`, `kept`), `kept_settings`, `members_added`, \
+         `members_skipped`, `posts_added`, `posts_skipped`, `old_urls`, `missing`, `notes`, `error`, and `dropped`: \
+         `setting`, `value`, `remark`, `needs_check`.",
+    ),
+    (
+        &["alias list"],
+        "Array of `address` (`@` and a domain for a catch-all), `targets`.",
+    ),
+    (
+        &["trace"],
+        "Array of `time_ms`, `id`, `node`, `protocol`, `peer`, `sender`, `recipient`, `message_id`, `bytes`, \
+         `outcome` (`accepted`, `refused` or `deferred`; of an attempt at another site `sent`, `deferred`, `failed` \
+         or `expired`), `detail`, and `detail_by_name` with names for the numbers of account and mailbox; `screened`, \
+         the verdict and its reasons; `filtered`, what the Sieve scripts did; `sent_by`, who sent it for a shared account.",
+    ),
+    (
+        &[
+            "queue",
+            "queue list",
+            "queue show",
+            "queue retry",
+            "queue hold",
+            "queue release",
+            "queue bounce",
+            "queue remove",
+        ],
+        "Array of `id`, `sender`, `recipient`, `message_id`, `group` (that holds it), `target` (the group it is for; \
+         0: another site), `queued_ms`, `attempts`, `next_ms` (0: held), `reason` (see sending.md), `is_full` (it \
+         waits for space in a mailbox), whose allowance it is `charged_to`, the `last` reply, the \
+         `original_recipient` of forwarded mail, `expires_ms` of undeliverable mail, `send_at_ms` of scheduled mail \
+         (whose `target` is 0). A change counts what is `scheduled` again, \
+         `delivered`, `due` now, `held`, `removed` with a bounce, `dropped` without one and still `waiting`, and \
+         lists `troubles` (lines).",
+    ),
+    (
+        &["queue summary"],
+        "Array of the `name` of domain or sender, `reason`, `deliveries`, `oldest_ms`, `last`; one for each kind of \
+         last reply.",
+    ),
+    (
+        &["audit"],
+        "Array of `number`, `time_ms`, `logged_ms` (when it was committed), `node`, `kind`, `actor`, `via` (`certificate`, \
+         `console`, `token`, `cluster`), `client`, `call`, the first `accounts` of `account_count`, `arguments` (JSON text; \
+         null after an erasure), `outcome` (`done`, or the code of the failure), `hash`.",
+    ),
+    (
+        &["audit verify"],
+        "Array of `node`, the `first` and the `last` entry, the `hash` of the last, the numbers of `gaps`, and `faults`.",
+    ),
+    (
+        &["audit retention"],
+        "The `first` and the `last` entry, the `hash` of the last, `oldest_ms`, `bytes`, `bytes_max`, `days`.",
+    ),
+    (&["token create"], "`name`, `token`, `end_date`."),
+    (
+        &["token list"],
+        "Array of `name`, `account` (null: a program), `permissions`, `domains` (null: all), `networks`, `end_date`, \
+         `is_expired`, `created_ms`, `created_by`, `used_ms`, `used_from`.",
+    ),
+    (
+        &["events"],
+        "Array of `number` (null until the event is in the journal), `time_ms`, `node` that reports it, `kind` (see \
+         events.md), `about` (`node`, `shelf`, `group` or `replica`), `subject` (which one), `text`, `evidence` \
+         (lines).",
+    ),
+    (
+        &["shelf show", "shelf explain"],
+        "`node`, `name`, `state`, `reason`, `free_bytes`, `total_bytes`, `used_percent`, `is_filling_up`, \
+         `scrubbed_ms`, `since_ms`, what the state `means`, what happens `next` by itself, `advice`, `evidence` \
+         (lines), and `replicas`: `replica`, `group`, `leads`, `term`, `committed_index`, `applied_index`, `stopped` \
+         (why it does not run), and `members` of its group: `replica`, `node`, `shelf`, `votes`, `voted` (before the \
+         change of members that is under way), `given_up`.",
+    ),
+    (
+        &["shelf purge"],
+        "The `purged` shelves; `not_purged`: `node`, `shelf` (null: all of that node), `reason`.",
+    ),
+    (
+        &["shelf probe"],
+        "`steps`: `step` that was tried, and its `trouble` or null.",
+    ),
+    (
+        &["check"],
+        "`accounts`: `address`, `account`, `mailboxes`, `messages`, `findings`; `groups`: `group`, `bodies`, \
+         `references`, `copies` that were compared, `copies_of` how many, `findings`.",
+    ),
+    (
+        &["backup list"],
+        "`cluster`, the id of the backup `key`, `from_ms` (all groups can be restored from then on; null: not yet), \
+         `latest_ms` (the latest change), `backup_bytes`, `log_bytes`; `days`: `first_ms`, `last_ms`, how many \
+         `backups`, of how many `groups`; `gaps`: `group`, `from_ms`, `until_ms` (null: until the next backup); \
+         `groups`: the times of its `backups_ms`, and fields as above.",
+    ),
+    (
+        &["backup check"],
+        "`files` and `bytes` read, `is_decrypted`, `latest_ms` of any group and of each of the `groups`, \
+         `lost_bodies` (pieces that no replica had); `faults`: `file`, `flaw` (`missing`, `cut-off`, `damaged`, \
+         `forged`, `lacks-pieces`, `lacks-entries`, `lacks-bodies`, `ends-early`), `text`, `advice`; \
+         `advice_without_cluster`; with `--key`, `replayed`: the `accounts`, `messages` and `findings` of the latest \
+         state; `gaps`: `group`, `from_ms`, `until_ms`.",
+    ),
+    (
+        &["backup prune"],
+        "`is_dry_run`, `kept_from_ms`; the `backups` of groups, `log_files` and `packs` that go, `freed_bytes`; \
+         `troubles`: `group`, `text`.",
+    ),
+    (
+        &["backup restore --cluster"],
+        "as `init`, without a policy, and with a `recovery_key` only if it is new; the `former_cluster`, whether it \
+         `keeps_keys`, and `groups`: each `group`, the `time_ms` of its state, whether it `is_in_gap` and its log \
+         `ends_early`, its `missing_pieces` of bodies, the first `unreadable` messages, and an `error` if it starts \
+         empty; `accounts`: `address`, `group`, `outcome` (`moved`, `new`, `erased`; with status 3: `incomplete`, \
+         `damaged`, `orphaned`), the `time_ms` of its state (null: empty), and a `restore_at_ms` to try. If no \
+         cluster is bootstrapped, the fields of `init` are absent.",
+    ),
+    (&["backup key"], "The `file`, and the id of the `key`."),
+    (
+        &["group resize"],
+        "The goal: `replicas`, `directory` and `groups`, as far as they were ever set.",
+    ),
+    (
+        &["group recover"],
+        "Array of `group`, the shelf `from` which it continues, `written_ms` (the last write there), what that \
+         replica `lacks`, as far as known, and the shelves whose replicas are `given_up`.",
+    ),
+    (
+        &["config check"],
+        "`file`, `cluster`, `nodes`, `shelves`, `groups`, `replication`, `warnings`.",
+    ),
+    (
+        &["config apply"],
+        "Array of `node`, its `file`, whether it `needs_copy` and `needs_restart`, and its `changes`: `key`, `old`, \
+         `new`.",
+    ),
+    (
+        &["config show"],
+        "What it is `of`; `settings`: `key`, `value`, `from`; `limits_from`, the node or program that reported the \
+         `limits`: `part`, `name`, `value`, `unit` (`bytes`, `KiB`, `ms`, `days` or `count`), `protects`; \
+         `differences` between file and nodes: `node`, `key`, `in_file`, `in_node`.",
+    ),
+    (
+        &["init"],
+        "`cluster` (its id), `name`, `recovery_key`, `admin_dir`, `default_quota_bytes`, `time_zone`, and what to \
+         `carry` to other machines: `node`, `from`, `to`.",
+    ),
+    (
+        &["dkim show"],
+        "`keys`: `selector`, `algorithm`, its TXT `record`, `is_newest`, `made_ms`, the count of `domains` that sign \
+         with it, `end_ms`; `domains`: `domain`, the `selectors` that sign, and what they `lack`; whether a rotation \
+         `is_asked` for.",
+    ),
+    (
+        &["certificate list", "certificate renew"],
+        "Array of `name`, `state` (`valid`, `waiting`, `ordering` or `failing`), `end_ms` of its certificate, \
+         `next_ms` (its next order), `failure` of its last order.",
+    ),
+    (
+        &["ca issue"],
+        "`certificate` and `key` (the files), and what to do `next`.",
+    ),
+    (
+        &["rebalance", "plan", "plan show"],
+        "Of the present or last rebalance: `state` (`idle`, `running`, `paused`, `stopped`), `pace` (null: \
+         automatic), `moved`, `running_s`, `moves_per_hour`, `left_s` (null: not known), why it `waits`; remaining \
+         `moves`: `group`, `from`, `to`, `under_way`, `reason` (`lost`, `safety`, `drain`, `room`, `class`, \
+         `balance`; null once under way), `bytes`; `stuck` replicas: `group`, `shelf`; `shelves`: `shelf`, `weight`, \
+         `replicas`, `planned`, why it is `closed`, `class`, `size_bytes`, and its mail: `bytes`, `planned_bytes` \
+         after the moves, `proposed_bytes` after the proposals; whether the cluster `counts_bytes`; with `--dry-run`, \
+         the proposed `account_moves`: `address`, `bytes`, `from_group`, `to_group`; and what is `unmeasured`.",
+    ),
+    (
+        &["capacity"],
+        "`shelves` and `classes`: `shelf`, `class`, `size_bytes`, `used_bytes`, `mail_bytes`, `growth_bytes` a day, \
+         `days_until_full`; `domains`: `domain`, `mail_bytes`, `growth_bytes`; `accounts`: `address`, `group`, \
+         `mail_bytes`; `nodes`: `node`, and its `loss` (`absorbed`, `no-spare-node`, `no-space` or `no-other-copy`); \
+         `warnings` by `kind`: `full-soon` (`shelf`, `days`), `no-space-for-loss` (`nodes`), `class-unmet` (`class`, \
+         `groups`); what is `unmeasured`.",
+    ),
+    (&["class list"], "Array of `class`, `shelves`, `groups`, `domains`."),
+    (
+        &["upgrade status", "upgrade finish"],
+        "`level` that the cluster may use, the oldest `program` that can run there (null: any), `nodes`: `name`, \
+         `state`, `version` (that runs, or ran last), `knows` (its highest level); `groups_behind`, which have not \
+         switched to it; `next` (null: no node knows a higher level): `level`, `program` that knows it, what it \
+         `brings`, the nodes that it `waits_for`.",
+    ),
+    (
+        &["node restart"],
+        "Array of `node`, `version` that runs, `took_s` until all was in order again.",
+    ),
+    (
+        &["node add", "node replace"],
+        "`node`, its `id`, the `state_dir` that was made, and what to do `next`.",
+    ),
+    (&["node restore"], "`node`, its new `state_dir`, and what to do `next`."),
+    (&["man"], "`dir` that has the pages."),
+];
