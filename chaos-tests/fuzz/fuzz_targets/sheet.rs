@@ -1,6 +1,8 @@
-//! Fuzzes the readers of CSV, TSV, LDIF, member files and SSH keys. Checks for no panic, that rows come in the order of their
-//! lines, and that a key survives being stored.
+//! Fuzzes the readers of CSV, TSV, LDIF, member files, SSH keys, fstab, crypttab and mountinfo. Checks for no panic, that rows
+//! come in the order of their lines, that a key survives being stored, and that a path survives being escaped.
 #![no_main]
+
+use std::os::unix::ffi::OsStrExt;
 
 use libfuzzer_sys::fuzz_target;
 use sheet::{Sheet, decode, unescape_formula};
@@ -16,6 +18,8 @@ mod ldif;
 #[allow(dead_code, unused_imports)]
 #[path = "../../../node/crates/user-files/src/members/mod.rs"]
 mod members;
+#[path = "../../../node/services/membership/src/shelves/mount_tables.rs"]
+mod mount_tables;
 #[allow(dead_code)]
 #[path = "../../../node/crates/user-files/src/sheet.rs"]
 mod sheet;
@@ -30,7 +34,28 @@ mod limits {
     pub const SHEET_TITLE_ROWS_MAX: usize = 10;
 }
 
+fn check_mount_tables(input: &[u8]) {
+    for row in mount_tables::table_rows(input) {
+        assert!(!row[0].starts_with(b"#") && row.iter().all(|field| !field.is_empty()));
+    }
+    let last_row = mount_tables::table_rows(input).last().unwrap_or_default();
+    if let Some(point) = last_row.get(4) {
+        let _ = mount_tables::is_mounted(input, &mount_tables::unescape(point));
+    }
+    assert!(mount_tables::mount_table(input).len() <= mount_tables::table_rows(input).count());
+    let mut escaped = Vec::new();
+    for byte in input {
+        if byte.is_ascii_whitespace() || *byte == b'\\' {
+            escaped.extend(format!("\\{byte:03o}").bytes());
+        } else {
+            escaped.push(*byte);
+        }
+    }
+    assert_eq!(mount_tables::unescape(&escaped).as_os_str().as_bytes(), input);
+}
+
 fuzz_target!(|input: &[u8]| {
+    check_mount_tables(input);
     let Ok(text) = decode(input, None) else { return };
     for key in ssh_key::parse_all(&text).into_iter().flatten() {
         assert_eq!(ssh_key::PublicKey::parse(&key.line).as_ref(), Ok(&key));

@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use cluster_config::admin::Encrypted;
 use tokio::sync::watch;
 
-use super::mount::{table_rows, unescape};
+use super::mount_tables::{table_rows, unescape};
 use crate::limits::ENCRYPTION_CHECK_INTERVAL;
 
 /// The types in cryptsetup's UUIDs, `CRYPT-TYPE-…`, that encrypt.

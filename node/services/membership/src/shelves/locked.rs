@@ -6,7 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::encryption::{entries, mapper_name};
-use super::mount::{mount_table, resolve_symlinks, table_rows, unescape};
+use super::mount::resolve_symlinks;
+use super::mount_tables::{is_mounted, table_rows, unescape};
 
 /// The ways in which fstab names a volume of crypttab. A label counts if it equals the volume's name.
 const SOURCE_PREFIXES: [&str; 3] = ["/dev/mapper/", "/dev/disk/by-id/dm-name-", "LABEL="];
@@ -48,14 +49,14 @@ fn hint_below(root: &Path, dir: &Path) -> Option<String> {
 /// Returns the source and the mount point of the first entry of fstab that is on the path of `dir` and is not mounted.
 fn unmounted_entry(root: &Path, dir: &Path) -> Option<(String, PathBuf)> {
     let fstab = fs::read(root.join("etc/fstab")).ok()?;
-    let mounts = fs::read(root.join("proc/self/mounts")).ok()?;
-    let (mounted, real_dir) = (mount_table(&mounts), resolve_symlinks(dir));
+    let mounts = fs::read(root.join("proc/self/mountinfo")).ok()?;
+    let real_dir = resolve_symlinks(dir);
     for row in table_rows(&fstab) {
         let [source, point, ..] = row[..] else { continue };
         let point = unescape(point);
         // Compare the paths first: resolving the mount point of another disk may hang.
         let is_on_path = point.parent().is_some() && (dir.starts_with(&point) || real_dir.starts_with(&point));
-        if is_on_path && !mounted.contains_key(&resolve_symlinks(&point)) {
+        if is_on_path && !is_mounted(&mounts, &resolve_symlinks(&point)) {
             return Some((unescape(source).to_string_lossy().into_owned(), point));
         }
     }
@@ -69,8 +70,9 @@ mod tests {
     const CRYPTTAB: &str =
         "# name device\nshelf1 UUID=1 none luks,nofail\nshelf2 UUID=2\nusb UUID=3 none luks,noauto\n";
 
-    /// The hint for `dir` on a machine whose fstab mounts `source` at `/made-up/disk 1`.
-    fn hint(dir: &str, source: &str, open: &[&str], is_mounted: bool) -> Option<String> {
+    /// The hint for `dir` on a machine whose fstab mounts `source` at `/made-up/disk 1`. As under systemd, that
+    /// directory is always a mount point.
+    fn hint(dir: &str, source: &str, open: &[&str], has_disk: bool) -> Option<String> {
         let root = tempfile::tempdir().unwrap();
         let write = |path: &str, text: &str| {
             let path = root.path().join(path);
@@ -79,7 +81,9 @@ mod tests {
         };
         let entry = format!("{source} /made-up/disk\\0401 ext4 nofail 0 2\n");
         write("etc/fstab", &format!("/dev/sda / ext4\nbroken\n{entry}"));
-        write("proc/self/mounts", if is_mounted { &entry } else { "" });
+        let mounted = if has_disk { "253:0 /" } else { r"8:0 /made-up/disk\0401" };
+        let mounts = format!("1 0 8:0 / / ro\n2 1 {mounted} /made-up/disk\\0401 rw\n");
+        write("proc/self/mountinfo", &mounts);
         write("sys/class/block/sda/dev", "8:0\n");
         for name in open {
             write(&format!("sys/class/block/dm-{name}/dm/name"), &format!("{name}\n"));

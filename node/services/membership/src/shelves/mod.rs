@@ -17,6 +17,7 @@ mod health;
 mod locked;
 mod messages;
 mod mount;
+mod mount_tables;
 mod opener;
 mod purge;
 mod repairs;

@@ -4,7 +4,6 @@
 //! A file in the node's state directory records where the disk of each shelf was mounted. It is only a hint: it is not synced,
 //! and a node runs without it. This module never accesses the disk of another shelf, which may hang.
 
-use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::fs::MetadataExt;
@@ -12,6 +11,8 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use shelf::ShelfConfig;
+
+use super::mount_tables::mount_table;
 
 fn hint_file(config: &ShelfConfig, shelf: &str) -> PathBuf {
     config.state_dir.join(format!("mount-of-{shelf}"))
@@ -103,39 +104,6 @@ impl ShelfLocation {
 
 fn is_below(path: &Path, ancestor: &Path) -> bool {
     path != ancestor && path.starts_with(ancestor)
-}
-
-/// Splits a file like fstab(5) into the fields of each line, without comments and empty lines.
-pub(super) fn table_rows(file: &[u8]) -> impl Iterator<Item = Vec<&[u8]>> {
-    file.split(|byte| *byte == b'\n').filter_map(|line| {
-        let fields: Vec<&[u8]> = line
-            .split(u8::is_ascii_whitespace)
-            .filter(|field| !field.is_empty())
-            .collect();
-        let is_comment = fields.first()?.starts_with(b"#");
-        (!is_comment).then_some(fields)
-    })
-}
-
-/// Parses a file in the format of fstab(5) into the file system type of each mount point.
-pub(super) fn mount_table(file: &[u8]) -> BTreeMap<PathBuf, &[u8]> {
-    let entries = table_rows(file)
-        .filter_map(|row| Some((unescape(row.get(1).copied()?), row.get(2).copied().unwrap_or_default())));
-    entries.collect()
-}
-
-/// Decodes the octal escapes of an fstab field, such as `\040` for a space.
-pub(super) fn unescape(mut field: &[u8]) -> PathBuf {
-    let mut path = Vec::new();
-    while let [first, rest @ ..] = field {
-        let escape = rest.split_at_checked(3).filter(|_| *first == b'\\');
-        let escape =
-            escape.and_then(|(digits, after)| Some((u8::from_str_radix(str::from_utf8(digits).ok()?, 8).ok()?, after)));
-        let (byte, after) = escape.unwrap_or((*first, rest));
-        path.push(byte);
-        field = after;
-    }
-    OsString::from_vec(path).into()
 }
 
 /// Resolves the symbolic links in `path`. The trailing components need not exist.
