@@ -33,7 +33,8 @@ pub(super) struct SendTask<P> {
 }
 
 impl<P: OutboundEnv> SendTask<P> {
-    pub(super) async fn run(self, claim_guard: &ClaimGuard) -> Settlement {
+    pub(super) async fn run(mut self, claim_guard: &ClaimGuard) -> Settlement {
+        self.address_report_to_archive();
         let row = &self.entry.row;
         let has_pending_dsn = row.recipients.iter().any(|recipient| recipient.pending_dsn.is_some());
         // Boxed, so that the thousands of tasks that wait for a connection stay small.
@@ -59,6 +60,17 @@ impl<P: OutboundEnv> SendTask<P> {
             completed_dsns: sent_dsns,
             results: attempts.unwrap_or_default(),
             retry_delay_ms: retry_delay.unwrap_or(0).try_into().unwrap_or(u32::MAX),
+        }
+    }
+
+    /// A journal report goes to the present archive. It never expires, so under a mistyped or former address it would wait forever.
+    fn address_report_to_archive(&mut self) {
+        if let Some(journal) = &self.context.settings.journal
+            && self.entry.message.envelope.originator == Originator::Journal
+        {
+            for recipient in &mut self.entry.row.recipients {
+                recipient.mailbox.clone_from(&journal.address);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ mod world;
 
 use std::time::Duration;
 
+use cluster_config::JournalConfig;
 use delivery::log::{AttemptResult, LoggedOutcome, Query};
 use delivery::{ReportKind, Rerouting};
 use mail_model::{Notify, ReversePath};
@@ -72,6 +73,27 @@ async fn only_refusals_of_an_accounts_own_mail_count_as_signs_of_theft() {
         world.queued().await;
     }
     assert_eq!(*world.counted_refusals.lock().unwrap(), ["own@a.org"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn queued_journal_report_goes_to_the_present_archive() {
+    let mut world = World::new().await;
+    world.journal = Some(Box::new(JournalConfig {
+        address: mailbox("in@archive.example"),
+        domains: Vec::new(),
+        from: None,
+    }));
+    let _node = world.sender(N1);
+    let mut report = mail();
+    report.envelope.originator = Originator::Journal;
+    for (mail, expected) in [(report, mailbox("in@archive.example")), (mail(), mailbox("x@a.org"))] {
+        world.send(mail).await;
+        let call = world.call().await;
+        assert_eq!(&call.message.host, expected.host());
+        assert_eq!(call.message.recipients[0].0, expected);
+        call.reply("250 2.0.0 stored");
+        assert_eq!(world.queued().await, []);
+    }
 }
 
 #[tokio::test(start_paused = true)]

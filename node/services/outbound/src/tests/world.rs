@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use auth::testing::bootstrap_command;
-use cluster_config::{DkimConfig, Networks, OutboundConfig};
+use cluster_config::{DkimConfig, JournalConfig, Networks, OutboundConfig};
 use cluster_directory::testing::{address, empty_group, mark};
 use cluster_directory::{ActivateAccount, AddAccount, AddDomain, BootstrapCluster, Credential, Directory};
 use delivery::log::DeliveryLog;
@@ -19,6 +19,7 @@ use mailstore::front::{Freshness, OutboundQueue, Outgoing};
 use mailstore::query::OutboundEntry;
 use mailstore::testing::{Cluster, N1, N2, ONE, TWO, message, name, uid};
 use mailstore::{Account, Mailstore};
+use node_base::settings::Settings;
 use node_base::testing::{settings, spawn};
 use node_base::time_zone::ClusterZone;
 use screening::senders::ReportedMessage;
@@ -211,6 +212,8 @@ pub(super) struct World {
     pub(super) postmaster: Account,
     /// `ann@test.example`.
     pub(super) ann: Account,
+    /// For the nodes that start from now on.
+    pub(super) journal: Option<Box<JournalConfig>>,
     directory: Directory,
     calls: (mpsc::UnboundedSender<Call>, mpsc::UnboundedReceiver<Call>),
     sent: u64,
@@ -261,6 +264,7 @@ impl World {
             delivery_log: DeliveryLog::open(dir.path(), 30).unwrap(),
             postmaster,
             ann,
+            journal: None,
             directory,
             calls: mpsc::unbounded_channel(),
             sent: 0,
@@ -318,7 +322,10 @@ impl World {
             bounce_listener: self.bounces.clone(),
             report_counter: Some(self.bounces.clone()),
             delivery_log: self.delivery_log.clone(),
-            settings: settings(),
+            settings: Settings {
+                journal: self.journal.clone(),
+                ..settings()
+            },
             zone: ClusterZone::default(),
             stopping,
             recipient_permits: Arc::new(Semaphore::new(RECIPIENT_PERMITS)),
