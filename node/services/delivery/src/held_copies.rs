@@ -1,7 +1,8 @@
 //! Keeps a copy, with its envelope, of what an account on hold sends or forwards (DESIGN D49). Such mail need not reach any of
 //! its folders.
 //!
-//! What a script discards or redirects needs no copy: it passes through INBOX, and the account's group keeps it.
+//! What a script discards or redirects needs no copy: it passes through INBOX, and the account's group keeps it. If a script
+//! edits the header, the group gets only the edited version, so the original needs one.
 //!
 //! Invariant: if a copy cannot be kept, the step that sends the message fails temporarily.
 

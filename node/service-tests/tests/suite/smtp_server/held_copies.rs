@@ -1,5 +1,6 @@
 //! Tests that an account on hold keeps what it sends, forwards, redirects and discards.
 
+use cluster_config::SieveConfig;
 use cluster_directory::{AddAlias, AddHold, HoldScope, SetForwarding};
 use mail_model::{HoldTerms, Rights, SendRight};
 use mailstore::query::RemovedCursor;
@@ -8,7 +9,7 @@ use node_testing::faults::{Fault, with_faults};
 use node_testing::shares::{add_office, share_with};
 use node_testing::{TestNode, node_at_latest_level};
 
-use super::filtering::{accept, set_script, settle};
+use super::filtering::{accept, configure, set_script, settle};
 use super::other_sites::{all_queued, authenticated_client, send};
 use super::*;
 
@@ -159,4 +160,22 @@ async fn mail_that_a_script_discards_redirects_or_writes_is_kept() {
     }
     assert_eq!(kept(&ann).await, [" to zoe@far.example", "deleted", "deleted"]);
     assert!(inbox(&node.services, ANN).await.is_empty());
+}
+
+#[tokio::test]
+async fn original_is_kept_if_a_script_edits_the_header() {
+    let mut node = node_at_latest_level(2).await;
+    let config = SieveConfig {
+        editheader: true,
+        ..SieveConfig::default()
+    };
+    let _services = configure(&mut node, &config);
+    let ann = account(&node.services, ANN).await;
+    hold(&node, &ann).await;
+    let script = r#"require ["editheader"]; if header :is "Subject" "1" { deleteheader "Subject"; }"#;
+    set_script(&node, ANN, script).await;
+    accept(&node, "zoe@far.example", ANN, "To: user1@demo.test\r\nSubject: 1").await;
+    accept(&node, "yan@far.example", ANN, "To: user1@demo.test\r\nSubject: 2").await;
+    assert!(!inbox(&node.services, ANN).await[0].contains("Subject:"));
+    assert_eq!(kept(&ann).await, ["zoe@far.example to user1@demo.test"]);
 }

@@ -77,6 +77,7 @@ impl<'a> Plan<'a> {
         }
         self.note_local_copy();
         self.finish_versions().await?;
+        self.summary.is_edited = !self.actions.edited.is_empty();
         let rejection = self.rejection_for_client(&outcome);
         let plain = FilterActions {
             copies: vec![Filing::default()],

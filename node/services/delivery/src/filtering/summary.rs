@@ -24,6 +24,8 @@ pub(crate) struct Summary {
     pub(crate) redirects: Vec<Party>,
     /// The accounts that a redirect leads to, and that forward the message without getting it.
     pub(crate) forwarders: SendingAccounts,
+    /// Whether an action gets the message with an edited header. A hold then keeps the original.
+    pub(crate) is_edited: bool,
 }
 
 impl Summary {

@@ -48,8 +48,10 @@ impl QueueWorker {
             };
             let (filtering, summary) = filtered.map(|filtered| (filtered.filtering, filtered.summary)).unzip();
             let summary = summary.flatten();
-            if let Some(summary) = summary.as_ref().filter(|summary| !summary.redirects.is_empty()) {
-                let recorded = Box::pin(self.record_redirects(queue, delivery, summary)).await;
+            if let Some(summary) = &summary
+                && (summary.is_edited || !summary.redirects.is_empty())
+            {
+                let recorded = Box::pin(self.record_actions(queue, delivery, summary)).await;
                 recorded.map_err(BatchError::Source)?;
             }
             batch.filtering.push(filtering);
@@ -58,8 +60,8 @@ impl QueueWorker {
         Ok(summaries)
     }
 
-    /// Journals the redirects of a delivery, and keeps the message for the accounts on hold that forward them.
-    async fn record_redirects(
+    /// Journals the redirects of a delivery, and keeps the message for the accounts on hold that forward or edit it.
+    async fn record_actions(
         &self,
         queue: &GroupQueue,
         delivery: &QueuedDelivery,
@@ -85,7 +87,11 @@ impl QueueWorker {
             let message = queue.read(delivery).await?;
             journaling.queue_stored(entry, message).await?;
         }
-        let held = summary.forwarders.on_hold(&self.directory, &row.sender).await?;
+        let mut accounts = summary.forwarders.clone();
+        if summary.is_edited {
+            accounts.add(row.account, [row.recipient.clone()]);
+        }
+        let held = accounts.on_hold(&self.directory, &row.sender).await?;
         if !held.is_empty() {
             let message = queue.read(delivery).await?;
             held.keep_stored(&self.store, message).await?;

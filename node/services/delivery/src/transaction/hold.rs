@@ -34,7 +34,7 @@ impl Transaction {
         Ok(holders.chain(self.origin.submitter).collect())
     }
 
-    /// The accounts that send the message, or forward it without getting it. Call it after the scripts have run.
+    /// The accounts that send the message, edit it, or forward it without getting it. Call it after the scripts have run.
     pub(super) fn accounts_without_copy(&self) -> SendingAccounts {
         let mut accounts = self.held_forwarders.clone();
         for (_, destination) in self.addressees() {
@@ -48,6 +48,11 @@ impl Transaction {
         }
         for (_, to) in self.accounts() {
             accounts.remove(to.account);
+        }
+        for ((recipient, to), summary) in self.accounts().zip(&self.summaries) {
+            if summary.as_ref().is_some_and(|summary| summary.is_edited) {
+                accounts.add(to.account, [recipient.path.to_string()]);
+            }
         }
         for sender in &self.senders {
             accounts.add(*sender, self.recipients.iter().map(|to| to.path.to_string()));
