@@ -7,12 +7,12 @@ use admin_api::{AddressBook, CalendarRow};
 use mail_model::CollectionKind;
 use mail_transfer::{Error, ExportFormat, Progress, Report};
 
-use super::Global;
 use super::collections::files::{self, directory_name};
 use super::transfer::accounts::{Person, ensure_distinct};
 use super::transfer::endpoint::RemoteEndpoint;
 use super::transfer::exported_rights::export_rights;
 use super::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
+use super::{Global, hold};
 use crate::admin_client::AdminClient;
 
 /// Write the mail of accounts to files that Dovecot can serve
@@ -52,6 +52,12 @@ pub(super) fn run(global: &Global, export: &Export) -> anyhow::Result<ExitCode> 
         Format::Maildir => ExportFormat::Maildir,
         Format::Mbox => ExportFormat::Mbox,
     };
+    let only_account = match people.as_slice() {
+        [person] => Some(person.address.to_string()),
+        _ => None,
+    };
+    let consequence = "an export lacks the deleted and sent data that a hold keeps; holdfast case reads it";
+    hold::note_holds(global, &client, only_account.as_deref(), consequence);
     transfer::run_all(
         global,
         (Kind::Export, false),

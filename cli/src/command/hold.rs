@@ -161,6 +161,26 @@ fn list(global: &Global, client: &AdminClient, account: Option<String>) -> anyho
     Ok(ExitCode::SUCCESS)
 }
 
+/// Says what the holds of an account, or without one any holds, mean for the result of another command.
+pub(super) fn note_holds(global: &Global, client: &AdminClient, account: Option<&str>, consequence: &str) {
+    // Most tokens must not see holds, and the audit log would record the refusal.
+    if global.quiet || client.has_token() {
+        return;
+    }
+    let call = ListHolds {
+        account: account.map(str::to_owned),
+    };
+    if let Ok(Ok(holds)) = global.block_on(client.call_any(&call))
+        && let Some(hold) = holds.first()
+    {
+        let cause = match account {
+            Some(account) => format!("{account} is under the hold {:?}", hold.name),
+            None => "the cluster has holds".to_owned(),
+        };
+        note(&output::escaped(&format!("{cause}: {consequence}")));
+    }
+}
+
 fn end_cell(ends_ms: Option<u64>) -> Cell {
     match ends_ms {
         Some(ends_ms) => output::time(ends_ms).into(),

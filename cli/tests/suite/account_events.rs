@@ -117,3 +117,34 @@ fn report_leaves_out_the_events_of_an_earlier_owner_of_the_address() {
         ["after: u1@a.org"]
     );
 }
+
+#[test]
+fn report_shows_a_hold_and_a_case_only_to_the_administrator() {
+    let mut site = super::site::Site::new();
+    site.close(1);
+    site.mock_node(0, |path| {
+        let record = |call: &str| {
+            json!({
+                "number": 1, "time_ms": 0, "logged_ms": 0, "node": "n1", "kind": "change", "actor": "a", "via": "certificate",
+                "call": call, "accounts": ["u1@a.org"], "account_count": 1, "outcome": "done", "hash": "00",
+            })
+        };
+        let rows = ["case/open", "account/lock", "hold/add"].map(record);
+        let hold = json!({"name": "smith", "reason": "r", "teams": [], "domains": [], "created_ms": 0, "created_by": ""});
+        Some(match path {
+            "/v1/account/find" => (200, account(1).to_string()),
+            "/v1/audit/list" => (200, json!({"rows": rows}).to_string()),
+            "/v1/hold/list" => (200, json!([hold]).to_string()),
+            _ => (409, json!({"kind": "refused", "error": "not now"}).to_string()),
+        })
+    });
+    let out = site.path("report");
+    let (_, _, stderr) = run(&site, &format!("account report u1@a.org --out {}", out.display()));
+    assert!(stderr.contains("u1@a.org is under the hold \"smith\""), "{stderr}");
+    assert!(!fs::read_to_string(out.join("index.txt")).unwrap().contains("smith"));
+    let records: Vec<Value> = serde_json::from_slice(&fs::read(out.join("audit.json")).unwrap()).unwrap();
+    assert_eq!(
+        Vec::from_iter(records.iter().map(|record| &record["call"])),
+        ["account/lock"]
+    );
+}

@@ -90,3 +90,18 @@ fn wrong_letter_case_and_future_times_get_a_hint() {
         "{stderr}"
     );
 }
+
+#[test]
+fn forget_says_that_a_hold_keeps_the_mail() {
+    let hold = json!({"name": "smith", "reason": "r", "teams": [], "domains": [], "created_ms": 0, "created_by": ""});
+    for (holds, is_held) in [(json!([hold]), true), (json!([]), false)] {
+        let site = site(move |path| match path {
+            "/v1/mailbox/forget" => Some(change_reply(&["a"], false)),
+            "/v1/hold/list" => Some(holds.clone()),
+            _ => None,
+        });
+        let (status, _, stderr) = run(&site, "mailbox forget a@b.c --all --yes");
+        let is_told = stderr.contains("a@b.c is under the hold \"smith\"");
+        assert_eq!((status, is_told), (0, is_held), "{stderr}");
+    }
+}

@@ -10,7 +10,7 @@ use anyhow::ensure;
 
 use super::{CreatedAccount, PasswordSource, call_for_account, items, steps};
 use crate::admin_client::AdminClient;
-use crate::command::{Changed, Global, backup, note};
+use crate::command::{Changed, Global, backup, hold, note};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::prompt;
 
@@ -77,6 +77,10 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> 
         rows: &all.iter().map(row).collect::<Vec<_>>(),
         empty_text: "no removed account has mail that is still kept",
     })?;
+    if !all.is_empty() {
+        let consequence = "a held account is kept longer than shown; holdfast hold list ACCOUNT names its holds";
+        hold::note_holds(global, client, None, consequence);
+    }
     Ok(())
 }
 

@@ -14,7 +14,7 @@ use cluster_config::limits::DELETED_ROWS_MAX;
 use serde_json::json;
 
 use crate::admin_client::AdminClient;
-use crate::command::{Global, backup, block_on, moment, note};
+use crate::command::{Global, backup, block_on, hold, moment, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{DELETED_ROWS_DEFAULT, LISTED_FOLDERS_MAX};
 use crate::output::{self, Cell, Rows};
@@ -335,6 +335,8 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
     }
     if outcome.messages > 0 {
         backup::warn_backup_retains_mail(global, client);
+        let consequence = "the mail that it covers has only left undelete, and a case can still read it";
+        hold::note_holds(global, client, Some(address.as_str()), consequence);
     }
     let text = format!(
         "permanently dropped {} ({}) of {address}",

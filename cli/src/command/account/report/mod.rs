@@ -21,15 +21,16 @@ use serde::Serialize;
 use self::files::{ReportDir, Written};
 use self::parts::{PARTS, Part};
 use crate::admin_client::AdminClient;
-use crate::command::{Global, note};
+use crate::command::{Global, hold, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 
 const INDEX_FILE: &str = "index.txt";
 
 /// The data about a person that no report has.
-const NOT_INCLUDED: [&str; 12] = [
+const NOT_INCLUDED: [&str; 13] = [
     "backups, which keep earlier states of the account until they are pruned",
+    "what a hold, a case or an archive of journal reports keeps, if there is any, and the records about those",
     "passwords, the key of a second factor, and the secrets of sessions",
     "the content of mail that waits in a queue; items.json names such mail",
     "messages in other people's mailboxes, and the text of posts in the archives of mailing lists",
@@ -102,6 +103,8 @@ pub(super) fn run(global: &Global, client: &AdminClient, report: &Report) -> any
         let written = dir.write(INDEX_FILE, index(&account, &rows).as_bytes());
         written.with_context(|| format!("write {out}/{INDEX_FILE}"))?;
     }
+    let consequence = "the report does not show that, and lacks the deleted and sent data that only the hold keeps";
+    hold::note_holds(global, client, Some(report.address.as_str()), consequence);
     print(global, report, &rows)
 }
 
