@@ -206,6 +206,13 @@ groups:
         annotations:
           summary: "Other sites report DMARC or TLS failures, or reports cannot be received: `holdfast status` says which"
           description: "See `holdfast reports dmarc` and `holdfast reports tls`, and run `holdfast dns check`."
+      - alert: HoldfastLegalHoldProblem
+        expr: max(holdfast_problems{kind="legal-hold"}) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A group lacks a legal hold, one was recovered, or held data fills a shelf"
+          description: "`holdfast status` says which, and what to do."
       - alert: HoldfastAuditLogFillsUp
         expr: max(holdfast_problems{kind="audit-log"}) > 0
         for: 15m
