@@ -11,6 +11,7 @@
 //! Must not know: what calls mean.
 
 mod failover;
+mod node_order;
 mod token;
 
 use std::io;
@@ -31,6 +32,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
+use self::node_order::NodeOrder;
 pub(crate) use self::token::TokenEndpoint;
 use crate::bootstrap;
 use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, CONNECT_TIMEOUT, REPLY_TIMEOUT};
@@ -104,6 +106,7 @@ pub struct AdminClient {
     keys: KnownKeys,
     tls: Arc<ClientConfig>,
     token: Option<Arc<TokenEndpoint>>,
+    order: NodeOrder,
 }
 
 impl AdminClient {
@@ -126,6 +129,7 @@ impl AdminClient {
             keys,
             tls,
             token: None,
+            order: NodeOrder::default(),
         })
     }
 
@@ -139,6 +143,7 @@ impl AdminClient {
             keys: KnownKeys::default(),
             tls: endpoint.tls.clone(),
             token: Some(Arc::new(endpoint)),
+            order: NodeOrder::default(),
         })
     }
 
@@ -223,8 +228,12 @@ impl AdminClient {
             reason: self.explain_error(error),
         };
         let stream = match timeout(CONNECT_TIMEOUT, self.connect(node)).await {
-            Ok(connected) => connected.map_err(|error| unreachable(&error))?,
+            Ok(connected) => {
+                self.order.record(node, false);
+                connected.map_err(|error| unreachable(&error))?
+            }
             Err(_) => {
+                self.order.record(node, true);
                 let seconds = CONNECT_TIMEOUT.as_secs();
                 return Err(unreachable(&anyhow!(
                     "cannot be reached within {seconds} s; is it switched on, and its port open in the firewall?"
@@ -247,12 +256,17 @@ impl AdminClient {
         })
     }
 
+    /// The nodes, in the order in which [`Self::call_any`] tries them.
+    pub(crate) fn nodes_in_order(&self) -> Vec<&NodeConfig> {
+        self.order.sorted(&self.config.nodes)
+    }
+
     /// Tries the nodes in order until one handles the call. A cheap read goes to the others concurrently if its group seems to be down.
     ///
     /// # Errors
     /// See [`CallError`].
     pub async fn call_any<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
-        self.call_in_order(&self.config.nodes, call).await
+        self.call_in_order(self.nodes_in_order(), call).await
     }
 
     /// Like [`Self::call_any`], for a call that older releases lack. `None` means that only such nodes were available and that
@@ -283,12 +297,11 @@ impl AdminClient {
 
     /// Like [`Self::call_any`], for a call that can be repeated. Waits for a failover.
     pub(crate) async fn call_with_retries<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
-        let nodes = &self.config.nodes;
         for attempt in 0..CALL_ATTEMPTS_MAX - 1 {
-            match self
-                .call_in_order(nodes.iter().cycle().skip(attempt).take(nodes.len()), call)
-                .await
-            {
+            let mut nodes = self.nodes_in_order();
+            let first = attempt % nodes.len().max(1);
+            nodes.rotate_left(first);
+            match self.call_in_order(nodes, call).await {
                 Err(error) if !error.is_refusal() => tokio::time::sleep(CALL_RETRY_DELAY).await,
                 outcome => return outcome,
             }

@@ -52,12 +52,8 @@ pub(super) fn call_other_nodes<C: Call>(
     name: &str,
     call: &C,
 ) -> anyhow::Result<C::Reply> {
-    let others: Vec<_> = client
-        .config()
-        .nodes
-        .iter()
-        .filter(|node| node.name.as_str() != name)
-        .collect();
+    let mut others = client.nodes_in_order();
+    others.retain(|node| node.name.as_str() != name);
     anyhow::ensure!(
         !others.is_empty(),
         "{name} is the only node in the cluster file: this command needs another running node"
