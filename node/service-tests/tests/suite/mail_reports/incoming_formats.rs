@@ -236,6 +236,26 @@ fn faults_of_real_tls_reports_change_no_number() {
 }
 
 #[test]
+fn session_that_is_listed_under_dane_and_mta_sts_counts_once() {
+    // `TLS` has seven sessions under MTA-STS, of which two have failed.
+    for (policy_type, name, succeeded, failed, expected) in [
+        ("tlsa", "demo.test", 7, 0, (5, 2)),
+        ("tlsa", "demo.test", 0, 7, (0, 7)),
+        ("tlsa", "demo.test", 3, 1, (8, 3)),
+        ("tlsa", "news.demo.test", 7, 0, (12, 2)),
+        ("sts", "demo.test", 7, 0, (12, 2)),
+        ("no-policy-found", "demo.test", 7, 0, (12, 2)),
+    ] {
+        let policies = format!(
+            r#""policies": [{{"policy": {{"policy-type": "{policy_type}", "policy-domain": "{name}"}},
+            "summary": {{"total-successful-session-count": {succeeded}, "total-failure-session-count": {failed}}}}},"#
+        );
+        let found = sums(TLS.replace("\"policies\": [", &policies));
+        assert_eq!((found.tls_succeeded, found.tls_failed), expected, "{policies}");
+    }
+}
+
+#[test]
 fn only_a_tls_report_needs_a_signature_of_its_sender() {
     let tls = attachment("application/tlsrpt+json", TLS.as_bytes());
     let xml = attachment("text/xml", dmarc("1", "demo.test", DAY).as_bytes());

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use cluster_directory::{ReportOutcome, ReportSums};
-use mail_auth::report::tlsrpt::{FailureDetails, TlsReport};
+use mail_auth::report::tlsrpt::{FailureDetails, Policy, PolicyType, TlsReport};
 use mail_model::Domain;
 use serde_json::Value;
 
@@ -21,6 +21,48 @@ const UNUSED_FIELDS: [&str; 7] = [
     "failure-reason-code",
 ];
 
+/// The sessions under the policies of one type.
+#[derive(Clone, Copy, Default)]
+struct Sessions {
+    total: u64,
+    failed: u64,
+}
+
+/// The sessions with one policy domain.
+#[derive(Default)]
+struct DomainSessions {
+    dane: Sessions,
+    mta_sts: Sessions,
+    other: Sessions,
+}
+
+impl DomainSessions {
+    fn add(&mut self, policy: &Policy) {
+        let sessions = match policy.policy.policy_type {
+            PolicyType::Tlsa => &mut self.dane,
+            PolicyType::Sts => &mut self.mta_sts,
+            PolicyType::NoPolicyFound | PolicyType::Other => &mut self.other,
+        };
+        let failed = u64::from(policy.summary.total_failure);
+        sessions.total += u64::from(policy.summary.total_success) + failed;
+        sessions.failed += failed;
+    }
+
+    /// Microsoft lists each session under both DANE and MTA-STS, other senders under only one. Only equal totals reveal that.
+    fn distinct(&self) -> Sessions {
+        let (dane, mta_sts, other) = (self.dane, self.mta_sts, self.other);
+        let (total, failed) = if dane.total == mta_sts.total {
+            (dane.total, dane.failed.max(mta_sts.failed))
+        } else {
+            (dane.total + mta_sts.total, dane.failed + mta_sts.failed)
+        };
+        Sessions {
+            total: total + other.total,
+            failed: failed + other.failed,
+        }
+    }
+}
+
 pub(super) fn read(document: &str, site: &Site) -> Result<Tally, ReportOutcome> {
     if !document.contains("\"date-range\"") {
         return Err(ReportOutcome::NoReport);
@@ -33,6 +75,8 @@ pub(super) fn read(document: &str, site: &Site) -> Result<Tally, ReportOutcome> 
     let report = TlsReport::parse_json(value.to_string().as_bytes()).map_err(|_| ReportOutcome::Malformed)?;
     let mut names = vec!["tls".to_owned(), report.organization_name.unwrap_or_default()];
     let mut sums: BTreeMap<Domain, ReportSums> = BTreeMap::new();
+    // By our domain and the policy domain, which may be a subdomain of it.
+    let mut sessions: BTreeMap<(Domain, String), DomainSessions> = BTreeMap::new();
     // Google has sent policies without a domain. Its ids end with the domain.
     let named_in_id = report.report_id.rsplit('_').next().unwrap_or_default();
     for policy in report.policies {
@@ -41,15 +85,20 @@ pub(super) fn read(document: &str, site: &Site) -> Result<Tally, ReportOutcome> 
             name => name,
         };
         if let Some(domain) = site.domain_of(name) {
+            let key = (domain.clone(), name.to_ascii_lowercase());
+            sessions.entry(key).or_default().add(&policy);
             let sums = sums.entry(domain).or_default();
             sums.tls_reports = 1;
-            sums.tls_succeeded += u64::from(policy.summary.total_success);
-            sums.tls_failed += u64::from(policy.summary.total_failure);
             for failure in &policy.failure_details {
                 sums.add_tls_failure(cause_of(failure), failure.failed_session_count.into());
             }
         }
         names.push(policy.policy.policy_domain);
+    }
+    for ((domain, _), listed) in sessions {
+        let (sums, distinct) = (sums.entry(domain).or_default(), listed.distinct());
+        sums.tls_succeeded += distinct.total - distinct.failed;
+        sums.tls_failed += distinct.failed;
     }
     let has_id = !report.report_id.is_empty();
     names.push(report.report_id);
