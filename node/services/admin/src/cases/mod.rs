@@ -70,7 +70,8 @@ async fn change(node: &CallContext, name: String, step: CaseStep) -> Result<Done
 pub(super) async fn get(node: CallContext, call: GetCase) -> Result<CaseRow, ApiError> {
     let case = node.directory.case(&call.name, Read::Fresh).await?;
     let case = case.ok_or_else(|| ApiError::not_found(CaseRejection::NoSuchCase))?;
-    Ok(row(&node, case))
+    let is_enabled = node.directory.has_cases(Read::Local).await?;
+    Ok(row(&node, case, is_enabled))
 }
 
 pub(super) async fn list(node: CallContext, call: ListCases) -> Result<CasePage, ApiError> {
@@ -78,7 +79,7 @@ pub(super) async fn list(node: CallContext, call: ListCases) -> Result<CasePage,
     let enabled = node.directory.has_cases(Read::Local).await?;
     Ok(CasePage {
         enabled,
-        rows: page.rows.into_iter().map(|case| row(&node, case)).collect(),
+        rows: page.rows.into_iter().map(|case| row(&node, case, enabled)).collect(),
         more: page.has_more,
     })
 }
@@ -120,7 +121,9 @@ async fn party(node: &CallContext) -> Result<CaseParty, ApiError> {
     Ok(party)
 }
 
-fn row(node: &CallContext, case: Case) -> CaseRow {
+fn row(node: &CallContext, case: Case, is_enabled: bool) -> CaseRow {
+    let is_paused = case.state == StoredState::Searching && !is_enabled;
+    let pause = is_paused.then(|| CaseRejection::SwitchedOff.to_string());
     let (approved_by, approved_ms) = case.approval.map(|(party, time_ms)| (party.name, time_ms)).unzip();
     let (ended_by, ended_ms) = case.ending.unzip();
     CaseRow {
@@ -143,6 +146,6 @@ fn row(node: &CallContext, case: Case) -> CaseRow {
         searched: case.progress.searched,
         unread: case.progress.unread,
         copies: case.progress.copies,
-        obstacle: case.progress.obstacle,
+        obstacle: pause.or(case.progress.obstacle),
     }
 }

@@ -446,6 +446,19 @@ async fn approval_and_reading_end_with_the_access_of_the_person() {
 }
 
 #[tokio::test]
+async fn search_says_that_it_waits_while_cases_are_off() {
+    let site = Site::new().await;
+    site.start(request()).await;
+    site.admin.call(SwitchCases { enabled: false }).await;
+    let case = site.search().await;
+    let expected = CaseRejection::SwitchedOff.to_string();
+    assert_eq!((case.state, case.obstacle), (CaseState::Searching, Some(expected)));
+    site.admin.call(SwitchCases { enabled: true }).await;
+    let case = site.search().await;
+    assert_eq!((case.state, case.obstacle), (CaseState::Complete, None));
+}
+
+#[tokio::test]
 async fn only_the_auditor_reads_the_copies_and_nobody_changes_them() {
     let site = Site::new().await;
     site.user("ann@demo.test", &[hit("one")]).await;
