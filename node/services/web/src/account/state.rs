@@ -104,6 +104,8 @@ pub(super) struct SignInPage {
     code_token: Option<String>,
     /// Whether that session's account has an authenticator app.
     has_app: bool,
+    /// Whether it has passkeys, none of which works here.
+    has_unusable_passkeys: bool,
     stays_signed_in: bool,
     /// Set if the page offers passkeys.
     script: Option<&'static str>,
@@ -187,6 +189,7 @@ impl AccountPageState {
             has_openid: issuer.is_some_and(|issuer| issuer.has_web_client()),
             code_token: None,
             has_app: false,
+            has_unusable_passkeys: false,
             stays_signed_in: false,
             script: self.relying_party.as_ref().map(|_| SCRIPT),
         }
@@ -199,11 +202,13 @@ impl AccountPageState {
         stays_signed_in: bool,
         notice: Option<Notice>,
     ) -> SignInPage {
+        let accepts_passkey = self.accepts_passkey_of(account);
         SignInPage {
             picker: Picker::for_visitor(self.language, "/account"),
             code_token: Some(session.form_token()),
             has_app: account.second_factor.iter().any(|factor| factor.key.is_some()),
-            script: self.accepts_passkey_of(account).then_some(SCRIPT),
+            has_unusable_passkeys: !accepts_passkey && !account.passkeys().is_empty(),
+            script: accepts_passkey.then_some(SCRIPT),
             stays_signed_in,
             ..self.sign_in_page(&user.address.to_string(), notice)
         }

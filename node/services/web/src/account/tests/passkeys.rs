@@ -247,6 +247,7 @@ async fn password_needs_a_passkey_of_this_session_or_a_recovery_code() {
     for browser in [&mut first, &mut second] {
         let page = browser.send_password().await;
         assert!(page.1.contains(BUTTON) && !page.1.contains(SIGNED_IN), "{page:?}");
+        assert!(!page.1.contains("switched off"), "{page:?}");
     }
     let options = first.challenge(format!("token={}", first.token)).await.unwrap();
     assert_eq!(options["allowCredentials"].as_array().unwrap().len(), 1);
@@ -262,6 +263,7 @@ async fn password_needs_a_passkey_of_this_session_or_a_recovery_code() {
         page.1.contains("a recovery code") && !page.1.contains("<script"),
         "{page:?}"
     );
+    assert_response(&page, 200, "Passkeys are switched off");
     let form = format!("code={}", between(&codes, "\"secret\">", '<'));
     assert_response(
         &second.submit("/account/code", &form).await,
