@@ -13,6 +13,7 @@ use crate::admin_client::{AdminClient, CallError};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{CASE_SILENCE_TIMEOUT, POLL_INTERVAL};
 use crate::output::{self, Cell, Rows};
+use crate::prompt;
 
 /// Search many accounts for an auditor, with a second person's approval
 #[derive(clap::Subcommand)]
@@ -27,7 +28,9 @@ pub(super) enum Case {
     /// Record a case, which then waits for approval
     #[command(after_help = "Examples:\n  \
         holdfast case open tender --reason 'Court order 17/27' --auditor ida@example.org --team sales --word harbour\n  \
-        holdfast case open leak --reason Inquiry --auditor ida@example.org --all --address @example.net --since 2027-01-01")]
+        holdfast case open leak --reason Inquiry --auditor ida@example.org --all --address @example.net --since 2027-01-01\n\n\
+        A word matches any part of the header or the text, in any case. Quotes and * have no special meaning. Attachments \
+        other than text, such as PDF files, are searched by their names only.")]
     Open(Box<Open>),
     /// Approve a case that somebody else has opened, and wait for its search
     #[command(after_help = "Example:\n  holdfast case approve tender\n\n\
@@ -57,7 +60,13 @@ pub(super) enum Case {
     },
     /// End a case, and erase its copies
     #[command(after_help = "Example:\n  holdfast case close tender")]
-    Close(Named),
+    Close {
+        /// The name of the case
+        name: String,
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
+    },
 }
 
 #[derive(clap::Args)]
@@ -157,7 +166,12 @@ pub(super) fn run(global: &Global, command: &Case) -> anyhow::Result<ExitCode> {
             global.block_on(client.call_any(&RejectCase { name: name.clone() }))??;
             done(&format!("case {name} is rejected"), name, "rejected")?;
         }
-        Case::Close(Named { name }) => {
+        Case::Close { name, yes } => {
+            if !*yes {
+                prompt::confirm(&format!(
+                    "Erase the copies of the case {name:?}? This cannot be undone."
+                ))?;
+            }
             global.block_on(client.call_any(&CloseCase { name: name.clone() }))??;
             done(
                 &format!("case {name} is closed, and its copies are being erased"),
