@@ -53,6 +53,7 @@ class Ledger:
         self.meanings: dict[tuple[str, int], bytes] = {}
         self.validities: dict[str, object] = {}
         self.uids: dict[tuple[str, str], int] = {}
+        self.next_uids: dict[str, int] = {}
 
     def deliver(self, node: int, subject: str) -> None:
         for address in self.cluster.accounts:
@@ -73,6 +74,10 @@ class Ledger:
             with log_in(self.cluster.port(node, 143), address, PASSWORD) as server:
                 messages = messages_in(server, "INBOX")
                 validity = server.response("UIDVALIDITY")[1]
+                next_uid = int(server.response("UIDNEXT")[1][0] or 0)
+            # QRESYNC reports a lost message as vanished only if its UID is below UIDNEXT.
+            assert next_uid >= self.next_uids.get(address, 1), f"{address}: UIDNEXT has fallen to {next_uid}"
+            self.next_uids[address] = next_uid
             assert self.validities.setdefault(address, validity) == validity
             found = [subject_of(data) for _, data in messages]
             assert sorted(found) == sorted(self.subjects), (address, found, self.subjects)
@@ -135,6 +140,7 @@ def promote(cluster: Sites, page: Page, ledger: Ledger) -> None:
         output = page.run_next("Disaster")
         assert "may be lost" in output and OUTSIDE in output, output
         assert [site["role"] for site in cluster.status()["sites"]] == ["primary", "former"]
+        ledger.check(BERGEN)
         ledger.deliver(BERGEN, "after the promotion")
         cluster.submit(BERGEN, OUTSIDE, "new outgoing")
         until("new mail leaves", lambda: "Subject: new outgoing" in sent.read_text())

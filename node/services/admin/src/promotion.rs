@@ -3,7 +3,8 @@
 //!
 //! Invariants
 //! - The directory records where a mail group continues, and retires its other replicas, before the group is recovered.
-//! - The first command of a recovered mail group holds its outgoing mail and advances its counters.
+//! - The first command of a recovered mail group holds its outgoing mail. The second raises UIDNEXT above the lost UIDs, so that
+//!   clients learn that those have vanished.
 //! - Every call can be repeated.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -143,6 +143,11 @@ impl<C: GroupTypes> Groups<C> {
         let spec = self.local_spec(candidate.replica);
         let spec = spec.ok_or(RecoveryError::NotHere(candidate.group))?;
         let is_doubtful = self.replicas.doubtful.get(candidate.replica).is_some();
-        self.recover_from(spec, is_doubtful, Some(first_command)).await
+        let mut first_commands = vec![first_command];
+        // The directory's own command is part of the given one.
+        if candidate.group != GroupId::SYSTEM {
+            first_commands.extend(spec.app.first_command_after_recovery(candidate.replica));
+        }
+        self.recover_from(spec, is_doubtful, first_commands).await
     }
 }

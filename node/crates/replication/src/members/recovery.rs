@@ -204,19 +204,20 @@ impl<C: GroupTypes> Groups<C> {
         let spec = self.replicas.start_spec(survivor.replica);
         let spec = spec.ok_or(RecoveryError::NotHere(survivor.group))?;
         let first_command = spec.app.first_command_after_recovery(survivor.replica);
-        self.recover_from(spec, survivor.is_doubtful, first_command).await
+        self.recover_from(spec, survivor.is_doubtful, Vec::from_iter(first_command))
+            .await
     }
 
-    /// Makes a local replica the only member and the leader of its group, which applies `first_command` before all others.
+    /// Makes a local replica the only member and the leader of its group, which applies `first_commands` before all others.
     pub(super) async fn recover_from(
         &self,
         spec: ReplicaSpec,
         is_doubtful: bool,
-        first_command: Option<Bytes>,
+        first_commands: Vec<Bytes>,
     ) -> Result<(), RecoveryError> {
         self.replicas.remove(spec.store.id()).await;
-        let first_command = first_command.map(|payload| (payload, self.peers.timeline().stamp_ms()));
-        let write_result = append_sole_membership(&spec.store, spec.place, first_command).await;
+        let first_commands = (!first_commands.is_empty()).then(|| (first_commands, self.peers.timeline().stamp_ms()));
+        let write_result = append_sole_membership(&spec.store, spec.place, first_commands).await;
         // If the write failed, restore the replica's previous status.
         match is_doubtful && write_result.is_err() {
             true => self.replicas.doubtful.insert(spec),
@@ -226,12 +227,12 @@ impl<C: GroupTypes> Groups<C> {
     }
 }
 
-/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. `first_command`, if any,
-/// follows with its log time.
+/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. `first_commands`, if any,
+/// follow with their log time.
 async fn append_sole_membership(
     store: &ReplicaStore,
     place: ReplicaPlace,
-    first_command: Option<(Bytes, u64)>,
+    first_commands: Option<(Vec<Bytes>, u64)>,
 ) -> Result<(), ShelfError> {
     let task_store = store.clone();
     // Any staged snapshot belongs to the history that ends here.
@@ -258,7 +259,8 @@ async fn append_sole_membership(
 
     let sole_membership = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
     let membership = EntryPayload::Membership(sole_membership.expect("the only voter has a location"));
-    let commands = first_command.map(|(payload, log_time_ms)| session_commands(leader_id.term, payload, log_time_ms));
+    let commands =
+        first_commands.map(|(payloads, log_time_ms)| session_commands(leader_id.term, payloads, log_time_ms));
     let commands = commands.into_iter().flatten().map(EntryPayload::Normal);
     let next = position.last.map_or(0, |last| last.index + 1);
     let entries = (next..).zip(std::iter::once(membership).chain(commands));
@@ -273,8 +275,8 @@ async fn append_sole_membership(
     store.shelf().run_io(move || shelf.trust_replica(node_id)).await
 }
 
-/// An internal command, preceded by the command that opens its session. Terms only grow, so each recovery gets a newer session.
-fn session_commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
+/// Internal commands, preceded by the command that opens their session. Terms only grow, so each recovery gets a newer session.
+fn session_commands(term: u64, payloads: Vec<Bytes>, log_time_ms: u64) -> Vec<LogCommand> {
     let request = RequestId {
         node: RECOVERY_NODE_ID,
         incarnation: Incarnation {
@@ -288,10 +290,31 @@ fn session_commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand;
         log_time_ms,
         ..LogCommand::without_payload(CommandKind::OpenSession, request)
     };
-    let command = LogCommand {
-        kind: CommandKind::App,
-        payload,
-        ..open_session.clone()
-    };
-    [open_session, command]
+    let mut commands = vec![open_session];
+    for (counter, payload) in (1..).zip(payloads) {
+        commands.push(LogCommand {
+            payload,
+            log_time_ms,
+            ..LogCommand::without_payload(CommandKind::App, RequestId { counter, ..request })
+        });
+    }
+    commands
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_command_of_a_recovery_counts_as_a_repetition_of_another() {
+        let payloads = vec![Bytes::from_static(b"first"), Bytes::from_static(b"second")];
+        let commands = session_commands(7, payloads, 1_000);
+        let found = Vec::from_iter(commands.iter().map(|command| (command.kind, command.request.counter)));
+        let expected = [
+            (CommandKind::OpenSession, 1),
+            (CommandKind::App, 1),
+            (CommandKind::App, 2),
+        ];
+        assert_eq!(found, expected);
+    }
 }

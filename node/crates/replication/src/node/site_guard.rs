@@ -90,8 +90,8 @@ impl<C: Runtime> Replicator<C> {
         self.node.groups.needs_promotion(candidate).await
     }
 
-    /// Makes a candidate the only member and the leader of its group, which applies `first_command` before all others. Does
-    /// nothing for the directory of a site that is promoted already.
+    /// Makes a candidate the only member and the leader of its group, which applies `first_command` before all others. A mail
+    /// group then applies the command of any recovery. Does nothing for the directory of a site that is promoted already.
     ///
     /// # Errors
     /// For the directory: no majority of the site is fenced, or the other site answers. For another group: the layout does not
