@@ -235,15 +235,18 @@ fn show(global: &Global, report: &Report) -> anyhow::Result<()> {
 
 /// Leaves out the accounts that had all their writes of the lost seconds already.
 fn account_rows(accounts: &[RestoredAccount]) -> Vec<Vec<Cell>> {
-    let gains = |account: &&RestoredAccount| !account.folders.is_empty() || account.cards > 0 || account.events > 0;
+    let gains = |account: &&RestoredAccount| message_count(account) + account.cards + account.events > 0;
     accounts.iter().filter(gains).map(cells).collect()
 }
 
+fn message_count(account: &RestoredAccount) -> u64 {
+    account.folders.iter().map(|folder| folder.messages).sum()
+}
+
 fn cells(account: &RestoredAccount) -> Vec<Cell> {
-    let messages: u64 = account.folders.iter().map(|folder| folder.messages).sum();
     let fields = [
         account.address.clone(),
-        messages.to_string(),
+        message_count(account).to_string(),
         account.cards.to_string(),
         account.events.to_string(),
     ];
@@ -273,7 +276,11 @@ mod tests {
             cards: 1,
             ..RestoredAccount::default()
         };
-        assert_eq!(account_rows(&[RestoredAccount::default()]).len(), 0);
+        let with_known_folder = RestoredAccount {
+            folders: vec![admin_api::RestoredFolder::default()],
+            ..RestoredAccount::default()
+        };
+        assert_eq!(account_rows(&[RestoredAccount::default(), with_known_folder]).len(), 0);
         assert_eq!(account_rows(&[with_card]).len(), 1);
     }
 }

@@ -4,14 +4,17 @@ use std::time::Duration;
 
 use admin_api::{FailureCode, GetRestore, RestoredAccount, StartMerge};
 use backup::{KeptReplica, Merge, directory_changes};
-use cluster_directory::{Fork, GroupMerge, Read, SiteMerge};
-use mail_model::{AccountId, FlagSet, GroupId, MailboxName};
+use cluster_directory::testing::credential;
+use cluster_directory::{AddAppPassword, Fork, GroupMerge, Read, RecoverFromReplica, RemoveAppPasswords, SiteMerge};
+use mail_model::{AccountId, Address, FlagSet, GroupId, LogIndex, MailboxName, ReplicaId};
 use mailstore::Account;
 use mailstore::front::{Freshness, NewMessage};
 use mailstore::testing::{DATE, message};
 use serde_json::json;
 
 use crate::testing::{AdminNode, certificate};
+
+const ANN: &str = "ann@demo.test";
 
 async fn handle(admin: &AdminNode, id: AccountId) -> Account {
     let services = &admin.node.services;
@@ -45,7 +48,14 @@ async fn retire(former: &AdminNode) -> Vec<KeptReplica> {
     kept
 }
 
-/// Runs a merge. Returns, sorted, the accounts that got mail as `address messages`, and those that failed as `address!`.
+/// Skips the ids that the former site may have given out, as a promotion does.
+async fn promote(live: &AdminNode) {
+    let command = RecoverFromReplica::of(ReplicaId(1));
+    live.node.services.directory.change(command).await.unwrap();
+}
+
+/// Runs a merge. Returns, sorted, the accounts that got mail as `address messages`, those that failed as `address!`, and those
+/// that lack something as `address: kind`.
 async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<String> {
     let node = &live.dispatcher.node;
     let changes = Box::pin(directory_changes(&kept[0], &node.directory, Fork::default())).await;
@@ -77,11 +87,13 @@ async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<Str
     }
     assert_eq!(report.trouble, None);
     let describe = |row: &RestoredAccount| {
-        assert!(row.left_out.is_empty(), "{row:?}");
         assert!(row.trouble.is_none() || row.merged_group.is_none(), "{row:?}");
         let messages: u64 = row.folders.iter().map(|folder| folder.messages).sum();
         if row.trouble.is_some() {
             return Some(format!("{}!", row.address));
+        }
+        if let Some(left_out) = row.left_out.first() {
+            return Some(format!("{}: {}", row.address, left_out.kind));
         }
         (messages > 0).then(|| format!("{} {messages}", row.address))
     };
@@ -100,8 +112,7 @@ async fn merge_reaches_removed_and_recreated_accounts_but_no_erased_one() {
         append(&former, id).await;
         ids.push(id);
     }
-    // This takes the id that the promoted site gives out next.
-    former.account("unused@demo.test").await;
+    promote(&live).await;
     let new = former.account("new@demo.test").await;
     append(&former, new).await;
     let calls = [
@@ -127,6 +138,112 @@ async fn merge_reaches_removed_and_recreated_accounts_but_no_erased_one() {
         let account = handle(&live, id).await;
         assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 1);
     }
+}
+
+#[tokio::test]
+async fn mail_of_a_new_account_does_not_reach_the_earlier_owner_of_its_address() {
+    let (former, live) = (AdminNode::new().await, AdminNode::new().await);
+    let removal = [("account/remove", json!({"address": ANN}))];
+    assert_eq!(former.account(ANN).await, live.account(ANN).await);
+    former.set_up(&removal).await;
+    append(&former, former.account(ANN).await).await;
+    promote(&live).await;
+    let kept = retire(&former).await;
+
+    assert_eq!(merge(&live, &kept, false).await, ["ann@demo.test!"]);
+    live.set_up(&removal).await;
+    live.account(ANN).await;
+    assert_eq!(merge(&live, &kept, false).await, ["ann@demo.test 1"]);
+}
+
+#[tokio::test]
+async fn account_that_the_former_site_has_created_and_removed_can_be_merged() {
+    let (former, live) = (AdminNode::new().await, AdminNode::new().await);
+    append(&former, former.account(ANN).await).await;
+    former.set_up(&[("account/remove", json!({"address": ANN}))]).await;
+    promote(&live).await;
+    let kept = retire(&former).await;
+
+    assert_eq!(merge(&live, &kept, false).await, ["ann@demo.test!"]);
+    live.account(ANN).await;
+    assert_eq!(merge(&live, &kept, false).await, ["ann@demo.test 1"]);
+}
+
+#[tokio::test]
+async fn merge_lacks_a_hold_of_the_former_site_until_it_is_added_again() {
+    let (former, live) = (AdminNode::new().await, AdminNode::new().await);
+    assert_eq!(former.account(ANN).await, live.account(ANN).await);
+    let hold = [(
+        "hold/add",
+        json!({"name": "smith", "reason": "lawsuit", "accounts": [ANN]}),
+    )];
+    former.set_up(&hold).await;
+    let kept = retire(&former).await;
+
+    for dry_run in [true, false] {
+        assert_eq!(merge(&live, &kept, dry_run).await, ["ann@demo.test: hold"]);
+    }
+    for calls in [hold, [("hold/release", json!({"name": "smith", "now": true}))]] {
+        live.set_up(&calls).await;
+        assert_eq!(merge(&live, &kept, false).await, Vec::<String>::new());
+    }
+}
+
+#[tokio::test]
+async fn merge_names_the_posts_that_a_list_had_not_sent() {
+    let (former, live) = (AdminNode::new().await, AdminNode::new().await);
+    let creation = [(
+        "mailing-list/create",
+        json!({"address": "news@demo.test", "settings": []}),
+    )];
+    former.set_up(&creation).await;
+    live.set_up(&creation).await;
+    let address = Address::new("news@demo.test").unwrap();
+    let list = former.node.services.directory.account_of(&address, Read::Fresh).await;
+    append(&former, list.unwrap().unwrap()).await;
+    let kept = retire(&former).await;
+
+    assert_eq!(merge(&live, &kept, false).await, ["news@demo.test: unsent post"]);
+}
+
+#[tokio::test]
+async fn directory_changes_name_revoked_app_passwords_and_the_addresses_of_calls_with_an_effect() {
+    let (former, live) = (AdminNode::new().await, AdminNode::new().await);
+    let account = former.account(ANN).await;
+    assert_eq!(live.account(ANN).await, account);
+    for site in [&former, &live] {
+        let directory = &site.node.services.directory;
+        let record = directory.account(account, Read::Fresh).await.unwrap().unwrap();
+        let command = AddAppPassword {
+            account,
+            version: record.credential_version,
+            name: "phone".to_owned(),
+            credentials: vec![credential("secret")],
+            scopes: None,
+            expires_ms: None,
+        };
+        directory.change(command).await.unwrap();
+    }
+    let revocation = RemoveAppPasswords { account, id: None };
+    former.node.services.directory.change(revocation).await.unwrap();
+    // The second call fails, because its domain is unknown.
+    for address in ["anna@demo.test", "bob@nowhere.test"] {
+        let request = json!({"account": ANN, "address": address});
+        let outcome = former.send(&certificate(), "account/address/add", &request).await;
+        assert_eq!(outcome.is_ok(), address == "anna@demo.test");
+    }
+    assert!(former.dispatcher.node.audit.flush_briefly().await);
+    let kept = retire(&former).await;
+
+    let fork = Fork {
+        index: LogIndex(u64::MAX),
+        time_ms: 0,
+    };
+    let changes = Box::pin(directory_changes(&kept[0], &live.node.services.directory, fork)).await;
+    let left_out = changes.unwrap().left_out;
+    assert_eq!(left_out[0].names, ["ann@demo.test: \"phone\" was revoked"]);
+    assert_eq!(left_out[1].count, 1, "{left_out:?}");
+    assert!(left_out[1].names[0].ends_with("(ann@demo.test)"), "{left_out:?}");
 }
 
 #[tokio::test]

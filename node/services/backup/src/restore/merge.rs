@@ -3,17 +3,19 @@
 //!
 //! Invariants
 //! - An erased account gets nothing, and nothing that it has sent is queued again. A removed account gets its mail.
+//! - The mail of an account that only the old directory has goes only to an account that was created after the promotion.
 //! - The quota does not apply, because the mail was accepted.
 //! - A group is recorded as merged only if the comparison finds nothing missing in any of its accounts (DESIGN D43).
+//!   An account that has lost its hold lacks what that hold kept.
 //! - A failure in one account or group does not stop the others.
 
-use anyhow::{Context, anyhow};
+use anyhow::{Context, anyhow, ensure};
 use cluster_config::admin::{LeftOut, LostAccount, MergedGroup, RestoredAccount, StartMerge};
 use cluster_directory::{Directory, Fork, MergeStep, Read, RecordSiteMerge, SiteMerge};
 use mail_model::{AccountId, Address, GroupId};
-use mailstore::front::{RestoreFilter, RestoreMode};
+use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreSelection};
 use mailstore::query::OutboundEntry;
-use mailstore::record::{MoveState, Originator};
+use mailstore::record::{ListFolder, MoveState, Originator};
 use mailstore::{Account, Mailstore};
 use scheduling::Scheduling;
 
@@ -25,6 +27,9 @@ use super::job::{copy_mail, copy_objects, fill_report_row, format_time};
 use super::kept_replicas::KeptReplica;
 use super::sources::find_account;
 use super::space::SpaceGuard;
+
+const UNSENT_POST: &str = "the list stores it, but no moderator or member gets it; its author has to send it again";
+const OUTGOING_POST: &str = "the list stores it, but no digest has it, and some members may have missed it";
 
 /// The inputs of one merge.
 pub struct Merge {
@@ -153,10 +158,16 @@ impl Merge {
         let address = Address::new(&lost.address)?;
         let successor = find_account(&self.directory, &address).await?;
         let successor = successor.filter(|(_, account)| account.primary() == Some(&address));
-        let (id, account) = successor.with_context(|| {
+        let (successor_id, account) = successor.with_context(|| {
             format!("only the old directory has {address}: create it with holdfast account add, and merge again")
         })?;
-        Ok(Target::Account(id, account.group))
+        // Ids rise, so a lower one is from before the promotion, and may be another person's.
+        ensure!(
+            successor_id > id,
+            "the old site gave this address to a new account, but here the earlier account still has it: remove that account or \
+             its address, create the new one with holdfast account add, and merge again"
+        );
+        Ok(Target::Account(successor_id, account.group))
     }
 
     /// The copy of an account in an old group, and the log time from which the cluster may lack its writes. `None` for a partial
@@ -203,15 +214,22 @@ impl Merge {
             return Ok(true);
         };
         let account = self.live_account(live_id, group).await?;
-        let has_all_held = self.spec.dry_run || Box::pin(copy_held((&past, &account), since_ms, space, row)).await?;
+        row.left_out.extend(lost_hold(&past, &account).await?);
+        if !self.spec.dry_run {
+            Box::pin(copy_held((&past, &account), since_ms, space, row)).await?;
+        }
         account.remove_known(&mut lost).await?;
-        if lost.is_empty() {
-            return Ok(has_all_held);
+        if lost.is_empty() && *row == RestoredAccount::default() {
+            return Ok(true);
         }
         let record = self.directory.account(live_id, Read::Fresh).await?;
+        let is_list = record.as_ref().is_some_and(|record| record.kind.is_list());
         let address = record.and_then(|record| record.primary().map(ToString::to_string));
         let address = address.unwrap_or_else(|| format!("removed account {live_id}"));
         row.address.clone_from(&address);
+        if lost.is_empty() {
+            return Ok(row.left_out.is_empty());
+        }
         let has_scripts = lost.has_scripts();
         let filter = RestoreFilter {
             only_lost: Some(lost),
@@ -246,6 +264,9 @@ impl Merge {
             compared.map_err(|error| anyhow!("compare the result with the old replica: {error}"))?;
         }
         let is_whole = row.lacking == 0 && row.left_out.iter().all(|it| !it.needs_attention);
+        if is_list {
+            row.left_out.extend(unfinished_posts(&selection));
+        }
         row.left_out.extend(has_scripts.then(|| LeftOut {
             kind: "filter change".to_owned(),
             count: 1,
@@ -348,4 +369,46 @@ impl Merge {
         }
         Ok(true)
     }
+}
+
+/// Reports a hold that the old site has added and the cluster lacks. A hold that was released since has a later version.
+async fn lost_hold(past: &Account, account: &Account) -> anyhow::Result<Option<LeftOut>> {
+    let old = past.hold_status(Freshness::Latest).await?.hold;
+    if !old.terms.is_active() {
+        return Ok(None);
+    }
+    let live = account.hold_status(Freshness::Latest).await?.hold;
+    let is_lost = !live.terms.is_active() && live.version < old.version;
+    Ok(is_lost.then(|| LeftOut {
+        kind: "hold".to_owned(),
+        count: 1,
+        names: Vec::new(),
+        reason: "only the old site has it, and what it has kept. Add it with holdfast hold add, and merge again"
+            .to_owned(),
+        needs_attention: true,
+    }))
+}
+
+/// Reports the selected messages that a mailing list had not finished. They are copied without the tasks that would send them.
+fn unfinished_posts(selection: &RestoreSelection) -> Vec<LeftOut> {
+    let (mut unsent, mut outgoing) = (0, 0);
+    for folder in &selection.folders {
+        if folder.name == ListFolder::Outgoing.name() {
+            outgoing += folder.missing.messages;
+        } else if folder.name != ListFolder::Archive.name() {
+            unsent += folder.missing.messages;
+        }
+    }
+    let kinds = [
+        ("unsent post", UNSENT_POST, unsent),
+        ("outgoing post", OUTGOING_POST, outgoing),
+    ];
+    let found = kinds.into_iter().filter(|(_, _, count)| *count > 0);
+    Vec::from_iter(found.map(|(kind, reason, count)| LeftOut {
+        kind: kind.to_owned(),
+        count,
+        names: Vec::new(),
+        reason: reason.to_owned(),
+        needs_attention: true,
+    }))
 }
