@@ -54,6 +54,7 @@ pub fn sections(site: &Site) -> Vec<Section> {
     sections.extend(site.domains.iter().filter_map(|name| reports_section(site, name)));
     sections.extend(site.outbound.iter().flat_map(|sending| sender_sections(site, sending)));
     sections.retain(|section| !section.records.is_empty());
+    sections.extend(site.domains.iter().filter_map(|name| served_dmarc_note(site, name)));
     sections
 }
 
@@ -233,6 +234,20 @@ fn reports_section(site: &Site, domain: &Domain) -> Option<Section> {
     Some(Section {
         description: text,
         records,
+    })
+}
+
+/// A served zone has no DMARC record, so only a parent's record can ask for the reports about a domain in it.
+fn served_dmarc_note(site: &Site, domain: &Domain) -> Option<Section> {
+    let (address, zone) = (site.report_address.as_ref()?, site.zone_of(domain.as_str())?);
+    let text = format!(
+        "The nodes serve no DMARC record for {domain}. To get its DMARC reports, add rua={} to the DMARC record of the \
+         domain above {zone}.",
+        report_uri(address)
+    );
+    Some(Section {
+        description: text,
+        records: Vec::new(),
     })
 }
 

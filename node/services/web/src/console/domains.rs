@@ -108,10 +108,10 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
             "The check asks the DNS as other servers and mail clients do. It takes a few seconds.",
         )),
     };
-    let sections = dns
-        .sections
-        .into_iter()
-        .flat_map(|section| [Part::Text(section.description), Part::Code(section.lines.join("\n"))]);
+    let sections = dns.sections.into_iter().flat_map(|section| {
+        let lines = (!section.lines.is_empty()).then(|| Part::Code(section.lines.join("\n")));
+        [Part::Text(section.description)].into_iter().chain(lines)
+    });
     Ok(page.with(settings).with(check).with(records.with_all(sections)))
 }
 

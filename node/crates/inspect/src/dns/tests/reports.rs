@@ -32,3 +32,14 @@ fn shown_report_records_pass_the_check_and_a_fault_is_only_a_note() {
         "Note tls-reports _smtp._tls.example.net: there is no record"
     );
 }
+
+#[test]
+fn domain_in_the_served_zone_is_told_where_to_ask_for_dmarc_reports() {
+    let mut site = site(DELEGATED_ZONE_LINE);
+    site.domains = vec![Domain::new(ZONE).unwrap()];
+    let shown = |site: &Site| Vec::from_iter(records::sections(site).iter().map(ToString::to_string)).concat();
+    assert!(!shown(&site).contains("DMARC"));
+    site.report_address = Address::new("r@mail.example.org").ok();
+    let advice = "add rua=mailto:r@mail.example.org to the DMARC record of the domain above mail.example.org.";
+    assert!(shown(&site).ends_with(advice), "{}", shown(&site));
+}
