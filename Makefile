@@ -256,15 +256,16 @@ endef
 
 PARSEDMARC = $(CARGO_TARGET_DIR)/parsedmarc
 SCENARIOS += routes
-routes.help = send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, and read our reports with parsedmarc
+routes.help = send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS; exchange reports with parsedmarc and OpenDMARC
 routes.build = build-all
-routes.packages = routes
+routes.packages = routes opendmarc
 routes.root = yes
 define routes.run
 $(CHAOS) routes
 python3 -m venv $(PARSEDMARC)
 $(PARSEDMARC)/bin/pip install --quiet parsedmarc==11.1.0
 /usr/bin/python3 -B $(CLIENTS)/reports_outgoing.py $(DEBUG) $(PARSEDMARC)/bin/parsedmarc
+/usr/bin/python3 -B $(CLIENTS)/features.py $(DEBUG) reports-incoming opendmarc
 endef
 
 SCENARIOS += beside-postfix

@@ -2,7 +2,8 @@
 
 features.py PROGRAMS STEP...
 
-Each step starts with all nodes up, and may kill some. `tests/suite/features.rs` runs them all.
+Each step starts with all nodes up, and may kill some. `tests/suite/features.rs` runs all but `opendmarc`, which
+`make routes` runs.
 """
 
 import sys
