@@ -24,7 +24,7 @@ pub(super) fn show(
     selection: &Selection,
     print: fn(&[DomainReports], Option<&DomainReports>) -> io::Result<()>,
 ) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.strict_client()?;
     let reports = global.block_on(Box::pin(fetch(&client, selection)))??;
     if global.json {
         return output::json(&reports);
@@ -37,14 +37,27 @@ pub(super) fn show(
             row.reporters.join(", ")
         )));
     }
-    note(&output::escaped(&match &reports.address {
-        None => "incoming reports are off: they need an address in [reports] of the cluster file".to_owned(),
-        Some(address) if reports.received.is_empty() => {
-            format!("no report has reached {address}: holdfast dns check says whether your domains ask for them")
-        }
-        Some(address) => format!("messages to {address}: {}", reports.received_text()),
-    }));
+    if let Some(text) = intake_note(&reports) {
+        note(&output::escaped(&text));
+    }
     Ok(())
+}
+
+/// A caller who sees only some domains gets their sums, but no counts of the messages.
+fn intake_note(reports: &IncomingReports) -> Option<String> {
+    let Some(address) = &reports.address else {
+        return Some("incoming reports are off: they need an address in [reports] of the cluster file".to_owned());
+    };
+    if !reports.received.is_empty() {
+        return Some(format!("messages to {address}: {}", reports.received_text()));
+    }
+    let has_reports = |row: &DomainReports| row.dmarc.reports > 0 || row.tls.reports > 0;
+    if reports.domains.iter().any(has_reports) {
+        return None;
+    }
+    Some(format!(
+        "no report has reached {address}: holdfast dns check says whether your domains ask for them"
+    ))
 }
 
 async fn fetch(client: &AdminClient, selection: &Selection) -> anyhow::Result<IncomingReports> {
@@ -185,4 +198,25 @@ pub(super) fn print_tls(domains: &[DomainReports], detailed: Option<&DomainRepor
         rows: &rows,
         empty_text: "no cause of a failure was reported",
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn caller_who_sees_sums_is_not_told_that_no_report_has_arrived() {
+        let mut reports = IncomingReports {
+            address: Some("r@a.org".to_owned()),
+            domains: vec![DomainReports::default()],
+            ..IncomingReports::default()
+        };
+        assert!(
+            intake_note(&reports)
+                .unwrap()
+                .starts_with("no report has reached r@a.org")
+        );
+        reports.domains[0].tls.reports = 1;
+        assert_eq!(intake_note(&reports), None);
+    }
 }

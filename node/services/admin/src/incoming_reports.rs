@@ -24,7 +24,6 @@ pub(super) async fn list(node: CallContext, call: ListIncomingReports) -> Result
     let (directory, first_day) = (&node.directory, report_day(now_ms()).saturating_sub(days));
     let wanted = call.domain.as_deref().map(domain).transpose()?;
     let after = call.after.unwrap_or_default();
-    // Local reads also work without a quorum.
     let mut names = directory.domain_names(Read::Local).await?;
     names.retain(|name| node.view.has_domain(name));
     match &wanted {
