@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use cluster_directory::testing::{address, domain};
-use cluster_directory::{DmarcCounts, Read, ReportRow, ReportSums, SourceSums, report_day};
+use cluster_directory::{
+    DisableAccount, DmarcCounts, EnableAccount, Read, ReportRow, ReportSums, SourceSums, report_day,
+};
 use delivery::log::LoggedOutcome;
 use delivery::{Answer, Origin, Transaction};
 use mail_model::{ForwardPath, Mailbox, MessageDsn, RecipientDsn, ReversePath};
@@ -288,6 +290,19 @@ async fn mail_of_a_person_is_never_read() {
         problems[0].description.ends_with("it is no shared account"),
         "{problems:?}"
     );
+}
+
+#[tokio::test]
+async fn disabled_account_is_a_problem_until_it_is_enabled() {
+    let world = World::new(REPORTS).await;
+    let (directory, account) = (&world.reader.directory, world.account(REPORTS).await.id());
+    directory.change(DisableAccount { account }).await.unwrap();
+    world.round().await;
+    let problems = world.reader.problems.borrow().clone();
+    assert_eq!(problems[0].advice, "run holdfast account enable reports@demo.test");
+    directory.change(EnableAccount { account }).await.unwrap();
+    world.round().await;
+    assert!(world.reader.problems.borrow().is_empty());
 }
 
 /// A reporter's day: ten messages from one source, and ten sessions, of which `failed` have failed.

@@ -11,8 +11,18 @@ pub(super) enum Found {
     Account(Account),
     /// It does not exist yet.
     Pending,
-    /// Why it cannot be used.
-    Unusable(String),
+    /// Why it cannot be used, and what to do about it.
+    Unusable {
+        reason: String,
+        advice: String,
+    },
+}
+
+impl Found {
+    fn needs_other_address(reason: String) -> Self {
+        let advice = "give [reports] an unused address in one of the cluster's domains".to_owned();
+        Self::Unusable { reason, advice }
+    }
 }
 
 /// Only the leader of the system group creates the account, or finds that it cannot be used.
@@ -23,15 +33,23 @@ pub(super) async fn find(directory: &Directory, store: &Mailstore, address: &Add
     };
     if let Some((id, record)) = &existing
         && record.kind.is_shared()
-        && record.state != AccountState::Creating
+        && record.state == AccountState::Active
     {
         return Ok(Found::Account(store.account(*id, record.group)));
     }
     if !store.leads(GroupId::SYSTEM) {
         return Ok(Found::Pending);
     }
-    if existing.is_some_and(|(_, record)| !record.kind.is_shared()) {
-        return Ok(Found::Unusable("it is no shared account".to_owned()));
+    if let Some((_, record)) = existing {
+        if !record.kind.is_shared() {
+            return Ok(Found::needs_other_address("it is no shared account".to_owned()));
+        }
+        if record.state == AccountState::Disabled {
+            return Ok(Found::Unusable {
+                reason: "it is disabled".to_owned(),
+                advice: format!("run holdfast account enable {address}"),
+            });
+        }
     }
     // The oldest account gets the mail for postmaster, and a new cluster lacks its domain at first.
     let oldest = directory.accounts(None, Read::Local).await?.rows;
@@ -43,7 +61,7 @@ pub(super) async fn find(directory: &Directory, store: &Mailstore, address: &Add
         quota_bytes: None,
     };
     let NewAccount { account, group, .. } = match directory.add_account(command).await {
-        Err(ChangeError::Rejected(rejection)) => return Ok(Found::Unusable(rejection.to_string())),
+        Err(ChangeError::Rejected(rejection)) => return Ok(Found::needs_other_address(rejection.to_string())),
         added => added?,
     };
     // The folder comes first, because only the creation of an inactive account is resumed.

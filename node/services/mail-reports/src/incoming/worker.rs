@@ -123,11 +123,11 @@ impl ReportReader {
             Found::Account(account) if self.store.leads(account.group()) => account,
             found => {
                 *progress = Progress::default();
-                if let Found::Unusable(reason) = found {
+                if let Found::Unusable { reason, advice } = found {
                     let problem = ReportProblem {
                         subject: "account".to_owned(),
                         description: format!("{address} cannot receive DMARC and TLS reports: {reason}"),
-                        advice: "give [reports] an unused address in one of the cluster's domains".to_owned(),
+                        advice,
                     };
                     progress.unusable = Some((Instant::now() + REPORT_ACCOUNT_RETRY_DELAY, problem));
                 }
