@@ -125,6 +125,12 @@ async fn check_settled(cluster: &Cluster) -> Result<(), String> {
         }
     }
     for (index, node) in cluster.running(&cluster.all()) {
+        // The directory still lists the replicas of a replaced disk until its node has reported the loss.
+        let is_local = |row: &&Assignment| !row.retired && row.place.node == cluster.id(index);
+        let mut local_rows = groups.values().flatten().filter(is_local);
+        if let Some(row) = local_rows.find(|row| !node.is_running(row.replica)) {
+            return Err(format!("node {index} does not run replica {}", row.replica));
+        }
         let guard = node.site_guard();
         if guard.is_waiting || guard.is_fenced || guard.saved_epoch != topology.site_roles.epoch {
             return Err(format!("node {index} has {guard:?}, with {:?}", topology.site_roles));
