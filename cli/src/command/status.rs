@@ -26,8 +26,8 @@ use crate::output::{self, Cell, Rows, Tone};
     Below the tables it says which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed. Notes say \
     the same for each site, rack and enclosure. The last lines list the problems, the worst first, each with what to do.\n\n\
-    Exit status, suitable for monitoring: 0 no problems; 3 there are problems (a warning); 4 a group accepts no changes \
-    (critical); 1 the query failed; 2 wrong usage"
+    Exit status, suitable for monitoring: 0 no problems; 3 there are problems (a warning); 4 a group accepts no changes, \
+    or no node serves clients (critical); 1 the query failed; 2 wrong usage"
 )]
 pub(super) struct Status {
     /// Show only the problems, and then the lines on fault tolerance and on the backup

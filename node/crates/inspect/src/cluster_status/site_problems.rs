@@ -27,6 +27,7 @@ pub(super) fn from_status(status: &ClusterStatus) -> Vec<Problem> {
             ..problem
         },
     }));
+    problems.extend(no_serving_node(status));
     for site in &status.sites {
         if site.role == SiteRoleName::Former {
             problems.extend((!is_promoting).then(|| former_site(site)));
@@ -38,6 +39,25 @@ pub(super) fn from_status(status: &ClusterStatus) -> Vec<Problem> {
     }
     problems.extend(site_majorities(status));
     problems
+}
+
+/// The outage of a stretched cluster whose groups run only on storage-only nodes.
+fn no_serving_node(status: &ClusterStatus) -> Option<Problem> {
+    if status.sites.is_empty() || !status.all_groups_have_leader() {
+        return None;
+    }
+    let mut down = Vec::new();
+    for site in &status.sites {
+        for node in site.nodes.iter().filter(|node| !site.storage_only.contains(node)) {
+            if site.role != SiteRoleName::Active || !site.down.contains(node) {
+                return None;
+            }
+            down.push(node.clone());
+        }
+    }
+    let description = "only storage-only nodes are up, so no client is served";
+    let advice = format!("bring back {}", abridged(&down));
+    Some(Problem::new(Kind::NoLeader, "", description, &advice))
 }
 
 /// Whether no node of the primary answers, and a standby could take over.
@@ -101,7 +121,8 @@ fn site_down(site: &SiteStatus, status: &ClusterStatus) -> Problem {
     let needed = &status.survival.service.nodes_not;
     let standby = status.standby.as_ref();
     let is_switching = standby.is_some_and(|standby| !standby.groups_switching.is_empty());
-    let (effect, advice) = match (status.all_groups_have_leader(), site.role) {
+    let is_served = status.all_groups_have_leader() && no_serving_node(status).is_none();
+    let (effect, advice) = match (is_served, site.role) {
         (false, SiteRoleName::Standby) if is_switching => (
             ", and the switch has not moved all its votes",
             "bring it back; or make sure that it is off, and run holdfast site promote".to_owned(),

@@ -134,6 +134,23 @@ fn lost_site_of_a_stretched_cluster_is_one_problem_that_needs_no_action() {
 }
 
 #[test]
+fn loss_of_the_only_serving_site_is_an_outage() {
+    let mut reports = cluster(&["b1", "c1", "a1"], &[]);
+    for report in &mut reports {
+        for row in &mut sites_of(report).nodes {
+            row.storage_only = row.site != "a";
+        }
+    }
+    assert_eq!(kinds(&status(reports.clone(), Some("c"))), ["site-down"]);
+    let problems = status(reports, Some("a")).problems;
+    let expected = [
+        "outage: only storage-only nodes are up, so no client is served; bring back a1",
+        "down: site a is down (node a1: refused); bring it back",
+    ];
+    assert_eq!(Vec::from_iter(problems.iter().map(ToString::to_string)), expected);
+}
+
+#[test]
 fn lost_standby_is_one_warning() {
     assert_eq!(kinds(&status(with_standby(), Some("b"))), ["site-down"]);
 }
@@ -274,7 +291,7 @@ fn failure_domains_count_the_standby_as_a_copy_and_are_no_problem() {
     let expected = [
         "site \"b\" may be lost",
         "losing site \"a\" stops all accounts and the directory, and may lose acknowledged mail, \
-         because a majority of the replicas is there",
+         because a majority of the replicas would be gone",
     ];
     assert_eq!(status.failure_domains.sentences(), expected);
     assert!(status.problems.is_empty());

@@ -4,6 +4,7 @@
 //! - A loss stops a group if the other running voters are no majority. In a membership change, both majorities count.
 //! - A loss may destroy acknowledged mail if it leaves a majority of the old or of the new voters destroyed (DESIGN P1). A replica
 //!   that is down still has its data, unless the cluster has abandoned it.
+//! - The only site that serves clients may not be lost, although the groups would continue.
 //! - As in placement, equal labels at different sites are different racks or enclosures.
 //! - The result is a note. It is never a problem, and changes no exit status.
 
@@ -40,9 +41,14 @@ pub struct FailureDomain {
     pub name: String,
 }
 
-/// The failure domains of each shelf, by the names of its node and itself.
+/// Where the shelves are, and where clients are served.
 #[derive(Clone, Debug, Default)]
-pub struct Layout(BTreeMap<String, BTreeMap<String, Vec<FailureDomain>>>);
+pub struct Layout {
+    /// The failure domains of each shelf, by the names of its node and itself.
+    shelves: BTreeMap<String, BTreeMap<String, Vec<FailureDomain>>>,
+    /// The sites with a node that is not storage-only.
+    serving_sites: BTreeSet<String>,
+}
 
 impl Layout {
     /// The layout of a running cluster. It omits a former primary site, which runs no replica.
@@ -54,6 +60,8 @@ impl Layout {
             if site.is_some_and(|site| site.role == SiteRole::Former) {
                 continue;
             }
+            let serving_site = site.filter(|site| !site.storage_only);
+            layout.serving_sites.extend(serving_site.map(|site| site.name.clone()));
             let site = site.map(|site| site.name.as_str());
             for shelf in &node.shelves {
                 layout.add(&node.name, &shelf.name, site, &shelf.labels);
@@ -68,6 +76,8 @@ impl Layout {
         let mut layout = Self::default();
         for node in &config.nodes {
             let site = node.site.as_ref().map(|site| site.name.as_str());
+            let serving_site = site.filter(|_| !node.is_storage_only());
+            layout.serving_sites.extend(serving_site.map(str::to_owned));
             for shelf in &node.shelves {
                 layout.add(node.name.as_str(), shelf.name.as_str(), site, &shelf.labels);
             }
@@ -94,16 +104,23 @@ impl Layout {
             domain(DomainKind::Rack, site, labels.rack.as_deref()),
             domain(DomainKind::Enclosure, site, labels.enclosure.as_deref()),
         ];
-        let shelves = self.0.entry(node.to_owned()).or_default();
+        let shelves = self.shelves.entry(node.to_owned()).or_default();
         shelves.insert(shelf.to_owned(), domains.into_iter().flatten().collect());
     }
 
     fn domains(&self) -> impl Iterator<Item = &FailureDomain> {
-        self.0.values().flat_map(BTreeMap::values).flatten()
+        self.shelves.values().flat_map(BTreeMap::values).flatten()
+    }
+
+    fn is_only_serving_site(&self, domain: &FailureDomain) -> bool {
+        domain.kind == DomainKind::Site && self.serving_sites.len() == 1 && self.serving_sites.contains(&domain.name)
     }
 
     fn domains_of(&self, replica: &Replica<'_>) -> &[FailureDomain] {
-        let domains = self.0.get(replica.node).and_then(|shelves| shelves.get(replica.shelf));
+        let domains = self
+            .shelves
+            .get(replica.node)
+            .and_then(|shelves| shelves.get(replica.shelf));
         domains.map(Vec::as_slice).unwrap_or_default()
     }
 }
@@ -125,7 +142,7 @@ pub struct DomainLoss {
     /// The failure domain.
     #[serde(flatten)]
     pub domain: FailureDomain,
-    /// Whether all groups would continue, with all their data.
+    /// Whether all groups would continue, with all their data, and a node would be left that serves clients.
     pub may_be_lost: bool,
     /// The groups with a running voter there that would have no running majority.
     pub stops: Vec<u32>,
@@ -133,6 +150,8 @@ pub struct DomainLoss {
     pub loses_mail: Vec<u32>,
     /// The groups that would have no replica left.
     pub loses_all: Vec<u32>,
+    #[serde(skip)]
+    is_only_serving_site: bool,
 }
 
 /// The effects of losing each failure domain.
@@ -185,12 +204,14 @@ impl FailureDomains {
         let has_outage = groups.iter().any(|(_, replicas)| is_stopped(replicas));
         let mut losses = BTreeMap::new();
         for domain in layout.domains() {
+            let is_only_serving_site = layout.is_only_serving_site(domain);
             losses.entry(domain).or_insert_with(|| DomainLoss {
                 domain: domain.clone(),
-                may_be_lost: !has_outage,
+                may_be_lost: !has_outage && !is_only_serving_site,
                 stops: Vec::new(),
                 loses_mail: Vec::new(),
                 loses_all: Vec::new(),
+                is_only_serving_site,
             });
         }
         for (group, replicas) in groups {

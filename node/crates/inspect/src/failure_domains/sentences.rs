@@ -1,4 +1,4 @@
-//! Describes the effects of losing failure domains, in at most four sentences for each kind.
+//! Describes the effects of losing failure domains, in at most five sentences for each kind.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +10,7 @@ use crate::limits::LABEL_CHARS_MAX;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Effect {
     Harmless,
+    StopsServing,
     Stops,
     LosesMail,
     LosesAll,
@@ -46,6 +47,9 @@ impl FailureDomains {
         let stopped = self.describe_groups(Vec::from_iter(losses.iter().map(|loss| loss.stops.as_slice())));
         let damage = match effect {
             Effect::Harmless => return format!("{subject} may be lost"),
+            Effect::StopsServing => {
+                return format!("losing {subject} stops the service, because all other nodes are storage-only");
+            }
             Effect::Stops => None,
             Effect::LosesMail => {
                 let groups = Vec::from_iter(losses.iter().map(|loss| loss.loses_mail.as_slice()));
@@ -54,7 +58,9 @@ impl FailureDomains {
                 } else {
                     "acknowledged mail"
                 };
-                Some(format!("may lose {lost}, because a majority of the replicas is there"))
+                Some(format!(
+                    "may lose {lost}, because a majority of the replicas would be gone"
+                ))
             }
             Effect::LosesAll => {
                 let groups = Vec::from_iter(losses.iter().map(|loss| loss.loses_all.as_slice()));
@@ -99,6 +105,8 @@ impl DomainLoss {
             Effect::LosesMail
         } else if !self.stops.is_empty() {
             Effect::Stops
+        } else if self.is_only_serving_site {
+            Effect::StopsServing
         } else {
             Effect::Harmless
         }

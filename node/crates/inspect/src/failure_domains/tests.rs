@@ -55,7 +55,7 @@ fn either_of_two_rooms_can_hold_a_majority() {
         assess(&["a1 a2 b1", "a1 a2 b1", "a1 b1 b2", "a2 b1 b2"]).sentences(),
         [
             "losing one rack of \"a\", \"b\" stops the accounts of up to 2 of 3 groups and possibly the directory, \
-             and may lose acknowledged mail, because a majority of the replicas is there"
+             and may lose acknowledged mail, because a majority of the replicas would be gone"
         ]
     );
 }
@@ -103,6 +103,33 @@ fn equal_labels_at_two_sites_are_two_racks() {
     layout.add("n2", "s", Some("west"), &rack("r1"));
     let names = layout.domains().filter(|domain| domain.kind == DomainKind::Rack);
     assert_eq!(BTreeSet::from_iter(names).len(), 2);
+}
+
+#[test]
+fn only_site_that_serves_clients_may_not_be_lost() {
+    let (mut layout, mut replicas) = (Layout::default(), Vec::new());
+    for node in ["a", "b", "c"] {
+        layout.add(node, "s", Some(node), &Labels::default());
+        replicas.push(Replica {
+            node,
+            shelf: "s",
+            votes: Votes::BOTH,
+            is_live: true,
+            has_data: true,
+        });
+    }
+    let groups = [(0, replicas)];
+    layout.serving_sites.insert("a".to_owned());
+    let domains = FailureDomains::of(&layout, &groups);
+    assert!(!domains.losses[0].may_be_lost);
+    let expected = [
+        "one site of \"b\", \"c\" may be lost",
+        "losing site \"a\" stops the service, because all other nodes are storage-only",
+    ];
+    assert_eq!(domains.sentences(), expected);
+    layout.serving_sites.insert("b".to_owned());
+    let domains = FailureDomains::of(&layout, &groups);
+    assert_eq!(domains.sentences(), ["any one site may be lost"]);
 }
 
 #[test]
