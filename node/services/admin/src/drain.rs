@@ -143,8 +143,8 @@ fn ensure_drainable(
     }
     if !weakened.is_empty() && !accept_risk {
         return Err(ApiError::refused(format_args!(
-            "draining {name} would lower what the cluster survives: two replicas of {} would share a node or a label, and one \
-             failure would take both.{unavailable_shelves} Nothing was changed. To drain it anyway, add --accept-risk",
+            "draining {name} would lower what the cluster survives: two replicas of {} would share a site, a node or a label, \
+             and one failure would take both.{unavailable_shelves} Nothing was changed. To drain it anyway, add --accept-risk",
             list(&weakened)
         )));
     }
