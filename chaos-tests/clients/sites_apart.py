@@ -94,16 +94,17 @@ class DistantSites(Sites):
         return time.monotonic() - start
 
     def settle(self) -> dict[int, str]:
-        """Ends all faults, and waits until each serving node leads a group. Returns an account of that group."""
+        """Ends all faults, and waits until the serving nodes lead equally many groups. Returns an account of each."""
         self.network.heal()
         self.recover()
 
         def led_accounts() -> dict[int, str] | None:
-            groups = self.status()["groups"]
-            leaders = {(groups[group]["leader"] or "")[:2]: address for address, group in self.account_groups.items()}
-            if leaders.keys() != {f"n{node}" for node in SERVING_NODES}:
+            leaders = [(group["leader"] or "")[:2] for group in self.status()["groups"]]
+            # Until then, leaders would move during the measurement. Group 0 has no accounts.
+            if any(leaders[1:].count(f"n{node}") != self.groups // len(SERVING_NODES) for node in SERVING_NODES):
                 return None
-            return {node: leaders[f"n{node}"] for node in SERVING_NODES}
+            accounts = {leaders[group]: address for address, group in self.account_groups.items()}
+            return {node: accounts[f"n{node}"] for node in SERVING_NODES}
 
         until("no frames are relayed", lambda: not any(self.metric(node, "relayed_nodes") for node in self.nodes))
         accounts = until("the leaders are spread over the serving sites", led_accounts)
