@@ -21,7 +21,7 @@ pub(super) enum Expiry {
         days: u32,
         #[command(flatten)]
         scope: ExpiryScope,
-        /// Do not ask for confirmation
+        /// Do not ask for confirmation; implied without a terminal
         #[arg(long)]
         yes: bool,
     },

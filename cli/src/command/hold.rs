@@ -23,7 +23,8 @@ use crate::prompt;
 pub(super) enum Hold {
     /// Add a hold, or add accounts, teams and domains to one
     ///
-    /// Whoever leaves such a team or domain stays held. With the name alone, it cancels the releases that still wait.
+    /// Whoever leaves such a team or domain stays held. It cancels a waiting release of the whole hold; with the name alone, also
+    /// those of single accounts.
     #[command(after_help = "\
 Examples:
   holdfast hold add smith-2027 --reason 'Smith v. Example' --account ann@example.org --team sales
@@ -65,7 +66,7 @@ Exit status: 0 done; 3 some groups could not be reached, and get the release lat
         /// End it without the 30 days; this cannot be undone
         #[arg(long)]
         now: bool,
-        /// Do not ask for confirmation
+        /// Do not ask for confirmation; implied without a terminal
         #[arg(long)]
         yes: bool,
     },
@@ -75,7 +76,7 @@ Exit status: 0 done; 3 some groups could not be reached, and get the release lat
 pub(super) struct Add {
     /// The name of the hold
     name: String,
-    /// Why the data is kept; a new hold needs it
+    /// Why the data is kept; a new hold needs it, and an existing one keeps its own
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
     /// Hold this account, by address or number, even a removed one; may be repeated
