@@ -10,5 +10,5 @@ imap_lines  IMAP line by line, with IDLE
 web         the account page and JMAP
 ldap        OpenLDAP's clients
 chromium    a real browser; needs Selenium
-compose     the services of a Compose file, in namespaces; needs PyYAML
+compose     the services of a Compose file, in podman
 """

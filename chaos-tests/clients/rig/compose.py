@@ -1,132 +1,102 @@
-"""Runs the services of a Compose file on the root file system of their image, in namespaces. Needs no container engine.
+"""Runs a Compose file with docker-compose and podman. Needs root, and namespaces of its own for network and mounts."""
 
-Each container has its own processes, mounts, host name and address. It runs as the image's user, without privileges,
-and can write only to its volumes and to /tmp. Its name resolves while it exists. No port is published.
-"""
-
-import itertools
+import contextlib
+import json
 import os
-import shlex
-import shutil
-import signal
 import subprocess
-import threading
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import yaml
+from rig.host import background
+from rig.wait import until
 
-GATEWAY = "192.0.2.1"
+SOCKET = Path("/run/podman.sock")
+COMMAND_TIMEOUT_S = 600
+STORAGE_SETTINGS = """[storage]
+driver = "overlay"
+graphroot = "{work}/storage"
+runroot = "{work}/run"
+"""
+# crun refuses machines that have both versions of cgroups.
+ENGINE_SETTINGS = """[engine]
+runtime = "runc"
+cgroup_manager = "cgroupfs"
+events_logger = "file"
+tmp_dir = "{work}/engine"
+[containers]
+log_driver = "k8s-file"
+[network]
+network_backend = "netavark"
+network_config_dir = "{work}/networks"
+"""
 
 
-def ip(arguments: str) -> None:
-    subprocess.run(["ip", *arguments.split()], check=True)
+def run(*command: str | Path) -> str:
+    result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    assert result.returncode == 0, f"{command}:\n{result.stdout}{result.stderr}"
+    return result.stdout.strip()
+
+
+def confine_podman(work: Path) -> None:
+    """Makes podman keep its images, volumes, networks and locks apart from the machine's."""
+    run("mount", "-t", "tmpfs", "tmpfs", "/dev/shm")
+    for variable, settings in (("CONTAINERS_STORAGE_CONF", STORAGE_SETTINGS), ("CONTAINERS_CONF", ENGINE_SETTINGS)):
+        (work / variable).write_text(settings.format(work=work))
+        os.environ[variable] = str(work / variable)
 
 
 class Project:
-    """The services of `compose.yaml` in `directory`. `image` is the configuration of the image at `root`."""
+    """The services of `compose.yaml` in `directory`."""
 
-    def __init__(self, directory: Path, root: Path, image: dict[str, Any]) -> None:
-        self.directory, self.root, self.image = directory, root, image
-        self.services = yaml.safe_load((directory / "compose.yaml").read_text())["services"]
-        self.numbers = itertools.count(2)
-        self.containers: dict[str, Container] = {}
-        (directory / "resolv.conf").write_text("nameserver 127.0.0.1\n")
-        ip("link add compose up type bridge")
-        ip(f"address add {GATEWAY}/24 dev compose")
-        self.up("admin", starts=False)
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.command = ("docker-compose", "--file", directory / "compose.yaml")
 
-    def up(self, name: str, starts: bool = True) -> None:
-        """Creates the container of a service, at an address that none had before."""
-        self.containers[name] = Container(self, name, next(self.numbers))
-        self.write_hosts()
-        if starts:
-            self.containers[name].start()
+    def compose(self, *arguments: str) -> None:
+        run(*self.command, *arguments)
 
-    def remove(self, name: str) -> None:
-        container = self.containers.pop(name)
-        container.stop()
-        ip(f"link delete {container.network}")
-        self.write_hosts()
+    def run(self, service: str, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
+        command = [*self.command, "run", "--rm", "-T", service, *arguments]
+        return subprocess.run(command, input=stdin, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_S)
 
-    def write_hosts(self) -> None:
-        lines = [f"{container.address} {name}\n" for name, container in self.containers.items()]
-        (self.directory / "hosts").write_text("".join(["127.0.0.1 localhost\n", *lines]))
+    def container(self, service: str) -> str:
+        return run("podman", "ps", "--all", "--quiet", f"--filter=label=com.docker.compose.service={service}")
 
-    def volume(self, source: str, target: str) -> Path:
-        """A new volume gets the owner and mode of its directory in the image."""
-        path = self.directory / source
-        if not path.exists():
-            model = (self.root / target.lstrip("/")).stat()
-            path.mkdir()
-            path.chmod(model.st_mode)
-            os.chown(path, model.st_uid, model.st_gid)
-        return path
+    def inspect(self, service: str) -> dict[str, Any]:
+        return json.loads(run("podman", "inspect", self.container(service)))[0]
+
+    def address(self, service: str) -> str:
+        (network,) = self.inspect(service)["NetworkSettings"]["Networks"].values()
+        return network["IPAddress"]
+
+    def log(self, service: str) -> str:
+        return subprocess.run(["podman", "logs", self.container(service)], capture_output=True, text=True).stderr
+
+    def is_healthy(self, service: str) -> bool:
+        """Runs the health check. Without systemd, podman has no timer for it."""
+        command = ["podman", "healthcheck", "run", self.container(service)]
+        return subprocess.run(command, capture_output=True).returncode == 0
+
+    def stop(self, service: str) -> int:
+        """Returns the exit status."""
+        self.compose("stop", service)
+        return self.inspect(service)["State"]["ExitCode"]
 
     def remove_volume(self, name: str) -> None:
-        shutil.rmtree(self.directory / name)
+        run("podman", "volume", "rm", f"{self.directory.name}_{name}")
 
 
-class Container:
-    def __init__(self, project: Project, name: str, number: int) -> None:
-        self.project, self.name, self.service = project, name, project.services[name]
-        self.address, self.network = f"192.0.2.{number}", f"container{number}"
-        self.log = project.directory / f"{self.network}.log"
-        self.process: subprocess.Popen[bytes] | None = None
-        self.lock = threading.Lock()
-        ip(f"netns add {self.network}")
-        ip(f"link add {self.network} up master compose type veth peer eth0 netns {self.network}")
-        for arguments in ("link set lo up", "link set eth0 up", f"address add {self.address}/24 dev eth0"):
-            ip(f"-netns {self.network} {arguments}")
-
-    def command(self, *arguments: str) -> list[str]:
-        """The command that runs `arguments` as process 1 of a container like this one."""
-        root, directory, image = self.project.root, self.project.directory, self.project.image
-        steps = [
-            ["hostname", self.service.get("hostname", self.network)],
-            ["mount", "--bind", "-o", "ro", root, root],
-            ["mount", "-t", "proc", "proc", root / "proc"],
-            ["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", root / "dev"],
-            ["cp", "-a", "/dev/null", "/dev/urandom", root / "dev"],
-        ]
-        steps += [["mount", "-t", "tmpfs", "tmpfs", f"{root}{path}"] for path in self.service["tmpfs"]]
-        steps += [["mount", "--bind", directory / name, root / "etc" / name] for name in ("hosts", "resolv.conf")]
-        for volume in self.service["volumes"]:
-            source, target, *options = volume.split(":")
-            mode = "ro" if options and "ro" in options[0].split(",") else "rw"
-            steps.append(["mount", "--bind", "-o", mode, self.project.volume(source, target), f"{root}{target}"])
-        as_user = ["setpriv", "--no-new-privs", "chroot", f"--userspec={image['User']}", root]
-        variables = [f"{name}={value}" for name, value in self.service.get("environment", {}).items()]
-        steps.append(["exec", *as_user, "env", "-i", *image["Env"], *variables, *arguments])
-        script = "\n".join(shlex.join(map(str, step)) for step in steps)
-        namespaces = ["unshare", "--mount", "--uts", "--pid", "--fork", "--kill-child"]
-        return ["nsenter", f"--net=/run/netns/{self.network}", *namespaces, "sh", "-ec", script]
-
-    def run(self, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
-        command = self.command(*self.service.get("entrypoint", []), *arguments)
-        return subprocess.run(command, input=stdin, capture_output=True, text=True)
-
-    def is_healthy(self) -> bool:
-        return self.run(*self.service["healthcheck"]["test"][1:]).returncode == 0
-
-    def start(self) -> None:
-        with self.log.open("ab") as log:
-            command = self.command(*self.project.image["Cmd"])
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stderr=log)
-        if self.service["restart"] == "unless-stopped":
-            threading.Thread(target=self.restart_after, args=[self.process], daemon=True).start()
-
-    def restart_after(self, process: subprocess.Popen[bytes]) -> None:
-        process.wait()
-        with self.lock:
-            if self.process is process:
-                self.start()
-
-    def stop(self, number: int = signal.SIGTERM) -> int | None:
-        """Signals process 1, and returns its exit status."""
-        with self.lock:
-            process, self.process = self.process, None
-        if process is None:
-            return None
-        subprocess.run(["pkill", f"-{int(number)}", "--parent", str(process.pid)])
-        return process.wait(int(self.service["stop_grace_period"].removesuffix("s")))
+@contextlib.contextmanager
+def project_in(directory: Path) -> Iterator[Project]:
+    """Serves Docker's API during the block, and removes all containers afterwards."""
+    run("mount", "-t", "tmpfs", "tmpfs", "/run")
+    # Version 1 of docker-compose attaches to a container with the program docker, whose options podman shares.
+    Path("/run/docker").symlink_to(run("sh", "-c", "command -v podman"))
+    os.environ.update(DOCKER_HOST=f"unix://{SOCKET}", PATH=f"/run:{os.environ['PATH']}")
+    with background(["podman", "system", "service", "--time=0", os.environ["DOCKER_HOST"]], stderr=subprocess.DEVNULL):
+        until("podman listens", SOCKET.exists)
+        try:
+            yield Project(directory)
+        finally:
+            run("podman", "rm", "--all", "--force", "--time=0")
