@@ -80,9 +80,16 @@ fn is_email_verified(claims: &Value) -> Option<bool> {
 /// obtained with a refresh token has the `auth_time` of the first one (RFC 9068 section 2.2.1).
 fn latest_login_ms(claims: &Value) -> u64 {
     let time_ms = |claim: &str| claims[claim].as_f64().map(|time_s| (time_s * 1_000.0) as u64);
-    let known = ["auth_time", "iat"].into_iter().filter_map(time_ms).min();
+    let known = auth_time_ms(claims).into_iter().chain(time_ms("iat")).min();
     let lifetime_ms = UNDATED_TOKEN_LIFETIME.as_secs() * 1_000;
     known.unwrap_or_else(|| time_ms("exp").unwrap_or(0).saturating_sub(lifetime_ms))
+}
+
+/// The claim `auth_time`, in milliseconds since 1970. Glewlwyd sends 0 for a time that it does not know.
+fn auth_time_ms(claims: &Value) -> Option<u64> {
+    // A time may have a fraction (RFC 7519 section 2).
+    let time_s = claims["auth_time"].as_f64().filter(|time_s| *time_s > 0.0)?;
+    Some((time_s * 1_000.0) as u64)
 }
 
 /// Scopes are in `scope` (RFC 9068 section 2.2.3) or in `scp`, separated by spaces or as a list.

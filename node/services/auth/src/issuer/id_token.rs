@@ -3,7 +3,7 @@
 use cluster_config::OauthConfig;
 use serde_json::Value;
 
-use super::invalid;
+use super::{auth_time_ms, invalid};
 use crate::LoginError;
 use crate::limits::{OPENID_LOGIN_AGE_MAX, TOKEN_CLOCK_SLACK_S};
 
@@ -31,8 +31,7 @@ pub(super) fn check(
     if has_other_audience && (config.strict_id_tokens || party.is_none()) {
         return Err(invalid("it is also for another audience"));
     }
-    // A time may have a fraction (RFC 7519 section 2).
-    let login_s = claims["auth_time"].as_f64().map(|time_s| time_s as u64);
+    let login_s = auth_time_ms(claims).map(|time_ms| time_ms / 1_000);
     let age_s = login_s.map(|login_s| jsonwebtoken::get_current_timestamp().saturating_sub(login_s));
     match age_s {
         None if config.strict_id_tokens => Err(invalid("it lacks the claim auth_time, which strict_id_tokens demands")),

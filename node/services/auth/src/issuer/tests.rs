@@ -366,6 +366,7 @@ async fn openid_core_3_1_3_7_id_token_needs_subject_times_and_trusted_audiences(
         (json!({ "auth_time": too_old }), [false, false]),
         (json!({ "auth_time": too_old as f64 + 0.5 }), [false, false]),
         (json!({ "auth_time": null }), [true, false]),
+        (json!({ "auth_time": 0 }), [true, false]),
     ] {
         rig.served.lock().unwrap().tokens = json!({ "id_token": signer.sign(&rig.id_claims(&flow, &changes)) });
         for (is_strict, is_valid) in [false, true].into_iter().zip(expected) {
@@ -403,6 +404,7 @@ async fn revocation_refuses_the_tokens_of_earlier_logins() {
         (json!({ "iat": after }), true),
         (json!({ "iat": after, "auth_time": before }), false),
         (json!({ "iat": after, "auth_time": after }), true),
+        (json!({ "iat": after, "auth_time": 0 }), true),
         (json!({ "exp": far_end }), true),
     ] {
         assert_eq!(
