@@ -22,7 +22,7 @@ pub struct Problem {
 /// The kinds of problems, the worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ProblemKind {
-    /// A group accepts no changes. This is the only critical kind.
+    /// A group accepts no changes, or no node serves clients. This is the only critical kind.
     NoLeader,
     /// `holdfast site promote` has begun, and has not finished.
     SitePromotion,
