@@ -39,6 +39,8 @@ Exit status: 0 the hold is in force; 3 some groups could not be reached, and get
         account: Option<String>,
     },
     /// Show a hold with its accounts, and check that it is in force
+    ///
+    /// The size of held data leaves out deleted data that undelete still has. The hold covers that too.
     #[command(after_help = "\
 Example:
   holdfast hold show smith-2027
