@@ -30,7 +30,8 @@ pub(super) enum Case {
         holdfast case open tender --reason 'Court order 17/27' --auditor ida@example.org --team sales --word harbour\n  \
         holdfast case open leak --reason Inquiry --auditor ida@example.org --all --address @example.net --since 2027-01-01\n\n\
         A word matches any part of the header or the text, in any case. Quotes and * have no special meaning. Attachments \
-        other than text, such as PDF files, are searched by their names only.")]
+        other than text, such as PDF files, are searched by their names only. An address matches exactly, so also give \
+        its aliases and +tags. A domain does not include its subdomains.")]
     Open(Box<Open>),
     /// Approve a case that somebody else has opened, and wait for its search
     #[command(after_help = "Example:\n  holdfast case approve tender\n\n\

@@ -198,6 +198,11 @@ impl CaseRow {
             _ => String::new(),
         };
         let has_begun = self.approved_by.is_some() || self.searched + self.unread > 0;
+        let copies = if self.ended_by.is_some() {
+            format!("{}, erased", self.copies)
+        } else {
+            format!("{} in {}", self.copies, self.mailbox)
+        };
         let mut facts = vec![
             ("State", self.state.name().to_owned()),
             ("Stopped because", self.obstacle.clone().unwrap_or_default()),
@@ -227,10 +232,7 @@ impl CaseRow {
             ("Ended by", signed(&self.ended_by, self.ended_ms)),
             ("Accounts searched", only_if(has_begun, self.searched.to_string())),
             ("Accounts not read", only_if(has_begun, self.unread.to_string())),
-            (
-                "Copies",
-                only_if(has_begun, format!("{} in {}", self.copies, self.mailbox)),
-            ),
+            ("Copies", only_if(has_begun, copies)),
         ];
         facts.retain(|(_, value)| !value.is_empty());
         facts

@@ -539,6 +539,9 @@ async fn closing_erases_the_copies_even_in_a_held_domain() {
     let copies = site.mail(account).await;
 
     site.admin.call(CloseCase { name: NAME.into() }).await;
+    let case = site.admin.call(GetCase { name: NAME.into() }).await;
+    let facts = case.facts(&|time_ms| time_ms.to_string());
+    assert_eq!(facts.last(), Some(&("Copies", "1, erased".to_owned())));
     assert!(site.opened_by(site.auditor).await.is_none());
     let eraser = crate::account_items::calls::eraser(site.admin.dispatcher.node.for_worker("eraser"));
     Box::pin(eraser.finish_erasures()).await.unwrap();
