@@ -136,7 +136,8 @@ pub(super) async fn narrow_to(visit: &mut Visit, address: &str) {
 
 /// Says why the usual buttons are missing.
 fn protection() -> Section {
-    let text = "It has a role with permissions that you lack, or it is outside the domains of your role. Ask an administrator.";
+    let text = "It has a role with permissions that you lack, is outside the domains of your role, or belongs to a case. \
+                Ask an administrator, unless it holds the copies of a case: nobody can change those.";
     Section::plain().with(Note::new(Tone::Plain, "You cannot change this account", text))
 }
 

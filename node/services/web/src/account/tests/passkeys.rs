@@ -248,6 +248,7 @@ async fn password_needs_a_passkey_of_this_session_or_a_recovery_code() {
         let page = browser.send_password().await;
         assert!(page.1.contains(BUTTON) && !page.1.contains(SIGNED_IN), "{page:?}");
         assert!(!page.1.contains("switched off"), "{page:?}");
+        assert!(page.1.contains("<noscript><p>Passkeys need JavaScript"), "{page:?}");
     }
     let options = first.challenge(format!("token={}", first.token)).await.unwrap();
     assert_eq!(options["allowCredentials"].as_array().unwrap().len(), 1);
