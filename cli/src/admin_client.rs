@@ -258,7 +258,7 @@ impl AdminClient {
 
     /// The nodes, in the order in which [`Self::call_any`] tries them.
     pub(crate) fn nodes_in_order(&self) -> Vec<&NodeConfig> {
-        self.order.sorted(&self.config.nodes)
+        node_order::sites_in_turn(&self.config.nodes)
     }
 
     /// Tries the nodes in order until one handles the call. A cheap read goes to the others concurrently if its group seems to be down.
@@ -275,7 +275,7 @@ impl AdminClient {
         if_known(self.call_any(call).await)
     }
 
-    /// Like [`Self::call_any`], but tries `nodes` in the given order.
+    /// Like [`Self::call_any`], but tries `nodes` in the given order. Those that have timed out before come last.
     ///
     /// # Errors
     /// See [`CallError`].
@@ -285,7 +285,7 @@ impl AdminClient {
         call: &C,
     ) -> Result<C::Reply, CallError> {
         let mut calls = Vec::new();
-        for node in nodes {
+        for node in self.order.silent_last(Vec::from_iter(nodes)) {
             // The same node of the API would get it again.
             if self.has_token() && C::INFO.place == Place::AnyNode {
                 return self.call(node, call).await;

@@ -6,6 +6,20 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use cluster_config::NodeConfig;
 
+/// One node of each site in turn, and the storage-only nodes last. Otherwise the order of `nodes` is kept.
+pub(super) fn sites_in_turn(nodes: &[NodeConfig]) -> Vec<&NodeConfig> {
+    let mut counts: BTreeMap<Option<&str>, usize> = BTreeMap::new();
+    let mut ranked = Vec::new();
+    for node in nodes {
+        let site = node.site.as_ref().map(|site| site.name.as_str());
+        let count = counts.entry(site).or_default();
+        *count += 1;
+        ranked.push(((node.is_storage_only(), *count), node));
+    }
+    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.into_iter().map(|(_, node)| node).collect()
+}
+
 /// Remembers the nodes to which a connection has timed out. Clones share that memory.
 #[derive(Clone, Default)]
 pub(super) struct NodeOrder(Arc<Mutex<BTreeSet<String>>>);
@@ -20,21 +34,11 @@ impl NodeOrder {
         }
     }
 
-    /// One node of each site in turn, then the storage-only nodes, then the nodes that have timed out. Otherwise the order of
-    /// `nodes` is kept.
-    pub(super) fn sorted<'n>(&self, nodes: &'n [NodeConfig]) -> Vec<&'n NodeConfig> {
+    /// Moves the nodes that have timed out to the end.
+    pub(super) fn silent_last<'n>(&self, mut nodes: Vec<&'n NodeConfig>) -> Vec<&'n NodeConfig> {
         let silent_nodes = self.silent_nodes();
-        let mut counts: BTreeMap<Option<&str>, usize> = BTreeMap::new();
-        let mut ranked = Vec::new();
-        for node in nodes {
-            let site = node.site.as_ref().map(|site| site.name.as_str());
-            let count = counts.entry(site).or_default();
-            *count += 1;
-            let is_silent = silent_nodes.contains(node.name.as_str());
-            ranked.push(((is_silent, node.is_storage_only(), *count), node));
-        }
-        ranked.sort_by_key(|(rank, _)| *rank);
-        ranked.into_iter().map(|(_, node)| node).collect()
+        nodes.sort_by_key(|node| silent_nodes.contains(node.name.as_str()));
+        nodes
     }
 
     fn silent_nodes(&self) -> MutexGuard<'_, BTreeSet<String>> {
@@ -64,7 +68,8 @@ mod tests {
     }
 
     fn names(order: &NodeOrder, nodes: &[NodeConfig]) -> String {
-        Vec::from_iter(order.sorted(nodes).into_iter().map(|node| node.name.as_str())).join(" ")
+        let sorted = order.silent_last(sites_in_turn(nodes));
+        Vec::from_iter(sorted.into_iter().map(|node| node.name.as_str())).join(" ")
     }
 
     #[test]
