@@ -39,8 +39,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs no replica until it knows that the other site was not promoted"
           description: "Bring back the other site; or make sure that it was not promoted, and run `holdfast site start`."
+      # Not by the lag itself, which also grows while the primary is down.
       - alert: HoldfastStandbyBehind
-        expr: max(holdfast_standby_lag_seconds) > 30 or max(holdfast_problems{kind="standby-behind"}) > 0
+        expr: max(holdfast_problems{kind="standby-behind"}) > 0
         for: 10m
         labels: { severity: ticket }
         annotations:
