@@ -83,7 +83,8 @@ def run(programs: Path, work: Path, seed: int) -> str:
         site.kill(victim)
         assert before["state"] == "searching", "the kill must come before the end of the search"
         case = site.tool_json("case", "show", "tender", "--wait")
-        assert (case["searched"], case["unread_accounts"]) == (ACCOUNTS, []), case
+        # The demo's mailing list is an account too.
+        assert (case["searched"], case["unread_accounts"]) == (ACCOUNTS + 1, []), case
         found = Counter(read_copies(site, next(node for node in site.nodes if node != victim)))
         assert found == expected, (found - expected, expected - found)
         assert case["copies"] == expected.total(), case
