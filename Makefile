@@ -141,7 +141,7 @@ deb:
 	node/packaging/deb/build "$$stage" $(DEB)
 
 # The list of fields only grows, so that a test notices when one has gone.
-API_FIELDS := node/crates/admin-api/released-fields.txt
+API_FIELDS := node/crates/administration/admin-api/released-fields.txt
 api-docs: build
 	$(DEBUG)/holdfast api openapi >docs/reference/openapi.json
 	$(DEBUG)/holdfast api reference >docs/reference/api.md

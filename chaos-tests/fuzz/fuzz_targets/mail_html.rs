@@ -3,7 +3,7 @@
 
 use libfuzzer_sys::fuzz_target;
 
-#[path = "../../../node/crates/mail-html/src/check.rs"]
+#[path = "../../../node/crates/mail/mail-html/src/check.rs"]
 mod check;
 
 fuzz_target!(|html: &str| {

@@ -14,9 +14,9 @@ use mail_message::{
 mod support;
 
 // The source files are included, because their crate would bring in TLS.
-#[path = "../../../node/crates/mailing-list/src/own_text.rs"]
+#[path = "../../../node/crates/mail/mailing-list/src/own_text.rs"]
 mod own_text;
-#[path = "../../../node/crates/mailing-list/src/request/mod.rs"]
+#[path = "../../../node/crates/mail/mailing-list/src/request/mod.rs"]
 mod request;
 mod limits {
     pub const LINE_BYTES_MAX: usize = 200;

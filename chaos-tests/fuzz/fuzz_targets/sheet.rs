@@ -10,21 +10,21 @@ use sheet::{Sheet, decode, unescape_formula};
 // The source files are included, because their crates would bring in TLS, DNS and HTTP.
 extern crate self as cluster_config;
 #[allow(dead_code)]
-#[path = "../../../node/crates/user-files/src/heading/mod.rs"]
+#[path = "../../../node/crates/import/user-files/src/heading/mod.rs"]
 mod heading;
 #[allow(dead_code)]
-#[path = "../../../node/crates/user-files/src/ldif.rs"]
+#[path = "../../../node/crates/import/user-files/src/ldif.rs"]
 mod ldif;
 #[allow(dead_code, unused_imports)]
-#[path = "../../../node/crates/user-files/src/members/mod.rs"]
+#[path = "../../../node/crates/import/user-files/src/members/mod.rs"]
 mod members;
 #[path = "../../../node/services/membership/src/shelves/mount_tables.rs"]
 mod mount_tables;
 #[allow(dead_code)]
-#[path = "../../../node/crates/user-files/src/sheet.rs"]
+#[path = "../../../node/crates/import/user-files/src/sheet.rs"]
 mod sheet;
 #[allow(dead_code)]
-#[path = "../../../node/crates/user-files/src/ssh_key.rs"]
+#[path = "../../../node/crates/import/user-files/src/ssh_key.rs"]
 mod ssh_key;
 #[allow(dead_code)]
 #[path = "../../../cluster-config/src/text.rs"]

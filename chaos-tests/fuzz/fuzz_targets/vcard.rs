@@ -4,7 +4,7 @@
 
 use libfuzzer_sys::fuzz_target;
 
-#[path = "../../../node/crates/vcard/src/import/check.rs"]
+#[path = "../../../node/crates/groupware/vcard/src/import/check.rs"]
 mod check;
 
 fuzz_target!(|input: &[u8]| {

@@ -241,19 +241,19 @@ const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
     ),
     ("node/services/membership/src/upkeep/", &["crate::context"]),
     (
-        "node/crates/replication/src/members/",
+        "node/crates/storage/replication/src/members/",
         &["node::Node", "node::Replicator"],
     ),
     (
-        "node/crates/replication/src/requests/",
+        "node/crates/storage/replication/src/requests/",
         &["node::Node", "node::Replicator", "crate::members"],
     ),
     (
-        "node/crates/replication/src/replicas/",
+        "node/crates/storage/replication/src/replicas/",
         &["node::Node", "node::Replicator", "crate::members", "crate::requests"],
     ),
     (
-        "node/crates/replication/src/peers/",
+        "node/crates/storage/replication/src/peers/",
         &[
             "crate::node",
             "crate::members",
@@ -263,7 +263,7 @@ const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
         ],
     ),
     (
-        "node/crates/replication/src/raft/",
+        "node/crates/storage/replication/src/raft/",
         &[
             "crate::node",
             "crate::members",
@@ -273,7 +273,7 @@ const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
         ],
     ),
     (
-        "node/crates/replication/src/rpc/",
+        "node/crates/storage/replication/src/rpc/",
         &[
             "crate::node",
             "crate::members",
@@ -738,7 +738,11 @@ fn every_limit_is_shown_to_the_administrator() {
         findings
             .extend(missing.map(|name| format!("{path}: {name} stands above or in limits_table!, and not in both")));
         // The tool lists its own limits and those of two crates that the node does not use.
-        let of_tool = ["cli/src/", "node/crates/mail-files/", "node/crates/mailman/"];
+        let of_tool = [
+            "cli/src/",
+            "node/crates/import/mail-files/",
+            "node/crates/import/mailman/",
+        ];
         let is_of_tool = of_tool.iter().any(|dir| path.starts_with(dir));
         let is_shown = |name: &str| limits.iter().any(|limit| limit.constant == name);
         let unshown = declared.iter().filter(|name| !is_of_tool && !is_shown(name));
@@ -785,66 +789,93 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ("cli/src/bootstrap/mod.rs", &["SHOWN_PATHS_MAX"]),
     ("cli/src/bootstrap/pki.rs", &["BACKDATE_PERIOD", "DAY"]),
     ("cli/src/bootstrap/recovery.rs", &["KEY_BYTES"]),
-    ("node/crates/backup-archive/src/base.rs", &["LIST_ENTRY_BYTES"]),
-    ("node/crates/backup-archive/src/frame.rs", &["HASH_BYTES"]),
+    ("node/crates/storage/backup-archive/src/base.rs", &["LIST_ENTRY_BYTES"]),
+    ("node/crates/storage/backup-archive/src/frame.rs", &["HASH_BYTES"]),
     (
-        "node/crates/backup-archive/src/key.rs",
+        "node/crates/storage/backup-archive/src/key.rs",
         &["P256_POINT_BYTES", "X25519_POINT_BYTES"],
     ),
-    ("node/crates/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
-    ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
-    ("node/crates/jmap-wire/src/arguments.rs", &["INT_MAX"]),
+    ("node/crates/storage/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
     (
-        "node/crates/jmap-wire/src/budget.rs",
+        "node/crates/protocols/imap-wire/src/syntax/date.rs",
+        &["SECONDS_PER_DAY"],
+    ),
+    ("node/crates/protocols/jmap-wire/src/arguments.rs", &["INT_MAX"]),
+    (
+        "node/crates/protocols/jmap-wire/src/budget.rs",
         &["ALLOCATION_BYTES", "OBJECT_NODE_BYTES"],
     ),
-    ("node/crates/jmap-wire/src/json.rs", &["VALUE_BYTES"]),
+    ("node/crates/protocols/jmap-wire/src/json.rs", &["VALUE_BYTES"]),
     ("node/services/jmap-server/src/contacts/media.rs", &["DIGEST_BYTES"]),
-    ("node/crates/mailing-list/src/field.rs", &["WORD_BYTES"]),
-    ("node/crates/mail-index/src/dictionary.rs", &["WORD_OVERHEAD_BYTES"]),
-    ("node/crates/mail-index/src/format.rs", &["PREFIX_BYTES"]),
-    ("node/crates/mail-message/src/text_match.rs", &["BLOCK_BYTES"]),
-    ("node/crates/mailstore/src/front/message_bytes.rs", &["BLOCK_BYTES"]),
-    ("node/crates/pop3-wire/src/crlf.rs", &["BLOCK_BYTES"]),
+    ("node/crates/mail/mailing-list/src/field.rs", &["WORD_BYTES"]),
     (
-        "node/crates/replication/src/peers/liveness.rs",
+        "node/crates/storage/mail-index/src/dictionary.rs",
+        &["WORD_OVERHEAD_BYTES"],
+    ),
+    ("node/crates/storage/mail-index/src/format.rs", &["PREFIX_BYTES"]),
+    ("node/crates/mail/mail-message/src/text_match.rs", &["BLOCK_BYTES"]),
+    (
+        "node/crates/storage/mailstore/src/front/message_bytes.rs",
+        &["BLOCK_BYTES"],
+    ),
+    ("node/crates/protocols/pop3-wire/src/crlf.rs", &["BLOCK_BYTES"]),
+    (
+        "node/crates/storage/replication/src/peers/liveness.rs",
         &["INTERVAL", "RETRY_DELAY", "TIMEOUT", "OVERLOADED_TIMEOUT"],
     ),
-    ("node/crates/replication/src/peers/overload.rs", &["DELAY", "WINDOW"]),
     (
-        "node/crates/mail-index/src/front_coding.rs",
+        "node/crates/storage/replication/src/peers/overload.rs",
+        &["DELAY", "WINDOW"],
+    ),
+    (
+        "node/crates/storage/mail-index/src/front_coding.rs",
         &["BLOCK_BYTES", "SHARED_BYTES_MAX"],
     ),
-    ("node/crates/mail-index/src/gram_filter.rs", &["GRAM_BYTES"]),
-    ("node/crates/mail-index/src/postings.rs", &["LONG_LIST_MIN"]),
-    ("node/crates/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
-    ("node/crates/mail-message/src/write/trace.rs", &["FOLD_BYTES"]),
-    ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
+    ("node/crates/storage/mail-index/src/gram_filter.rs", &["GRAM_BYTES"]),
+    ("node/crates/storage/mail-index/src/postings.rs", &["LONG_LIST_MIN"]),
+    ("node/crates/mail/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
+    ("node/crates/mail/mail-message/src/write/trace.rs", &["FOLD_BYTES"]),
+    ("node/crates/base/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
     (
-        "node/crates/mailstore/src/front/saved_views.rs",
+        "node/crates/storage/mailstore/src/front/saved_views.rs",
         &["HASH_BYTES", "HEADER_BYTES"],
     ),
-    ("node/crates/mailstore/src/query/hot_page.rs", &["PACKED_ROW_BYTES"]),
     (
-        "node/crates/mailstore/src/record/message.rs",
+        "node/crates/storage/mailstore/src/query/hot_page.rs",
+        &["PACKED_ROW_BYTES"],
+    ),
+    (
+        "node/crates/storage/mailstore/src/record/message.rs",
         &["HOT_ROW_BYTES_MAX", "HOT_ROW_BYTES_MIN"],
     ),
-    ("node/crates/replication/src/raft/snapshot/receive.rs", &["HASH_BYTES"]),
-    ("node/crates/replication/src/record.rs", &["ROW_CAPACITY_BYTES"]),
-    ("node/crates/shelf/src/encode.rs", &["OP_BYTES"]),
-    ("node/crates/shelf/src/engine.rs", &["OP_OVERHEAD_BYTES"]),
-    ("node/crates/shelf/src/high_water.rs", &["CHECKED_BYTES", "SLOT_BYTES"]),
-    ("node/crates/shelf/src/incident.rs", &["REPAIR_COUNT_WINDOW"]),
-    ("node/crates/shelf/src/key.rs", &["PREFIX_BYTES"]),
-    ("node/crates/shelf/src/log_damage.rs", &["DISK_SECTOR_BYTES"]),
-    ("node/crates/shelf/src/log_records.rs", &["BLOCK_BYTES", "HEADER_BYTES"]),
-    ("node/crates/shelf/src/manifest.rs", &["BLOB_FILE_OVERHEAD_BYTES"]),
-    ("node/crates/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
-    ("node/crates/shelf/src/piece.rs", &["HEADER_BYTES"]),
-    ("node/crates/shelf/src/record.rs", &["HEADER_BYTES"]),
-    ("node/crates/shelf/src/state_cache.rs", &["ROW_OVERHEAD_BYTES"]),
     (
-        "node/crates/smtp-wire/src/reply.rs",
+        "node/crates/storage/replication/src/raft/snapshot/receive.rs",
+        &["HASH_BYTES"],
+    ),
+    ("node/crates/storage/replication/src/record.rs", &["ROW_CAPACITY_BYTES"]),
+    ("node/crates/storage/shelf/src/encode.rs", &["OP_BYTES"]),
+    ("node/crates/storage/shelf/src/engine.rs", &["OP_OVERHEAD_BYTES"]),
+    (
+        "node/crates/storage/shelf/src/high_water.rs",
+        &["CHECKED_BYTES", "SLOT_BYTES"],
+    ),
+    ("node/crates/storage/shelf/src/incident.rs", &["REPAIR_COUNT_WINDOW"]),
+    ("node/crates/storage/shelf/src/key.rs", &["PREFIX_BYTES"]),
+    ("node/crates/storage/shelf/src/log_damage.rs", &["DISK_SECTOR_BYTES"]),
+    (
+        "node/crates/storage/shelf/src/log_records.rs",
+        &["BLOCK_BYTES", "HEADER_BYTES"],
+    ),
+    (
+        "node/crates/storage/shelf/src/manifest.rs",
+        &["BLOB_FILE_OVERHEAD_BYTES"],
+    ),
+    ("node/crates/storage/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
+    ("node/crates/storage/shelf/src/piece.rs", &["HEADER_BYTES"]),
+    ("node/crates/storage/shelf/src/record.rs", &["HEADER_BYTES"]),
+    ("node/crates/storage/shelf/src/state_cache.rs", &["ROW_OVERHEAD_BYTES"]),
+    (
+        "node/crates/protocols/smtp-wire/src/reply.rs",
         &["LINE_OVERHEAD_BYTES", "TEXT_BYTES_MAX"],
     ),
     ("node/services/auth/src/argon2id.rs", &["HASH_BYTES"]),

@@ -101,7 +101,7 @@ pub(super) struct Catalogue {
 
 impl Catalogue {
     pub(super) fn read(language: Language, file: &str) -> Self {
-        let path = format!("crates/localization/catalogues/{}/{file}.ftl", language.tag());
+        let path = format!("crates/base/localization/catalogues/{}/{file}.ftl", language.tag());
         Self::parse(file, &fs::read_to_string(node_directory().join(path)).unwrap())
     }
 

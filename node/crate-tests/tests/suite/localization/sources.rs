@@ -51,13 +51,9 @@ fn collect_ids(directory: &Path, ids: &mut BTreeSet<String>) {
 fn used_ids() -> BTreeSet<String> {
     let node = node_directory();
     let mut crates = vec![node.clone(), node.join("../cli")];
-    for parent in ["crates", "services"] {
-        crates.extend(
-            fs::read_dir(node.join(parent))
-                .unwrap()
-                .map(|entry| entry.unwrap().path()),
-        );
-    }
+    let children = |directory| fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
+    crates.extend(children(node.join("crates")).flat_map(children));
+    crates.extend(children(node.join("services")));
     let mut ids = BTreeSet::new();
     for directory in crates {
         let manifest = fs::read_to_string(directory.join("Cargo.toml")).unwrap_or_default();

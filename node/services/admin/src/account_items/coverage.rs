@@ -138,10 +138,10 @@ fn assert_covered(stored: &BTreeSet<&str>, coverage: &[(&str, Coverage)]) {
 
 #[test]
 fn everything_stored_about_an_account_has_a_kind_or_a_reason() {
-    let objects = include_str!("../../../../crates/mailstore/src/record/object.rs");
+    let objects = include_str!("../../../../crates/storage/mailstore/src/record/object.rs");
     assert_covered(&variants(objects, "pub enum ObjectKind {"), OBJECT_KINDS);
-    let tables = include_str!("../../../../crates/mailstore/src/tables.rs");
+    let tables = include_str!("../../../../crates/storage/mailstore/src/tables.rs");
     assert_covered(&variants(tables, "\naccount_tables! {"), MAIL_TABLES);
-    let keys = include_str!("../../../../crates/cluster-directory/src/key.rs");
+    let keys = include_str!("../../../../crates/storage/cluster-directory/src/key.rs");
     assert_covered(&directory_tables(keys), DIRECTORY_TABLES);
 }

@@ -135,7 +135,10 @@ mod tests {
 
     #[test]
     fn every_translated_reason_is_one_that_a_probe_gives() {
-        let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../crates/inspect/src/selftest");
+        let directory = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../crates/administration/inspect/src/selftest"
+        );
         let files = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
         let probes = String::from_iter(files.map(|path| fs::read_to_string(path).unwrap_or_default()));
         for id in REASONS {

@@ -320,8 +320,8 @@ mod tests {
         let known = committed("released-fields.txt");
         let known = BTreeSet::from_iter(known.lines().map(str::to_owned));
         let are_current = [
-            committed("../../../docs/reference/openapi.json") == document(),
-            committed("../../../docs/reference/api.md") == reference_page(),
+            committed("../../../../docs/reference/openapi.json") == document(),
+            committed("../../../../docs/reference/api.md") == reference_page(),
             known.is_superset(&field_names()),
         ];
         assert_eq!(are_current, [true; 3], "run make api-docs");

@@ -211,7 +211,7 @@ mod tests {
     use super::*;
 
     fn read(path: &str) -> String {
-        std::fs::read_to_string(format!("{}/../../../{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+        std::fs::read_to_string(format!("{}/../../../../{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
     }
 
     #[test]
