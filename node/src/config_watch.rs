@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::admin::ConfigState;
 use cluster_config::compare::table_digests;
 use cluster_config::text::read_file;
 use cluster_config::{ClusterConfig, ConfigError};
+use futures::future::BoxFuture;
 use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::sync::watch;
@@ -89,16 +89,17 @@ fn written_weights(config: &ClusterConfig) -> BTreeMap<(String, String), u32> {
     weights.collect()
 }
 
-#[async_trait]
 impl Worker for ConfigWatch {
     const NAME: &'static str = "config-watch";
 
-    async fn work(&self) {
-        let mut parsed_text = None;
-        loop {
-            next_poll(CONFIG_CHECK_INTERVAL).await;
-            self.refresh(&mut parsed_text).await;
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut parsed_text = None;
+            loop {
+                next_poll(CONFIG_CHECK_INTERVAL).await;
+                self.refresh(&mut parsed_text).await;
+            }
+        })
     }
 }
 

@@ -8,7 +8,6 @@ use std::time::UNIX_EPOCH;
 
 use accounts::DROP_REASONS;
 use anyhow::Context;
-use async_trait::async_trait;
 use auth::LOGIN_OUTCOMES;
 use axum::Router;
 use axum::extract::State;
@@ -16,6 +15,7 @@ use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
 use axum::routing::get;
 use cluster_config::admin::{Encrypted, ShelfState};
+use futures::future::BoxFuture;
 use membership::readiness::Readiness;
 use metrics::{counter, describe_counter, describe_gauge, describe_histogram, gauge};
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
@@ -45,16 +45,17 @@ struct MetricsState {
     status: Arc<NodeStatus>,
 }
 
-#[async_trait]
 impl Worker for MetricsState {
     const NAME: &'static str = "gauges";
 
-    async fn work(&self) {
-        loop {
-            // Each scrape updates the gauges itself.
-            self.handle.run_upkeep();
-            tokio::time::sleep(GAUGE_UPDATE_INTERVAL).await;
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            loop {
+                // Each scrape updates the gauges itself.
+                self.handle.run_upkeep();
+                tokio::time::sleep(GAUGE_UPDATE_INTERVAL).await;
+            }
+        })
     }
 }
 

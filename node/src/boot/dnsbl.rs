@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::{Directory, RuleEffect};
+use futures::future::BoxFuture;
 use ingress::dns::{ListedRules, RuleSource};
 use mail_model::Domain;
 use screening::Screening;
@@ -14,19 +14,20 @@ pub(super) struct ScreeningRules(pub(super) Screening);
 
 struct Snapshot(SiteRules);
 
-#[async_trait]
 impl RuleSource for ScreeningRules {
-    async fn load(&self, directory: &Directory) -> Option<Arc<dyn ListedRules>> {
-        match self.0.lists().site_rules(directory).await {
-            Ok(rules) => {
-                let snapshot: Arc<dyn ListedRules> = Arc::new(Snapshot(rules?));
-                Some(snapshot)
+    fn load<'a>(&'a self, directory: &'a Directory) -> BoxFuture<'a, Option<Arc<dyn ListedRules>>> {
+        Box::pin(async move {
+            match self.0.lists().site_rules(directory).await {
+                Ok(rules) => {
+                    let snapshot: Arc<dyn ListedRules> = Arc::new(Snapshot(rules?));
+                    Some(snapshot)
+                }
+                Err(error) => {
+                    tracing::debug!(%error, "failed to read the site's rules for the DNS lists, will retry");
+                    None
+                }
             }
-            Err(error) => {
-                tracing::debug!(%error, "failed to read the site's rules for the DNS lists, will retry");
-                None
-            }
-        }
+        })
     }
 }
 

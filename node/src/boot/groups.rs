@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use anyhow::anyhow;
-use async_trait::async_trait;
 use cluster_config::{Listener, Role, tls};
 use cluster_directory::{BootstrapCluster, Directory, InitialPolicy, NewNode, NewReplica, NewShelf, Read};
+use futures::future::BoxFuture;
 use mail_model::LevelMark;
 use membership::machines::PeerAddresses;
 use node_base::clock::now_ms;
@@ -105,28 +105,29 @@ pub(crate) fn start_maintenance(
 /// that bootstrapped the system group may be gone.
 struct Bootstrapper(Arc<Setup>, Directory);
 
-#[async_trait]
 impl Worker for Bootstrapper {
     const NAME: &'static str = "founder";
 
-    async fn work(&self) {
-        let Self(setup, directory) = self;
-        loop {
-            let outcome = match directory.cluster(Read::Local).await {
-                Ok(Some(_)) => return,
-                Ok(None) => directory
-                    .change(bootstrap_command(setup))
-                    .await
-                    .map(drop)
-                    .map_err(|error| anyhow!(error)),
-                Err(error) => Err(error.into()),
-            };
-            match outcome {
-                Ok(()) => return tracing::info!("the directory is bootstrapped"),
-                Err(error) => tracing::debug!(%error, "the directory is not bootstrapped yet"),
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let Self(setup, directory) = self;
+            loop {
+                let outcome = match directory.cluster(Read::Local).await {
+                    Ok(Some(_)) => return,
+                    Ok(None) => directory
+                        .change(bootstrap_command(setup))
+                        .await
+                        .map(drop)
+                        .map_err(|error| anyhow!(error)),
+                    Err(error) => Err(error.into()),
+                };
+                match outcome {
+                    Ok(()) => return tracing::info!("the directory is bootstrapped"),
+                    Err(error) => tracing::debug!(%error, "the directory is not bootstrapped yet"),
+                }
+                sleep(BOOTSTRAP_RETRY_INTERVAL).await;
             }
-            sleep(BOOTSTRAP_RETRY_INTERVAL).await;
-        }
+        })
     }
 }
 

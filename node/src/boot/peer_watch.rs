@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::{Directory, Read, Subject};
+use futures::future::BoxFuture;
 use mail_model::NodeId;
 use membership::context::NodeContext;
 use node_base::events::EventKind;
@@ -83,48 +83,51 @@ impl PeerWatch {
     }
 }
 
-#[async_trait]
 impl Worker for PeerWatch {
     const NAME: &'static str = "node-events";
 
-    async fn work(&self) {
-        let (local, journal) = (&self.0, &self.0.journal);
-        // Nodes that start together cannot reach each other at first.
-        sleep(PEER_EVENTS_STARTUP_DELAY).await;
-        let mut state = ReportedState::default();
-        loop {
-            let current = Snapshot {
-                silent_nodes: self.silent_nodes().await,
-                clock_warning: local.clock_warning(),
-            };
-            let (nodes, clock) = state.update(current);
-            for (node, is_silent) in nodes {
-                if local.machines.current().has_removed(node) {
-                    continue;
-                }
-                let (name, local_name) = (local.names.node(node), &local.name);
-                let (kind, text) = if is_silent {
-                    (
-                        EventKind::NodeSilent,
-                        format!("node {name} does not answer {local_name}"),
-                    )
-                } else {
-                    (EventKind::NodeBack, format!("node {name} answers {local_name} again"))
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (local, journal) = (&self.0, &self.0.journal);
+            // Nodes that start together cannot reach each other at first.
+            sleep(PEER_EVENTS_STARTUP_DELAY).await;
+            let mut state = ReportedState::default();
+            loop {
+                let current = Snapshot {
+                    silent_nodes: self.silent_nodes().await,
+                    clock_warning: local.clock_warning(),
                 };
-                journal.record(kind, Subject::Node(node), text);
-            }
-            if let Some(clock) = clock {
-                let (name, subject) = (&local.name, Subject::Node(local.id));
-                match clock {
-                    Some(problem) => journal.record(EventKind::ClockOff, subject, format!("node {name}: {problem}")),
-                    None => {
-                        let text = format!("the clock of node {name} is right again");
-                        journal.record(EventKind::ClockRight, subject, text);
+                let (nodes, clock) = state.update(current);
+                for (node, is_silent) in nodes {
+                    if local.machines.current().has_removed(node) {
+                        continue;
+                    }
+                    let (name, local_name) = (local.names.node(node), &local.name);
+                    let (kind, text) = if is_silent {
+                        (
+                            EventKind::NodeSilent,
+                            format!("node {name} does not answer {local_name}"),
+                        )
+                    } else {
+                        (EventKind::NodeBack, format!("node {name} answers {local_name} again"))
+                    };
+                    journal.record(kind, Subject::Node(node), text);
+                }
+                if let Some(clock) = clock {
+                    let (name, subject) = (&local.name, Subject::Node(local.id));
+                    match clock {
+                        Some(problem) => {
+                            journal.record(EventKind::ClockOff, subject, format!("node {name}: {problem}"))
+                        }
+                        None => {
+                            let text = format!("the clock of node {name} is right again");
+                            journal.record(EventKind::ClockRight, subject, text);
+                        }
                     }
                 }
+                next_poll(PEER_WATCH_INTERVAL).await;
             }
-            next_poll(PEER_WATCH_INTERVAL).await;
-        }
+        })
     }
 }
 

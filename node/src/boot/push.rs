@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::PushConfig;
 use cluster_directory::{Directory, Read};
+use futures::future::BoxFuture;
 use jmap_server::PushService;
 use mail_model::Level;
 use membership::context::NodeContext;
@@ -33,23 +33,24 @@ pub(super) struct VapidKeyFollower {
     pub(super) service: Arc<PushService>,
 }
 
-#[async_trait]
 impl Worker for VapidKeyFollower {
     const NAME: &'static str = "push keys";
 
-    async fn work(&self) {
-        self.local.machines.wait_for_level(Level::PUSH_SUBSCRIPTIONS).await;
-        let mut known = None;
-        loop {
-            match self.local.wrapping_keys(&self.directory, Read::Local).await {
-                Ok(keys) if known.as_ref() == Some(&keys) => {}
-                Ok(keys) => {
-                    self.service.set_secrets(&keys.derive_secrets(VAPID_CONTEXT));
-                    known = Some(keys);
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.local.machines.wait_for_level(Level::PUSH_SUBSCRIPTIONS).await;
+            let mut known = None;
+            loop {
+                match self.local.wrapping_keys(&self.directory, Read::Local).await {
+                    Ok(keys) if known.as_ref() == Some(&keys) => {}
+                    Ok(keys) => {
+                        self.service.set_secrets(&keys.derive_secrets(VAPID_CONTEXT));
+                        known = Some(keys);
+                    }
+                    Err(error) => tracing::debug!(%error, "failed to read the secret for push messages, will retry"),
                 }
-                Err(error) => tracing::debug!(%error, "failed to read the secret for push messages, will retry"),
+                next_poll(PUSH_KEY_CHECK_INTERVAL).await;
             }
-            next_poll(PUSH_KEY_CHECK_INTERVAL).await;
-        }
+        })
     }
 }

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::Subject;
+use futures::future::BoxFuture;
 use membership::context::NodeContext;
 use net::certificate::ServiceCertificate;
 use node_base::events::EventKind;
@@ -19,32 +19,33 @@ pub(super) struct Reload {
     pub(super) hangup: Mutex<Signal>,
 }
 
-#[async_trait]
 impl Worker for Reload {
     const NAME: &'static str = "reload";
 
-    async fn work(&self) {
-        let NodeContext {
-            name: node,
-            id,
-            journal,
-            ..
-        } = &*self.node;
-        let mut hangup = self.hangup.lock().await;
-        while hangup.recv().await.is_some() {
-            let certificate = self.certificate.clone();
-            let reloaded = async { spawn_blocking(move || certificate.reload()).await? };
-            let (kind, text) = match reloaded.await {
-                Ok(()) => (
-                    EventKind::NodeReloaded,
-                    format!("node {node} has read its certificate again"),
-                ),
-                Err(error) => (
-                    EventKind::ReloadFailed,
-                    format!("node {node} keeps its old certificate: {error:#}"),
-                ),
-            };
-            journal.record(kind, Subject::Node(*id), text);
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let NodeContext {
+                name: node,
+                id,
+                journal,
+                ..
+            } = &*self.node;
+            let mut hangup = self.hangup.lock().await;
+            while hangup.recv().await.is_some() {
+                let certificate = self.certificate.clone();
+                let reloaded = async { spawn_blocking(move || certificate.reload()).await? };
+                let (kind, text) = match reloaded.await {
+                    Ok(()) => (
+                        EventKind::NodeReloaded,
+                        format!("node {node} has read its certificate again"),
+                    ),
+                    Err(error) => (
+                        EventKind::ReloadFailed,
+                        format!("node {node} keeps its old certificate: {error:#}"),
+                    ),
+                };
+                journal.record(kind, Subject::Node(*id), text);
+            }
+        })
     }
 }

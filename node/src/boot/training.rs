@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use async_trait::async_trait;
 use cluster_config::NodeConfig;
 use cluster_config::admin::TrainFilters;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
 use screening::learning::OtherMachines;
@@ -20,21 +19,22 @@ pub(super) struct TrainingForwarder {
     timeouts: Mutex<BTreeMap<String, Instant>>,
 }
 
-#[async_trait]
 impl OtherMachines for TrainingForwarder {
-    async fn forward(&self, call: &TrainFilters) {
-        let cluster = self.local.cluster();
-        // Nodes with the same host share their filters.
-        let mut machines = BTreeMap::<&str, Vec<&NodeConfig>>::new();
-        for node in cluster.nodes.iter().filter(|node| !node.is_storage_only()) {
-            machines.entry(node.host.as_str()).or_default().push(node);
-        }
-        machines.retain(|_, nodes| nodes.iter().all(|node| node.name.as_str() != self.local.name));
-        let mut calls = Vec::new();
-        for nodes in machines.values() {
-            calls.push(self.send_to_one(nodes, call));
-        }
-        join_all(calls).await;
+    fn forward<'a>(&'a self, call: &'a TrainFilters) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            let cluster = self.local.cluster();
+            // Nodes with the same host share their filters.
+            let mut machines = BTreeMap::<&str, Vec<&NodeConfig>>::new();
+            for node in cluster.nodes.iter().filter(|node| !node.is_storage_only()) {
+                machines.entry(node.host.as_str()).or_default().push(node);
+            }
+            machines.retain(|_, nodes| nodes.iter().all(|node| node.name.as_str() != self.local.name));
+            let mut calls = Vec::new();
+            for nodes in machines.values() {
+                calls.push(self.send_to_one(nodes, call));
+            }
+            join_all(calls).await;
+        })
     }
 }
 

@@ -9,7 +9,6 @@ use accounts::holds::HoldWorker;
 use accounts::{DeletedMailWorker, FolderExpiry, PersonCreator};
 use admin::HeldMailMonitor;
 use alerts::ProblemMonitor;
-use async_trait::async_trait;
 use auth::{IssuerWatch, LoginRecorder, ScramWatch};
 use backup::{BackupScheduler, BackupWorker};
 use cluster_config::NodeConfig;
@@ -19,6 +18,7 @@ use delivery::theft::SuspicionMonitor;
 use delivery::undeliverable::UndeliverableExpiry;
 use delivery::{CloseWorker, DeliveryContext, QueueWorker, TrafficReporter};
 use dkim::{DkimFollower, DkimRotator};
+use futures::future::BoxFuture;
 use ingress::acme::{CertificateFollower, Orderer};
 use ingress::dns::Publisher;
 use jmap_server::{PushWorker, SubmissionWorker};
@@ -357,26 +357,28 @@ pub(super) fn start_sending(
 /// Writes the events of this node into the directory.
 struct JournalWorker(Journal, Directory);
 
-#[async_trait]
 impl Worker for JournalWorker {
     const NAME: &'static str = "journal";
 
-    async fn work(&self) {
-        let Self(journal, directory) = self;
-        journal.clone().run(directory.clone()).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let Self(journal, directory) = self;
+            journal.clone().run(directory.clone()).await;
+        })
     }
 }
 
 /// Runs a [`Sweeper`].
 struct SweepWorker(Sweeper);
 
-#[async_trait]
 impl Worker for SweepWorker {
     const NAME: &'static str = "sweeper";
 
-    async fn work(&self) {
-        let count_woken =
-            |messages: u32| metrics::counter!("holdfast_snoozed_messages_woken_total").increment(messages.into());
-        self.0.run(count_woken).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let count_woken =
+                |messages: u32| metrics::counter!("holdfast_snoozed_messages_woken_total").increment(messages.into());
+            self.0.run(count_woken).await;
+        })
     }
 }

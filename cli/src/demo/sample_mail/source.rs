@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use anyhow::Context;
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use jiff::ZonedDateTime;
 use mail_model::Uid;
 use mail_transfer::Error;
@@ -41,42 +41,49 @@ impl SampleSource {
     }
 }
 
-#[async_trait]
 impl Source for SampleSource {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let folders = self.names.iter().map(|&(name, special_use)| SourceFolder {
-            name: name.split('/').map(str::to_owned).collect(),
-            special_use,
-            view: None,
-        });
-        Ok(Catalog {
-            folders: folders.collect(),
-            ..Catalog::default()
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let folders = self.names.iter().map(|&(name, special_use)| SourceFolder {
+                name: name.split('/').map(str::to_owned).collect(),
+                special_use,
+                view: None,
+            });
+            Ok(Catalog {
+                folders: folders.collect(),
+                ..Catalog::default()
+            })
         })
     }
 
-    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
-        Ok(self.folders[folder]
-            .iter()
-            .map(|message| message.bytes.len() as u64)
-            .sum())
+    fn bytes(&mut self, folder: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move {
+            Ok(self.folders[folder]
+                .iter()
+                .map(|message| message.bytes.len() as u64)
+                .sum())
+        })
     }
 
-    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        let messages = &self.folders[folder];
-        let selected = messages.iter().filter(|message| selection.contains(message.entry.uid));
-        self.remaining = selected.cloned().collect();
-        self.uid_next = messages
-            .last()
-            .and_then(|last| last.entry.uid.next())
-            .unwrap_or(Uid::MIN);
-        Ok(None)
+    fn open(&mut self, folder: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move {
+            let messages = &self.folders[folder];
+            let selected = messages.iter().filter(|message| selection.contains(message.entry.uid));
+            self.remaining = selected.cloned().collect();
+            self.uid_next = messages
+                .last()
+                .and_then(|last| last.entry.uid.next())
+                .unwrap_or(Uid::MIN);
+            Ok(None)
+        })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        Ok(self
-            .remaining
-            .pop_front()
-            .map_or(Item::End(self.uid_next), Item::Message))
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move {
+            Ok(self
+                .remaining
+                .pop_front()
+                .map_or(Item::End(self.uid_next), Item::Message))
+        })
     }
 }

@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex};
 
-use async_trait::async_trait;
 use cluster_config::admin::TrainFilters;
+use futures::future::BoxFuture;
 use node_testing::TestServices;
 use screening::learning::{FilterTrainer, OtherMachines, TrainingHistory};
 use tokio::time::Instant;
@@ -11,10 +11,11 @@ use tokio::time::Instant;
 #[derive(Default)]
 struct Forwarded(Mutex<Vec<TrainFilters>>);
 
-#[async_trait]
 impl OtherMachines for Forwarded {
-    async fn forward(&self, call: &TrainFilters) {
-        self.0.lock().unwrap().push(call.clone());
+    fn forward<'a>(&'a self, call: &'a TrainFilters) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            self.0.lock().unwrap().push(call.clone());
+        })
     }
 }
 

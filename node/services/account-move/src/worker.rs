@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use cluster_directory::{AccountMove, AccountMoveStep, MoveStage, Read};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, GroupId, Level};
 use mailstore::StoreError;
 use mailstore::front::ErrorClass;
@@ -34,21 +34,22 @@ struct Retry {
     failing_since: Instant,
 }
 
-#[async_trait]
 impl Worker for MoveWorker {
     const NAME: &'static str = "account mover";
 
     /// Runs forever. Cancel safe: the next leader continues.
-    async fn work(&self) {
-        loop {
-            while !self.is_in_charge() {
-                next_poll(MOVE_POLL_INTERVAL).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            loop {
+                while !self.is_in_charge() {
+                    next_poll(MOVE_POLL_INTERVAL).await;
+                }
+                tokio::select! {
+                    () = self.run_moves() => {}
+                    () = self.run_audits() => {}
+                }
             }
-            tokio::select! {
-                () = self.run_moves() => {}
-                () = self.run_audits() => {}
-            }
-        }
+        })
     }
 }
 

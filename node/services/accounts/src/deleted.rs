@@ -9,10 +9,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::admin::group_list;
 use cluster_config::limits::UNDELETE_DAYS_DEFAULT;
 use cluster_directory::{Directory, HoldsVersion, Policy, Read, Subject, Unavailable};
+use futures::future::BoxFuture;
 use inspect::amounts::bytes;
 use mail_model::{AccountId, GroupId};
 use mailstore::Mailstore;
@@ -68,13 +68,14 @@ pub struct DeletedMailWorker {
     pub local: Arc<NodeContext>,
 }
 
-#[async_trait]
 impl Worker for DeletedMailWorker {
     const NAME: &'static str = "deleted-mail";
 
     /// Runs forever. Cancel safe: a proposed entry either takes effect completely or not at all.
-    async fn work(&self) {
-        tokio::join!(self.follow_policy(), self.expire_by_age(), self.free_space());
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(self.follow_policy(), self.expire_by_age(), self.free_space());
+        })
     }
 }
 

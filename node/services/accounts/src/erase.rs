@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use cluster_directory::{BeginErasure, ChangeError, Directory, EndErasure, Read, RemovedSummary, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, GroupId};
 use mailstore::limits::{SWEEP_INTERVAL, SWEEPS_PER_YIELD};
 use mailstore::{Mailstore, StoreError};
@@ -40,10 +40,9 @@ pub enum EraseError {
 }
 
 /// Deletes what refers to an account outside its own group, such as its roles in mailing lists.
-#[async_trait]
 pub trait ErasureCleanup: Send + Sync {
     /// Runs after the mail is erased, and again in each round until it succeeds. The tombstone stays that long.
-    async fn clean_up(&self, removed: &RemovedSummary) -> Result<(), EraseError>;
+    fn clean_up<'a>(&'a self, removed: &'a RemovedSummary) -> BoxFuture<'a, Result<(), EraseError>>;
 }
 
 /// The worker that erases the mail of removed accounts.
@@ -56,20 +55,21 @@ pub struct Eraser {
     waiting: Mutex<BTreeSet<AccountId>>,
 }
 
-#[async_trait]
 impl Worker for Eraser {
     const NAME: &'static str = "eraser";
 
     /// Runs forever. Cancel safe: every step may be repeated.
-    async fn work(&self) {
-        let mut ticker = tokio::time::interval(SWEEP_INTERVAL);
-        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        loop {
-            ticker.tick().await;
-            if let Err(error) = self.run_round(now_ms()).await {
-                tracing::debug!(%error, "failed to list removed accounts, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut ticker = tokio::time::interval(SWEEP_INTERVAL);
+            ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+            loop {
+                ticker.tick().await;
+                if let Err(error) = self.run_round(now_ms()).await {
+                    tracing::debug!(%error, "failed to list removed accounts, will retry");
+                }
             }
-        }
+        })
     }
 }
 
@@ -216,10 +216,9 @@ mod tests {
     /// Says whether it succeeds.
     struct Cleanup(bool);
 
-    #[async_trait]
     impl ErasureCleanup for Cleanup {
-        async fn clean_up(&self, _: &RemovedSummary) -> Result<(), EraseError> {
-            self.0.then_some(()).ok_or(EraseError::Cleanup("no leader".to_owned()))
+        fn clean_up<'a>(&'a self, _: &'a RemovedSummary) -> BoxFuture<'a, Result<(), EraseError>> {
+            Box::pin(async move { self.0.then_some(()).ok_or(EraseError::Cleanup("no leader".to_owned())) })
         }
     }
 

@@ -11,8 +11,8 @@ mod by_rule;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::{AccountState, AccountSummary, Directory, HoldsVersion, Policy, Read, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, FlagSet, GroupId, MailboxId, SpecialUse, SystemFlags, Uid};
 use mailstore::command::StoreMode;
 use mailstore::front::Freshness;
@@ -47,13 +47,14 @@ fn retention(policy: &Policy) -> Retention {
     ]
 }
 
-#[async_trait]
 impl Worker for FolderExpiry {
     const NAME: &'static str = "folder-expiry";
 
     /// Cancel safe: the next round completes an interrupted one.
-    async fn work(&self) {
-        tokio::join!(Box::pin(self.follow_policy()), Box::pin(by_rule::work(self)));
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(Box::pin(self.follow_policy()), Box::pin(by_rule::work(self)));
+        })
     }
 }
 

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use async_trait::async_trait;
 use cluster_directory::{AccountState, AccountStep, Directory, PersonChange, Read, Unavailable, UpdateAccount};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Level};
 use mailstore::Mailstore;
 use node_base::poll::next_poll;
@@ -34,21 +34,22 @@ struct Scan {
     lacking: BTreeMap<AccountId, Instant>,
 }
 
-#[async_trait]
 impl Worker for PersonCreator {
     const NAME: &'static str = "persons";
 
-    async fn work(&self) {
-        loop {
-            // Only a scan from the start finds a restored account.
-            let (mut scan, started) = (Scan::default(), Instant::now());
-            while started.elapsed() < scan_interval(PERSON_RESCAN_INTERVAL, scan.read_count) {
-                next_poll(PERSON_POLL_INTERVAL).await;
-                if let Err(error) = self.round(&mut scan, Instant::now()).await {
-                    tracing::debug!(%error, "failed to find the accounts without a uid, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            loop {
+                // Only a scan from the start finds a restored account.
+                let (mut scan, started) = (Scan::default(), Instant::now());
+                while started.elapsed() < scan_interval(PERSON_RESCAN_INTERVAL, scan.read_count) {
+                    next_poll(PERSON_POLL_INTERVAL).await;
+                    if let Err(error) = self.round(&mut scan, Instant::now()).await {
+                        tracing::debug!(%error, "failed to find the accounts without a uid, will retry");
+                    }
                 }
             }
-        }
+        })
     }
 }
 

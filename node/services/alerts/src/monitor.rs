@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use delivery::DeliveryContext;
-use futures::future::{join, join_all};
+use futures::future::{BoxFuture, join, join_all};
 use inspect::cluster_status::{ClusterStatus, NodeState, SiteRoleName};
 use inspect::problem::ProblemKind;
 use mail_model::NodeId;
@@ -36,27 +35,28 @@ pub struct ProblemMonitor {
     pub smtp_client: Option<SmtpClient>,
 }
 
-#[async_trait]
 impl Worker for ProblemMonitor {
     const NAME: &'static str = "problem-monitor";
 
-    async fn work(&self) {
-        describe_metrics();
-        // A recipient that cannot be reached falls behind, and then skips the oldest alerts. It delays no other recipient.
-        let outbox = broadcast::Sender::new(ALERTS_PENDING_MAX);
-        let mut mailers = Vec::new();
-        if let Some(config) = &self.reports.node.config.alerts {
-            for to in &config.to {
-                let mailer = Mailer {
-                    delivery: &self.delivery,
-                    smtp_client: self.smtp_client.as_ref(),
-                    from: config.from.as_ref(),
-                    to,
-                };
-                mailers.push(mailer.run(outbox.subscribe()));
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_metrics();
+            // A recipient that cannot be reached falls behind, and then skips the oldest alerts. It delays no other recipient.
+            let outbox = broadcast::Sender::new(ALERTS_PENDING_MAX);
+            let mut mailers = Vec::new();
+            if let Some(config) = &self.reports.node.config.alerts {
+                for to in &config.to {
+                    let mailer = Mailer {
+                        delivery: &self.delivery,
+                        smtp_client: self.smtp_client.as_ref(),
+                        from: config.from.as_ref(),
+                        to,
+                    };
+                    mailers.push(mailer.run(outbox.subscribe()));
+                }
             }
-        }
-        join(self.poll(&outbox), join_all(mailers)).await;
+            join(self.poll(&outbox), join_all(mailers)).await;
+        })
     }
 }
 

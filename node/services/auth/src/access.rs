@@ -19,9 +19,9 @@ use std::net::IpAddr;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use async_trait::async_trait;
 use cluster_directory::{AccessFeed, AccessUpdate, Account, Directory, Read, Stage};
 use futures::StreamExt;
+use futures::future::BoxFuture;
 use mail_model::AccountId;
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
@@ -79,18 +79,19 @@ pub struct Pass {
     _share_task: Option<AbortOnDropHandle<()>>,
 }
 
-#[async_trait]
 impl Worker for Access {
     const NAME: &'static str = "access";
 
     /// Revokes passes until the node stops.
-    async fn work(&self) {
-        let mut feed = self.shared.directory.subscribe_access();
-        // After a panic, updates may have been missed.
-        self.shared.registry().schedule_checks(AccessUpdate::RecheckAll);
-        while self.wait_for_check(&mut feed).await {
-            self.run_pending_checks().await;
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut feed = self.shared.directory.subscribe_access();
+            // After a panic, updates may have been missed.
+            self.shared.registry().schedule_checks(AccessUpdate::RecheckAll);
+            while self.wait_for_check(&mut feed).await {
+                self.run_pending_checks().await;
+            }
+        })
     }
 }
 

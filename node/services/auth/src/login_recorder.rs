@@ -8,8 +8,8 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::Subject;
+use futures::future::BoxFuture;
 use mail_model::NodeId;
 use node_base::events::{EventKind, Journal};
 use node_base::worker::Worker;
@@ -75,16 +75,17 @@ impl LoginRecorder {
     }
 }
 
-#[async_trait]
 impl Worker for LoginRecorder {
     const NAME: &'static str = "log-ins";
 
-    async fn work(&self) {
-        tokio::join!(
-            self.save_known_clients(),
-            self.record_last_logins(),
-            self.report_guessing()
-        );
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(
+                self.save_known_clients(),
+                self.record_last_logins(),
+                self.report_guessing()
+            );
+        })
     }
 }
 

@@ -1,18 +1,21 @@
 //! What logins need from the server that accounts migrate from. The service `migration` implements it.
 
-use async_trait::async_trait;
 use cluster_directory::{LoginRecord, Stage, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Secret};
 use tokio::io::{AsyncRead, AsyncWrite};
 
 /// The old server of a migration.
-#[async_trait]
 pub trait OldServer: Send + Sync {
     /// Whether the old server accepts this password for the account. It no longer counts once a password was set after the switch.
-    async fn check_password(&self, account: &LoginRecord, password: &Secret) -> Result<bool, Unavailable>;
+    fn check_password<'a>(
+        &'a self,
+        account: &'a LoginRecord,
+        password: &'a Secret,
+    ) -> BoxFuture<'a, Result<bool, Unavailable>>;
 
     /// Logs in to the account there, for a client that has authenticated here.
-    async fn connect(&self, account: AccountId, protocol: MailProtocol) -> Result<Upstream, Unavailable>;
+    fn connect(&self, account: AccountId, protocol: MailProtocol) -> BoxFuture<'_, Result<Upstream, Unavailable>>;
 }
 
 /// A protocol whose sessions can be passed to the old server.
@@ -60,15 +63,20 @@ mod tests {
     /// Accepts one password, or is down.
     struct FakeServer(Mutex<Option<&'static str>>);
 
-    #[async_trait]
     impl OldServer for FakeServer {
-        async fn check_password(&self, _: &LoginRecord, password: &Secret) -> Result<bool, Unavailable> {
-            let reason = "down".to_owned();
-            Ok(self.0.lock().unwrap().ok_or(Unavailable { reason })? == password.expose())
+        fn check_password<'a>(
+            &'a self,
+            _: &'a LoginRecord,
+            password: &'a Secret,
+        ) -> BoxFuture<'a, Result<bool, Unavailable>> {
+            Box::pin(async move {
+                let reason = "down".to_owned();
+                Ok(self.0.lock().unwrap().ok_or(Unavailable { reason })? == password.expose())
+            })
         }
 
-        async fn connect(&self, _: AccountId, _: MailProtocol) -> Result<Upstream, Unavailable> {
-            unreachable!("no session is opened")
+        fn connect(&self, _: AccountId, _: MailProtocol) -> BoxFuture<'_, Result<Upstream, Unavailable>> {
+            Box::pin(async move { unreachable!("no session is opened") })
         }
     }
 

@@ -2,15 +2,18 @@
 
 use std::time::Duration;
 
-use async_trait::async_trait;
 use cluster_directory::{SourceEntry, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::Secret;
 
 /// The directory server that accounts are copied from. The service `directory-sync` implements it.
-#[async_trait]
 pub trait PasswordSource: Send + Sync {
     /// Asks about the person's password, which is not empty. During an outage it fails at once.
-    async fn check_password(&self, person: &SourceEntry, password: &Secret) -> Result<SourceAnswer, Unavailable>;
+    fn check_password<'a>(
+        &'a self,
+        person: &'a SourceEntry,
+        password: &'a Secret,
+    ) -> BoxFuture<'a, Result<SourceAnswer, Unavailable>>;
 
     /// Whether it goes on accepting a password for a while after a change, as Active Directory does.
     fn accepts_previous_password(&self) -> bool;

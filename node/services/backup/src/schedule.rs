@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::{BackupState, BeginBackupRun, Directory, Read, SetBackupDestination};
+use futures::future::BoxFuture;
 use jiff::civil::{Date, Time};
 use jiff::{ToSpan, ZonedDateTime};
 use mail_model::GroupId;
@@ -29,19 +29,20 @@ pub struct BackupScheduler {
     pub status: BackupStatus,
 }
 
-#[async_trait]
 impl Worker for BackupScheduler {
     const NAME: &'static str = "backup-schedule";
 
-    async fn work(&self) {
-        loop {
-            sleep(BACKUP_SCHEDULE_INTERVAL).await;
-            if self.local.replicator.leads(GroupId::SYSTEM)
-                && let Err(error) = self.round(&self.directory).await
-            {
-                tracing::debug!(%error, "failed to run the backup schedule, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            loop {
+                sleep(BACKUP_SCHEDULE_INTERVAL).await;
+                if self.local.replicator.leads(GroupId::SYSTEM)
+                    && let Err(error) = self.round(&self.directory).await
+                {
+                    tracing::debug!(%error, "failed to run the backup schedule, will retry");
+                }
             }
-        }
+        })
     }
 }
 

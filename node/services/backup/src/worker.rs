@@ -7,8 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::{BackupDestination, BackupState, Directory, Part, Read, ReportBackup, Subject};
+use futures::future::BoxFuture;
 use mail_model::{GroupId, Level};
 use membership::context::NodeContext;
 use node_base::clock::now_ms;
@@ -47,29 +47,30 @@ struct WorkerState {
     ended: Arc<Notify>,
 }
 
-#[async_trait]
 impl Worker for BackupWorker {
     const NAME: &'static str = "backup";
 
-    async fn work(&self) {
-        let (replicator, mut worker_state) = (&self.0.replicator, WorkerState::default());
-        self.wait_for_level().await;
-        let mut follower = DirectoryFollower::new(replicator, &self.1, &[Part::Backup, Part::Topology]);
-        loop {
-            let applied = replicator.applied(GroupId::SYSTEM);
-            self.refresh(&mut worker_state, applied).await;
-            let pause = match self.round(&mut worker_state) {
-                true => BACKUP_REPORT_INTERVAL,
-                false => BACKUP_CHECK_INTERVAL,
-            };
-            tokio::select! {
-                () = next_poll(pause) => {}
-                () = worker_state.ended.notified() => {}
-                () = follower.changed(), if worker_state.context.is_some() => {}
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (replicator, mut worker_state) = (&self.0.replicator, WorkerState::default());
+            self.wait_for_level().await;
+            let mut follower = DirectoryFollower::new(replicator, &self.1, &[Part::Backup, Part::Topology]);
+            loop {
+                let applied = replicator.applied(GroupId::SYSTEM);
+                self.refresh(&mut worker_state, applied).await;
+                let pause = match self.round(&mut worker_state) {
+                    true => BACKUP_REPORT_INTERVAL,
+                    false => BACKUP_CHECK_INTERVAL,
+                };
+                tokio::select! {
+                    () = next_poll(pause) => {}
+                    () = worker_state.ended.notified() => {}
+                    () = follower.changed(), if worker_state.context.is_some() => {}
+                }
+                // Debounce: changes usually come in bursts.
+                sleep(BACKUP_CHECK_INTERVAL_MIN).await;
             }
-            // Debounce: changes usually come in bursts.
-            sleep(BACKUP_CHECK_INTERVAL_MIN).await;
-        }
+        })
     }
 }
 

@@ -1,6 +1,6 @@
 //! The interface through which the outbound queue tells the service `scheduling` about bounces. Neither depends on the other.
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Address};
 
 /// A submitted message that has failed for some recipients at other sites. Its sender has got a DSN.
@@ -16,8 +16,7 @@ pub struct BouncedMessage {
 }
 
 /// Learns of the bounces that this site writes. Anybody can forge those of other sites.
-#[async_trait]
 pub trait BounceListener: Send + Sync {
     /// It may be called again for the same bounce.
-    async fn bounced(&self, message: BouncedMessage);
+    fn bounced(&self, message: BouncedMessage) -> BoxFuture<'_, ()>;
 }

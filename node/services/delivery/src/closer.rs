@@ -1,6 +1,6 @@
 //! The worker that closes deliveries whose senders have seen our reply.
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mailstore::Mailstore;
 use mailstore::front::DeliveryCloser;
 use node_base::worker::Worker;
@@ -16,11 +16,12 @@ impl CloseWorker {
     }
 }
 
-#[async_trait]
 impl Worker for CloseWorker {
     const NAME: &'static str = "delivery-closer";
 
-    async fn work(&self) {
-        self.0.run().await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.0.run().await;
+        })
     }
 }

@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, OnceLock};
 
-use async_trait::async_trait;
 use cluster_directory::Recipient;
+use futures::future::BoxFuture;
 use mail_model::ListFacts;
 
 /// A message that is offered to a list.
@@ -19,10 +19,9 @@ pub struct ListOffer<'a> {
 }
 
 /// Asks a mailing list whether it rejects a message.
-#[async_trait]
 pub trait ListCheck: Send + Sync {
     /// Returns the text for the sender, if the list rejects the message.
-    async fn refusal(&self, offer: ListOffer<'_>) -> Option<String>;
+    fn refusal<'a>(&'a self, offer: ListOffer<'a>) -> BoxFuture<'a, Option<String>>;
 }
 
 /// Holds the [`ListCheck`], which is built later than the delivery context.

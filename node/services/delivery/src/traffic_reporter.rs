@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use anyhow::Result;
-use async_trait::async_trait;
 use cluster_directory::{ChangeError, Read, ReportTraffic, Traffic};
+use futures::future::BoxFuture;
 use mail_model::{Level, NodeId};
 use mailstore::front::{LedQueues, QueueKind};
 use node_base::worker::Worker;
@@ -25,21 +25,22 @@ pub struct TrafficReporter {
     pub node: NodeId,
 }
 
-#[async_trait]
 impl Worker for TrafficReporter {
     const NAME: &'static str = "statistics";
 
-    async fn work(&self) {
-        let mut reported_at: Option<Instant> = None;
-        loop {
-            sleep(TRAFFIC_REPORT_INTERVAL).await;
-            let is_due = reported_at.is_none_or(|at| at.elapsed() >= IDLE_TRAFFIC_REPORT_INTERVAL);
-            match self.report(is_due).await {
-                Ok(true) => reported_at = Some(Instant::now()),
-                Ok(false) => {}
-                Err(error) => tracing::debug!(%error, "failed to report the traffic, will retry"),
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut reported_at: Option<Instant> = None;
+            loop {
+                sleep(TRAFFIC_REPORT_INTERVAL).await;
+                let is_due = reported_at.is_none_or(|at| at.elapsed() >= IDLE_TRAFFIC_REPORT_INTERVAL);
+                match self.report(is_due).await {
+                    Ok(true) => reported_at = Some(Instant::now()),
+                    Ok(false) => {}
+                    Err(error) => tracing::debug!(%error, "failed to report the traffic, will retry"),
+                }
             }
-        }
+        })
     }
 }
 

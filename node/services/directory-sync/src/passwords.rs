@@ -9,10 +9,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::anyhow;
-use async_trait::async_trait;
 use auth::{PasswordSource, SourceAnswer};
 use cluster_config::SourceKind;
 use cluster_directory::{SourceEntry, Unavailable};
+use futures::future::BoxFuture;
 use ldap3::Scope;
 use mail_model::Secret;
 use node_base::clock::now_ms;
@@ -33,22 +33,27 @@ pub(crate) struct PasswordChecker {
     permits: Semaphore,
 }
 
-#[async_trait]
 impl PasswordSource for PasswordChecker {
-    async fn check_password(&self, person: &SourceEntry, password: &Secret) -> Result<SourceAnswer, Unavailable> {
-        // A server that ends the password at a NUL would see an empty one, and accept it as an anonymous bind.
-        if password.expose().is_empty() || password.expose().contains('\0') {
-            return Ok(SourceAnswer::Refused);
-        }
-        let result = within(SOURCE_CHECK_TIMEOUT, Box::pin(self.ask_any(person, password))).await;
-        let label = match &result {
-            Ok(SourceAnswer::Accepted { .. }) => "accepted",
-            Ok(SourceAnswer::Refused | SourceAnswer::RefusedWithoutTime | SourceAnswer::LockedOut) => "denied",
-            Ok(SourceAnswer::Unidentified) | Err(_) => "unavailable",
-        };
-        metrics::counter!(CHECKS_METRIC, "result" => label).increment(1);
-        result.map_err(|error| Unavailable {
-            reason: line(&format!("the directory server cannot check the password: {error:#}")),
+    fn check_password<'a>(
+        &'a self,
+        person: &'a SourceEntry,
+        password: &'a Secret,
+    ) -> BoxFuture<'a, Result<SourceAnswer, Unavailable>> {
+        Box::pin(async move {
+            // A server that ends the password at a NUL would see an empty one, and accept it as an anonymous bind.
+            if password.expose().is_empty() || password.expose().contains('\0') {
+                return Ok(SourceAnswer::Refused);
+            }
+            let result = within(SOURCE_CHECK_TIMEOUT, Box::pin(self.ask_any(person, password))).await;
+            let label = match &result {
+                Ok(SourceAnswer::Accepted { .. }) => "accepted",
+                Ok(SourceAnswer::Refused | SourceAnswer::RefusedWithoutTime | SourceAnswer::LockedOut) => "denied",
+                Ok(SourceAnswer::Unidentified) | Err(_) => "unavailable",
+            };
+            metrics::counter!(CHECKS_METRIC, "result" => label).increment(1);
+            result.map_err(|error| Unavailable {
+                reason: line(&format!("the directory server cannot check the password: {error:#}")),
+            })
         })
     }
 

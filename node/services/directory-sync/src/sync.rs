@@ -8,12 +8,11 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use anyhow::anyhow;
-use async_trait::async_trait;
 use auth::PasswordSource;
 use cluster_config::LdapSourceConfig;
 use cluster_config::admin::{LastSync, SourceReport, SyncOutcome, SyncProgress};
 use cluster_directory::{Directory, Read, RecordSync, SyncReport, Unavailable};
-use futures::future::join3;
+use futures::future::{BoxFuture, join3};
 use mail_model::{GroupId, Level};
 use mailstore::Mailstore;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
@@ -278,28 +277,29 @@ impl SourceSync {
     }
 }
 
-#[async_trait]
 impl Worker for SourceSync {
     const NAME: &'static str = "ldap-source";
 
-    async fn work(&self) {
-        describe_counter!(
-            SYNCS_METRIC,
-            "copies from the other directory server, by result: ok or failed"
-        );
-        describe_counter!(
-            CHECKS_METRIC,
-            "passwords that the other directory server was to check, by result: accepted, denied or unavailable"
-        );
-        describe_gauge!(
-            SERVERS_METRIC,
-            "servers of the other directory that this node cannot use"
-        );
-        describe_gauge!(
-            AGE_METRIC,
-            "seconds since the last successful copy from the other directory server"
-        );
-        join3(self.servers.probe_all(), self.follow_reports(), self.follow_schedule()).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_counter!(
+                SYNCS_METRIC,
+                "copies from the other directory server, by result: ok or failed"
+            );
+            describe_counter!(
+                CHECKS_METRIC,
+                "passwords that the other directory server was to check, by result: accepted, denied or unavailable"
+            );
+            describe_gauge!(
+                SERVERS_METRIC,
+                "servers of the other directory that this node cannot use"
+            );
+            describe_gauge!(
+                AGE_METRIC,
+                "seconds since the last successful copy from the other directory server"
+            );
+            join3(self.servers.probe_all(), self.follow_reports(), self.follow_schedule()).await;
+        })
     }
 }
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::sending::Algorithm;
 use cluster_directory::{Directory, DkimDomain, DkimKeys, Part, Read, SecretName};
+use futures::future::BoxFuture;
 use mail_model::{Domain, Level};
 use membership::context::NodeContext;
 use membership::keys::WrappingKeys;
@@ -21,19 +21,20 @@ use super::{Dkim, KeyState};
 /// Reloads the DKIM keys when they change in the directory.
 pub struct DkimFollower(pub Arc<NodeContext>, pub Directory, pub Dkim);
 
-#[async_trait]
 impl Worker for DkimFollower {
     const NAME: &'static str = "dkim";
 
-    async fn work(&self) {
-        self.0.machines.wait_for_level(Level::OUTBOUND_MAIL).await;
-        let mut follower = DirectoryFollower::new(&self.0.replicator, &self.1, &[Part::Dkim, Part::Secrets]);
-        loop {
-            if let Err(error) = self.round().await {
-                tracing::debug!(%error, "failed to read the DKIM keys from the directory, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.0.machines.wait_for_level(Level::OUTBOUND_MAIL).await;
+            let mut follower = DirectoryFollower::new(&self.0.replicator, &self.1, &[Part::Dkim, Part::Secrets]);
+            loop {
+                if let Err(error) = self.round().await {
+                    tracing::debug!(%error, "failed to read the DKIM keys from the directory, will retry");
+                }
+                let _ = timeout(DKIM_POLL_INTERVAL, follower.changed()).await;
             }
-            let _ = timeout(DKIM_POLL_INTERVAL, follower.changed()).await;
-        }
+        })
     }
 }
 

@@ -8,10 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use async_trait::async_trait;
 use cluster_config::sending::Algorithm;
 use cluster_directory::{AdvanceDkim, Directory, DkimDomain, DkimPair, DkimStep, Read, Subject};
-use futures::future::{join, join_all};
+use futures::future::{BoxFuture, join, join_all};
 use mail_model::{Domain, GroupId};
 use membership::contact::limits::CONTACT_TTL;
 use membership::context::NodeContext;
@@ -50,23 +49,24 @@ struct Schedule {
     due: BTreeMap<Domain, (Instant, Duration)>,
 }
 
-#[async_trait]
 impl Worker for DkimRotator {
     const NAME: &'static str = "dkim-keys";
 
-    async fn work(&self) {
-        let (mut updates, mut schedule) = (self.dkim.0.subscribe(), Schedule::default());
-        loop {
-            let state = updates.borrow_and_update().clone();
-            match state.filter(|_| self.local.replicator.leads(GroupId::SYSTEM)) {
-                Some(state) => match self.round(&state, &mut schedule).await {
-                    Ok(()) => {}
-                    Err(error) => tracing::debug!(%error, "failed to update the DKIM keys, will retry"),
-                },
-                None => schedule = Schedule::default(),
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (mut updates, mut schedule) = (self.dkim.0.subscribe(), Schedule::default());
+            loop {
+                let state = updates.borrow_and_update().clone();
+                match state.filter(|_| self.local.replicator.leads(GroupId::SYSTEM)) {
+                    Some(state) => match self.round(&state, &mut schedule).await {
+                        Ok(()) => {}
+                        Err(error) => tracing::debug!(%error, "failed to update the DKIM keys, will retry"),
+                    },
+                    None => schedule = Schedule::default(),
+                }
+                let _ = timeout(DKIM_POLL_INTERVAL, updates.changed()).await;
             }
-            let _ = timeout(DKIM_POLL_INTERVAL, updates.changed()).await;
-        }
+        })
     }
 }
 

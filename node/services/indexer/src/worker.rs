@@ -5,10 +5,9 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use cluster_config::admin::IndexReport;
 use cluster_directory::{Directory, Read, Unavailable};
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail_model::{AccountId, GroupId, Level, ShelfId};
 use mailbox::Index;
 use mailbox::index::{AccountKey, FileError};
@@ -44,18 +43,19 @@ pub struct Indexer {
     waiters: Arc<()>,
 }
 
-#[async_trait]
 impl Worker for Indexer {
     const NAME: &'static str = "indexer";
 
-    async fn work(&self) {
-        lock(&self.jobs).fail("the indexer has panicked".to_owned(), false);
-        tokio::join!(
-            self.follow_changes(),
-            self.watch_shelves(),
-            self.begin_passes(),
-            self.run_jobs()
-        );
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            lock(&self.jobs).fail("the indexer has panicked".to_owned(), false);
+            tokio::join!(
+                self.follow_changes(),
+                self.watch_shelves(),
+                self.begin_passes(),
+                self.run_jobs()
+            );
+        })
     }
 }
 

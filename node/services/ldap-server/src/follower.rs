@@ -7,9 +7,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use cluster_directory::limits::{CACHED_ACCOUNTS_MAX, PEOPLE_CHANGES_MAX};
 use cluster_directory::{Directory, PeopleChange, Read, TrackModifications, TrackPeople};
+use futures::future::BoxFuture;
 use ldap_tree::Tree;
 use mail_model::Level;
 use node_base::clock::now_ms;
@@ -38,31 +38,32 @@ struct Served {
     is_tracked: bool,
 }
 
-#[async_trait]
 impl Worker for LdapFollower {
     const NAME: &'static str = "ldap";
 
-    async fn work(&self) {
-        let mut served = Served::default();
-        loop {
-            let pause = match self.refresh(&mut served).await {
-                Ok(load_time) => load_time * RELOAD_PAUSE_FACTOR,
-                Err(error) => {
-                    tracing::debug!(%error, "failed to load the LDAP entries, will retry");
-                    metrics::counter!("holdfast_ldap_loads_total", "result" => "failed").increment(1);
-                    TREE_POLL_INTERVAL
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut served = Served::default();
+            loop {
+                let pause = match self.refresh(&mut served).await {
+                    Ok(load_time) => load_time * RELOAD_PAUSE_FACTOR,
+                    Err(error) => {
+                        tracing::debug!(%error, "failed to load the LDAP entries, will retry");
+                        metrics::counter!("holdfast_ldap_loads_total", "result" => "failed").increment(1);
+                        TREE_POLL_INTERVAL
+                    }
+                };
+                let deadline = Instant::now() + RELOAD_PAUSE_MAX;
+                match pause.is_zero() {
+                    true => next_poll(TREE_POLL_INTERVAL).await,
+                    false => sleep(pause.clamp(TREE_POLL_INTERVAL, RELOAD_PAUSE_MAX)).await,
                 }
-            };
-            let deadline = Instant::now() + RELOAD_PAUSE_MAX;
-            match pause.is_zero() {
-                true => next_poll(TREE_POLL_INTERVAL).await,
-                false => sleep(pause.clamp(TREE_POLL_INTERVAL, RELOAD_PAUSE_MAX)).await,
+                // A small tree is cheap enough to follow an import.
+                if pause > IMPORT_CHECK_INTERVAL {
+                    Box::pin(self.wait_for_end_of_import(served.last_change, deadline)).await;
+                }
             }
-            // A small tree is cheap enough to follow an import.
-            if pause > IMPORT_CHECK_INTERVAL {
-                Box::pin(self.wait_for_end_of_import(served.last_change, deadline)).await;
-            }
-        }
+        })
     }
 }
 

@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use cluster_config::{Inventory, tls};
 use cluster_directory::{Directory, Keyring, Read, SealedSecret, SecretName, SetNodeKey, SetSecret, Subject};
+use futures::future::BoxFuture;
 use mail_model::{Level, NodeId};
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
@@ -90,20 +90,21 @@ impl Stability {
     }
 }
 
-#[async_trait]
 impl Worker for KeyRotator {
     const NAME: &'static str = "keys";
 
-    async fn work(&self) {
-        let machines = &self.local.machines;
-        machines.wait_for_level(Level::NODE_KEYS).await;
-        let (mut updates, mut since) = (machines.subscribe(), PendingSince::default());
-        loop {
-            if let Err(error) = self.rotate_once(&mut since).await {
-                tracing::debug!(%error, "key rotation failed, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let machines = &self.local.machines;
+            machines.wait_for_level(Level::NODE_KEYS).await;
+            let (mut updates, mut since) = (machines.subscribe(), PendingSince::default());
+            loop {
+                if let Err(error) = self.rotate_once(&mut since).await {
+                    tracing::debug!(%error, "key rotation failed, will retry");
+                }
+                let _ = timeout_at(next_poll_at(KEY_CHECK_INTERVAL), updates.changed()).await;
             }
-            let _ = timeout_at(next_poll_at(KEY_CHECK_INTERVAL), updates.changed()).await;
-        }
+        })
     }
 }
 

@@ -4,7 +4,7 @@
 
 use std::path::PathBuf;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_model::NodeId;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;
@@ -36,29 +36,30 @@ fn checked_record(file: &[u8]) -> Option<&[u8]> {
     (with_hash(record) == file).then_some(record)
 }
 
-#[async_trait]
 impl Worker for RecoveryPointSaver {
     const NAME: &'static str = "recovery-points";
 
-    async fn work(&self) {
-        let file = tokio::fs::read(self.state_dir.join(FILE_NAME)).await;
-        if let Some(record) = file.as_deref().ok().and_then(checked_record) {
-            self.replicator.restore_recovery_points(record);
-        }
-        loop {
-            sleep(RECOVERY_POINTS_SAVE_INTERVAL).await;
-            let site = self.replicator.site_of(self.node);
-            if site.is_none_or(|site| site.role != SiteRole::Standby) {
-                continue;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let file = tokio::fs::read(self.state_dir.join(FILE_NAME)).await;
+            if let Some(record) = file.as_deref().ok().and_then(checked_record) {
+                self.replicator.restore_recovery_points(record);
             }
-            let (dir, file) = (
-                self.state_dir.clone(),
-                with_hash(&self.replicator.recovery_points_record()),
-            );
-            if let Ok(Err(error)) = spawn_blocking(move || shelf::write_file(&dir, FILE_NAME, &file)).await {
-                tracing::warn!(%error, "failed to save the recovery points");
+            loop {
+                sleep(RECOVERY_POINTS_SAVE_INTERVAL).await;
+                let site = self.replicator.site_of(self.node);
+                if site.is_none_or(|site| site.role != SiteRole::Standby) {
+                    continue;
+                }
+                let (dir, file) = (
+                    self.state_dir.clone(),
+                    with_hash(&self.replicator.recovery_points_record()),
+                );
+                if let Ok(Err(error)) = spawn_blocking(move || shelf::write_file(&dir, FILE_NAME, &file)).await {
+                    tracing::warn!(%error, "failed to save the recovery points");
+                }
             }
-        }
+        })
     }
 }
 

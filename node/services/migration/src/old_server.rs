@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use auth::{MailProtocol, Upstream};
 use cluster_directory::{Directory, LoginRecord, OldServer, Read, Stage, Transfer, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Secret};
 use mail_transfer::source::ImapSource;
 use mail_transfer::{Error, Login, Server, ServerSettings};
@@ -191,13 +191,16 @@ async fn for_client<T>(account: AccountId, login: impl Future<Output = Result<T,
         })
 }
 
-#[async_trait]
 impl auth::OldServer for OldServerAccess {
-    async fn check_password(&self, record: &LoginRecord, password: &Secret) -> Result<bool, Unavailable> {
-        for_client(record.account, self.log_in_as_user(record, password)).await
+    fn check_password<'a>(
+        &'a self,
+        record: &'a LoginRecord,
+        password: &'a Secret,
+    ) -> BoxFuture<'a, Result<bool, Unavailable>> {
+        Box::pin(async move { for_client(record.account, self.log_in_as_user(record, password)).await })
     }
 
-    async fn connect(&self, account: AccountId, protocol: MailProtocol) -> Result<Upstream, Unavailable> {
-        for_client(account, self.log_in_for_proxy(account, protocol)).await
+    fn connect(&self, account: AccountId, protocol: MailProtocol) -> BoxFuture<'_, Result<Upstream, Unavailable>> {
+        Box::pin(async move { for_client(account, self.log_in_for_proxy(account, protocol)).await })
     }
 }

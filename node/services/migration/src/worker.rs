@@ -7,9 +7,9 @@
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::admin::StuckTransfers;
 use cluster_directory::{AccessUpdate, Directory, Read, Stage, TransferSummary, Unavailable};
+use futures::future::BoxFuture;
 use localization::Language;
 use mail_model::{AccountId, GroupId, Level};
 use mail_transfer::Mirror;
@@ -151,21 +151,22 @@ impl MigrationWorker {
     }
 }
 
-#[async_trait]
 impl Worker for MigrationWorker {
     const NAME: &'static str = "migration";
 
-    async fn work(&self) {
-        describe_metrics();
-        loop {
-            if self.is_responsible()
-                && let Err(error) = self.lead().await
-            {
-                tracing::debug!(%error, "failed to read the migrating accounts, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_metrics();
+            loop {
+                if self.is_responsible()
+                    && let Err(error) = self.lead().await
+                {
+                    tracing::debug!(%error, "failed to read the migrating accounts, will retry");
+                }
+                self.publish(&Schedule::default());
+                next_poll(MIGRATION_LEADER_CHECK_INTERVAL).await;
             }
-            self.publish(&Schedule::default());
-            next_poll(MIGRATION_LEADER_CHECK_INTERVAL).await;
-        }
+        })
     }
 }
 

@@ -5,8 +5,8 @@
 
 pub mod limits;
 
-use async_trait::async_trait;
 use cluster_directory::{Directory, Read, Subject};
+use futures::future::BoxFuture;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use mail_model::{InternalDate, NodeId};
@@ -109,21 +109,22 @@ pub struct ZoneFollower {
     pub node: NodeId,
 }
 
-#[async_trait]
 impl Worker for ZoneFollower {
     const NAME: &'static str = "time-zone";
 
-    async fn work(&self) {
-        while !matches!(self.directory.cluster(Read::Local).await, Ok(Some(_))) {
-            sleep(TIME_ZONE_STARTUP_POLL_INTERVAL).await;
-        }
-        let mut reported_missing = None;
-        loop {
-            if let Ok(policy) = self.directory.policy(Read::Local).await {
-                self.update_zone(policy.time_zone, &mut reported_missing).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            while !matches!(self.directory.cluster(Read::Local).await, Ok(Some(_))) {
+                sleep(TIME_ZONE_STARTUP_POLL_INTERVAL).await;
             }
-            next_poll(TIME_ZONE_POLL_INTERVAL).await;
-        }
+            let mut reported_missing = None;
+            loop {
+                if let Ok(policy) = self.directory.policy(Read::Local).await {
+                    self.update_zone(policy.time_zone, &mut reported_missing).await;
+                }
+                next_poll(TIME_ZONE_POLL_INTERVAL).await;
+            }
+        })
     }
 }
 

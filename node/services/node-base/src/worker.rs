@@ -10,10 +10,10 @@ use std::any::Any;
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use async_trait::async_trait;
 use cluster_config::admin::{WorkerRow, WorkerState};
 use cluster_directory::Subject;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use mail_model::NodeId;
 use tokio::task::AbortHandle;
 use tokio::time::{Instant, sleep};
@@ -22,22 +22,22 @@ use crate::events::{EventKind, Journal};
 use crate::limits::{WORKER_FAILING_PERIOD, WORKER_RESTART_DELAY};
 
 /// A background task that no client waits for.
-#[async_trait]
 pub trait Worker: Send + Sync + 'static {
     /// The name of its status row.
     const NAME: &'static str;
 
     /// Runs the worker, and returns only when the worker is permanently done. Must be cancel safe. After a panic the supervisor
     /// calls this method again, so it must not rely on the local state of an earlier call.
-    async fn work(&self);
+    fn work(&self) -> BoxFuture<'_, ()>;
 }
 
-#[async_trait]
 impl<W: Worker> Worker for Arc<W> {
     const NAME: &'static str = W::NAME;
 
-    async fn work(&self) {
-        W::work(self).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            W::work(self).await;
+        })
     }
 }
 
@@ -138,26 +138,28 @@ mod tests {
     /// Panics this many times, then runs forever.
     struct PanickingWorker(AtomicU32);
 
-    #[async_trait]
     impl Worker for PanickingWorker {
         const NAME: &'static str = "clumsy";
 
-        async fn work(&self) {
-            let panics_left = self.0.fetch_sub(1, Ordering::Relaxed);
-            assert!(panics_left == 0, "{panics_left}\nleft");
-            pending::<()>().await;
+        fn work(&self) -> BoxFuture<'_, ()> {
+            Box::pin(async move {
+                let panics_left = self.0.fetch_sub(1, Ordering::Relaxed);
+                assert!(panics_left == 0, "{panics_left}\nleft");
+                pending::<()>().await;
+            })
         }
     }
 
     /// Finishes while the other worker panics.
     struct ShortLivedWorker;
 
-    #[async_trait]
     impl Worker for ShortLivedWorker {
         const NAME: &'static str = "brief";
 
-        async fn work(&self) {
-            sleep(2 * WORKER_RESTART_DELAY).await;
+        fn work(&self) -> BoxFuture<'_, ()> {
+            Box::pin(async move {
+                sleep(2 * WORKER_RESTART_DELAY).await;
+            })
         }
     }
 

@@ -5,9 +5,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use delivery::log::AttemptResult;
 use delivery::{BounceListener, DeliveryContext, Notifier};
+use futures::future::BoxFuture;
 use mailstore::front::QueueKind;
 use membership::context::NodeContext;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
@@ -62,21 +62,22 @@ pub fn dispatcher(
     }
 }
 
-#[async_trait]
 impl<P: OutboundEnv> Worker for Dispatcher<P> {
     const NAME: &'static str = "outbound";
 
-    async fn work(&self) {
-        describe_metrics();
-        let mut runners = JoinSet::new();
-        tokio::select! {
-            () = self.context.stopped() => {}
-            () = self.start_runners(&mut runners) => {}
-            () = self.export_gauges() => {}
-        }
-        if timeout(SHUTDOWN_CLAIMS_TIMEOUT, runners.join_all()).await.is_err() {
-            tracing::warn!("timed out releasing this node's claims, some outbound mail waits until they expire");
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_metrics();
+            let mut runners = JoinSet::new();
+            tokio::select! {
+                () = self.context.stopped() => {}
+                () = self.start_runners(&mut runners) => {}
+                () = self.export_gauges() => {}
+            }
+            if timeout(SHUTDOWN_CLAIMS_TIMEOUT, runners.join_all()).await.is_err() {
+                tracing::warn!("timed out releasing this node's claims, some outbound mail waits until they expire");
+            }
+        })
     }
 }
 

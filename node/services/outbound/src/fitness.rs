@@ -9,10 +9,9 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, UdpSocket};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::sending::Sender;
 use cluster_directory::Subject;
-use futures::future::{join, join_all};
+use futures::future::{BoxFuture, join, join_all};
 use hickory_proto::rr::{Name, RData, RecordType};
 use membership::context::NodeContext;
 use net::resolver::{LookupError, Resolver, name_to_string};
@@ -103,34 +102,35 @@ pub struct SenderCheck {
     pub resolver: Resolver,
 }
 
-#[async_trait]
 impl Worker for SenderCheck {
     const NAME: &'static str = "sender-check";
 
-    async fn work(&self) {
-        let NodeContext { config, name: node, .. } = &*self.node;
-        let fitness = &self.fitness;
-        let senders = config
-            .node(node)
-            .map(|node_config| node_config.senders())
-            .unwrap_or_default();
-        while !senders.is_empty() {
-            let verdicts = join_all(senders.iter().map(|sender| self.check(sender))).await;
-            for (sender, new_verdict) in senders.iter().zip(verdicts) {
-                let changed = fitness.update(sender.local, new_verdict);
-                if let Some(text) = changed.and_then(|verdict| verdict.problem(node, sender.local)) {
-                    let subject = Subject::Node(self.node.id);
-                    self.node.journal.record(EventKind::SenderUnfit, subject, text);
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let NodeContext { config, name: node, .. } = &*self.node;
+            let fitness = &self.fitness;
+            let senders = config
+                .node(node)
+                .map(|node_config| node_config.senders())
+                .unwrap_or_default();
+            while !senders.is_empty() {
+                let verdicts = join_all(senders.iter().map(|sender| self.check(sender))).await;
+                for (sender, new_verdict) in senders.iter().zip(verdicts) {
+                    let changed = fitness.update(sender.local, new_verdict);
+                    if let Some(text) = changed.and_then(|verdict| verdict.problem(node, sender.local)) {
+                        let subject = Subject::Node(self.node.id);
+                        self.node.journal.record(EventKind::SenderUnfit, subject, text);
+                    }
                 }
+                let is_fit = fitness.addresses().len() == senders.len();
+                sleep(if is_fit {
+                    SENDER_CHECK_INTERVAL
+                } else {
+                    UNFIT_SENDER_CHECK_INTERVAL
+                })
+                .await;
             }
-            let is_fit = fitness.addresses().len() == senders.len();
-            sleep(if is_fit {
-                SENDER_CHECK_INTERVAL
-            } else {
-                UNFIT_SENDER_CHECK_INTERVAL
-            })
-            .await;
-        }
+        })
     }
 }
 

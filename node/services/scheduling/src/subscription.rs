@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use calendar::{Calendar, CalendarError, Cost, Entry, Expander, Object, decode_part, raw_property, split};
 use cluster_directory::Read;
 use futures::future::BoxFuture;
@@ -47,19 +46,20 @@ pub struct SubscriptionWorker {
     pub client: Arc<PublicClient>,
 }
 
-#[async_trait]
 impl Worker for SubscriptionWorker {
     const NAME: &'static str = "calendar subscriptions";
 
-    async fn work(&self) {
-        describe_counter!(
-            "holdfast_calendar_fetches_total",
-            "fetches of subscribed calendars, by result: copied, unchanged or failed"
-        );
-        for result in ["copied", "unchanged", "failed"] {
-            counter!("holdfast_calendar_fetches_total", "result" => result).increment(0);
-        }
-        leader::run(self.clone(), &self.scheduling.delivery.store).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_counter!(
+                "holdfast_calendar_fetches_total",
+                "fetches of subscribed calendars, by result: copied, unchanged or failed"
+            );
+            for result in ["copied", "unchanged", "failed"] {
+                counter!("holdfast_calendar_fetches_total", "result" => result).increment(0);
+            }
+            leader::run(self.clone(), &self.scheduling.delivery.store).await;
+        })
     }
 }
 

@@ -9,8 +9,8 @@ use std::path::Path;
 
 use admin_api::mailing_lists::{OldPath, SetOldUrls};
 use anyhow::{Context, ensure};
-use async_trait::async_trait;
 use flate2::read::MultiGzDecoder;
+use futures::future::BoxFuture;
 use mail_model::{FlagSet, Uid};
 use mail_transfer::protocol::Numbers;
 use mail_transfer::source::{Catalog, FileSource, Item, Problem, Selection, Source, SourceFolder};
@@ -197,38 +197,43 @@ struct NewPosts {
     wanted: BTreeSet<Uid>,
 }
 
-#[async_trait]
 impl Source for NewPosts {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let folder = SourceFolder {
-            name: vec![ARCHIVE_FOLDER.to_owned()],
-            special_use: None,
-            view: None,
-        };
-        Ok(Catalog {
-            folders: vec![folder],
-            ..Catalog::default()
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let folder = SourceFolder {
+                name: vec![ARCHIVE_FOLDER.to_owned()],
+                special_use: None,
+                view: None,
+            };
+            Ok(Catalog {
+                folders: vec![folder],
+                ..Catalog::default()
+            })
         })
     }
 
-    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
-        self.files.bytes(folder).await
+    fn bytes(&mut self, folder: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move { self.files.bytes(folder).await })
     }
 
-    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        let mut uids = self.wanted.clone();
-        uids.retain(|uid| selection.contains(*uid));
-        self.files.open(folder, Selection::Only(uids)).await?;
-        Ok(None)
+    fn open(&mut self, folder: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move {
+            let mut uids = self.wanted.clone();
+            uids.retain(|uid| selection.contains(*uid));
+            self.files.open(folder, Selection::Only(uids)).await?;
+            Ok(None)
+        })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        let mut item = self.files.next().await?;
-        if let Item::Message(message) = &mut item {
-            let date_s = pipermail::PostHeader::parse(&message.bytes).date;
-            message.entry.date.utc_seconds = post_time_s(date_s, message.entry.date.utc_seconds);
-            (message.entry.flags, message.uidl) = (FlagSet::default(), None);
-        }
-        Ok(item)
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move {
+            let mut item = self.files.next().await?;
+            if let Item::Message(message) = &mut item {
+                let date_s = pipermail::PostHeader::parse(&message.bytes).date;
+                message.entry.date.utc_seconds = post_time_s(date_s, message.entry.date.utc_seconds);
+                (message.entry.flags, message.uidl) = (FlagSet::default(), None);
+            }
+            Ok(item)
+        })
     }
 }

@@ -1,6 +1,6 @@
 //! The account of a transfer, with one method for each [request](crate::protocol).
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, Uid};
 
 use crate::digest::{Digest, Sameness, StoredDigest};
@@ -8,10 +8,9 @@ use crate::error::Error;
 use crate::protocol::{Added, Description, Entry, Folder, Message, NewFolder, Page, Reply, Request};
 
 /// Whatever executes requests for one account: a node, or a client of its admin API.
-#[async_trait]
 pub trait Endpoint: Send + Sync {
     /// Executes one request.
-    async fn execute(&self, request: Request) -> Result<Reply, Error>;
+    fn execute(&self, request: Request) -> BoxFuture<'_, Result<Reply, Error>>;
 }
 
 /// An account, as of the time at which it was opened. If another import changes it, the changes through this handle fail.

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use localization::Language;
 use mail_message::{Notice, one_line};
 use mail_model::{Address, FlagSet, InternalDate, Mailbox, MailboxName, Uid};
@@ -130,33 +130,38 @@ struct OneMessage {
     is_pending: bool,
 }
 
-#[async_trait]
 impl Source for OneMessage {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let inbox = SourceFolder {
-            name: vec![MailboxName::inbox().to_string()],
-            special_use: None,
-            view: None,
-        };
-        Ok(Catalog {
-            folders: vec![inbox],
-            ..Catalog::default()
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let inbox = SourceFolder {
+                name: vec![MailboxName::inbox().to_string()],
+                special_use: None,
+                view: None,
+            };
+            Ok(Catalog {
+                folders: vec![inbox],
+                ..Catalog::default()
+            })
         })
     }
 
-    async fn bytes(&mut self, _: usize) -> Result<u64, Error> {
-        Ok(self.message.bytes.len() as u64)
+    fn bytes(&mut self, _: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move { Ok(self.message.bytes.len() as u64) })
     }
 
-    async fn open(&mut self, _: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        self.is_pending = selection.contains(self.message.entry.uid);
-        Ok(None)
+    fn open(&mut self, _: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move {
+            self.is_pending = selection.contains(self.message.entry.uid);
+            Ok(None)
+        })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        if std::mem::take(&mut self.is_pending) {
-            return Ok(Item::Message(self.message.clone()));
-        }
-        Ok(Item::End(Uid(Uid::MIN.0.saturating_add(1))))
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move {
+            if std::mem::take(&mut self.is_pending) {
+                return Ok(Item::Message(self.message.clone()));
+            }
+            Ok(Item::End(Uid(Uid::MIN.0.saturating_add(1))))
+        })
     }
 }

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 
 use crate::error::Error;
 use crate::notice::{InactiveReason, InactiveScript};
@@ -43,19 +43,18 @@ impl FetchedScripts {
 }
 
 /// The scripts of an account: in this process for a node, over the admin API for the tool.
-#[async_trait]
 pub trait ScriptStore: Send + Sync {
     /// The names of the scripts, and that of the active one.
-    async fn list_scripts(&self) -> Result<(Vec<String>, Option<String>), Error>;
+    fn list_scripts(&self) -> BoxFuture<'_, Result<(Vec<String>, Option<String>), Error>>;
 
     /// The text of a script.
-    async fn get_script(&self, name: &str) -> Result<Vec<u8>, Error>;
+    fn get_script<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<u8>, Error>>;
 
     /// Stores a script. [`Error::Permanent`] means that the account refuses it.
-    async fn put_script(&self, name: &str, script: &[u8], activates: bool) -> Result<(), Error>;
+    fn put_script<'a>(&'a self, name: &'a str, script: &'a [u8], activates: bool) -> BoxFuture<'a, Result<(), Error>>;
 
     /// Why a script cannot run here, if so.
-    async fn script_error(&self, script: &[u8]) -> Result<Option<String>, Error>;
+    fn script_error<'a>(&'a self, script: &'a [u8]) -> BoxFuture<'a, Result<Option<String>, Error>>;
 }
 
 /// What has become of the scripts of one person.

@@ -7,9 +7,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::admin::{HoldWarning, group_list};
 use cluster_directory::{ChangeHolds, Directory, Hold, HoldsVersion, Read, Subject, Unavailable};
+use futures::future::BoxFuture;
 use inspect::amounts::bytes;
 use mail_model::GroupId;
 use mailstore::Mailstore;
@@ -41,43 +41,44 @@ pub struct HoldWorker {
     pub warnings: watch::Sender<Vec<HoldWarning>>,
 }
 
-#[async_trait]
 impl Worker for HoldWorker {
     const NAME: &'static str = "holds";
 
     /// Runs forever. Cancel safe: every step may be repeated.
-    async fn work(&self) {
-        describe_gauges();
-        let mut compared: Option<(HoldsVersion, Vec<GroupId>)> = None;
-        let (mut due, mut has_failed) = (None::<Instant>, false);
-        loop {
-            next_poll(HOLD_POLL_INTERVAL).await;
-            let Ok(version) = self.directory.holds_version(Read::Local).await else {
-                continue;
-            };
-            let mut groups = self.store.led_groups();
-            groups.retain(|group| self.store.supports_holds(*group));
-            let current = (version, groups);
-            if compared.as_ref() == Some(&current) && due.is_none_or(|at| Instant::now() < at) {
-                continue;
-            }
-            let started = Instant::now();
-            let outcome = Box::pin(self.run_round(version, &current.1, has_failed)).await;
-            has_failed = !outcome.as_ref().is_ok_and(is_complete);
-            let pause = match outcome {
-                Ok(_) if has_failed => Some(HOLD_RETRY_DELAY),
-                Ok(round) => version
-                    .is_in_use()
-                    .then(|| scan_interval(HOLD_COMPARISON_INTERVAL, round.held_accounts)),
-                Err(error) => {
-                    tracing::debug!(%error, "failed to read the holds, will retry");
-                    Some(HOLD_RETRY_DELAY)
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_gauges();
+            let mut compared: Option<(HoldsVersion, Vec<GroupId>)> = None;
+            let (mut due, mut has_failed) = (None::<Instant>, false);
+            loop {
+                next_poll(HOLD_POLL_INTERVAL).await;
+                let Ok(version) = self.directory.holds_version(Read::Local).await else {
+                    continue;
+                };
+                let mut groups = self.store.led_groups();
+                groups.retain(|group| self.store.supports_holds(*group));
+                let current = (version, groups);
+                if compared.as_ref() == Some(&current) && due.is_none_or(|at| Instant::now() < at) {
+                    continue;
                 }
-            };
-            (compared, due) = (Some(current), pause.map(|pause| Instant::now() + pause));
-            // Many changes in a row must not keep a node busy with a large domain.
-            sleep((started.elapsed() * HOLD_REST_FACTOR).min(HOLD_RETRY_DELAY)).await;
-        }
+                let started = Instant::now();
+                let outcome = Box::pin(self.run_round(version, &current.1, has_failed)).await;
+                has_failed = !outcome.as_ref().is_ok_and(is_complete);
+                let pause = match outcome {
+                    Ok(_) if has_failed => Some(HOLD_RETRY_DELAY),
+                    Ok(round) => version
+                        .is_in_use()
+                        .then(|| scan_interval(HOLD_COMPARISON_INTERVAL, round.held_accounts)),
+                    Err(error) => {
+                        tracing::debug!(%error, "failed to read the holds, will retry");
+                        Some(HOLD_RETRY_DELAY)
+                    }
+                };
+                (compared, due) = (Some(current), pause.map(|pause| Instant::now() + pause));
+                // Many changes in a row must not keep a node busy with a large domain.
+                sleep((started.elapsed() * HOLD_REST_FACTOR).min(HOLD_RETRY_DELAY)).await;
+            }
+        })
     }
 }
 

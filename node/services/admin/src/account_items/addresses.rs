@@ -1,11 +1,11 @@
 //! The addresses of an account. The step that renames, removes or erases the account itself belongs to this kind.
 
-use async_trait::async_trait;
 use cluster_directory::limits::ACCOUNT_ADDRESSES_MAX;
 use cluster_directory::{
     BeginErasure, DomainKind, Identifier, MoveStage, Owner, Read, RemoveAccount, RenameAccount, ResolveError, Stage,
     Target,
 };
+use futures::future::BoxFuture;
 use mail_model::{Address, Level};
 
 use super::kind::{Event, Item, ItemKind, Person, Step, has_level, shell_word};
@@ -15,25 +15,29 @@ use crate::failure::ApiError;
 
 pub(super) struct Addresses;
 
-#[async_trait]
 impl ItemKind for Addresses {
-    async fn list(&self, _: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let item = |(index, address): (usize, &Address)| Item::new(address, if index == 0 { "primary" } else { "" });
-        Ok(person.account.addresses.iter().enumerate().map(item).collect())
+    fn list<'a>(&'a self, _: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let item =
+                |(index, address): (usize, &Address)| Item::new(address, if index == 0 { "primary" } else { "" });
+            Ok(person.account.addresses.iter().enumerate().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        match event {
-            Event::Rename { old, new } => plan_rename(node, person, old, new).await,
-            Event::Leave { .. } | Event::Secure { .. } => Ok(Vec::new()),
-            Event::Remove => plan_removal(node, person).await,
-            Event::Erase => plan_erasure(node, person).await,
-        }
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            match event {
+                Event::Rename { old, new } => plan_rename(node, person, old, new).await,
+                Event::Leave { .. } | Event::Secure { .. } => Ok(Vec::new()),
+                Event::Remove => plan_removal(node, person).await,
+                Event::Erase => plan_erasure(node, person).await,
+            }
+        })
     }
 }
 

@@ -1,8 +1,8 @@
 //! The forwarding that an administrator has set for an account, and the mail of others that comes to it: by their forwarding,
 //! as a catch-all, or as the postmaster.
 
-use async_trait::async_trait;
 use cluster_directory::{AccountState, OutboundSettings, Read, Reference, Route, SetForwarding, Stage, Target};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Level};
 use node_base::clock::now_ms;
 
@@ -14,63 +14,66 @@ use crate::failure::ApiError;
 
 pub(super) struct AdminForwarding;
 
-#[async_trait]
 impl ItemKind for AdminForwarding {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let settings = own_settings(node, person).await?;
-        let detail = match settings.keeps_copy {
-            true => "gets this account's mail; a copy is kept",
-            false => "gets this account's mail; no copy is kept",
-        };
-        let mut items = Vec::new();
-        for target in &settings.forwarded_to {
-            items.push(Item::new(format_target(node, target).await?, detail));
-        }
-        for source in sources(node, person).await? {
-            items.push(Item::new(source.name, format!("is forwarded to {}", source.target)));
-        }
-        Ok(items)
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let settings = own_settings(node, person).await?;
+            let detail = match settings.keeps_copy {
+                true => "gets this account's mail; a copy is kept",
+                false => "gets this account's mail; no copy is kept",
+            };
+            let mut items = Vec::new();
+            for target in &settings.forwarded_to {
+                items.push(Item::new(format_target(node, target).await?, detail));
+            }
+            for source in sources(node, person).await? {
+                items.push(Item::new(source.name, format!("is forwarded to {}", source.target)));
+            }
+            Ok(items)
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let mut steps = Vec::new();
-        match event {
-            // Forwardings follow a rename, and none is left after a removal.
-            Event::Rename { .. } | Event::Erase => {}
-            Event::Leave { colleague, .. } => {
-                steps.extend(plan_handover(node, person, colleague.as_deref()).await?);
-                steps.extend(sources(node, person).await?.iter().map(Source::text).map(Step::review));
-            }
-            // A thief cannot have set it.
-            Event::Secure { .. } => {
-                let targets = describe_targets(node, &own_settings(node, person).await?).await?;
-                let address = shell_word(&person.address());
-                steps.extend(targets.map(|targets| {
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let mut steps = Vec::new();
+            match event {
+                // Forwardings follow a rename, and none is left after a removal.
+                Event::Rename { .. } | Event::Erase => {}
+                Event::Leave { colleague, .. } => {
+                    steps.extend(plan_handover(node, person, colleague.as_deref()).await?);
+                    steps.extend(sources(node, person).await?.iter().map(Source::text).map(Step::review));
+                }
+                // A thief cannot have set it.
+                Event::Secure { .. } => {
+                    let targets = describe_targets(node, &own_settings(node, person).await?).await?;
+                    let address = shell_word(&person.address());
+                    steps.extend(targets.map(|targets| {
                     Step::review(format!(
                         "an administrator has set a forwarding to {targets}: holdfast account forward {address} --stop"
                     ))
                 }));
-            }
-            Event::Remove => {
-                let targets = describe_targets(node, &own_settings(node, person).await?).await?;
-                steps.extend(targets.map(|targets| Step::implied(format!("end the forwarding to {targets}"))));
-                for source in sources(node, person).await? {
-                    steps.push(match source.is_configured {
-                        true => Step::blocker(source.text()),
-                        false => Step::warning(format!(
-                            "the mail for postmaster passes to the next oldest account: {}",
-                            source.command
-                        )),
-                    });
+                }
+                Event::Remove => {
+                    let targets = describe_targets(node, &own_settings(node, person).await?).await?;
+                    steps.extend(targets.map(|targets| Step::implied(format!("end the forwarding to {targets}"))));
+                    for source in sources(node, person).await? {
+                        steps.push(match source.is_configured {
+                            true => Step::blocker(source.text()),
+                            false => Step::warning(format!(
+                                "the mail for postmaster passes to the next oldest account: {}",
+                                source.command
+                            )),
+                        });
+                    }
                 }
             }
-        }
-        Ok(steps)
+            Ok(steps)
+        })
     }
 }
 

@@ -1,7 +1,7 @@
 //! The aliases that lead to an account. Only an administrator can say where their mail goes instead, so no event changes them.
 
-use async_trait::async_trait;
 use cluster_directory::Reference;
+use futures::future::BoxFuture;
 use mail_model::Address;
 
 use super::kind::{Event, Item, ItemKind, Person, Step, shell_word};
@@ -11,34 +11,37 @@ use crate::failure::ApiError;
 
 pub(super) struct Aliases;
 
-#[async_trait]
 impl ItemKind for Aliases {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let item = |(alias, referrer): (Address, Referrer)| Item::new(alias, describe(&referrer));
-        Ok(aliases(node, person).await?.into_iter().map(item).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let item = |(alias, referrer): (Address, Referrer)| Item::new(alias, describe(&referrer));
+            Ok(aliases(node, person).await?.into_iter().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let step: fn(String) -> Step<'a> = match event {
-            // Aliases follow a rename, and none leads to a removed account.
-            Event::Rename { .. } | Event::Secure { .. } | Event::Erase => return Ok(Vec::new()),
-            Event::Leave { .. } => Step::review,
-            Event::Remove => Step::blocker,
-        };
-        let text = |(alias, referrer): (Address, Referrer)| {
-            format!(
-                "the alias {alias} {}: holdfast alias remove {} {}",
-                describe(&referrer),
-                shell_word(&alias),
-                shell_word(&referrer.target)
-            )
-        };
-        Ok(aliases(node, person).await?.into_iter().map(text).map(step).collect())
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let step: fn(String) -> Step<'a> = match event {
+                // Aliases follow a rename, and none leads to a removed account.
+                Event::Rename { .. } | Event::Secure { .. } | Event::Erase => return Ok(Vec::new()),
+                Event::Leave { .. } => Step::review,
+                Event::Remove => Step::blocker,
+            };
+            let text = |(alias, referrer): (Address, Referrer)| {
+                format!(
+                    "the alias {alias} {}: holdfast alias remove {} {}",
+                    describe(&referrer),
+                    shell_word(&alias),
+                    shell_word(&referrer.target)
+                )
+            };
+            Ok(aliases(node, person).await?.into_iter().map(text).map(step).collect())
+        })
     }
 }
 

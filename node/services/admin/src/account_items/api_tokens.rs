@@ -1,7 +1,7 @@
 //! The tokens of the HTTP API that a person owns, or has created for a program or somebody else.
 
-use async_trait::async_trait;
 use cluster_directory::{ApiToken, ChangeApiToken, Read};
+use futures::future::BoxFuture;
 use mail_model::Level;
 
 use super::kind::{Event, Item, ItemKind, Person, Step, has_level};
@@ -19,45 +19,48 @@ async fn tokens_of(node: &CallContext, person: &Person) -> Result<Vec<ApiToken>,
     Ok(tokens)
 }
 
-#[async_trait]
 impl ItemKind for ApiTokens {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let item = |token: ApiToken| {
-            let relation = if token.owner == Some(person.id) {
-                "acts for this person"
-            } else {
-                "created by this person"
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let item = |token: ApiToken| {
+                let relation = if token.owner == Some(person.id) {
+                    "acts for this person"
+                } else {
+                    "created by this person"
+                };
+                let end_date = node.delivery.zone.day_ending_at(token.expires_ms);
+                Item::new(
+                    &token.name,
+                    format!("{relation}; {}; valid until {end_date}", token.permissions.join(", ")),
+                )
             };
-            let end_date = node.delivery.zone.day_ending_at(token.expires_ms);
-            Item::new(
-                &token.name,
-                format!("{relation}; {}; valid until {end_date}", token.permissions.join(", ")),
-            )
-        };
-        Ok(tokens_of(node, person).await?.into_iter().map(item).collect())
+            Ok(tokens_of(node, person).await?.into_iter().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let step = |token: ApiToken| {
-            let (name, is_own) = (token.name, token.owner == Some(person.id));
-            let text = format!("revoke the API token {name}");
-            match (event, is_own) {
-                // A thief may have created a token for a program.
-                (Event::Secure { .. }, _) | (Event::Leave { .. }, true) => {
-                    Some(Step::command(text, node, ChangeApiToken::Revoke(name)))
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let step = |token: ApiToken| {
+                let (name, is_own) = (token.name, token.owner == Some(person.id));
+                let text = format!("revoke the API token {name}");
+                match (event, is_own) {
+                    // A thief may have created a token for a program.
+                    (Event::Secure { .. }, _) | (Event::Leave { .. }, true) => {
+                        Some(Step::command(text, node, ChangeApiToken::Revoke(name)))
+                    }
+                    (Event::Remove, true) => Some(Step::implied(text)),
+                    (Event::Leave { .. } | Event::Remove, false) => Some(Step::review(format!(
+                        "the API token {name}, which this person has created, keeps working: holdfast token revoke {name}"
+                    ))),
+                    (Event::Rename { .. } | Event::Erase, _) => None,
                 }
-                (Event::Remove, true) => Some(Step::implied(text)),
-                (Event::Leave { .. } | Event::Remove, false) => Some(Step::review(format!(
-                    "the API token {name}, which this person has created, keeps working: holdfast token revoke {name}"
-                ))),
-                (Event::Rename { .. } | Event::Erase, _) => None,
-            }
-        };
-        Ok(tokens_of(node, person).await?.into_iter().filter_map(step).collect())
+            };
+            Ok(tokens_of(node, person).await?.into_iter().filter_map(step).collect())
+        })
     }
 }

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use accounts::calendar_links::{self, ListedLink};
-use async_trait::async_trait;
 use cluster_directory::Read;
+use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 use inspect::amounts::time;
 use mail_model::{AccountId, Grantee, Level, Rights};
@@ -26,37 +26,40 @@ struct Found {
     listed: ListedLink,
 }
 
-#[async_trait]
 impl ItemKind for CalendarLinks {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let mut links = own(node, person).await?;
-        for found in elsewhere(node, person).await? {
-            links.extend(found?);
-        }
-        Ok(links.iter().map(item).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let mut links = own(node, person).await?;
+            for found in elsewhere(node, person).await? {
+                links.extend(found?);
+            }
+            Ok(links.iter().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let others = match event {
-            Event::Leave { .. } | Event::Secure { .. } => elsewhere(node, person).await?,
-            // The links elsewhere end with the person's access. The own ones would work again after a restore.
-            Event::Remove => Vec::new(),
-            Event::Rename { .. } | Event::Erase => return Ok(Vec::new()),
-        };
-        let own = own(node, person).await;
-        let mut steps = Vec::new();
-        for found in std::iter::once(own).chain(others) {
-            match found {
-                Ok(links) => steps.extend(links.into_iter().map(revocation)),
-                Err(error) => steps.push(Step::missing(error)),
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let others = match event {
+                Event::Leave { .. } | Event::Secure { .. } => elsewhere(node, person).await?,
+                // The links elsewhere end with the person's access. The own ones would work again after a restore.
+                Event::Remove => Vec::new(),
+                Event::Rename { .. } | Event::Erase => return Ok(Vec::new()),
+            };
+            let own = own(node, person).await;
+            let mut steps = Vec::new();
+            for found in std::iter::once(own).chain(others) {
+                match found {
+                    Ok(links) => steps.extend(links.into_iter().map(revocation)),
+                    Err(error) => steps.push(Step::missing(error)),
+                }
             }
-        }
-        Ok(steps)
+            Ok(steps)
+        })
     }
 }
 

@@ -2,8 +2,8 @@
 //! event cancels the person's meetings.
 
 use admin_api::CalendarRow;
-use async_trait::async_trait;
 use calendar::{Calendar, address_of};
+use futures::future::BoxFuture;
 use inspect::amounts::time;
 use mail_model::Address;
 use mailstore::command::CollectionOperation;
@@ -19,68 +19,71 @@ use crate::{CallContext, calendars, rooms};
 
 pub(super) struct Calendars;
 
-#[async_trait]
 impl ItemKind for Calendars {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let mail = person.mail(node);
-        if !mail.calendars().is_supported() {
-            return Ok(Vec::new());
-        }
-        let list = mail.calendars().list(Freshness::Latest).await?;
-        let rows = calendars::rows(&list).into_iter().enumerate();
-        // Every account has the first one.
-        let used = rows.filter(|(index, row)| *index > 0 || row.events > 0);
-        let mut items = Vec::from_iter(used.map(|(_, row)| item(&row)));
-        let booking = list.scheduling.booking.map(rooms::rules);
-        items.extend(booking.map(|rules| Item::new("booking rules", rules.describe())));
-        Ok(items)
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let mail = person.mail(node);
+            if !mail.calendars().is_supported() {
+                return Ok(Vec::new());
+            }
+            let list = mail.calendars().list(Freshness::Latest).await?;
+            let rows = calendars::rows(&list).into_iter().enumerate();
+            // Every account has the first one.
+            let used = rows.filter(|(index, row)| *index > 0 || row.events > 0);
+            let mut items = Vec::from_iter(used.map(|(_, row)| item(&row)));
+            let booking = list.scheduling.booking.map(rooms::rules);
+            items.extend(booking.map(|rules| Item::new("booking rules", rules.describe())));
+            Ok(items)
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let is_departure = match event {
-            Event::Leave { .. } | Event::Remove => true,
-            Event::Secure { .. } => false,
-            Event::Rename { .. } | Event::Erase => return Ok(Vec::new()),
-        };
-        let (mail, mut steps) = (person.mail(node), Vec::new());
-        if !mail.calendars().is_supported() {
-            return Ok(steps);
-        }
-        let list = mail.calendars().list(Freshness::Latest).await?;
-        if is_departure {
-            let meetings = count_organized(&mail, &list, &person.account.addresses).await?;
-            if meetings > 0 {
-                steps.push(Step::review(format!(
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let is_departure = match event {
+                Event::Leave { .. } | Event::Remove => true,
+                Event::Secure { .. } => false,
+                Event::Rename { .. } | Event::Erase => return Ok(Vec::new()),
+            };
+            let (mail, mut steps) = (person.mail(node), Vec::new());
+            if !mail.calendars().is_supported() {
+                return Ok(steps);
+            }
+            let list = mail.calendars().list(Freshness::Latest).await?;
+            if is_departure {
+                let meetings = count_organized(&mail, &list, &person.account.addresses).await?;
+                if meetings > 0 {
+                    steps.push(Step::review(format!(
                     "attendees and rooms keep the future meetings that the account has organized: {meetings}. A room's manager \
                      can delete its bookings"
                 )));
+                }
             }
-        }
-        if matches!(event, Event::Remove) {
-            return Ok(steps);
-        }
-        for (stored, row) in list.collections.iter().zip(calendars::rows(&list)) {
-            let Some(source) = row.source else { continue };
-            let name = format!("the subscription {:?} to a calendar at {}", row.title, source.host);
-            let (mail, deletion) = (
-                person.mail(node),
-                CollectionOperation::DeleteCollection(stored.id, true),
-            );
-            steps.push(if is_departure {
-                Step::change(format!("end {name}"), async move {
-                    mail.calendars().run(deletion).await?;
-                    Ok(())
-                })
-            } else {
-                Step::review(format!("{name} stays"))
-            });
-        }
-        Ok(steps)
+            if matches!(event, Event::Remove) {
+                return Ok(steps);
+            }
+            for (stored, row) in list.collections.iter().zip(calendars::rows(&list)) {
+                let Some(source) = row.source else { continue };
+                let name = format!("the subscription {:?} to a calendar at {}", row.title, source.host);
+                let (mail, deletion) = (
+                    person.mail(node),
+                    CollectionOperation::DeleteCollection(stored.id, true),
+                );
+                steps.push(if is_departure {
+                    Step::change(format!("end {name}"), async move {
+                        mail.calendars().run(deletion).await?;
+                        Ok(())
+                    })
+                } else {
+                    Step::review(format!("{name} stays"))
+                });
+            }
+            Ok(steps)
+        })
     }
 }
 

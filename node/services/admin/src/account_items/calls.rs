@@ -6,10 +6,9 @@ use admin_api::{
     AccountItem, AccountItems, EventReport, GetAccountItems, LeaveAccount, PreviewLeave, PreviewRemove, PreviewRename,
     PreviewSecure, RemoveAccount, RemoveSharedAccount, RenameAccount, SecureAccount, StepEffect, StepRow,
 };
-use async_trait::async_trait;
 use cluster_directory::RemovedSummary;
 use delivery::security_notice::SecurityChange;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use placement::SiteRole;
 use tokio::time::timeout;
 
@@ -202,14 +201,15 @@ pub(crate) fn eraser(node: CallContext) -> Eraser {
 
 struct ItemCleanup(CallContext);
 
-#[async_trait]
 impl ErasureCleanup for ItemCleanup {
-    async fn clean_up(&self, removed: &RemovedSummary) -> Result<(), EraseError> {
-        let outcome = erase(&self.0, removed).await;
-        let report = outcome.map_err(|error| EraseError::Cleanup(error.to_string()))?;
-        let missing = report.missing_kinds.into_iter().map(|missing| missing.error);
-        let mut errors = missing.chain(report.steps.into_iter().filter_map(|step| step.error));
-        errors.next().map_or(Ok(()), |error| Err(EraseError::Cleanup(error)))
+    fn clean_up<'a>(&'a self, removed: &'a RemovedSummary) -> BoxFuture<'a, Result<(), EraseError>> {
+        Box::pin(async move {
+            let outcome = erase(&self.0, removed).await;
+            let report = outcome.map_err(|error| EraseError::Cleanup(error.to_string()))?;
+            let missing = report.missing_kinds.into_iter().map(|missing| missing.error);
+            let mut errors = missing.chain(report.steps.into_iter().filter_map(|step| step.error));
+            errors.next().map_or(Ok(()), |error| Err(EraseError::Cleanup(error)))
+        })
     }
 }
 

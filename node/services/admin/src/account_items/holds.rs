@@ -1,8 +1,8 @@
 //! The legal holds and retention rules of an account. Only a caller who may see holds learns of them here.
 
 use admin_api::{Permission, Scope};
-use async_trait::async_trait;
 use cluster_directory::{Hold, Read};
+use futures::future::BoxFuture;
 
 use super::kind::{Event, Item, ItemKind, Person, Step};
 use crate::CallContext;
@@ -10,37 +10,40 @@ use crate::failure::ApiError;
 
 pub(super) struct Holds;
 
-#[async_trait]
 impl ItemKind for Holds {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let holds = visible_holds(node, person).await?;
-        let item = |hold: Hold| match hold.days {
-            None => Item::new(&hold.name, format!("legal hold: {}", hold.reason)),
-            Some(days) => Item::new(&hold.name, format!("retention for {days} days: {}", hold.reason)),
-        };
-        Ok(holds.into_iter().map(item).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let holds = visible_holds(node, person).await?;
+            let item = |hold: Hold| match hold.days {
+                None => Item::new(&hold.name, format!("legal hold: {}", hold.reason)),
+                Some(days) => Item::new(&hold.name, format!("retention for {days} days: {}", hold.reason)),
+            };
+            Ok(holds.into_iter().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let consequence = match event {
-            Event::Leave { .. } => "also outside its teams",
-            Event::Remove => "and is not erased while that applies",
-            // A hold belongs to the account id, and the directory itself refuses an erasure.
-            Event::Rename { .. } | Event::Secure { .. } | Event::Erase => return Ok(Vec::new()),
-        };
-        let holds = visible_holds(node, person).await?;
-        let step = |hold: Hold| {
-            Step::review(format!(
-                "the account stays under the hold {:?}, {consequence}",
-                hold.name
-            ))
-        };
-        Ok(holds.into_iter().map(step).collect())
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let consequence = match event {
+                Event::Leave { .. } => "also outside its teams",
+                Event::Remove => "and is not erased while that applies",
+                // A hold belongs to the account id, and the directory itself refuses an erasure.
+                Event::Rename { .. } | Event::Secure { .. } | Event::Erase => return Ok(Vec::new()),
+            };
+            let holds = visible_holds(node, person).await?;
+            let step = |hold: Hold| {
+                Step::review(format!(
+                    "the account stays under the hold {:?}, {consequence}",
+                    hold.name
+                ))
+            };
+            Ok(holds.into_iter().map(step).collect())
+        })
     }
 }
 

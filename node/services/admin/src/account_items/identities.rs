@@ -1,8 +1,8 @@
 //! The sender identities that an owner has changed or added: name, signature, Bcc and Reply-To.
 
-use async_trait::async_trait;
 use backup::one_line;
 use delivery::identity::{IdentitySettings, id_of_address};
+use futures::future::BoxFuture;
 use mail_model::Address;
 
 use super::kind::{Event, Item, ItemKind, Person, Step, shell_word};
@@ -12,31 +12,34 @@ use crate::identities::{StoredIdentity, read, row, store};
 
 pub(super) struct Identities;
 
-#[async_trait]
 impl ItemKind for Identities {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let identities = read(&person.mail(node)).await?;
-        let item = |identity: &StoredIdentity| Item::new(&identity.settings.email, describe(&identity.settings));
-        Ok(identities.iter().map(item).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let identities = read(&person.mail(node)).await?;
+            let item = |identity: &StoredIdentity| Item::new(&identity.settings.email, describe(&identity.settings));
+            Ok(identities.iter().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        match event {
-            Event::Rename { old, new } => rename(node, person, old, new).await,
-            Event::Secure { .. } => {
-                let identities = read(&person.mail(node)).await?;
-                Ok(identities
-                    .iter()
-                    .map(|identity| review(person, &identity.settings))
-                    .collect())
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            match event {
+                Event::Rename { old, new } => rename(node, person, old, new).await,
+                Event::Secure { .. } => {
+                    let identities = read(&person.mail(node)).await?;
+                    Ok(identities
+                        .iter()
+                        .map(|identity| review(person, &identity.settings))
+                        .collect())
+                }
+                Event::Leave { .. } | Event::Remove | Event::Erase => Ok(Vec::new()),
             }
-            Event::Leave { .. } | Event::Remove | Event::Erase => Ok(Vec::new()),
-        }
+        })
     }
 }
 

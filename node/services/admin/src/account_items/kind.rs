@@ -6,7 +6,6 @@
 //! - An implementation matches on every [`Event`] without a wildcard, so a new event does not compile until each kind handles it.
 
 use admin_api::{Password, StepEffect};
-use async_trait::async_trait;
 use cluster_directory::{Account, DirectoryCommand, Read, RemovedSummary};
 use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, Level};
@@ -178,18 +177,17 @@ impl<'a> Step<'a> {
 }
 
 /// One kind of thing that belongs to a person or acts in their name.
-#[async_trait]
 pub(crate) trait ItemKind: Sync {
     /// The person's items of this kind. Empty at a level that cannot store any.
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError>;
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>>;
 
     /// What `event` does to these items.
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError>;
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>>;
 }
 
 /// Whether the cluster can store the items of a level.

@@ -1,7 +1,7 @@
 //! The roles of an account in mailing lists: owner, moderator, accepted sender and member.
 
-use async_trait::async_trait;
 use cluster_directory::{Identifier, Read};
+use futures::future::BoxFuture;
 use list_server::{FoundRoles, PersonRoles, Principal};
 use mail_model::{Address, GroupId, Level};
 use mailing_list::{Member, MemberState};
@@ -12,74 +12,77 @@ use crate::failure::ApiError;
 
 pub(super) struct ListRoles;
 
-#[async_trait]
 impl ItemKind for ListRoles {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let principal = Principal::of_account(&node.directory, person.id, &person.account).await?;
-        let found = Box::pin(node.lists.roles_of(&principal)).await?;
-        if let Some(group) = found.unavailable.first() {
-            return Err(unavailable(*group));
-        }
-        let item = |roles: &PersonRoles| Item::new(roles.list.address(), describe(roles, person));
-        Ok(found.lists.iter().map(item).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let principal = Principal::of_account(&node.directory, person.id, &person.account).await?;
+            let found = Box::pin(node.lists.roles_of(&principal)).await?;
+            if let Some(group) = found.unavailable.first() {
+                return Err(unavailable(*group));
+            }
+            let item = |roles: &PersonRoles| Item::new(roles.list.address(), describe(roles, person));
+            Ok(found.lists.iter().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        if !has_level(node, Level::MAILING_LISTS).await? {
-            return Ok(Vec::new());
-        }
-        let principal = principal_for(node, person, event).await?;
-        let FoundRoles {
-            lists,
-            outdated,
-            unavailable: groups,
-        } = Box::pin(node.lists.roles_of(&principal)).await?;
-        let mut steps = Vec::new();
-        for roles in lists {
-            let (list, text) = (roles.list.address().clone(), describe(&roles, person));
-            match event {
-                Event::Rename { old, new } if has_address(&roles, old) => {
-                    let principal = principal.clone();
-                    steps.push(Step::change(
-                        format!("use {new} in the mailing list {list}"),
-                        async move { Ok(roles.list.move_roles(&principal, old, new).await?) },
-                    ));
-                }
-                Event::Rename { .. } => {}
-                Event::Secure { .. } => steps.push(Step::review(review_text(&roles, &text))),
-                Event::Leave { .. } | Event::Remove | Event::Erase => {
-                    let (principal, is_only_owner) = (principal.clone(), roles.is_only_owner);
-                    steps.push(Step::change(
-                        format!("remove from the mailing list {list} ({text})"),
-                        async move { Ok(roles.list.end_roles(&principal).await?) },
-                    ));
-                    if is_only_owner {
-                        steps.push(Step::warning(format!(
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            if !has_level(node, Level::MAILING_LISTS).await? {
+                return Ok(Vec::new());
+            }
+            let principal = principal_for(node, person, event).await?;
+            let FoundRoles {
+                lists,
+                outdated,
+                unavailable: groups,
+            } = Box::pin(node.lists.roles_of(&principal)).await?;
+            let mut steps = Vec::new();
+            for roles in lists {
+                let (list, text) = (roles.list.address().clone(), describe(&roles, person));
+                match event {
+                    Event::Rename { old, new } if has_address(&roles, old) => {
+                        let principal = principal.clone();
+                        steps.push(Step::change(
+                            format!("use {new} in the mailing list {list}"),
+                            async move { Ok(roles.list.move_roles(&principal, old, new).await?) },
+                        ));
+                    }
+                    Event::Rename { .. } => {}
+                    Event::Secure { .. } => steps.push(Step::review(review_text(&roles, &text))),
+                    Event::Leave { .. } | Event::Remove | Event::Erase => {
+                        let (principal, is_only_owner) = (principal.clone(), roles.is_only_owner);
+                        steps.push(Step::change(
+                            format!("remove from the mailing list {list} ({text})"),
+                            async move { Ok(roles.list.end_roles(&principal).await?) },
+                        ));
+                        if is_only_owner {
+                            steps.push(Step::warning(format!(
                             "the mailing list {list} is left without an owner: holdfast mailing-list set {} owners+=ADDRESS",
                             shell_word(&list)
                         )));
+                        }
                     }
                 }
             }
-        }
-        // Once the account is erased, nothing would show that the alias had passed on before.
-        if matches!(event, Event::Remove | Event::Erase) {
-            for list in outdated {
-                let text = format!(
-                    "leave an alias's roles in the mailing list {} to its new targets",
-                    list.address()
-                );
-                let principal = principal.clone();
-                steps.push(Step::change(text, async move { Ok(list.end_roles(&principal).await?) }));
+            // Once the account is erased, nothing would show that the alias had passed on before.
+            if matches!(event, Event::Remove | Event::Erase) {
+                for list in outdated {
+                    let text = format!(
+                        "leave an alias's roles in the mailing list {} to its new targets",
+                        list.address()
+                    );
+                    let principal = principal.clone();
+                    steps.push(Step::change(text, async move { Ok(list.end_roles(&principal).await?) }));
+                }
             }
-        }
-        steps.extend(groups.into_iter().map(unavailable).map(Step::missing));
-        Ok(steps)
+            steps.extend(groups.into_iter().map(unavailable).map(Step::missing));
+            Ok(steps)
+        })
     }
 }
 

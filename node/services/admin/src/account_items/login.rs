@@ -1,8 +1,8 @@
 //! The password of an account, its lock and end date, and its link to the LDAP source.
 
 use admin_api::{AccountItem, Password};
-use async_trait::async_trait;
 use cluster_directory::{Account, AccountState, LoginChange, Read, SecondFactorRule, Stage, UpdateAccount};
+use futures::future::BoxFuture;
 use inspect::amounts;
 use mail_model::AccountId;
 use node_base::clock::now_ms;
@@ -14,51 +14,53 @@ use crate::failure::ApiError;
 
 pub(super) struct Login;
 
-#[async_trait]
 impl ItemKind for Login {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let (account, rules) = (&person.account, person.account.login_rules);
-        let password = match password_server(account) {
-            Some(server) => Some(format!("checked by {server}")),
-            None if account.credentials.is_empty() => None,
-            None if rules.must_change_password => Some("must be changed".to_owned()),
-            None => Some("set".to_owned()),
-        };
-        let end_date = rules.expires_ms.map(|end_ms| node.delivery.zone.day_ending_at(end_ms));
-        let is_factor_required =
-            node.directory.policy(Read::Local).await?.second_factor == Some(SecondFactorRule::Required);
-        let lacks_factor = is_factor_required && password.is_some() && account.second_factor.is_none();
-        let wait_ms = account
-            .second_factor
-            .as_ref()
-            .map_or(0, |factor| factor.wait_ms(now_ms()));
-        let items = [
-            password.map(|state| Item::new("password", state)),
-            lacks_factor.then(|| Item::new(AccountItem::MISSING_SECOND_FACTOR, "the policy requires one")),
-            (wait_ms > 0).then(|| {
-                let wait = amounts::duration(wait_ms.div_ceil(1_000));
-                Item::new(AccountItem::WRONG_CODES, format!("the next code is checked in {wait}"))
-            }),
-            rules.is_locked.then(|| Item::new("lock", "by an administrator")),
-            rules
-                .is_blocked_by_source
-                .then(|| Item::new("lock", "by the LDAP source")),
-            end_date.map(|day| Item::new("end date", day)),
-            account
-                .source
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let (account, rules) = (&person.account, person.account.login_rules);
+            let password = match password_server(account) {
+                Some(server) => Some(format!("checked by {server}")),
+                None if account.credentials.is_empty() => None,
+                None if rules.must_change_password => Some("must be changed".to_owned()),
+                None => Some("set".to_owned()),
+            };
+            let end_date = rules.expires_ms.map(|end_ms| node.delivery.zone.day_ending_at(end_ms));
+            let is_factor_required =
+                node.directory.policy(Read::Local).await?.second_factor == Some(SecondFactorRule::Required);
+            let lacks_factor = is_factor_required && password.is_some() && account.second_factor.is_none();
+            let wait_ms = account
+                .second_factor
                 .as_ref()
-                .map(|link| Item::new("LDAP source", &link.entry.dn)),
-        ];
-        Ok(items.into_iter().flatten().collect())
+                .map_or(0, |factor| factor.wait_ms(now_ms()));
+            let items = [
+                password.map(|state| Item::new("password", state)),
+                lacks_factor.then(|| Item::new(AccountItem::MISSING_SECOND_FACTOR, "the policy requires one")),
+                (wait_ms > 0).then(|| {
+                    let wait = amounts::duration(wait_ms.div_ceil(1_000));
+                    Item::new(AccountItem::WRONG_CODES, format!("the next code is checked in {wait}"))
+                }),
+                rules.is_locked.then(|| Item::new("lock", "by an administrator")),
+                rules
+                    .is_blocked_by_source
+                    .then(|| Item::new("lock", "by the LDAP source")),
+                end_date.map(|day| Item::new("end date", day)),
+                account
+                    .source
+                    .as_ref()
+                    .map(|link| Item::new("LDAP source", &link.entry.dn)),
+            ];
+            Ok(items.into_iter().flatten().collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        Ok(match event {
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            Ok(match event {
             Event::Leave { .. } => leave(node, person),
             Event::Secure { password, must_change } => secure(node, person, password.as_ref(), *must_change),
             Event::Remove if person.account.source.is_some() => vec![Step::warning(
@@ -66,6 +68,7 @@ impl ItemKind for Login {
                     .to_owned(),
             )],
             Event::Rename { .. } | Event::Remove | Event::Erase => Vec::new(),
+        })
         })
     }
 }

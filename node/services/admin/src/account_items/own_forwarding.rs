@@ -1,7 +1,7 @@
 //! The forwarding that an owner sets on the account page.
 
-use async_trait::async_trait;
 use delivery::filtering::settings::Change;
+use futures::future::BoxFuture;
 use sieve::Forward;
 
 use super::kind::{Event, Item, ItemKind, Person, Step};
@@ -11,34 +11,37 @@ use crate::scripts::{read_settings, store_settings};
 
 pub(super) struct OwnForwarding;
 
-#[async_trait]
 impl ItemKind for OwnForwarding {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let forward = read_settings(&person.mail(node)).await?.forward;
-        Ok(Vec::from_iter(
-            forward.map(|forward| Item::new(&forward.to, describe(&forward))),
-        ))
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let forward = read_settings(&person.mail(node)).await?.forward;
+            Ok(Vec::from_iter(
+                forward.map(|forward| Item::new(&forward.to, describe(&forward))),
+            ))
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        match event {
-            Event::Leave { .. } | Event::Secure { .. } => {}
-            Event::Rename { .. } | Event::Remove | Event::Erase => return Ok(Vec::new()),
-        }
-        let account = person.mail(node);
-        let Some(forward) = read_settings(&account).await?.forward else {
-            return Ok(Vec::new());
-        };
-        // The settings cannot store a forwarding that is off, so the text has all that is needed to set it again.
-        let text = format!("switch off the forwarding to {} ({})", forward.to, describe(&forward));
-        Ok(vec![Step::change(text, async move {
-            store_settings(node, &account, Change::Forward(None)).await
-        })])
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            match event {
+                Event::Leave { .. } | Event::Secure { .. } => {}
+                Event::Rename { .. } | Event::Remove | Event::Erase => return Ok(Vec::new()),
+            }
+            let account = person.mail(node);
+            let Some(forward) = read_settings(&account).await?.forward else {
+                return Ok(Vec::new());
+            };
+            // The settings cannot store a forwarding that is off, so the text has all that is needed to set it again.
+            let text = format!("switch off the forwarding to {} ({})", forward.to, describe(&forward));
+            Ok(vec![Step::change(text, async move {
+                store_settings(node, &account, Change::Forward(None)).await
+            })])
+        })
     }
 }
 

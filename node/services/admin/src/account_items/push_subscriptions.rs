@@ -2,8 +2,8 @@
 //!
 //! A subscription ends with its login, which the directory decides. So no event depends on the account's group for that.
 
-use async_trait::async_trait;
 use cluster_directory::Account;
+use futures::future::BoxFuture;
 use inspect::amounts::time;
 use mailstore::command::PushChange;
 use mailstore::record::{LoginCredential, PushId, PushSubscription};
@@ -15,43 +15,46 @@ use crate::failure::ApiError;
 
 pub(super) struct PushSubscriptions;
 
-#[async_trait]
 impl ItemKind for PushSubscriptions {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        // The record of a removed account has the version 0.
-        if !person.account.allows_sessions(now_ms()) || person.account.credential_version == 0 {
-            return Ok(Vec::new());
-        }
-        let stored = person.mail(node).push_subscriptions().await?;
-        Ok(Vec::from_iter(stored.iter().filter_map(|(id, subscription)| {
-            item(&person.account, *id, subscription)
-        })))
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            // The record of a removed account has the version 0.
+            if !person.account.allows_sessions(now_ms()) || person.account.credential_version == 0 {
+                return Ok(Vec::new());
+            }
+            let stored = person.mail(node).push_subscriptions().await?;
+            Ok(Vec::from_iter(stored.iter().filter_map(|(id, subscription)| {
+                item(&person.account, *id, subscription)
+            })))
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        match event {
-            Event::Leave { .. } | Event::Secure { .. } => {}
-            Event::Rename { .. } | Event::Remove | Event::Erase => return Ok(Vec::new()),
-        }
-        let account = person.mail(node);
-        let stored = account.push_subscriptions().await.unwrap_or_default();
-        if stored.is_empty() {
-            return Ok(Vec::new());
-        }
-        Ok(vec![Step::change(
-            "end all push subscriptions".to_owned(),
-            async move {
-                for (id, _) in stored {
-                    account.change_push(id, PushChange::Remove).await?;
-                }
-                Ok(())
-            },
-        )])
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            match event {
+                Event::Leave { .. } | Event::Secure { .. } => {}
+                Event::Rename { .. } | Event::Remove | Event::Erase => return Ok(Vec::new()),
+            }
+            let account = person.mail(node);
+            let stored = account.push_subscriptions().await.unwrap_or_default();
+            if stored.is_empty() {
+                return Ok(Vec::new());
+            }
+            Ok(vec![Step::change(
+                "end all push subscriptions".to_owned(),
+                async move {
+                    for (id, _) in stored {
+                        account.change_push(id, PushChange::Remove).await?;
+                    }
+                    Ok(())
+                },
+            )])
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Mail of somebody who leaves is still delivered: the cluster accepted it while they had the right to send it.
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_model::GroupId;
 use mailstore::command::OutboundChange;
 
@@ -21,65 +21,68 @@ async fn sample(node: &CallContext, search: &Search<'_>) -> Found {
     search.sample(groups, ACCOUNT_QUEUE_SEARCH_ROWS_MAX).await
 }
 
-#[async_trait]
 impl ItemKind for QueuedMail {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let search = Search::new(&node.delivery, person.id, &person.account).await?;
-        let Found { messages, unsearched } = sample(node, &search).await;
-        let mut items = Vec::from_iter(messages.iter().take(ACCOUNT_WAITING_MAIL_ROWS_MAX).map(item));
-        let advice = format!("holdfast queue list --from {}", name_of(person));
-        if messages.len() > items.len() {
-            items.push(Item::new(format!("{} more", messages.len() - items.len()), &advice));
-        }
-        if !unsearched.is_empty() {
-            let detail = format!(
-                "{}: the queue is too long or unreachable; {advice}",
-                groups(&unsearched)
-            );
-            items.push(Item::new("not fully searched", detail));
-        }
-        Ok(items)
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let search = Search::new(&node.delivery, person.id, &person.account).await?;
+            let Found { messages, unsearched } = sample(node, &search).await;
+            let mut items = Vec::from_iter(messages.iter().take(ACCOUNT_WAITING_MAIL_ROWS_MAX).map(item));
+            let advice = format!("holdfast queue list --from {}", name_of(person));
+            if messages.len() > items.len() {
+                items.push(Item::new(format!("{} more", messages.len() - items.len()), &advice));
+            }
+            if !unsearched.is_empty() {
+                let detail = format!(
+                    "{}: the queue is too long or unreachable; {advice}",
+                    groups(&unsearched)
+                );
+                items.push(Item::new("not fully searched", detail));
+            }
+            Ok(items)
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let search = Search::new(&node.delivery, person.id, &person.account).await?;
-        Ok(match event {
-            Event::Rename { .. } => Vec::new(),
-            Event::Leave { .. } | Event::Remove => {
-                let found = sample(node, &search).await;
-                let active = note(
-                    &found,
-                    |message| !message.is_held,
-                    "queued mail is still delivered",
-                    person,
-                );
-                let held = note(&found, |message| message.is_held, "held mail stays held", person);
-                active.into_iter().chain(held).map(Step::review).collect()
-            }
-            Event::Secure { .. } => {
-                let found = search.all().await;
-                let held = note(&found, |message| message.is_held, "queued mail is already held", person);
-                let local = note(&found, is_local, "mail for mailboxes here cannot be held", person);
-                let mut steps = Vec::from_iter(change(search, &found, OutboundChange::Hold, "hold", is_active));
-                let text = "held mail waits until you release or remove it";
-                steps.extend(note(&found, is_active, text, person).or(held).map(Step::review));
-                steps.extend(local.map(Step::warning));
-                steps
-            }
-            // At earlier levels, the accepted mail of an erased account is still sent.
-            Event::Erase if !node.store.supports_submission_holds(person.account.group) => Vec::new(),
-            Event::Erase => {
-                let found = search.all().await;
-                let text = "queued mail that belongs to other accounts too is still delivered";
-                let kept = note(&found, |message| !is_erasable(message), text, person);
-                let removal = change(search, &found, OutboundChange::Remove, "remove", is_erasable);
-                removal.into_iter().chain(kept.map(Step::warning)).collect()
-            }
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let search = Search::new(&node.delivery, person.id, &person.account).await?;
+            Ok(match event {
+                Event::Rename { .. } => Vec::new(),
+                Event::Leave { .. } | Event::Remove => {
+                    let found = sample(node, &search).await;
+                    let active = note(
+                        &found,
+                        |message| !message.is_held,
+                        "queued mail is still delivered",
+                        person,
+                    );
+                    let held = note(&found, |message| message.is_held, "held mail stays held", person);
+                    active.into_iter().chain(held).map(Step::review).collect()
+                }
+                Event::Secure { .. } => {
+                    let found = search.all().await;
+                    let held = note(&found, |message| message.is_held, "queued mail is already held", person);
+                    let local = note(&found, is_local, "mail for mailboxes here cannot be held", person);
+                    let mut steps = Vec::from_iter(change(search, &found, OutboundChange::Hold, "hold", is_active));
+                    let text = "held mail waits until you release or remove it";
+                    steps.extend(note(&found, is_active, text, person).or(held).map(Step::review));
+                    steps.extend(local.map(Step::warning));
+                    steps
+                }
+                // At earlier levels, the accepted mail of an erased account is still sent.
+                Event::Erase if !node.store.supports_submission_holds(person.account.group) => Vec::new(),
+                Event::Erase => {
+                    let found = search.all().await;
+                    let text = "queued mail that belongs to other accounts too is still delivered";
+                    let kept = note(&found, |message| !is_erasable(message), text, person);
+                    let removal = change(search, &found, OutboundChange::Remove, "remove", is_erasable);
+                    removal.into_iter().chain(kept.map(Step::warning)).collect()
+                }
+            })
         })
     }
 }

@@ -1,7 +1,7 @@
 //! The address at another site by which a forgotten password is reset.
 
-use async_trait::async_trait;
 use cluster_directory::{ChangeAccountRecovery, Read, RecoveryStep};
+use futures::future::BoxFuture;
 use inspect::amounts::time;
 use mail_model::Level;
 
@@ -11,38 +11,41 @@ use crate::failure::ApiError;
 
 pub(super) struct RecoveryAddress;
 
-#[async_trait]
 impl ItemKind for RecoveryAddress {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        if !has_level(node, Level::PASSWORD_RESET).await? {
-            return Ok(Vec::new());
-        }
-        let recovery = node.directory.account_recovery(person.id, Read::Fresh).await?;
-        let verified =
-            (recovery.verified).map(|(address, at_ms)| Item::new(address, format!("verified {} UTC", time(at_ms))));
-        let proposed = recovery.proposed.map(|(address, _)| Item::new(address, "not verified"));
-        Ok(verified.into_iter().chain(proposed).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            if !has_level(node, Level::PASSWORD_RESET).await? {
+                return Ok(Vec::new());
+            }
+            let recovery = node.directory.account_recovery(person.id, Read::Fresh).await?;
+            let verified =
+                (recovery.verified).map(|(address, at_ms)| Item::new(address, format!("verified {} UTC", time(at_ms))));
+            let proposed = recovery.proposed.map(|(address, _)| Item::new(address, "not verified"));
+            Ok(verified.into_iter().chain(proposed).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let addresses = Vec::from_iter(self.list(node, person).await?.into_iter().map(|item| item.name));
-        if addresses.is_empty() {
-            return Ok(Vec::new());
-        }
-        let text = format!("remove the recovery address {}", addresses.join(" and "));
-        let (account, step) = (person.id, RecoveryStep::Remove);
-        Ok(match event {
-            // It may be the thief's, who could reset the new password.
-            Event::Secure { .. } | Event::Leave { .. } => {
-                vec![Step::command(text, node, ChangeAccountRecovery { account, step })]
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let addresses = Vec::from_iter(self.list(node, person).await?.into_iter().map(|item| item.name));
+            if addresses.is_empty() {
+                return Ok(Vec::new());
             }
-            Event::Remove => vec![Step::implied(text)],
-            Event::Rename { .. } | Event::Erase => Vec::new(),
+            let text = format!("remove the recovery address {}", addresses.join(" and "));
+            let (account, step) = (person.id, RecoveryStep::Remove);
+            Ok(match event {
+                // It may be the thief's, who could reset the new password.
+                Event::Secure { .. } | Event::Leave { .. } => {
+                    vec![Step::command(text, node, ChangeAccountRecovery { account, step })]
+                }
+                Event::Remove => vec![Step::implied(text)],
+                Event::Rename { .. } | Event::Erase => Vec::new(),
+            })
         })
     }
 }

@@ -4,9 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use async_trait::async_trait;
 use cluster_directory::Read;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use inspect::amounts;
 use mail_model::{AccountId, Address, Grantee, SendRight, SubmissionId};
 use mailstore::command::SubmissionStep;
@@ -22,52 +21,55 @@ use crate::queue::scheduled::hold_all;
 
 pub(super) struct ScheduledMail;
 
-#[async_trait]
 impl ItemKind for ScheduledMail {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let mut submissions = unfinished(&node.store.account(person.id, person.account.group)).await?;
-        submissions.sort_by_key(|(_, submission)| submission.send_at_ms);
-        let mut items = Vec::from_iter(submissions.iter().take(ACCOUNT_WAITING_MAIL_ROWS_MAX).map(item));
-        if submissions.len() > items.len() {
-            let name = format!("{} more", submissions.len() - items.len());
-            items.push(Item::new(name, list_command(person)));
-        }
-        for delegated in delegated_mail(node, person).await? {
-            let (address, submissions) = (delegated.address, delegated.submissions?);
-            let is_in_view = node.view.has_account(&node.directory, delegated.account.id()).await?;
-            let shown = submissions
-                .len()
-                .min(if is_in_view { ACCOUNT_WAITING_MAIL_ROWS_MAX } else { 0 });
-            for submission in &submissions[..shown] {
-                let Item { name, detail } = item(submission);
-                items.push(Item::new(name, format!("in {address}: {detail}")));
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let mut submissions = unfinished(&node.store.account(person.id, person.account.group)).await?;
+            submissions.sort_by_key(|(_, submission)| submission.send_at_ms);
+            let mut items = Vec::from_iter(submissions.iter().take(ACCOUNT_WAITING_MAIL_ROWS_MAX).map(item));
+            if submissions.len() > items.len() {
+                let name = format!("{} more", submissions.len() - items.len());
+                items.push(Item::new(name, list_command(person)));
             }
-            if submissions.len() > shown {
-                let name = format!("{} more", submissions.len() - shown);
-                items.push(Item::new(name, format!("in {address}")));
+            for delegated in delegated_mail(node, person).await? {
+                let (address, submissions) = (delegated.address, delegated.submissions?);
+                let is_in_view = node.view.has_account(&node.directory, delegated.account.id()).await?;
+                let shown = submissions
+                    .len()
+                    .min(if is_in_view { ACCOUNT_WAITING_MAIL_ROWS_MAX } else { 0 });
+                for submission in &submissions[..shown] {
+                    let Item { name, detail } = item(submission);
+                    items.push(Item::new(name, format!("in {address}: {detail}")));
+                }
+                if submissions.len() > shown {
+                    let name = format!("{} more", submissions.len() - shown);
+                    items.push(Item::new(name, format!("in {address}")));
+                }
             }
-        }
-        Ok(items)
+            Ok(items)
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let (reason, must_succeed) = match event {
-            Event::Rename { .. } | Event::Erase => return Ok(Vec::new()),
-            Event::Secure { password: Some(_), .. } => (SubmissionHoldReason::NewPassword, true),
-            Event::Secure { password: None, .. } => (SubmissionHoldReason::Administrator, true),
-            // A locked or removed account sends nothing anyway.
-            Event::Leave { .. } | Event::Remove => (SubmissionHoldReason::Administrator, false),
-        };
-        let mut steps = own_steps(node, person, reason, must_succeed).await;
-        for delegated in delegated_mail(node, person).await? {
-            steps.extend(delegated_step(delegated, reason, must_succeed));
-        }
-        Ok(steps)
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let (reason, must_succeed) = match event {
+                Event::Rename { .. } | Event::Erase => return Ok(Vec::new()),
+                Event::Secure { password: Some(_), .. } => (SubmissionHoldReason::NewPassword, true),
+                Event::Secure { password: None, .. } => (SubmissionHoldReason::Administrator, true),
+                // A locked or removed account sends nothing anyway.
+                Event::Leave { .. } | Event::Remove => (SubmissionHoldReason::Administrator, false),
+            };
+            let mut steps = own_steps(node, person, reason, must_succeed).await;
+            for delegated in delegated_mail(node, person).await? {
+                steps.extend(delegated_step(delegated, reason, must_succeed));
+            }
+            Ok(steps)
+        })
     }
 }
 

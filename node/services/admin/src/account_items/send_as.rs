@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use async_trait::async_trait;
 use cluster_directory::{Identifier, Read, SendAs, SetSendAs, Target};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, Level};
 
 use super::kind::{Event, Item, ItemKind, Person, Step, has_level, page_read, shell_word};
@@ -13,34 +13,37 @@ use crate::failure::ApiError;
 
 pub(super) struct SendAsRights;
 
-#[async_trait]
 impl ItemKind for SendAsRights {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let own = own_rights(node, person).await?;
-        let mut items = Vec::from_iter(own.iter().map(|right| Item::new(right, "this account may send as it")));
-        for delegation in delegations(node, person).await? {
-            let detail = format!("may send as {}", delegation.address);
-            items.push(Item::new(delegation.sender_name, detail));
-        }
-        Ok(items)
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let own = own_rights(node, person).await?;
+            let mut items = Vec::from_iter(own.iter().map(|right| Item::new(right, "this account may send as it")));
+            for delegation in delegations(node, person).await? {
+                let detail = format!("may send as {}", delegation.address);
+                items.push(Item::new(delegation.sender_name, detail));
+            }
+            Ok(items)
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        match event {
-            Event::Rename { old, new } => plan_rename(node, person, old, new).await,
-            Event::Leave { .. } => plan_leave(node, person).await,
-            Event::Secure { .. } => {
-                let review = |right| Step::review(format!("the thief could also send as {right}"));
-                Ok(own_rights(node, person).await?.into_iter().map(review).collect())
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            match event {
+                Event::Rename { old, new } => plan_rename(node, person, old, new).await,
+                Event::Leave { .. } => plan_leave(node, person).await,
+                Event::Secure { .. } => {
+                    let review = |right| Step::review(format!("the thief could also send as {right}"));
+                    Ok(own_rights(node, person).await?.into_iter().map(review).collect())
+                }
+                Event::Remove => plan_removal(node, person).await,
+                Event::Erase => plan_erasure(node, person).await,
             }
-            Event::Remove => plan_removal(node, person).await,
-            Event::Erase => plan_erasure(node, person).await,
-        }
+        })
     }
 }
 

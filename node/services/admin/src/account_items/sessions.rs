@@ -2,10 +2,9 @@
 
 use ::accounts::web_sessions;
 use admin_api::{ListAccountSessions, SessionRow};
-use async_trait::async_trait;
 use cluster_config::NodeConfig;
 use cluster_directory::RevokeSessions;
-use futures::future::{join, join_all};
+use futures::future::{BoxFuture, join, join_all};
 use inspect::amounts::time;
 use mail_model::AccountId;
 use mailstore::record::WebSession;
@@ -20,34 +19,37 @@ use crate::sessions::local_rows;
 
 pub(super) struct Sessions;
 
-#[async_trait]
 impl ItemKind for Sessions {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let cluster = node.local.cluster();
-        let at_nodes = join_all(cluster.nodes.iter().map(|other| mail_sessions(node, other, person.id)));
-        let (at_nodes, in_browsers) = join(at_nodes, browser_sessions(node, person)).await;
-        Ok(at_nodes.into_iter().flatten().chain(in_browsers?).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let cluster = node.local.cluster();
+            let at_nodes = join_all(cluster.nodes.iter().map(|other| mail_sessions(node, other, person.id)));
+            let (at_nodes, in_browsers) = join(at_nodes, browser_sessions(node, person)).await;
+            Ok(at_nodes.into_iter().flatten().chain(in_browsers?).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        // The directory ends the sessions, so this needs neither the other nodes nor the account's group.
-        let (account, rules) = (person.id, person.account.login_rules);
-        let text = "end all sessions, and revoke all tokens".to_owned();
-        let revoke = Step::command(text, node, RevokeSessions { account });
-        Ok(match event {
-            Event::Secure { .. } if node.auth.issuer().is_some() => {
-                let advice = "the OAuth issuer can give the thief new tokens: reset the password and end the sessions there, too";
-                vec![revoke, Step::warning(advice.to_owned())]
-            }
-            Event::Secure { .. } => vec![revoke],
-            Event::Leave { .. } if !rules.is_locked || rules.tokens_revoked_ms.is_none() => vec![revoke],
-            // Nobody can log in to a locked or removed account.
-            Event::Leave { .. } | Event::Rename { .. } | Event::Remove | Event::Erase => Vec::new(),
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            // The directory ends the sessions, so this needs neither the other nodes nor the account's group.
+            let (account, rules) = (person.id, person.account.login_rules);
+            let text = "end all sessions, and revoke all tokens".to_owned();
+            let revoke = Step::command(text, node, RevokeSessions { account });
+            Ok(match event {
+                Event::Secure { .. } if node.auth.issuer().is_some() => {
+                    let advice = "the OAuth issuer can give the thief new tokens: reset the password and end the sessions there, too";
+                    vec![revoke, Step::warning(advice.to_owned())]
+                }
+                Event::Secure { .. } => vec![revoke],
+                Event::Leave { .. } if !rules.is_locked || rules.tokens_revoked_ms.is_none() => vec![revoke],
+                // Nobody can log in to a locked or removed account.
+                Event::Leave { .. } | Event::Rename { .. } | Event::Remove | Event::Erase => Vec::new(),
+            })
         })
     }
 }

@@ -2,8 +2,8 @@
 
 use accounts::shares::{ListedShare, give, revoke, unavailable_owners};
 use admin_api::{AccessRow, GranteeName};
-use async_trait::async_trait;
 use cluster_directory::{Read, SetShare, Share, ShareSummary};
+use futures::future::BoxFuture;
 use mail_model::{Grantee, Rights, SendRight};
 use node_base::clock::now_ms;
 
@@ -15,58 +15,63 @@ use crate::shares::rows::{self, grantee_name};
 
 pub(super) struct GivenShares;
 
-#[async_trait]
 impl ItemKind for GivenShares {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let rows = complete_rows(node, &rows::given(node, person.id).await?)?;
-        let mut items = Vec::from_iter(rows.iter().map(|row| Item::new(&row.grantee, row.describe())));
-        let elsewhere = rows::with_visible_grants(node, given_elsewhere(node, person).await?).await?;
-        for row in complete_rows(node, &elsewhere)? {
-            items.push(Item::new(&row.grantee, format!("in {}: {}", row.owner, row.describe())));
-        }
-        Ok(items)
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let rows = complete_rows(node, &rows::given(node, person.id).await?)?;
+            let mut items = Vec::from_iter(rows.iter().map(|row| Item::new(&row.grantee, row.describe())));
+            let elsewhere = rows::with_visible_grants(node, given_elsewhere(node, person).await?).await?;
+            for row in complete_rows(node, &elsewhere)? {
+                items.push(Item::new(&row.grantee, format!("in {}: {}", row.owner, row.describe())));
+            }
+            Ok(items)
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let shares = || node.directory.given_shares(person.id, Read::Fresh);
-        let mut steps = Vec::new();
-        match event {
-            Event::Leave { successor, .. } => {
-                let mut shares = shares().await?;
-                if let Some(successor) = successor {
-                    let position = shares
-                        .iter()
-                        .position(|it| it.grantee == Grantee::Account(successor.person.id));
-                    let before = position.map(|index| shares.remove(index).share);
-                    steps.extend(hand_over(node, person, successor, before));
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let shares = || node.directory.given_shares(person.id, Read::Fresh);
+            let mut steps = Vec::new();
+            match event {
+                Event::Leave { successor, .. } => {
+                    let mut shares = shares().await?;
+                    if let Some(successor) = successor {
+                        let position = shares
+                            .iter()
+                            .position(|it| it.grantee == Grantee::Account(successor.person.id));
+                        let before = position.map(|index| shares.remove(index).share);
+                        steps.extend(hand_over(node, person, successor, before));
+                    }
+                    steps.extend(shares.iter().filter_map(|summary| leave(node, person, summary)));
                 }
-                steps.extend(shares.iter().filter_map(|summary| leave(node, person, summary)));
+                Event::Secure { .. } => {
+                    steps.extend(shares().await?.iter().filter_map(|summary| secure(node, summary)))
+                }
+                Event::Remove => {
+                    let text = |summary: &ShareSummary| {
+                        format!(
+                            "end the access of {}; a restore does not bring it back",
+                            grantee_name(summary)
+                        )
+                    };
+                    steps.extend(shares().await?.iter().map(text).map(Step::implied));
+                }
+                Event::Rename { .. } | Event::Erase => return Ok(steps),
             }
-            Event::Secure { .. } => steps.extend(shares().await?.iter().filter_map(|summary| secure(node, summary))),
-            Event::Remove => {
-                let text = |summary: &ShareSummary| {
-                    format!(
-                        "end the access of {}; a restore does not bring it back",
-                        grantee_name(summary)
-                    )
-                };
-                steps.extend(shares().await?.iter().map(text).map(Step::implied));
+            // Others may have added grants to such a share, so it is not deleted.
+            for summary in given_elsewhere(node, person).await? {
+                // `ReceivedShares` ends the access of somebody who leaves.
+                if matches!(event, Event::Secure { .. }) || summary.grantee != Grantee::Account(person.id) {
+                    steps.push(suspend(node, &summary));
+                }
             }
-            Event::Rename { .. } | Event::Erase => return Ok(steps),
-        }
-        // Others may have added grants to such a share, so it is not deleted.
-        for summary in given_elsewhere(node, person).await? {
-            // `ReceivedShares` ends the access of somebody who leaves.
-            if matches!(event, Event::Secure { .. }) || summary.grantee != Grantee::Account(person.id) {
-                steps.push(suspend(node, &summary));
-            }
-        }
-        Ok(steps)
+            Ok(steps)
+        })
     }
 }
 
@@ -162,55 +167,58 @@ fn suspend<'a>(node: &'a CallContext, summary: &ShareSummary) -> Step<'a> {
 
 pub(super) struct ReceivedShares;
 
-#[async_trait]
 impl ItemKind for ReceivedShares {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        if !person.account.kind.is_person() {
-            return Ok(Vec::new());
-        }
-        let item = |row: &AccessRow| match row.grantee {
-            GranteeName::Account(_) => Item::new(&row.owner, row.describe()),
-            _ => Item::new(&row.owner, format!("{}, through {}", row.describe(), row.grantee)),
-        };
-        let mut shares = node
-            .directory
-            .received_shares(Grantee::Account(person.id), Read::Fresh)
-            .await?;
-        // What is shared with everyone says nothing about this person.
-        shares.retain(|summary| summary.grantee != Grantee::Everyone);
-        let rows = complete_rows(node, &rows::with_visible_grants(node, shares).await?)?;
-        Ok(rows.iter().map(item).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            if !person.account.kind.is_person() {
+                return Ok(Vec::new());
+            }
+            let item = |row: &AccessRow| match row.grantee {
+                GranteeName::Account(_) => Item::new(&row.owner, row.describe()),
+                _ => Item::new(&row.owner, format!("{}, through {}", row.describe(), row.grantee)),
+            };
+            let mut shares = node
+                .directory
+                .received_shares(Grantee::Account(person.id), Read::Fresh)
+                .await?;
+            // What is shared with everyone says nothing about this person.
+            shares.retain(|summary| summary.grantee != Grantee::Everyone);
+            let rows = complete_rows(node, &rows::with_visible_grants(node, shares).await?)?;
+            Ok(rows.iter().map(item).collect())
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let grantee = Grantee::Account(person.id);
-        let shares = || node.directory.received_shares(grantee, Read::Fresh);
-        let mut steps = Vec::new();
-        match event {
-            Event::Leave { .. } | Event::Remove => {
-                for summary in shares().await?.into_iter().filter(|summary| summary.grantee == grantee) {
-                    let text = format!("end the access to {}", summary.owner_address);
-                    steps.push(Step::change(text, async move {
-                        let Some(account) = node.directory.account(summary.owner, Read::Local).await? else {
-                            return Ok(());
-                        };
-                        let mail = node.store.account(summary.owner, account.group);
-                        Ok(revoke(&node.directory, &mail, grantee).await?)
-                    }));
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let grantee = Grantee::Account(person.id);
+            let shares = || node.directory.received_shares(grantee, Read::Fresh);
+            let mut steps = Vec::new();
+            match event {
+                Event::Leave { .. } | Event::Remove => {
+                    for summary in shares().await?.into_iter().filter(|summary| summary.grantee == grantee) {
+                        let text = format!("end the access to {}", summary.owner_address);
+                        steps.push(Step::change(text, async move {
+                            let Some(account) = node.directory.account(summary.owner, Read::Local).await? else {
+                                return Ok(());
+                            };
+                            let mail = node.store.account(summary.owner, account.group);
+                            Ok(revoke(&node.directory, &mail, grantee).await?)
+                        }));
+                    }
                 }
+                Event::Secure { .. } => {
+                    let listed = rows::with_visible_grants(node, shares().await?).await?;
+                    steps.extend(listed.iter().filter_map(exposure));
+                }
+                Event::Rename { .. } | Event::Erase => {}
             }
-            Event::Secure { .. } => {
-                let listed = rows::with_visible_grants(node, shares().await?).await?;
-                steps.extend(listed.iter().filter_map(exposure));
-            }
-            Event::Rename { .. } | Event::Erase => {}
-        }
-        Ok(steps)
+            Ok(steps)
+        })
     }
 }
 

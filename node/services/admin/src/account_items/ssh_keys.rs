@@ -1,7 +1,7 @@
 //! The SSH keys that LDAP serves for a person.
 
-use async_trait::async_trait;
 use cluster_directory::{PosixChange, Read, SshKey};
+use futures::future::BoxFuture;
 use user_files::ssh_key::PublicKey;
 
 use super::kind::{Event, Item, ItemKind, Person, Step};
@@ -10,42 +10,44 @@ use crate::{CallContext, posix};
 
 pub(super) struct SshKeys;
 
-#[async_trait]
 impl ItemKind for SshKeys {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        Ok(stored(node, person).await?.iter().map(item).collect())
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move { Ok(stored(node, person).await?.iter().map(item).collect()) })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let keys = match event {
-            Event::Rename { .. } | Event::Erase => Vec::new(),
-            Event::Leave { .. } | Event::Secure { .. } | Event::Remove => stored(node, person).await?,
-        };
-        if keys.is_empty() {
-            return Ok(Vec::new());
-        }
-        let names = Vec::from_iter(keys.iter().map(|key| item(key).name)).join(", ");
-        let text = format!("revoke all SSH keys: {names}");
-        if matches!(event, Event::Remove) {
-            return Ok(vec![Step::implied(text)]);
-        }
-        let returns = person.account.source.is_some() && keys.iter().any(|key| key.is_copied);
-        let change = PosixChange {
-            remove_keys: keys.into_iter().map(|key| key.line).collect(),
-            ..PosixChange::default()
-        };
-        let mut steps = vec![Step::command(text, node, posix::update(person.id, change))];
-        if returns && matches!(event, Event::Secure { .. }) {
-            steps.push(Step::warning(
-                "the next copy from the LDAP source brings its SSH keys back, unless you remove them there".to_owned(),
-            ));
-        }
-        Ok(steps)
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let keys = match event {
+                Event::Rename { .. } | Event::Erase => Vec::new(),
+                Event::Leave { .. } | Event::Secure { .. } | Event::Remove => stored(node, person).await?,
+            };
+            if keys.is_empty() {
+                return Ok(Vec::new());
+            }
+            let names = Vec::from_iter(keys.iter().map(|key| item(key).name)).join(", ");
+            let text = format!("revoke all SSH keys: {names}");
+            if matches!(event, Event::Remove) {
+                return Ok(vec![Step::implied(text)]);
+            }
+            let returns = person.account.source.is_some() && keys.iter().any(|key| key.is_copied);
+            let change = PosixChange {
+                remove_keys: keys.into_iter().map(|key| key.line).collect(),
+                ..PosixChange::default()
+            };
+            let mut steps = vec![Step::command(text, node, posix::update(person.id, change))];
+            if returns && matches!(event, Event::Secure { .. }) {
+                steps.push(Step::warning(
+                    "the next copy from the LDAP source brings its SSH keys back, unless you remove them there"
+                        .to_owned(),
+                ));
+            }
+            Ok(steps)
+        })
     }
 }
 

@@ -1,8 +1,8 @@
 //! The suspicion that an account is stolen, and the counts that lead to it.
 
-use async_trait::async_trait;
 use cluster_directory::{ChangeSuspicion, Read, SuspicionChange, SuspicionState};
 use delivery::theft::TheftDetector;
+use futures::future::BoxFuture;
 use mail_model::Level;
 use node_base::clock::now_ms;
 
@@ -13,34 +13,37 @@ use crate::failure::ApiError;
 
 pub(super) struct Suspicion;
 
-#[async_trait]
 impl ItemKind for Suspicion {
-    async fn list(&self, node: &CallContext, person: &Person) -> Result<Vec<Item>, ApiError> {
-        let state = state(node, person).await?;
-        let item = match &state.suspicion {
-            Some(suspicion) => Some(Item::new("may be stolen", &suspicion.reason)),
-            None => is_trusted(&state).then(|| Item::new("trusted", "for up to a day, no mail raises a suspicion")),
-        };
-        Ok(Vec::from_iter(item))
+    fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
+        Box::pin(async move {
+            let state = state(node, person).await?;
+            let item = match &state.suspicion {
+                Some(suspicion) => Some(Item::new("may be stolen", &suspicion.reason)),
+                None => is_trusted(&state).then(|| Item::new("trusted", "for up to a day, no mail raises a suspicion")),
+            };
+            Ok(Vec::from_iter(item))
+        })
     }
 
-    async fn plan<'a>(
-        &self,
+    fn plan<'a>(
+        &'a self,
         node: &'a CallContext,
         person: &'a Person,
         event: &'a Event,
-    ) -> Result<Vec<Step<'a>>, ApiError> {
-        let step = match event {
-            Event::Secure { .. } => secure(node, person).await?,
-            Event::Leave { .. } => state(node, person).await?.suspicion.map(|_| {
-                Step::warning(
-                    "the account stays suspected of being stolen until holdfast account secure or trust".to_owned(),
-                )
-            }),
-            // The suspicion belongs to the account id. The removal deletes it, and the erasure deletes the known recipients.
-            Event::Rename { .. } | Event::Remove | Event::Erase => None,
-        };
-        Ok(Vec::from_iter(step))
+    ) -> BoxFuture<'a, Result<Vec<Step<'a>>, ApiError>> {
+        Box::pin(async move {
+            let step = match event {
+                Event::Secure { .. } => secure(node, person).await?,
+                Event::Leave { .. } => state(node, person).await?.suspicion.map(|_| {
+                    Step::warning(
+                        "the account stays suspected of being stolen until holdfast account secure or trust".to_owned(),
+                    )
+                }),
+                // The suspicion belongs to the account id. The removal deletes it, and the erasure deletes the known recipients.
+                Event::Rename { .. } | Event::Remove | Event::Erase => None,
+            };
+            Ok(Vec::from_iter(step))
+        })
     }
 }
 

@@ -1,7 +1,7 @@
 //! Sends the queue, copies each new entry of the audit log to the node's log, and has old entries deleted.
 
-use async_trait::async_trait;
 use cluster_directory::{AuditBody, AuditEntry, Unavailable};
+use futures::future::BoxFuture;
 use node_base::clock::now_ms;
 use node_base::lock;
 use node_base::poll::next_poll;
@@ -13,12 +13,13 @@ use super::{AuditLog, api_kind, hex};
 use crate::failure::ApiError;
 use crate::limits::{AUDIT_LOGGED_AT_START_MAX, AUDIT_POLL_INTERVAL, AUDIT_TRIM_INTERVAL};
 
-#[async_trait]
 impl Worker for AuditLog {
     const NAME: &'static str = "audit-log";
 
-    async fn work(&self) {
-        tokio::join!(self.keep_sending(), self.keep_logging(), self.keep_trimming());
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(self.keep_sending(), self.keep_logging(), self.keep_trimming());
+        })
     }
 }
 

@@ -8,10 +8,10 @@
 use std::collections::BTreeMap;
 
 use admin_api::{FailureCode, Permission, Scope};
-use async_trait::async_trait;
 use cluster_directory::{
     AccountState, Case, CaseReport, CaseState, CaseStep, CaseTarget, ChangeCases, Read, UnreadAccount,
 };
+use futures::future::BoxFuture;
 use mail_model::GroupId;
 use mailstore::Mailstore;
 use node_base::worker::Worker;
@@ -39,17 +39,18 @@ pub(super) struct Run {
     silent_groups: BTreeMap<GroupId, String>,
 }
 
-#[async_trait]
 impl Worker for CaseWorker {
     const NAME: &'static str = "cases";
 
-    async fn work(&self) {
-        loop {
-            tokio::time::sleep(CASE_POLL_INTERVAL).await;
-            if let Err(error) = Box::pin(self.run_round()).await {
-                tracing::debug!(%error, "failed to list cases, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            loop {
+                tokio::time::sleep(CASE_POLL_INTERVAL).await;
+                if let Err(error) = Box::pin(self.run_round()).await {
+                    tracing::debug!(%error, "failed to list cases, will retry");
+                }
             }
-        }
+        })
     }
 }
 

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use admin_api::{HeldRow, QueueReason, QueueRow};
-use async_trait::async_trait;
 use cluster_directory::Subject;
 use delivery::DeliveryContext;
+use futures::future::BoxFuture;
 use mail_model::GroupId;
 use mailstore::StoreError;
 use mailstore::front::QueueKind;
@@ -70,24 +70,25 @@ impl HeldCounts {
     }
 }
 
-#[async_trait]
 impl Worker for HeldMailMonitor {
     const NAME: &'static str = "held-mail";
 
-    async fn work(&self) {
-        let mut counts = BTreeMap::new();
-        loop {
-            let groups = self.context.store.led_groups_with(QueueKind::Outbound).await;
-            counts.retain(|group, _| groups.binary_search(group).is_ok());
-            for group in groups {
-                if let Err(error) = self.scan_group(group, &mut counts).await {
-                    tracing::debug!(%group, %error, "failed to count held mail, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut counts = BTreeMap::new();
+            loop {
+                let groups = self.context.store.led_groups_with(QueueKind::Outbound).await;
+                counts.retain(|group, _| groups.binary_search(group).is_ok());
+                for group in groups {
+                    if let Err(error) = self.scan_group(group, &mut counts).await {
+                        tracing::debug!(%group, %error, "failed to count held mail, will retry");
+                    }
                 }
+                let rows = counts.values().flat_map(HeldCounts::rows).collect();
+                *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
+                next_poll(HELD_MAIL_CHECK_INTERVAL).await;
             }
-            let rows = counts.values().flat_map(HeldCounts::rows).collect();
-            *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
-            next_poll(HELD_MAIL_CHECK_INTERVAL).await;
-        }
+        })
     }
 }
 

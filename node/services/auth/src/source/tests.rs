@@ -20,11 +20,16 @@ struct FakeSource {
     is_active_directory: bool,
 }
 
-#[async_trait::async_trait]
 impl PasswordSource for FakeSource {
-    async fn check_password(&self, _: &SourceEntry, _: &Secret) -> Result<SourceAnswer, Unavailable> {
-        let reason = "down".to_owned();
-        self.answer.lock().unwrap().ok_or(Unavailable { reason })
+    fn check_password<'a>(
+        &'a self,
+        _: &'a SourceEntry,
+        _: &'a Secret,
+    ) -> BoxFuture<'a, Result<SourceAnswer, Unavailable>> {
+        Box::pin(async move {
+            let reason = "down".to_owned();
+            self.answer.lock().unwrap().ok_or(Unavailable { reason })
+        })
     }
 
     fn accepts_previous_password(&self) -> bool {

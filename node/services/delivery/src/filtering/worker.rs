@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::Read;
+use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 use localization::Language;
 use mail_message::Notice;
@@ -74,25 +74,26 @@ impl Reach {
     }
 }
 
-#[async_trait]
 impl Worker for ReplyWorker {
     const NAME: &'static str = "replies";
 
-    async fn work(&self) {
-        let mut states: BTreeMap<GroupId, GroupState> = BTreeMap::new();
-        let mut visits = GroupVisits::default();
-        loop {
-            next_poll(REPLY_POLL_INTERVAL).await;
-            let mut groups = visits.next_round(&self.context.store, states.keys().copied()).visit;
-            groups.retain(|group| self.context.store.supports_scripts(*group));
-            let rounds = Vec::from_iter(
-                groups
-                    .into_iter()
-                    .map(|group| self.round(group, states.remove(&group).unwrap_or_default())),
-            );
-            states = stream::iter(rounds).buffer_unordered(QUEUE_CONCURRENCY).collect().await;
-            states.retain(|_, state| state.scanned_at.is_none() || state.retry_at.is_some());
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut states: BTreeMap<GroupId, GroupState> = BTreeMap::new();
+            let mut visits = GroupVisits::default();
+            loop {
+                next_poll(REPLY_POLL_INTERVAL).await;
+                let mut groups = visits.next_round(&self.context.store, states.keys().copied()).visit;
+                groups.retain(|group| self.context.store.supports_scripts(*group));
+                let rounds = Vec::from_iter(
+                    groups
+                        .into_iter()
+                        .map(|group| self.round(group, states.remove(&group).unwrap_or_default())),
+                );
+                states = stream::iter(rounds).buffer_unordered(QUEUE_CONCURRENCY).collect().await;
+                states.retain(|_, state| state.scanned_at.is_none() || state.retry_at.is_some());
+            }
+        })
     }
 }
 

@@ -12,7 +12,7 @@ mod filter;
 #[cfg(test)]
 mod tests;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use std::collections::BTreeSet;
 
 use attempt::Attempts;
@@ -70,21 +70,22 @@ pub struct QueueWorker {
     zone: ClusterZone,
 }
 
-#[async_trait]
 impl Worker for QueueWorker {
     const NAME: &'static str = "queue";
 
     /// Runs for ever. Cancel safe: every step may be repeated.
-    async fn work(&self) {
-        let mut ticker = tokio::time::interval(QUEUE_POLL_INTERVAL);
-        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        for round in 0_u32.. {
-            ticker.tick().await;
-            self.run_round(now_ms()).await;
-            if round % QUEUE_COUNT_INTERVAL_ROUNDS == 0 {
-                self.update_gauge().await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut ticker = tokio::time::interval(QUEUE_POLL_INTERVAL);
+            ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+            for round in 0_u32.. {
+                ticker.tick().await;
+                self.run_round(now_ms()).await;
+                if round % QUEUE_COUNT_INTERVAL_ROUNDS == 0 {
+                    self.update_gauge().await;
+                }
             }
-        }
+        })
     }
 }
 

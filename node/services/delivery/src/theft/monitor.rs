@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::Result;
-use async_trait::async_trait;
 use cluster_config::admin::SuspectedAccount;
 use cluster_directory::{Read, Subject, Suspicion, SuspicionChange};
+use futures::future::BoxFuture;
 use localization::{Argument, Language};
 use mail_model::{AccountId, GroupId};
 use mailstore::front::QueueKind;
@@ -47,18 +47,19 @@ struct Unannounced {
     row: SuspectedAccount,
 }
 
-#[async_trait]
 impl Worker for SuspicionMonitor {
     const NAME: &'static str = "suspicions";
 
-    async fn work(&self) {
-        let mut passes = BTreeMap::new();
-        loop {
-            if let Err(error) = self.run_round(&mut passes).await {
-                tracing::debug!(%error, "failed to read the suspicions, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut passes = BTreeMap::new();
+            loop {
+                if let Err(error) = self.run_round(&mut passes).await {
+                    tracing::debug!(%error, "failed to read the suspicions, will retry");
+                }
+                next_poll(SUSPICION_POLL_INTERVAL).await;
             }
-            next_poll(SUSPICION_POLL_INTERVAL).await;
-        }
+        })
     }
 }
 

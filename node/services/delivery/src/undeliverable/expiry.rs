@@ -8,10 +8,9 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::admin::UndeliverableMail;
 use cluster_directory::{Read, Subject};
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail_model::{GroupId, NodeId};
 use mailstore::StoreError;
 use mailstore::front::{OutboundQueue, QueueKind};
@@ -43,14 +42,15 @@ pub struct UndeliverableExpiry {
     pub total: watch::Sender<UndeliverableMail>,
 }
 
-#[async_trait]
 impl Worker for UndeliverableExpiry {
     const NAME: &'static str = "undeliverable-mail";
 
     /// Runs for ever. Cancel safe: every step may be repeated.
-    async fn work(&self) {
-        describe_metrics();
-        tokio::join!(self.count_loop(), self.expiry_loop());
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_metrics();
+            tokio::join!(self.count_loop(), self.expiry_loop());
+        })
     }
 }
 

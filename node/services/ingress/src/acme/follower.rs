@@ -5,8 +5,8 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::{ConfirmChallenges, Directory, Part, Read, SecretName};
+use futures::future::BoxFuture;
 use mail_model::Level;
 use membership::context::NodeContext;
 use membership::keys::WrappingKeys;
@@ -42,20 +42,22 @@ enum CacheFileState {
     Failed,
 }
 
-#[async_trait]
 impl Worker for CertificateFollower {
     const NAME: &'static str = "certificates";
 
-    async fn work(&self) {
-        self.local.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
-        let (replicator, mut file_state) = (&self.local.replicator, CacheFileState::UpToDate);
-        let mut follower = DirectoryFollower::new(replicator, &self.directory, &[Part::Certificates, Part::Secrets]);
-        loop {
-            if let Err(error) = self.sync_once(&mut file_state).await {
-                tracing::debug!(%error, "failed to update certificates from the directory, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.local.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
+            let (replicator, mut file_state) = (&self.local.replicator, CacheFileState::UpToDate);
+            let mut follower =
+                DirectoryFollower::new(replicator, &self.directory, &[Part::Certificates, Part::Secrets]);
+            loop {
+                if let Err(error) = self.sync_once(&mut file_state).await {
+                    tracing::debug!(%error, "failed to update certificates from the directory, will retry");
+                }
+                let _ = timeout(ORDER_CHECK_INTERVAL, follower.changed()).await;
             }
-            let _ = timeout(ORDER_CHECK_INTERVAL, follower.changed()).await;
-        }
+        })
     }
 }
 

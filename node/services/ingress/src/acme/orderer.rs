@@ -10,11 +10,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use async_trait::async_trait;
 use cluster_config::AcmeConfig;
 use cluster_directory::{
     AcmeAccount, AdvanceOrder, Certificate, ChangeError, Directory, Order, OrderStep, Read, Rejection, Subject,
 };
+use futures::future::BoxFuture;
 use instant_acme::{Account, ExternalAccountKey};
 use mail_model::{Domain, GroupId};
 use membership::context::NodeContext;
@@ -72,24 +72,25 @@ struct CaSession {
     error_count: u32,
 }
 
-#[async_trait]
 impl Worker for Orderer {
     const NAME: &'static str = "acme";
 
-    async fn work(&self) {
-        let (mut updates, mut cache) = (self.acme.state.subscribe(), OrdererCache::default());
-        loop {
-            let state = updates.borrow_and_update().clone();
-            let state = state.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
-            let pause = match state.as_deref().and_then(|state| Round::new(self, state)) {
-                Some(round) => round.run(&mut cache).await.unwrap_or_else(|error| {
-                    tracing::debug!(%error, "failed to advance the certificate order, will retry");
-                    ORDER_CHECK_INTERVAL
-                }),
-                None => ORDER_CHECK_INTERVAL,
-            };
-            let _ = timeout(pause, updates.changed()).await;
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (mut updates, mut cache) = (self.acme.state.subscribe(), OrdererCache::default());
+            loop {
+                let state = updates.borrow_and_update().clone();
+                let state = state.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
+                let pause = match state.as_deref().and_then(|state| Round::new(self, state)) {
+                    Some(round) => round.run(&mut cache).await.unwrap_or_else(|error| {
+                        tracing::debug!(%error, "failed to advance the certificate order, will retry");
+                        ORDER_CHECK_INTERVAL
+                    }),
+                    None => ORDER_CHECK_INTERVAL,
+                };
+                let _ = timeout(pause, updates.changed()).await;
+            }
+        })
     }
 }
 

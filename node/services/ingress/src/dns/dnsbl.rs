@@ -11,9 +11,9 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::dns::{ALLOW_LIST_LABEL, BLOCK_LIST_LABEL};
 use cluster_directory::{Directory, RuleEffect};
+use futures::future::BoxFuture;
 use hickory_proto::op::{Message, ResponseCode};
 use hickory_proto::rr::{Name, RData};
 use mail_model::Domain;
@@ -36,10 +36,9 @@ pub trait ListedRules: Send + Sync {
 }
 
 /// Where the name server gets the site's rules.
-#[async_trait]
 pub trait RuleSource: Send + Sync {
     /// Returns rules that include every change acknowledged before the call, or `None` if this node does not have them.
-    async fn load(&self, directory: &Directory) -> Option<Arc<dyn ListedRules>>;
+    fn load<'a>(&'a self, directory: &'a Directory) -> BoxFuture<'a, Option<Arc<dyn ListedRules>>>;
 }
 
 /// What one query may see of the lists.

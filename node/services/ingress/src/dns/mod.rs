@@ -24,8 +24,8 @@ mod zone;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use async_trait::async_trait;
 use cluster_directory::{Directory, Part, Read, Unavailable};
+use futures::future::BoxFuture;
 use hickory_proto::op::{Message, ResponseCode};
 use mail_model::{Domain, Level};
 use membership::contact::Contact;
@@ -195,11 +195,12 @@ impl NameServer {
     }
 }
 
-#[async_trait]
 impl Worker for NameServer {
     const NAME: &'static str = "zone";
 
-    async fn work(&self) {
-        tokio::join!(self.follow_zone(), self.follow_rules());
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(self.follow_zone(), self.follow_rules());
+        })
     }
 }

@@ -5,11 +5,11 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use anyhow::Context;
-use async_trait::async_trait;
 use cluster_config::dns::PublicNode;
 use cluster_config::limits::PUBLIC_ADDRESSES_MAX;
 use cluster_config::{Listener, MailRole, NodeConfig};
 use cluster_directory::{Directory, NodeInfo, PublicEndpoints, Read, SetPublicEndpoints, Topology};
+use futures::future::BoxFuture;
 use mail_model::Level;
 use membership::context::NodeContext;
 use membership::limits::{INVENTORY_RETRY_INTERVAL, PEER_RESOLVE_INTERVAL};
@@ -53,19 +53,20 @@ pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
 /// and a recovered directory may have lost the addresses.
 pub struct Publisher(pub Arc<NodeContext>, pub Directory);
 
-#[async_trait]
 impl Worker for Publisher {
     const NAME: &'static str = "public-addresses";
 
-    async fn work(&self) {
-        self.0.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
-        loop {
-            let published = self.publish().await;
-            if let Err(error) = &published {
-                tracing::debug!(%error, "failed to publish this node's public addresses, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.0.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
+            loop {
+                let published = self.publish().await;
+                if let Err(error) = &published {
+                    tracing::debug!(%error, "failed to publish this node's public addresses, will retry");
+                }
+                sleep(published.map_or(INVENTORY_RETRY_INTERVAL, |()| PEER_RESOLVE_INTERVAL)).await;
             }
-            sleep(published.map_or(INVENTORY_RETRY_INTERVAL, |()| PEER_RESOLVE_INTERVAL)).await;
-        }
+        })
     }
 }
 

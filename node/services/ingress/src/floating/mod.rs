@@ -19,9 +19,9 @@ mod terms;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::MailRole;
 use cluster_directory::{Directory, FloatingTerm, Read, SetFloatingHolder, Subject};
+use futures::future::BoxFuture;
 use mail_model::{GroupId, Level, NodeId};
 use membership::contact::{ConfirmedTopology, Contact};
 use membership::context::NodeContext;
@@ -231,13 +231,14 @@ impl Floating {
     }
 }
 
-#[async_trait]
 impl Worker for Floating {
     const NAME: &'static str = "floating-addresses";
 
-    async fn work(&self) {
-        self.local.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
-        let (holder_tx, holder) = watch::channel(None);
-        tokio::join!(self.run_holder_loop(holder_tx), self.orphans.follow(holder));
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            self.local.machines.wait_for_level(Level::SERVICE_ADDRESSES).await;
+            let (holder_tx, holder) = watch::channel(None);
+            tokio::join!(self.run_holder_loop(holder_tx), self.orphans.follow(holder));
+        })
     }
 }

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::panic::resume_unwind;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::AccessUpdate;
 use delivery::DeliveryContext;
+use futures::future::BoxFuture;
 use mail_model::{AccountId, GroupId};
 use mailbox::Access;
 use mailstore::front::{GroupVisits, PushFeed};
@@ -46,32 +46,33 @@ struct Tasks {
     running: JoinSet<Option<SenderKey>>,
 }
 
-#[async_trait]
 impl Worker for PushWorker {
     const NAME: &'static str = "push";
 
-    async fn work(&self) {
-        let (mut tasks, mut access) = (Tasks::default(), self.delivery.directory.subscribe_access());
-        // While it is full, a feed waits. If that feed then lags, it lists its group again.
-        let (changes_sender, mut changes) = mpsc::channel::<Changes>(1);
-        let mut checks = interval_at(next_poll_at(JMAP_PUSH_CHECK_INTERVAL), JMAP_PUSH_CHECK_INTERVAL);
-        checks.set_missed_tick_behavior(MissedTickBehavior::Skip);
-        tasks.follow_leadership(self, &changes_sender);
-        loop {
-            tokio::select! {
-                _ = checks.tick() => tasks.follow_leadership(self, &changes_sender),
-                Some((group, ids)) = changes.recv() => tasks.wake_or_start(group, ids),
-                update = access.next() => match update {
-                    Some(update) => tasks.wake_logins(update),
-                    None => return,
-                },
-                Some(ended) = tasks.running.join_next() => match ended {
-                    Ok(Some(key)) => tasks.forget(key),
-                    Err(error) if error.is_panic() => resume_unwind(error.into_panic()),
-                    Ok(None) | Err(_) => {}
-                },
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (mut tasks, mut access) = (Tasks::default(), self.delivery.directory.subscribe_access());
+            // While it is full, a feed waits. If that feed then lags, it lists its group again.
+            let (changes_sender, mut changes) = mpsc::channel::<Changes>(1);
+            let mut checks = interval_at(next_poll_at(JMAP_PUSH_CHECK_INTERVAL), JMAP_PUSH_CHECK_INTERVAL);
+            checks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+            tasks.follow_leadership(self, &changes_sender);
+            loop {
+                tokio::select! {
+                    _ = checks.tick() => tasks.follow_leadership(self, &changes_sender),
+                    Some((group, ids)) = changes.recv() => tasks.wake_or_start(group, ids),
+                    update = access.next() => match update {
+                        Some(update) => tasks.wake_logins(update),
+                        None => return,
+                    },
+                    Some(ended) = tasks.running.join_next() => match ended {
+                        Ok(Some(key)) => tasks.forget(key),
+                        Err(error) if error.is_panic() => resume_unwind(error.into_panic()),
+                        Ok(None) | Err(_) => {}
+                    },
+                }
             }
-        }
+        })
     }
 }
 

@@ -6,11 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
-use async_trait::async_trait;
 use cluster_directory::Read;
 use delivery::DeliveryContext;
 use futures::StreamExt;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail_model::{AccountId, GroupId, SubmissionId};
 use mailbox::Access;
 use mailstore::StoreError;
@@ -36,12 +35,13 @@ enum Claimed {
     ForNotice,
 }
 
-#[async_trait]
 impl Worker for SubmissionWorker {
     const NAME: &'static str = "scheduled mail";
 
-    async fn work(&self) {
-        tokio::join!(Box::pin(self.keep_sending()), Box::pin(self.keep_checking_passwords()));
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(Box::pin(self.keep_sending()), Box::pin(self.keep_checking_passwords()));
+        })
     }
 }
 

@@ -2,9 +2,9 @@
 
 use std::sync::Weak;
 
-use async_trait::async_trait;
 use cluster_directory::{Read, ResolveError};
 use delivery::{DeliveryContext, ListCheck, ListOffer};
+use futures::future::BoxFuture;
 use mail_model::{Address, ListFacts, ListRole};
 use mailing_list::{Member, PostHeader, Submission, Treatment, Verdict, decide, header_len};
 use mailstore::front::Freshness;
@@ -34,38 +34,41 @@ pub(crate) struct AuthorRoles {
     pub(crate) member: Option<Member>,
 }
 
-#[async_trait]
 impl ListCheck for Check {
-    async fn refusal(&self, offer: ListOffer<'_>) -> Option<String> {
-        let (context, id) = (self.0.upgrade()?, offer.list.account);
-        let record = context.directory.account(id, Read::Local).await.ok()??;
-        let list = Lists::without_pages(context)
-            .load(id, record, Freshness::Latest)
-            .await
-            .ok()??;
-        let [recipient] = &offer.facts.recipients[..] else {
-            return None;
-        };
-        let header = &offer.beginning[..header_len(offer.beginning)?];
-        let arrival = list.arrival(offer.facts.clone(), header, offer.bytes).await.ok()?;
-        let reason = match list.role_at(recipient) {
-            // The members may be behind the team.
-            (ListRole::Post, _) if list.settings.get("team").is_empty() => match list.verdict(&arrival).await.ok()? {
-                Verdict::Stop(Treatment::Reject, reason) => reason.to_string(),
-                Verdict::Stop(..) | Verdict::Accept | Verdict::AcceptFromRelayHost => return None,
-            },
-            (ListRole::Leave, Some(token)) if list.leaver_key(&token).is_some() => return None,
-            (ListRole::Join | ListRole::Leave, _) if arrival.proven.is_none() => {
-                "nothing proves that it comes from the address in its From field, so use the web page of the list"
-                    .to_owned()
-            }
-            _ => return None,
-        };
-        // An SMTP reply is ASCII, so it is in English.
-        Some(format!(
-            "The list {} does not take this message: {reason}",
-            list.address()
-        ))
+    fn refusal<'a>(&'a self, offer: ListOffer<'a>) -> BoxFuture<'a, Option<String>> {
+        Box::pin(async move {
+            let (context, id) = (self.0.upgrade()?, offer.list.account);
+            let record = context.directory.account(id, Read::Local).await.ok()??;
+            let list = Lists::without_pages(context)
+                .load(id, record, Freshness::Latest)
+                .await
+                .ok()??;
+            let [recipient] = &offer.facts.recipients[..] else {
+                return None;
+            };
+            let header = &offer.beginning[..header_len(offer.beginning)?];
+            let arrival = list.arrival(offer.facts.clone(), header, offer.bytes).await.ok()?;
+            let reason = match list.role_at(recipient) {
+                // The members may be behind the team.
+                (ListRole::Post, _) if list.settings.get("team").is_empty() => {
+                    match list.verdict(&arrival).await.ok()? {
+                        Verdict::Stop(Treatment::Reject, reason) => reason.to_string(),
+                        Verdict::Stop(..) | Verdict::Accept | Verdict::AcceptFromRelayHost => return None,
+                    }
+                }
+                (ListRole::Leave, Some(token)) if list.leaver_key(&token).is_some() => return None,
+                (ListRole::Join | ListRole::Leave, _) if arrival.proven.is_none() => {
+                    "nothing proves that it comes from the address in its From field, so use the web page of the list"
+                        .to_owned()
+                }
+                _ => return None,
+            };
+            // An SMTP reply is ASCII, so it is in English.
+            Some(format!(
+                "The list {} does not take this message: {reason}",
+                list.address()
+            ))
+        })
     }
 }
 

@@ -29,8 +29,8 @@ mod team;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_directory::{AccountState, Read};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, GroupId};
 use mailstore::Account;
 use mailstore::front::{Freshness, GroupVisits};
@@ -59,66 +59,67 @@ const AGAIN: Due = Ok(Some(0));
 /// The schedules of a group, and the entry that it had applied when they were read.
 type Schedules = (Option<Token>, Vec<(AccountId, ListSchedule)>);
 
-#[async_trait]
 impl Worker for ListWorker {
     const NAME: &'static str = "mailing lists";
 
-    async fn work(&self) {
-        describe_metrics();
-        let (store, turns) = (&self.0.context.store, Arc::new(Semaphore::new(LIST_CONCURRENCY)));
-        let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<AccountId, AbortHandle>::new());
-        let (mut known, mut woken_groups) = (BTreeMap::<GroupId, Schedules>::new(), BTreeSet::new());
-        let (mut visits, mut unread) = (GroupVisits::default(), Vec::new());
-        let mut waking = BTreeMap::<GroupId, AbortHandle>::new();
-        loop {
-            next_poll(POLL_INTERVAL).await;
-            while let Some(ended) = tasks.try_join_next() {
-                if let Err(error) = ended {
-                    tracing::error!(%error, "the task of a mailing list has failed, will retry");
-                    sleep(RETRY_DELAY).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            describe_metrics();
+            let (store, turns) = (&self.0.context.store, Arc::new(Semaphore::new(LIST_CONCURRENCY)));
+            let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<AccountId, AbortHandle>::new());
+            let (mut known, mut woken_groups) = (BTreeMap::<GroupId, Schedules>::new(), BTreeSet::new());
+            let (mut visits, mut unread) = (GroupVisits::default(), Vec::new());
+            let mut waking = BTreeMap::<GroupId, AbortHandle>::new();
+            loop {
+                next_poll(POLL_INTERVAL).await;
+                while let Some(ended) = tasks.try_join_next() {
+                    if let Err(error) = ended {
+                        tracing::error!(%error, "the task of a mailing list has failed, will retry");
+                        sleep(RETRY_DELAY).await;
+                    }
                 }
+                running.retain(|_, task| !task.is_finished());
+                let now = now_ms();
+                let mut pending = std::mem::take(&mut unread);
+                // A task that wakes a group ends early if the group is lost, and the round has to notice that loss.
+                pending.extend(waking.keys().copied());
+                waking.retain(|_, task| !task.is_finished());
+                for (group, (_, schedules)) in &known {
+                    if schedules.iter().any(|(_, schedule)| schedule.due_ms <= now) {
+                        pending.push(*group);
+                    }
+                }
+                let round = visits.next_round(store, pending);
+                for group in round.lost {
+                    known.remove(&group);
+                    woken_groups.remove(&group);
+                }
+                for group in round.visit {
+                    if !store.supports_mailing_lists(group) {
+                        continue;
+                    }
+                    let Some(schedules) = self.read_schedules(group, known.remove(&group)).await else {
+                        unread.push(group);
+                        continue;
+                    };
+                    if !schedules.1.is_empty() {
+                        known.insert(group, schedules);
+                    }
+                    if store.supports_list_roles(group) && woken_groups.insert(group) {
+                        waking.insert(group, tasks.spawn(self.0.clone().wake_group(group)));
+                    }
+                }
+                let mut delay_ms = 0;
+                for (group, (_, schedules)) in &known {
+                    for (id, schedule) in schedules.iter().filter(|(_, schedule)| schedule.due_ms <= now) {
+                        delay_ms = delay_ms.max(now_ms().saturating_sub(schedule.due_ms));
+                        let run = || tasks.spawn(self.0.clone().run(store.account(*id, *group), turns.clone()));
+                        running.entry(*id).or_insert_with(run);
+                    }
+                }
+                gauge!("holdfast_list_delay_seconds").set(u32::try_from(delay_ms / 1_000).unwrap_or(u32::MAX));
             }
-            running.retain(|_, task| !task.is_finished());
-            let now = now_ms();
-            let mut pending = std::mem::take(&mut unread);
-            // A task that wakes a group ends early if the group is lost, and the round has to notice that loss.
-            pending.extend(waking.keys().copied());
-            waking.retain(|_, task| !task.is_finished());
-            for (group, (_, schedules)) in &known {
-                if schedules.iter().any(|(_, schedule)| schedule.due_ms <= now) {
-                    pending.push(*group);
-                }
-            }
-            let round = visits.next_round(store, pending);
-            for group in round.lost {
-                known.remove(&group);
-                woken_groups.remove(&group);
-            }
-            for group in round.visit {
-                if !store.supports_mailing_lists(group) {
-                    continue;
-                }
-                let Some(schedules) = self.read_schedules(group, known.remove(&group)).await else {
-                    unread.push(group);
-                    continue;
-                };
-                if !schedules.1.is_empty() {
-                    known.insert(group, schedules);
-                }
-                if store.supports_list_roles(group) && woken_groups.insert(group) {
-                    waking.insert(group, tasks.spawn(self.0.clone().wake_group(group)));
-                }
-            }
-            let mut delay_ms = 0;
-            for (group, (_, schedules)) in &known {
-                for (id, schedule) in schedules.iter().filter(|(_, schedule)| schedule.due_ms <= now) {
-                    delay_ms = delay_ms.max(now_ms().saturating_sub(schedule.due_ms));
-                    let run = || tasks.spawn(self.0.clone().run(store.account(*id, *group), turns.clone()));
-                    running.entry(*id).or_insert_with(run);
-                }
-            }
-            gauge!("holdfast_list_delay_seconds").set(u32::try_from(delay_ms / 1_000).unwrap_or(u32::MAX));
-        }
+        })
     }
 }
 

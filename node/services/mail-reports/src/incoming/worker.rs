@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::admin::ReportProblem;
 use cluster_directory::limits::REPORT_DAYS;
 use cluster_directory::{
     ChangeReply, ChangeReports, Directory, Read, ReportContent, ReportFolder, ReportOutcome, ReportPosition, ReportRow,
     report_day,
 };
+use futures::future::BoxFuture;
 use mail_model::{Address, Domain, GroupId, Level, SpecialUse, Uid};
 use mailstore::front::Freshness;
 use mailstore::query::MailboxList;
@@ -67,12 +67,13 @@ pub struct Progress {
     shares: Shares,
 }
 
-#[async_trait]
 impl Worker for ReportReader {
     const NAME: &'static str = "incoming-reports";
 
-    async fn work(&self) {
-        tokio::join!(self.expire_sums(), self.follow_account());
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(self.expire_sums(), self.follow_account());
+        })
     }
 }
 

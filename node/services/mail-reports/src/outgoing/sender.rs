@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
-use async_trait::async_trait;
 use cluster_config::sending::with_parents;
 use cluster_directory::{Read, ResolveError, SuppressReports};
 use delivery::{DeliveryContext, ReportCounter};
-use futures::future::join;
+use futures::future::{BoxFuture, join};
 use futures::{StreamExt, stream};
 use mail_model::{Address, Domain, GroupId, Level, MessageDsn, Notify, RecipientDsn, ReversePath};
 use mailstore::command::RemoteRecipient;
@@ -56,13 +55,14 @@ struct Progress {
     notes: Vec<String>,
 }
 
-#[async_trait]
 impl Worker for ReportSender {
     const NAME: &'static str = "report-sender";
 
-    async fn work(&self) {
-        // Sending can take long, and counting goes on meanwhile.
-        join(self.keep_sending(), self.keep_saving()).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            // Sending can take long, and counting goes on meanwhile.
+            join(self.keep_sending(), self.keep_saving()).await;
+        })
     }
 }
 

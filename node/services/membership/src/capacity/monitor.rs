@@ -2,10 +2,10 @@
 
 use std::time::Instant;
 
-use async_trait::async_trait;
 use cluster_config::admin::CapacityWarning;
 use cluster_config::limits::SHELF_WEIGHT_DEFAULT;
 use cluster_directory::{Growth, Read, RecordUsage, Topology};
+use futures::future::BoxFuture;
 use mail_model::{GroupId, Level};
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
@@ -33,24 +33,25 @@ struct Schedule {
     last_success: Instant,
 }
 
-#[async_trait]
 impl Worker for CapacityMonitor {
     const NAME: &'static str = "capacity-monitor";
 
-    async fn work(&self) {
-        let node = &self.meter.reports.node;
-        let mut schedule = Schedule {
-            last_attempt: None,
-            last_success: node.started,
-        };
-        loop {
-            sleep(CAPACITY_CHECK_INTERVAL).await;
-            if !node.replicator.leads(GroupId::SYSTEM) || !node.machines.has_reached(Level::CAPACITY) {
-                self.warnings.send_replace(Vec::new());
-            } else if let Err(error) = self.check(&mut schedule).await {
-                tracing::debug!(%error, "failed to measure the cluster, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let node = &self.meter.reports.node;
+            let mut schedule = Schedule {
+                last_attempt: None,
+                last_success: node.started,
+            };
+            loop {
+                sleep(CAPACITY_CHECK_INTERVAL).await;
+                if !node.replicator.leads(GroupId::SYSTEM) || !node.machines.has_reached(Level::CAPACITY) {
+                    self.warnings.send_replace(Vec::new());
+                } else if let Err(error) = self.check(&mut schedule).await {
+                    tracing::debug!(%error, "failed to measure the cluster, will retry");
+                }
             }
-        }
+        })
     }
 }
 

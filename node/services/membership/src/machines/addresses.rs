@@ -5,9 +5,8 @@
 use std::future::pending;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::{NodeEntry, Peer};
-use futures::future::{join, join_all};
+use futures::future::{BoxFuture, join, join_all};
 use node_base::worker::Worker;
 use tokio::net::lookup_host;
 use tokio::time::{sleep, timeout};
@@ -23,22 +22,23 @@ pub struct PeerAddresses {
     pub configured: Vec<Peer>,
 }
 
-#[async_trait]
 impl Worker for PeerAddresses {
     const NAME: &'static str = "peer-addresses";
 
-    async fn work(&self) {
-        let mut inventory = self.machines.inventory.subscribe();
-        loop {
-            let current = self.machines.current();
-            let others = current.nodes.iter().filter(|node| node.id != self.machines.id);
-            let lookups = join_all(others.map(|node| self.follow_peer(node)));
-            tokio::select! {
-                // Without peers, the lookups end at once.
-                _ = join(lookups, pending::<()>()) => {}
-                _ = inventory.changed() => {}
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut inventory = self.machines.inventory.subscribe();
+            loop {
+                let current = self.machines.current();
+                let others = current.nodes.iter().filter(|node| node.id != self.machines.id);
+                let lookups = join_all(others.map(|node| self.follow_peer(node)));
+                tokio::select! {
+                    // Without peers, the lookups end at once.
+                    _ = join(lookups, pending::<()>()) => {}
+                    _ = inventory.changed() => {}
+                }
             }
-        }
+        })
     }
 }
 

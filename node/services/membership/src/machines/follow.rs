@@ -8,8 +8,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, SyntaxChecks};
+use futures::future::BoxFuture;
 use mail_model::ShelfId;
 use node_base::worker::Worker;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -49,30 +49,32 @@ pub async fn read_file(file: &Path, syntax: SyntaxChecks) -> anyhow::Result<Clus
     Ok(spawn_blocking(move || ClusterConfig::load(&file, syntax)).await??)
 }
 
-#[async_trait]
 impl Worker for InventoryFollower {
     const NAME: &'static str = "inventory";
 
-    async fn work(&self) {
-        let mut updates = self.machines.inventory.subscribe();
-        let (mut logged_warnings, mut copies, mut is_due) = (Vec::new(), InventoryCopies::new(), true);
-        loop {
-            if is_due {
-                let inventory = self.machines.current();
-                let apply_result = self.apply_inventory().await;
-                let problem = self.status_problem(&inventory, apply_result.as_ref().err());
-                let is_done = apply_result.is_ok() && problem.is_none();
-                let warnings = apply_result
-                    .unwrap_or_else(|error| vec![format!("this node failed to update its nodes and shelves: {error}")]);
-                self.machines.problem.send_replace(problem);
-                for line in warnings.iter().filter(|line| !logged_warnings.contains(*line)) {
-                    tracing::warn!("{line}");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let mut updates = self.machines.inventory.subscribe();
+            let (mut logged_warnings, mut copies, mut is_due) = (Vec::new(), InventoryCopies::new(), true);
+            loop {
+                if is_due {
+                    let inventory = self.machines.current();
+                    let apply_result = self.apply_inventory().await;
+                    let problem = self.status_problem(&inventory, apply_result.as_ref().err());
+                    let is_done = apply_result.is_ok() && problem.is_none();
+                    let warnings = apply_result.unwrap_or_else(|error| {
+                        vec![format!("this node failed to update its nodes and shelves: {error}")]
+                    });
+                    self.machines.problem.send_replace(problem);
+                    for line in warnings.iter().filter(|line| !logged_warnings.contains(*line)) {
+                        tracing::warn!("{line}");
+                    }
+                    (is_due, logged_warnings) = (!is_done, warnings);
                 }
-                (is_due, logged_warnings) = (!is_done, warnings);
+                self.copy_to_shelves(&mut copies);
+                is_due |= timeout(INVENTORY_RETRY_INTERVAL, updates.changed()).await.is_ok();
             }
-            self.copy_to_shelves(&mut copies);
-            is_due |= timeout(INVENTORY_RETRY_INTERVAL, updates.changed()).await.is_ok();
-        }
+        })
     }
 }
 

@@ -4,11 +4,11 @@
 use std::sync::Arc;
 
 use anyhow::Context;
-use async_trait::async_trait;
 use cluster_config::{NodeEndpoint, NodeEntry, ShelfEntry};
 use cluster_directory::{
     AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, SetNodeSite, Topology,
 };
+use futures::future::BoxFuture;
 use mail_model::Level;
 use node_base::worker::Worker;
 use tokio::time::sleep;
@@ -19,12 +19,13 @@ use crate::limits::INVENTORY_RETRY_INTERVAL;
 /// The worker that registers this node in the directory.
 pub struct NodeRegistrar(pub Arc<Machines>, pub Directory);
 
-#[async_trait]
 impl Worker for NodeRegistrar {
     const NAME: &'static str = "introducer";
 
-    async fn work(&self) {
-        tokio::join!(self.keep_node_registered(), self.keep_site_registered());
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            tokio::join!(self.keep_node_registered(), self.keep_site_registered());
+        })
     }
 }
 

@@ -19,8 +19,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use cluster_directory::{Directory, Part, Read, Subject, Topology};
+use futures::future::BoxFuture;
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use node_base::directory_follower::DirectoryFollower;
 use node_base::events::{AllowedLevel, EventKind, Journal};
@@ -106,20 +106,21 @@ impl DirectoryView {
     }
 }
 
-#[async_trait]
 impl Worker for Upkeep {
     const NAME: &'static str = "upkeep";
 
     /// Runs until the task is aborted.
-    async fn work(&self) {
-        let (view_tx, view_rx) = (self.view.clone(), self.view.subscribe());
-        let shelves = self.maintain_shelves(view_rx.clone());
-        // Run concurrently: a hung disk blocks only its own shelf, and a slow comparison blocks nothing else.
-        tokio::join!(
-            self.watch_directory(view_tx),
-            shelves,
-            self.maintain_groups(view_rx.clone())
-        );
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (view_tx, view_rx) = (self.view.clone(), self.view.subscribe());
+            let shelves = self.maintain_shelves(view_rx.clone());
+            // Run concurrently: a hung disk blocks only its own shelf, and a slow comparison blocks nothing else.
+            tokio::join!(
+                self.watch_directory(view_tx),
+                shelves,
+                self.maintain_groups(view_rx.clone())
+            );
+        })
     }
 }
 

@@ -4,7 +4,7 @@ mod read;
 mod scripts;
 mod write;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_transfer::protocol::{Reply, Request};
 use mail_transfer::{Endpoint, Error};
 use mailstore::front::ErrorClass;
@@ -62,10 +62,9 @@ impl LocalEndpoint {
     }
 }
 
-#[async_trait]
 impl Endpoint for LocalEndpoint {
-    async fn execute(&self, request: Request) -> Result<Reply, Error> {
-        self.run(request).await.map_err(classify)
+    fn execute(&self, request: Request) -> BoxFuture<'_, Result<Reply, Error>> {
+        Box::pin(async move { self.run(request).await.map_err(classify) })
     }
 }
 

@@ -141,14 +141,15 @@ async fn end_of_a_folder_that_becomes_readable_keeps_its_numbers() {
 /// Answers as a node that knows only the identity by Message-ID and text.
 struct OlderNode<'e>(&'e LocalEndpoint);
 
-#[async_trait]
 impl Endpoint for OlderNode<'_> {
-    async fn execute(&self, request: Request) -> Result<Reply, Error> {
-        let mut reply = self.0.execute(request).await?;
-        if let Reply::Description(description) = &mut reply {
-            description.has_header_identity = None;
-        }
-        Ok(reply)
+    fn execute(&self, request: Request) -> BoxFuture<'_, Result<Reply, Error>> {
+        Box::pin(async move {
+            let mut reply = self.0.execute(request).await?;
+            if let Reply::Description(description) = &mut reply {
+                description.has_header_identity = None;
+            }
+            Ok(reply)
+        })
     }
 }
 
@@ -172,14 +173,15 @@ async fn merge_adds_a_message_that_shares_only_its_id_and_text_with_another() {
 /// Renames INBOX, which moves all its messages, just after the first description of the account.
 struct MovingOwner<'e>(&'e LocalEndpoint, AtomicUsize);
 
-#[async_trait]
 impl Endpoint for MovingOwner<'_> {
-    async fn execute(&self, request: Request) -> Result<Reply, Error> {
-        let reply = self.0.execute(request).await;
-        if self.1.fetch_add(1, Relaxed) == 0 {
-            self.0.account.rename(name("INBOX"), name("Moved")).await.unwrap();
-        }
-        reply
+    fn execute(&self, request: Request) -> BoxFuture<'_, Result<Reply, Error>> {
+        Box::pin(async move {
+            let reply = self.0.execute(request).await;
+            if self.1.fetch_add(1, Relaxed) == 0 {
+                self.0.account.rename(name("INBOX"), name("Moved")).await.unwrap();
+            }
+            reply
+        })
     }
 }
 

@@ -11,8 +11,8 @@ mod verify;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use async_trait::async_trait;
 use cluster_directory::Read;
+use futures::future::BoxFuture;
 use mail_model::{AclEntry, Address, FlagSet, InternalDate, Keyword, MailboxName, ModSeq, Rights, Uid, UidValidity};
 use mail_transfer::protocol::{Entry, Message, Numbers, Reply, Request};
 use mail_transfer::source::{AccountSource, Acl, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
@@ -111,107 +111,120 @@ impl FakeServer {
     }
 }
 
-#[async_trait]
 impl Source for FakeServer {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let folder = |name: &String| SourceFolder {
-            name: name.split('/').map(str::to_owned).collect(),
-            special_use: None,
-            view: None,
-        };
-        Ok(Catalog {
-            folders: self.folders.keys().map(folder).collect(),
-            is_live: self.is_live,
-            ..Catalog::default()
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let folder = |name: &String| SourceFolder {
+                name: name.split('/').map(str::to_owned).collect(),
+                special_use: None,
+                view: None,
+            };
+            Ok(Catalog {
+                folders: self.folders.keys().map(folder).collect(),
+                is_live: self.is_live,
+                ..Catalog::default()
+            })
         })
     }
 
-    async fn bytes(&mut self, _: usize) -> Result<u64, Error> {
-        Ok(0)
+    fn bytes(&mut self, _: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move { Ok(0) })
     }
 
-    async fn open(&mut self, index: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        let numbers = self.status(index).await?.0;
-        let selected = self
-            .at(index)
-            .messages
-            .iter()
-            .filter(|message| selection.contains(message.entry.uid));
-        let items = selected.map(|message| match self.unreadable.contains(&message.entry.uid.get()) {
-            true => Item::Problem(Problem::Missing("damaged".to_owned())),
-            false => Item::Message(message.clone()),
-        });
-        self.open = items.chain([Item::End(numbers.uid_next)]).collect();
-        Ok(Some(numbers))
+    fn open(&mut self, index: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move {
+            let numbers = self.status(index).await?.0;
+            let selected = self
+                .at(index)
+                .messages
+                .iter()
+                .filter(|message| selection.contains(message.entry.uid));
+            let items = selected.map(|message| match self.unreadable.contains(&message.entry.uid.get()) {
+                true => Item::Problem(Problem::Missing("damaged".to_owned())),
+                false => Item::Message(message.clone()),
+            });
+            self.open = items.chain([Item::End(numbers.uid_next)]).collect();
+            Ok(Some(numbers))
+        })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        Ok(self.open.pop_front().unwrap())
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move { Ok(self.open.pop_front().unwrap()) })
     }
 
-    async fn acl(&mut self, index: usize) -> Result<Option<Acl>, Error> {
-        let entries = self.acls.get(self.folders.keys().nth(index).unwrap());
-        Ok(Some(Acl {
-            entries: entries.cloned().unwrap_or_default(),
-            ..Acl::default()
-        }))
+    fn acl(&mut self, index: usize) -> BoxFuture<'_, Result<Option<Acl>, Error>> {
+        Box::pin(async move {
+            let entries = self.acls.get(self.folders.keys().nth(index).unwrap());
+            Ok(Some(Acl {
+                entries: entries.cloned().unwrap_or_default(),
+                ..Acl::default()
+            }))
+        })
     }
 
-    async fn may_hide_entries(&mut self) -> Result<bool, Error> {
-        Ok(!self.effective_rights.is_empty())
+    fn may_hide_entries(&mut self) -> BoxFuture<'_, Result<bool, Error>> {
+        Box::pin(async move { Ok(!self.effective_rights.is_empty()) })
     }
 
-    async fn rights_of(&mut self, reader: &str, folders: &[usize]) -> Result<Vec<Rights>, Error> {
-        let rights = self.effective_rights.get(reader).copied();
-        let rights = rights.ok_or_else(|| Error::LoginRefused("unknown user".to_owned()))?;
-        Ok(vec![rights; folders.len()])
+    fn rights_of<'a>(&'a mut self, reader: &'a str, folders: &'a [usize]) -> BoxFuture<'a, Result<Vec<Rights>, Error>> {
+        Box::pin(async move {
+            let rights = self.effective_rights.get(reader).copied();
+            let rights = rights.ok_or_else(|| Error::LoginRefused("unknown user".to_owned()))?;
+            Ok(vec![rights; folders.len()])
+        })
     }
 }
 
-#[async_trait]
 impl LiveSource for FakeServer {
-    async fn status(&mut self, index: usize) -> Result<(Numbers, u32), Error> {
-        let is_due = |(name, ..): &mut Accident| self.folders.keys().nth(index).is_some_and(|read| read == name);
-        match self.before_status.take_if(is_due) {
-            Some((_, 0, accident)) => accident(self),
-            Some((name, reads, accident)) => self.before_status = Some((name, reads - 1, accident)),
-            None => {}
-        }
-        let folder = self.at(index);
-        let numbers = Numbers {
-            uid_validity: UidValidity::new(folder.uid_validity).unwrap(),
-            uid_next: Uid::new(folder.uid_next).unwrap(),
-            highest_modseq: Some(ModSeq(self.modseq)),
-        };
-        Ok((numbers, folder.messages.len() as u32))
+    fn status(&mut self, index: usize) -> BoxFuture<'_, Result<(Numbers, u32), Error>> {
+        Box::pin(async move {
+            let is_due = |(name, ..): &mut Accident| self.folders.keys().nth(index).is_some_and(|read| read == name);
+            match self.before_status.take_if(is_due) {
+                Some((_, 0, accident)) => accident(self),
+                Some((name, reads, accident)) => self.before_status = Some((name, reads - 1, accident)),
+                None => {}
+            }
+            let folder = self.at(index);
+            let numbers = Numbers {
+                uid_validity: UidValidity::new(folder.uid_validity).unwrap(),
+                uid_next: Uid::new(folder.uid_next).unwrap(),
+                highest_modseq: Some(ModSeq(self.modseq)),
+            };
+            Ok((numbers, folder.messages.len() as u32))
+        })
     }
 
-    async fn list(&mut self, index: usize) -> Result<Vec<Entry>, Error> {
-        Ok(self
-            .at(index)
-            .messages
-            .iter()
-            .map(|message| message.entry.clone())
-            .collect())
+    fn list(&mut self, index: usize) -> BoxFuture<'_, Result<Vec<Entry>, Error>> {
+        Box::pin(async move {
+            Ok(self
+                .at(index)
+                .messages
+                .iter()
+                .map(|message| message.entry.clone())
+                .collect())
+        })
     }
 
-    async fn scripts(&mut self) -> Result<FetchedScripts, Error> {
-        let no_server = || FetchedScripts::Skipped(FetchedScripts::NOT_COPIED.to_owned());
-        Ok(self.scripts.clone().map_or_else(no_server, FetchedScripts::Found))
+    fn scripts(&mut self) -> BoxFuture<'_, Result<FetchedScripts, Error>> {
+        Box::pin(async move {
+            let no_server = || FetchedScripts::Skipped(FetchedScripts::NOT_COPIED.to_owned());
+            Ok(self.scripts.clone().map_or_else(no_server, FetchedScripts::Found))
+        })
     }
 }
 
 /// Executes a number of changes, and loses the reply to the last one.
 struct Interrupted<'e>(&'e LocalEndpoint, AtomicUsize);
 
-#[async_trait]
 impl Endpoint for Interrupted<'_> {
-    async fn execute(&self, request: Request) -> Result<Reply, Error> {
-        let is_last = request.is_change() && self.1.fetch_sub(1, Relaxed) == 1;
-        let reply = self.0.execute(request).await?;
-        (!is_last)
-            .then_some(reply)
-            .ok_or(Error::Permanent("interrupted".to_owned()))
+    fn execute(&self, request: Request) -> BoxFuture<'_, Result<Reply, Error>> {
+        Box::pin(async move {
+            let is_last = request.is_change() && self.1.fetch_sub(1, Relaxed) == 1;
+            let reply = self.0.execute(request).await?;
+            (!is_last)
+                .then_some(reply)
+                .ok_or(Error::Permanent("interrupted".to_owned()))
+        })
     }
 }
 

@@ -12,31 +12,32 @@ use super::*;
 /// A server that declares what its folders are, as Gmail does.
 struct Declaring(FakeServer);
 
-#[async_trait]
 impl Source for Declaring {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let mut catalog = self.0.catalog().await?;
-        for folder in &mut catalog.folders {
-            match folder.name[0].as_str() {
-                "All" => folder.view = Some(View::All),
-                "Admired" | "Important" => folder.view = Some(View::Subset),
-                "Sent" => folder.special_use = Some(SpecialUse::Sent),
-                _ => {}
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let mut catalog = self.0.catalog().await?;
+            for folder in &mut catalog.folders {
+                match folder.name[0].as_str() {
+                    "All" => folder.view = Some(View::All),
+                    "Admired" | "Important" => folder.view = Some(View::Subset),
+                    "Sent" => folder.special_use = Some(SpecialUse::Sent),
+                    _ => {}
+                }
             }
-        }
-        Ok(catalog)
+            Ok(catalog)
+        })
     }
 
-    async fn bytes(&mut self, index: usize) -> Result<u64, Error> {
-        self.0.bytes(index).await
+    fn bytes(&mut self, index: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move { self.0.bytes(index).await })
     }
 
-    async fn open(&mut self, index: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        self.0.open(index, selection).await
+    fn open(&mut self, index: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move { self.0.open(index, selection).await })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        self.0.next().await
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move { self.0.next().await })
     }
 }
 

@@ -9,19 +9,20 @@ use super::*;
 /// Confirms every message, and stores all but those with one subject. So the copy notices nothing.
 struct Dropping<'e>(&'e LocalEndpoint, &'e str);
 
-#[async_trait]
 impl Endpoint for Dropping<'_> {
-    async fn execute(&self, mut request: Request) -> Result<Reply, Error> {
-        let Request::Add { messages, .. } = &mut request else {
-            return self.0.execute(request).await;
-        };
-        let hashes = Vec::from_iter(messages.iter().map(|message| *blake3::hash(&message.bytes).as_bytes()));
-        messages.retain(|message| message.bytes != text(self.1));
-        let Reply::Added(added) = self.0.execute(request).await? else {
-            panic!("another reply");
-        };
-        let hash = blake3::hash(hashes.as_flattened()).into();
-        Ok(Reply::Added(Added { hash, ..added }))
+    fn execute(&self, mut request: Request) -> BoxFuture<'_, Result<Reply, Error>> {
+        Box::pin(async move {
+            let Request::Add { messages, .. } = &mut request else {
+                return self.0.execute(request).await;
+            };
+            let hashes = Vec::from_iter(messages.iter().map(|message| *blake3::hash(&message.bytes).as_bytes()));
+            messages.retain(|message| message.bytes != text(self.1));
+            let Reply::Added(added) = self.0.execute(request).await? else {
+                panic!("another reply");
+            };
+            let hash = blake3::hash(hashes.as_flattened()).into();
+            Ok(Reply::Added(Added { hash, ..added }))
+        })
     }
 }
 

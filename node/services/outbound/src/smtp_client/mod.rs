@@ -39,9 +39,9 @@ mod ttl_cache;
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use cluster_config::{ClusterConfig, NodeConfig, OutboundConfig};
 use delivery::{ReportCounter, ReportKind};
+use futures::future::BoxFuture;
 use mail_model::{Domain, Host};
 use metrics::{counter, describe_counter, describe_gauge};
 use net::resolver::Resolver;
@@ -134,16 +134,17 @@ impl SmtpClient {
     }
 }
 
-#[async_trait]
 impl Worker for SmtpClient {
     const NAME: &'static str = "courier";
 
-    async fn work(&self) {
-        loop {
-            tokio::time::sleep(EVICTION_INTERVAL).await;
-            self.0.scheduler.evict_idle();
-            self.0.routes.evict_expired().await;
-        }
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            loop {
+                tokio::time::sleep(EVICTION_INTERVAL).await;
+                self.0.scheduler.evict_idle();
+                self.0.routes.evict_expired().await;
+            }
+        })
     }
 }
 

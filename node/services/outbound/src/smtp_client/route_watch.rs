@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use async_trait::async_trait;
 use cluster_config::admin::RouteFailure;
 use cluster_directory::Subject;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail_model::NodeId;
 use node_base::events::{EventKind, Journal};
 use node_base::worker::Worker;
@@ -28,35 +27,36 @@ pub struct RouteWatch {
     pub node_name: String,
 }
 
-#[async_trait]
 impl Worker for RouteWatch {
     const NAME: &'static str = "route-watch";
 
-    async fn work(&self) {
-        let (client, mut failing) = (&*self.client.0, BTreeSet::new());
-        loop {
-            sleep(ROUTE_CHECK_INTERVAL).await;
-            probe_smarthosts(client, Instant::now()).await;
-            let mut recovered = std::mem::take(&mut failing);
-            for failure in client.health.failures() {
-                if !recovered.remove(&failure.smarthost) {
-                    let text = format!(
-                        "cannot send mail {}: {}",
-                        RouteFailure::describe_route(failure.smarthost.as_deref()),
-                        failure.error
-                    );
-                    self.record(EventKind::RouteFailed, &text);
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (client, mut failing) = (&*self.client.0, BTreeSet::new());
+            loop {
+                sleep(ROUTE_CHECK_INTERVAL).await;
+                probe_smarthosts(client, Instant::now()).await;
+                let mut recovered = std::mem::take(&mut failing);
+                for failure in client.health.failures() {
+                    if !recovered.remove(&failure.smarthost) {
+                        let text = format!(
+                            "cannot send mail {}: {}",
+                            RouteFailure::describe_route(failure.smarthost.as_deref()),
+                            failure.error
+                        );
+                        self.record(EventKind::RouteFailed, &text);
+                    }
+                    failing.insert(failure.smarthost);
                 }
-                failing.insert(failure.smarthost);
+                for smarthost in recovered {
+                    let text = format!(
+                        "no longer fails to send mail {}",
+                        RouteFailure::describe_route(smarthost.as_deref())
+                    );
+                    self.record(EventKind::RouteBack, &text);
+                }
             }
-            for smarthost in recovered {
-                let text = format!(
-                    "no longer fails to send mail {}",
-                    RouteFailure::describe_route(smarthost.as_deref())
-                );
-                self.record(EventKind::RouteBack, &text);
-            }
-        }
+        })
     }
 }
 

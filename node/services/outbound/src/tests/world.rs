@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use auth::testing::bootstrap_command;
 use cluster_config::{DkimConfig, JournalConfig, Networks, OutboundConfig};
 use cluster_directory::testing::{address, empty_group, mark};
@@ -161,11 +160,12 @@ impl OutboundEnv for ScriptedEnv {
 #[derive(Default)]
 pub(super) struct Bounces(pub(super) Mutex<Vec<String>>);
 
-#[async_trait]
 impl BounceListener for Bounces {
-    async fn bounced(&self, message: BouncedMessage) {
-        let recipients = message.recipients.iter().map(ToString::to_string);
-        self.0.lock().unwrap().extend(recipients);
+    fn bounced(&self, message: BouncedMessage) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let recipients = message.recipients.iter().map(ToString::to_string);
+            self.0.lock().unwrap().extend(recipients);
+        })
     }
 }
 

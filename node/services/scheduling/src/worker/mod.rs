@@ -23,7 +23,6 @@ mod undelivered;
 
 use std::time::Duration;
 
-use async_trait::async_trait;
 use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 use mail_model::{AccountId, GroupId};
@@ -57,15 +56,16 @@ pub(crate) enum Direction {
     Outgoing,
 }
 
-#[async_trait]
 impl Worker for SchedulingWorker {
     const NAME: &'static str = "invitations";
 
-    async fn work(&self) {
-        if self.scheduling.is_on() {
-            describe_metrics();
-        }
-        leader::run(self.clone(), &self.scheduling.delivery.store).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            if self.scheduling.is_on() {
+                describe_metrics();
+            }
+            leader::run(self.clone(), &self.scheduling.delivery.store).await;
+        })
     }
 }
 

@@ -2,9 +2,9 @@
 //!
 //! Invariant: the Message-ID of a mail ends with the id of its event, so that a bounce needs no other record.
 
-use async_trait::async_trait;
 use cluster_directory::Read;
 use delivery::{BounceListener, BouncedMessage, send_right};
+use futures::future::BoxFuture;
 use mail_model::{Address, ItemId, SendRight};
 use mailstore::query::ItemRef;
 use mailstore::{Account, DeliveryId};
@@ -23,15 +23,16 @@ fn event_of(message_id: &str) -> Option<ItemId> {
     ItemId::parse(message_id.split('@').next()?.rsplit('.').next()?)
 }
 
-#[async_trait]
 impl BounceListener for Scheduling {
-    async fn bounced(&self, message: BouncedMessage) {
-        // The sender has the bounce, so a failure loses nothing.
-        if let Some(event) = event_of(&message.message_id).filter(|_| self.is_on())
-            && let Err(error) = self.mark_bounced(event, &message).await
-        {
-            tracing::debug!(%error, "failed to note a bounce in an event");
-        }
+    fn bounced(&self, message: BouncedMessage) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            // The sender has the bounce, so a failure loses nothing.
+            if let Some(event) = event_of(&message.message_id).filter(|_| self.is_on())
+                && let Err(error) = self.mark_bounced(event, &message).await
+            {
+                tracing::debug!(%error, "failed to note a bounce in an event");
+            }
+        })
     }
 }
 

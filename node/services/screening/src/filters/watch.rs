@@ -2,11 +2,10 @@
 //!
 //! Invariant: only a verdict marks a host as healthy again. A filter may answer pings and still fail on every message.
 
-use async_trait::async_trait;
 use bytes::Bytes;
 use cluster_config::WhenAbsent;
 use cluster_directory::Subject;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail_model::{NodeId, ReversePath};
 use node_base::events::{EventKind, Journal};
 use node_base::worker::Worker;
@@ -31,13 +30,14 @@ pub struct FilterWatch {
     pub node_name: String,
 }
 
-#[async_trait]
 impl Worker for FilterWatch {
     const NAME: &'static str = "filter-watch";
 
-    async fn work(&self) {
-        let filters = self.screening.filters().0.iter();
-        join_all(filters.flat_map(|filter| filter.hosts.iter().map(move |host| self.watch(filter, host)))).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let filters = self.screening.filters().0.iter();
+            join_all(filters.flat_map(|filter| filter.hosts.iter().map(move |host| self.watch(filter, host)))).await;
+        })
     }
 }
 

@@ -4,9 +4,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use anyhow::Context;
-use async_trait::async_trait;
 use cluster_config::admin::TrainFilters;
 use cluster_directory::{Directory, Read};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, EmailId, SpecialUse, SystemFlags};
 use mailstore::StoreError;
 use mailstore::front::Freshness;
@@ -24,10 +24,9 @@ use crate::filters::LearnHosts;
 use crate::{Content, Screening};
 
 /// The other machines of the cluster.
-#[async_trait]
 pub trait OtherMachines: Send + Sync {
     /// Sends `call` to one node of each. It ends within a timeout, and a machine that fails misses this training.
-    async fn forward(&self, call: &TrainFilters);
+    fn forward<'a>(&'a self, call: &'a TrainFilters) -> BoxFuture<'a, ()>;
 }
 
 /// The worker that trains the filters, one message at a time.
@@ -57,19 +56,20 @@ struct Verdict {
     only_corrects: bool,
 }
 
-#[async_trait]
 impl Worker for FilterTrainer {
     const NAME: &'static str = "learning";
 
-    async fn work(&self) {
-        loop {
-            let (mut history, period_end) = (TrainingHistory::default(), Instant::now() + TRAINING_QUOTA_PERIOD);
-            while Instant::now() < period_end {
-                let next_due = self.screening.0.user_actions.next_due();
-                sleep_until(next_due.unwrap_or_else(|| Instant::now() + TRAINING_DELAY)).await;
-                self.train_due_actions(Instant::now(), &mut history).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            loop {
+                let (mut history, period_end) = (TrainingHistory::default(), Instant::now() + TRAINING_QUOTA_PERIOD);
+                while Instant::now() < period_end {
+                    let next_due = self.screening.0.user_actions.next_due();
+                    sleep_until(next_due.unwrap_or_else(|| Instant::now() + TRAINING_DELAY)).await;
+                    self.train_due_actions(Instant::now(), &mut history).await;
+                }
             }
-        }
+        })
     }
 }
 

@@ -22,11 +22,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::SystemTime;
 
-use async_trait::async_trait;
 use cluster_config::Subscription;
 use cluster_config::admin::{Effect, SubscriptionRow};
 use cluster_directory::{Directory, RuleEffect};
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail_message::{Author, authors};
 use mail_model::{AccountId, ReversePath};
 use metrics::counter;
@@ -232,12 +231,13 @@ pub fn to_admin_effect(effect: RuleEffect) -> Effect {
 /// Keeps the subscribed lists up to date.
 pub struct Subscriber(pub Screening);
 
-#[async_trait]
 impl Worker for Subscriber {
     const NAME: &'static str = "subscriptions";
 
-    async fn work(&self) {
-        let lists = &self.0.lists().subscribed;
-        join_all(lists.iter().cloned().map(SubscribedList::refresh_loop)).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let lists = &self.0.lists().subscribed;
+            join_all(lists.iter().cloned().map(SubscribedList::refresh_loop)).await;
+        })
     }
 }

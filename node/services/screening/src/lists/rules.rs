@@ -8,9 +8,9 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use async_trait::async_trait;
 use cluster_directory::limits::LIST_HITS_BATCH_MAX;
 use cluster_directory::{CountListHits, Directory, ListRules, ListSelector, Part, Read, RuleName, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Level};
 use node_base::directory_follower::DirectoryFollower;
 use node_base::replicator::NodeReplicator;
@@ -131,31 +131,32 @@ impl Rules {
 /// The worker that keeps the rule cache up to date, and reports the hits.
 pub struct RuleFollower(pub Screening, pub Directory, pub NodeReplicator);
 
-#[async_trait]
 impl Worker for RuleFollower {
     const NAME: &'static str = "lists";
 
-    async fn work(&self) {
-        let Self(screening, directory, replicator) = self;
-        let rules = &screening.lists().rules;
-        let follow = async {
-            let mut follower = DirectoryFollower::new(replicator, directory, &[Part::Rules]);
-            loop {
-                let start = Instant::now();
-                if let Err(error) = rules.refresh(directory).await {
-                    tracing::debug!(%error, "failed to read the lists from the directory, will retry");
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let Self(screening, directory, replicator) = self;
+            let rules = &screening.lists().rules;
+            let follow = async {
+                let mut follower = DirectoryFollower::new(replicator, directory, &[Part::Rules]);
+                loop {
+                    let start = Instant::now();
+                    if let Err(error) = rules.refresh(directory).await {
+                        tracing::debug!(%error, "failed to read the lists from the directory, will retry");
+                    }
+                    // Sleep as long as the refresh took, so that a script that keeps adding rules uses at most half of a CPU core.
+                    sleep(start.elapsed()).await;
+                    let _ = timeout(HITS_REPORT_INTERVAL, follower.changed()).await;
                 }
-                // Sleep as long as the refresh took, so that a script that keeps adding rules uses at most half of a CPU core.
-                sleep(start.elapsed()).await;
-                let _ = timeout(HITS_REPORT_INTERVAL, follower.changed()).await;
-            }
-        };
-        let report = async {
-            loop {
-                sleep(HITS_REPORT_INTERVAL).await;
-                rules.report_hits(directory).await;
-            }
-        };
-        tokio::join!(follow, report);
+            };
+            let report = async {
+                loop {
+                    sleep(HITS_REPORT_INTERVAL).await;
+                    rules.report_hits(directory).await;
+                }
+            };
+            tokio::join!(follow, report);
+        })
     }
 }

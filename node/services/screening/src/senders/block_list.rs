@@ -8,10 +8,9 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use async_trait::async_trait;
 use cluster_config::BlockList;
 use cluster_config::sending::is_private;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use hickory_proto::rr::Name;
 use net::resolver::name_to_string;
 use node_base::worker::Worker;
@@ -97,12 +96,13 @@ async fn probe(lookups: Lookups<'_>, list: &BlockList) -> Result<Option<String>,
 /// Probes each block list, so that `holdfast status` can report a broken list.
 pub struct BlockListProbe(pub Senders);
 
-#[async_trait]
 impl Worker for BlockListProbe {
     const NAME: &'static str = "block-list-probe";
 
-    async fn work(&self) {
-        join_all((0..self.0.0.lists.len()).map(|index| self.watch(index))).await;
+    fn work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            join_all((0..self.0.0.lists.len()).map(|index| self.watch(index))).await;
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_model::{MailboxName, Uid};
 
 use super::{Catalog, Item, Problem, Selection, Source, SourceFolder};
@@ -64,66 +64,71 @@ pub(crate) fn vanished(folder: &Folder, seen: usize) -> Option<Problem> {
     )))
 }
 
-#[async_trait]
 impl Source for AccountSource<'_> {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let (account, description) = Account::open(self.endpoint).await?;
-        (self.account, self.folders) = (Some(account), description.folders);
-        let levels = |name: &MailboxName| name.leaves().map(str::to_owned).collect();
-        let folders = self.folders.iter().map(|folder| SourceFolder {
-            name: levels(&folder.name),
-            special_use: folder.special_use,
-            view: None,
-        });
-        Ok(Catalog {
-            folders: folders.collect(),
-            subscriptions: Some(description.subscriptions.iter().map(levels).collect()),
-            problems: Vec::new(),
-            is_live: false,
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let (account, description) = Account::open(self.endpoint).await?;
+            (self.account, self.folders) = (Some(account), description.folders);
+            let levels = |name: &MailboxName| name.leaves().map(str::to_owned).collect();
+            let folders = self.folders.iter().map(|folder| SourceFolder {
+                name: levels(&folder.name),
+                special_use: folder.special_use,
+                view: None,
+            });
+            Ok(Catalog {
+                folders: folders.collect(),
+                subscriptions: Some(description.subscriptions.iter().map(levels).collect()),
+                problems: Vec::new(),
+                is_live: false,
+            })
         })
     }
 
-    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
-        Ok(self.folders[folder].bytes)
+    fn bytes(&mut self, folder: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move { Ok(self.folders[folder].bytes) })
     }
 
-    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        (self.next, self.page) = (selection.first_from(Uid::MIN), VecDeque::new());
-        self.seen = matches!(selection, Selection::From(Uid::MIN)).then_some(0);
-        (self.open_folder, self.selection) = (folder, selection);
-        Ok(Some(Numbers {
-            uid_validity: self.folders[folder].uid_validity,
-            uid_next: uid_next(&self.folders[folder]),
-            highest_modseq: None,
-        }))
+    fn open(&mut self, folder: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move {
+            (self.next, self.page) = (selection.first_from(Uid::MIN), VecDeque::new());
+            self.seen = matches!(selection, Selection::From(Uid::MIN)).then_some(0);
+            (self.open_folder, self.selection) = (folder, selection);
+            Ok(Some(Numbers {
+                uid_validity: self.folders[folder].uid_validity,
+                uid_next: uid_next(&self.folders[folder]),
+                highest_modseq: None,
+            }))
+        })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        let folder = &self.folders[self.open_folder];
-        loop {
-            if let Some(item) = self.page.pop_front() {
-                return Ok(item);
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move {
+            let folder = &self.folders[self.open_folder];
+            loop {
+                if let Some(item) = self.page.pop_front() {
+                    return Ok(item);
+                }
+                let Some((account, from)) = self.account.as_ref().zip(self.next) else {
+                    let problem = self.seen.take().and_then(|seen| vanished(folder, seen));
+                    return Ok(problem.map_or(Item::End(uid_next(folder)), Item::Problem));
+                };
+                let page = account.read(folder.id, from).await?;
+                self.next = page.next.and_then(|next| self.selection.first_from(next));
+                let uids = page
+                    .items
+                    .iter()
+                    .map(|message| &message.entry.uid)
+                    .chain(&page.unreadable);
+                let counted = uids.filter(|uid| u64::from(uid.get()) < folder.uid_next).count();
+                self.seen = self.seen.map(|seen| seen + counted);
+                let selected = page
+                    .items
+                    .into_iter()
+                    .filter(|message| self.selection.contains(message.entry.uid));
+                self.page.extend(selected.map(Item::Message));
+                let problems = page.unreadable.into_iter().map(|uid| damaged(folder, uid));
+                self.page.extend(problems.map(Item::Problem));
             }
-            let Some((account, from)) = self.account.as_ref().zip(self.next) else {
-                let problem = self.seen.take().and_then(|seen| vanished(folder, seen));
-                return Ok(problem.map_or(Item::End(uid_next(folder)), Item::Problem));
-            };
-            let page = account.read(folder.id, from).await?;
-            self.next = page.next.and_then(|next| self.selection.first_from(next));
-            let uids = page
-                .items
-                .iter()
-                .map(|message| &message.entry.uid)
-                .chain(&page.unreadable);
-            let counted = uids.filter(|uid| u64::from(uid.get()) < folder.uid_next).count();
-            self.seen = self.seen.map(|seen| seen + counted);
-            let selected = page
-                .items
-                .into_iter()
-                .filter(|message| self.selection.contains(message.entry.uid));
-            self.page.extend(selected.map(Item::Message));
-            let problems = page.unreadable.into_iter().map(|uid| damaged(folder, uid));
-            self.page.extend(problems.map(Item::Problem));
-        }
+        })
     }
 }

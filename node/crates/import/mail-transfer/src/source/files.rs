@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::io::Read;
 use std::path::PathBuf;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_files::{Folder, FolderReader, ReadOptions};
 use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
@@ -47,69 +47,76 @@ impl From<mail_files::Problem> for Problem {
     }
 }
 
-#[async_trait]
 impl Source for FileSource {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let (path, options) = (self.path.clone(), self.options.clone());
-        let store = spawn_blocking(move || mail_files::open(&path, &options)).await?;
-        let store = store.map_err(|error| Error::Permanent(error.to_string()))?;
-        self.folders = store.folders;
-        let folders = self.folders.iter().map(|folder| SourceFolder {
-            name: folder.name.clone(),
-            special_use: folder.special_use,
-            view: None,
-        });
-        let mut folders = Vec::from_iter(folders);
-        let mut problems = Vec::from_iter(store.problems.into_iter().map(Problem::from));
-        problems.extend(special_use::infer(&mut folders));
-        let ignored = Vec::from_iter(store.ignored.iter().map(|path| path.display().to_string()));
-        problems.extend(listing("files that are not mail", &ignored).map(Problem::Note));
-        Ok(Catalog {
-            folders,
-            subscriptions: store.subscriptions,
-            problems,
-            is_live: false,
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let (path, options) = (self.path.clone(), self.options.clone());
+            let store = spawn_blocking(move || mail_files::open(&path, &options)).await?;
+            let store = store.map_err(|error| Error::Permanent(error.to_string()))?;
+            self.folders = store.folders;
+            let folders = self.folders.iter().map(|folder| SourceFolder {
+                name: folder.name.clone(),
+                special_use: folder.special_use,
+                view: None,
+            });
+            let mut folders = Vec::from_iter(folders);
+            let mut problems = Vec::from_iter(store.problems.into_iter().map(Problem::from));
+            problems.extend(special_use::infer(&mut folders));
+            let ignored = Vec::from_iter(store.ignored.iter().map(|path| path.display().to_string()));
+            problems.extend(listing("files that are not mail", &ignored).map(Problem::Note));
+            Ok(Catalog {
+                folders,
+                subscriptions: store.subscriptions,
+                problems,
+                is_live: false,
+            })
         })
     }
 
-    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
-        Ok(self.folders[folder].bytes)
+    fn bytes(&mut self, folder: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move { Ok(self.folders[folder].bytes) })
     }
 
-    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        let folder = self.folders[folder].clone();
-        let path = folder.path.clone();
-        let reader = spawn_blocking(move || folder.read()).await?;
-        let reader = reader.map_err(|problem| Error::UnreadableFolder(problem.to_string()))?;
-        let numbers = reader.uid_validity().map(|uid_validity| Numbers {
-            uid_validity,
-            uid_next: reader.uid_next(),
-            highest_modseq: None,
-        });
-        let (sender, batches) = mpsc::channel(READ_AHEAD_BATCHES);
-        (self.batch, self.batches) = (VecDeque::new(), Some(batches));
-        spawn_blocking(move || read_folder(reader, &path.display().to_string(), &selection, &sender));
-        Ok(numbers)
+    fn open(&mut self, folder: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move {
+            let folder = self.folders[folder].clone();
+            let path = folder.path.clone();
+            let reader = spawn_blocking(move || folder.read()).await?;
+            let reader = reader.map_err(|problem| Error::UnreadableFolder(problem.to_string()))?;
+            let numbers = reader.uid_validity().map(|uid_validity| Numbers {
+                uid_validity,
+                uid_next: reader.uid_next(),
+                highest_modseq: None,
+            });
+            let (sender, batches) = mpsc::channel(READ_AHEAD_BATCHES);
+            (self.batch, self.batches) = (VecDeque::new(), Some(batches));
+            spawn_blocking(move || read_folder(reader, &path.display().to_string(), &selection, &sender));
+            Ok(numbers)
+        })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        if self.batch.is_empty()
-            && let Some(batches) = &mut self.batches
-        {
-            self.batch = batches.recv().await.unwrap_or_default();
-        }
-        let item = self.batch.pop_front();
-        item.ok_or_else(|| Error::Permanent("the thread that reads the files has stopped".to_owned()))
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move {
+            if self.batch.is_empty()
+                && let Some(batches) = &mut self.batches
+            {
+                self.batch = batches.recv().await.unwrap_or_default();
+            }
+            let item = self.batch.pop_front();
+            item.ok_or_else(|| Error::Permanent("the thread that reads the files has stopped".to_owned()))
+        })
     }
 
-    async fn acl(&mut self, index: usize) -> Result<Option<Acl>, Error> {
-        let folder = self.folders[index].clone();
-        let entries = spawn_blocking(move || folder.acl()).await?;
-        let entries = entries.map_err(|error| Error::UnreadableFolder(error.to_string()))?;
-        Ok(entries.map(|entries| Acl {
-            entries,
-            ..Acl::default()
-        }))
+    fn acl(&mut self, index: usize) -> BoxFuture<'_, Result<Option<Acl>, Error>> {
+        Box::pin(async move {
+            let folder = self.folders[index].clone();
+            let entries = spawn_blocking(move || folder.acl()).await?;
+            let entries = entries.map_err(|error| Error::UnreadableFolder(error.to_string()))?;
+            Ok(entries.map(|entries| Acl {
+                entries,
+                ..Acl::default()
+            }))
+        })
     }
 }
 

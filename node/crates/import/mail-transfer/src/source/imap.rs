@@ -5,7 +5,7 @@
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_client::{ClientError, FolderState, ImapClient, Listing, Login, RemoteFolder, RemoteMessage, match_uidls};
 use mail_model::{AclEntry, AclIdentifier, AclScope, Rights, SEPARATOR, Uid};
 
@@ -306,119 +306,137 @@ fn numbers(state: FolderState) -> Numbers {
     }
 }
 
-#[async_trait]
 impl Source for ImapSource {
-    async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let listing = if self.is_public {
-            self.client().await?.public_folders().await
-        } else {
-            self.client().await?.folders().await
-        };
-        let listing = listing.inspect_err(|_| self.client = None)?;
-        let mut folders = Vec::from_iter(listing.folders.iter().map(source_folder));
-        let mut problems = Vec::from_iter(notes_on(&listing).into_iter().map(Problem::Note));
-        problems.extend(special_use::infer(&mut folders));
-        (self.folders, self.examined) = (listing.folders, None);
-        Ok(Catalog {
-            folders,
-            subscriptions: Some(listing.subscriptions),
-            problems,
-            is_live: true,
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>> {
+        Box::pin(async move {
+            let listing = if self.is_public {
+                self.client().await?.public_folders().await
+            } else {
+                self.client().await?.folders().await
+            };
+            let listing = listing.inspect_err(|_| self.client = None)?;
+            let mut folders = Vec::from_iter(listing.folders.iter().map(source_folder));
+            let mut problems = Vec::from_iter(notes_on(&listing).into_iter().map(Problem::Note));
+            problems.extend(special_use::infer(&mut folders));
+            (self.folders, self.examined) = (listing.folders, None);
+            Ok(Catalog {
+                folders,
+                subscriptions: Some(listing.subscriptions),
+                problems,
+                is_live: true,
+            })
         })
     }
 
-    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
-        self.examine(folder).await?;
-        let messages = self.list_examined(folder, Uid::MIN).await?;
-        Ok(messages.iter().map(|message| message.size).sum())
+    fn bytes(&mut self, folder: usize) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move {
+            self.examine(folder).await?;
+            let messages = self.list_examined(folder, Uid::MIN).await?;
+            Ok(messages.iter().map(|message| message.size).sum())
+        })
     }
 
-    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        let is_inbox = !self.is_public && self.folders[folder].name == ["INBOX"];
-        self.select(folder, selection, is_inbox).await
+    fn open(&mut self, folder: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move {
+            let is_inbox = !self.is_public && self.folders[folder].name == ["INBOX"];
+            self.select(folder, selection, is_inbox).await
+        })
     }
 
-    async fn open_without_uidls(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        self.select(folder, selection, false).await
+    fn open_without_uidls(
+        &mut self,
+        folder: usize,
+        selection: Selection,
+    ) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move { self.select(folder, selection, false).await })
     }
 
-    async fn next(&mut self) -> Result<Item, Error> {
-        let folder = self
-            .examined
-            .ok_or_else(|| Error::Permanent("no folder is open".to_owned()))?;
-        while self.fetched.is_empty() && !self.pending.is_empty() {
-            self.fetch_batch(folder).await?;
-        }
-        // Reconnecting has examined the folder again.
-        self.examined = Some(folder);
-        Ok(self.fetched.pop_front().unwrap_or(Item::End(folder.1.uid_next)))
-    }
-
-    async fn acl(&mut self, index: usize) -> Result<Option<Acl>, Error> {
-        let (folder, login, is_public) = (self.folders[index].clone(), self.login.clone(), self.is_public);
-        let client = self.client().await?;
-        if !client.offers_acl() {
-            let unknown = || Error::UnreadableFolder("the old server does not offer GETACL".to_owned());
-            return if is_public { Err(unknown()) } else { Ok(None) };
-        }
-        match read_acl(client, &folder, &login, is_public).await {
-            Ok(acl) => Ok(Some(acl)),
-            Err(ClientError::Refused { command, .. }) => {
-                Err(Error::UnreadableFolder(format!("the old server refuses {command}")))
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>> {
+        Box::pin(async move {
+            let folder = self
+                .examined
+                .ok_or_else(|| Error::Permanent("no folder is open".to_owned()))?;
+            while self.fetched.is_empty() && !self.pending.is_empty() {
+                self.fetch_batch(folder).await?;
             }
-            Err(error) => {
-                self.client = None;
-                Err(error.into())
+            // Reconnecting has examined the folder again.
+            self.examined = Some(folder);
+            Ok(self.fetched.pop_front().unwrap_or(Item::End(folder.1.uid_next)))
+        })
+    }
+
+    fn acl(&mut self, index: usize) -> BoxFuture<'_, Result<Option<Acl>, Error>> {
+        Box::pin(async move {
+            let (folder, login, is_public) = (self.folders[index].clone(), self.login.clone(), self.is_public);
+            let client = self.client().await?;
+            if !client.offers_acl() {
+                let unknown = || Error::UnreadableFolder("the old server does not offer GETACL".to_owned());
+                return if is_public { Err(unknown()) } else { Ok(None) };
             }
-        }
+            match read_acl(client, &folder, &login, is_public).await {
+                Ok(acl) => Ok(Some(acl)),
+                Err(ClientError::Refused { command, .. }) => {
+                    Err(Error::UnreadableFolder(format!("the old server refuses {command}")))
+                }
+                Err(error) => {
+                    self.client = None;
+                    Err(error.into())
+                }
+            }
+        })
     }
 
-    async fn may_hide_entries(&mut self) -> Result<bool, Error> {
-        Ok(!self.client().await?.adds_up_rights())
+    fn may_hide_entries(&mut self) -> BoxFuture<'_, Result<bool, Error>> {
+        Box::pin(async move { Ok(!self.client().await?.adds_up_rights()) })
     }
 
-    async fn rights_of(&mut self, reader: &str, folders: &[usize]) -> Result<Vec<Rights>, Error> {
-        let Login::Master { user, master, password } = self.login.clone() else {
-            return Err(Error::Permanent("only a master user can log in as others".to_owned()));
-        };
-        let folders = Vec::from_iter(folders.iter().map(|index| self.folders[*index].clone()));
-        let login = Login::Master {
-            user: reader.to_owned(),
-            master: master.clone(),
-            password,
-        };
-        let mut client = self.server.imap(&login).await?;
-        let rights = if client.has_rights_of(reader, &master).await? {
-            Ok(client.rights_on_foreign(reader, &user, &folders).await?)
-        } else {
-            let cause = "a master login does not have the user's rights; set acl_user = %u in Dovecot";
-            Err(Error::Permanent(cause.to_owned()))
-        };
-        client.logout().await;
-        rights
+    fn rights_of<'a>(&'a mut self, reader: &'a str, folders: &'a [usize]) -> BoxFuture<'a, Result<Vec<Rights>, Error>> {
+        Box::pin(async move {
+            let Login::Master { user, master, password } = self.login.clone() else {
+                return Err(Error::Permanent("only a master user can log in as others".to_owned()));
+            };
+            let folders = Vec::from_iter(folders.iter().map(|index| self.folders[*index].clone()));
+            let login = Login::Master {
+                user: reader.to_owned(),
+                master: master.clone(),
+                password,
+            };
+            let mut client = self.server.imap(&login).await?;
+            let rights = if client.has_rights_of(reader, &master).await? {
+                Ok(client.rights_on_foreign(reader, &user, &folders).await?)
+            } else {
+                let cause = "a master login does not have the user's rights; set acl_user = %u in Dovecot";
+                Err(Error::Permanent(cause.to_owned()))
+            };
+            client.logout().await;
+            rights
+        })
     }
 }
 
-#[async_trait]
 impl LiveSource for ImapSource {
-    async fn status(&mut self, folder: usize) -> Result<(Numbers, u32), Error> {
-        let state = self.examine(folder).await?;
-        Ok((numbers(state), state.exists))
+    fn status(&mut self, folder: usize) -> BoxFuture<'_, Result<(Numbers, u32), Error>> {
+        Box::pin(async move {
+            let state = self.examine(folder).await?;
+            Ok((numbers(state), state.exists))
+        })
     }
 
-    async fn list(&mut self, folder: usize) -> Result<Vec<Entry>, Error> {
-        if self.examined.is_none_or(|(examined, _)| examined != folder) {
-            self.examine(folder).await?;
-        }
-        Ok(self
-            .list_examined(folder, Uid::MIN)
-            .await?
-            .into_iter()
-            .map(entry)
-            .collect())
+    fn list(&mut self, folder: usize) -> BoxFuture<'_, Result<Vec<Entry>, Error>> {
+        Box::pin(async move {
+            if self.examined.is_none_or(|(examined, _)| examined != folder) {
+                self.examine(folder).await?;
+            }
+            Ok(self
+                .list_examined(folder, Uid::MIN)
+                .await?
+                .into_iter()
+                .map(entry)
+                .collect())
+        })
     }
 
-    async fn scripts(&mut self) -> Result<FetchedScripts, Error> {
-        self.server.scripts(&self.login).await
+    fn scripts(&mut self) -> BoxFuture<'_, Result<FetchedScripts, Error>> {
+        Box::pin(async move { self.server.scripts(&self.login).await })
     }
 }

@@ -8,7 +8,7 @@ mod state;
 
 use std::collections::BTreeSet;
 
-use async_trait::async_trait;
+use futures::future::BoxFuture;
 use mail_model::{AclEntry, Rights, SpecialUse, Uid};
 
 pub use self::account::AccountSource;
@@ -21,52 +21,58 @@ use crate::protocol::{Entry, Message, Numbers};
 use crate::scripts::FetchedScripts;
 
 /// The mail of one person. A source is never changed. One folder is open at a time.
-#[async_trait]
 pub trait Source: Send {
     /// Lists the current folders. The other methods name a folder by its index in this list.
-    async fn catalog(&mut self) -> Result<Catalog, Error>;
+    fn catalog(&mut self) -> BoxFuture<'_, Result<Catalog, Error>>;
 
     /// Estimates the bytes of a folder's messages.
-    async fn bytes(&mut self, folder: usize) -> Result<u64, Error>;
+    fn bytes(&mut self, folder: usize) -> BoxFuture<'_, Result<u64, Error>>;
 
     /// Starts reading messages of a folder. Returns its numbers, if it has any.
-    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error>;
+    fn open(&mut self, folder: usize, selection: Selection) -> BoxFuture<'_, Result<Option<Numbers>, Error>>;
 
     /// Like [`Source::open`], for a reader that needs no UIDLs.
-    async fn open_without_uidls(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        self.open(folder, selection).await
+    fn open_without_uidls(
+        &mut self,
+        folder: usize,
+        selection: Selection,
+    ) -> BoxFuture<'_, Result<Option<Numbers>, Error>> {
+        Box::pin(async move { self.open(folder, selection).await })
     }
 
     /// The next item of the open folder. UIDs ascend.
-    async fn next(&mut self) -> Result<Item, Error>;
+    fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>>;
 
     /// Who may use a folder; `None` if the source does not record that.
-    async fn acl(&mut self, _folder: usize) -> Result<Option<Acl>, Error> {
-        Ok(None)
+    fn acl(&mut self, _folder: usize) -> BoxFuture<'_, Result<Option<Acl>, Error>> {
+        Box::pin(async move { Ok(None) })
     }
 
     /// Whether other users may have fewer rights than [`Source::acl`] shows, as by the global file of Dovecot.
-    async fn may_hide_entries(&mut self) -> Result<bool, Error> {
-        Ok(false)
+    fn may_hide_entries(&mut self) -> BoxFuture<'_, Result<bool, Error>> {
+        Box::pin(async move { Ok(false) })
     }
 
     /// The rights that the user with the login name `reader` really has on each of `folders`.
-    async fn rights_of(&mut self, _reader: &str, _folders: &[usize]) -> Result<Vec<Rights>, Error> {
-        Err(Error::Permanent("the source has no other users".to_owned()))
+    fn rights_of<'a>(
+        &'a mut self,
+        _reader: &'a str,
+        _folders: &'a [usize],
+    ) -> BoxFuture<'a, Result<Vec<Rights>, Error>> {
+        Box::pin(async move { Err(Error::Permanent("the source has no other users".to_owned())) })
     }
 }
 
 /// A source that is in use, and can tell cheaply what has changed.
-#[async_trait]
 pub trait LiveSource: Source + Sync {
     /// The numbers of a folder, and the count of its messages.
-    async fn status(&mut self, folder: usize) -> Result<(Numbers, u32), Error>;
+    fn status(&mut self, folder: usize) -> BoxFuture<'_, Result<(Numbers, u32), Error>>;
 
     /// All messages of a folder, ascending.
-    async fn list(&mut self, folder: usize) -> Result<Vec<Entry>, Error>;
+    fn list(&mut self, folder: usize) -> BoxFuture<'_, Result<Vec<Entry>, Error>>;
 
     /// The person's Sieve scripts.
-    async fn scripts(&mut self) -> Result<FetchedScripts, Error>;
+    fn scripts(&mut self) -> BoxFuture<'_, Result<FetchedScripts, Error>>;
 }
 
 /// The folders of a source.

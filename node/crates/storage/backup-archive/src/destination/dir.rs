@@ -17,8 +17,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::UNIX_EPOCH;
 
-use async_trait::async_trait;
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use tokio::sync::Semaphore;
 
 use super::idle_timer::IdleTimer;
@@ -158,99 +158,108 @@ fn copy_owner_and_mode(file: &File, template: &Metadata, mode_mask: u32) {
     let _ = file.set_permissions(Permissions::from_mode(template.mode() & mode_mask));
 }
 
-#[async_trait]
 impl Destination for Dir {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
-        let is_label = LABELS.contains(&name);
-        self.run((Operation::Write, name), move |root, path, idle_timer| {
-            let mut labels = LABELS.iter().map(|label| root.path.join(label).try_exists());
-            if !is_label
-                && labels
-                    .find(|exists| !matches!(exists, Ok(false)))
-                    .transpose()?
-                    .is_none()
-            {
-                return Err(io::Error::other("the archive is not there: is its disk mounted?"));
-            }
-            let (folder, template) = (path.parent().unwrap_or(&root.path), fs::metadata(&root.path)?);
-            root.make_folder(folder, &template)?;
-            let mut file = tempfile::Builder::new()
-                .prefix(PARTIAL_FILE_PREFIX)
-                .tempfile_in(folder)?;
-            copy_owner_and_mode(file.as_file(), &template, 0o644);
-            for chunk in bytes.chunks(DIRECTORY_STEP_BYTES) {
-                // Write to the inner file, because an error from the `NamedTempFile` would repeat the path.
-                file.as_file_mut().write_all(chunk)?;
-                idle_timer.record_progress();
-            }
-            file.as_file().sync_all()?;
-            let persisted = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
-            // Sync even if the file already existed: callers rely on its durability, and its writer may not have synced yet.
-            File::open(folder)?.sync_all()?;
-            persisted
-        })
-        .await
-    }
-
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
-        self.run((Operation::Read, name), move |_, path, idle_timer| {
-            let mut file = File::open(path)?;
-            let Range { start, end } = range.unwrap_or(0..u64::MAX);
-            let len = end.min(file.metadata()?.len()).saturating_sub(start);
-            let len = len.min(ARCHIVE_FILE_BYTES_MAX as u64);
-            let mut bytes = Vec::with_capacity(usize::try_from(len).unwrap_or(0));
-            file.seek(SeekFrom::Start(start))?;
-            let mut limited = file.take(len);
-            while (&mut limited)
-                .take(DIRECTORY_STEP_BYTES as u64)
-                .read_to_end(&mut bytes)?
-                > 0
-            {
-                idle_timer.record_progress();
-            }
-            Ok(bytes.into())
-        })
-        .await
-    }
-
-    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
-        self.run((Operation::List, folder), |root, path, idle_timer| {
-            let mut listing = Listing::default();
-            root.walk(path, idle_timer, |entry, name| {
-                let metadata = entry.metadata()?;
-                let modified = metadata.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
-                let file = FileMetadata {
-                    bytes: metadata.len(),
-                    written_ms: u64::try_from(modified.as_millis()).unwrap_or(u64::MAX),
-                };
-                let added = listing.add(name, (!metadata.is_dir()).then_some(file));
-                added.map_err(io::Error::other)
-            })?;
-            Ok(listing)
-        })
-        .await
-    }
-
-    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
-        self.run((Operation::Delete, name), |_, path, _| fs::remove_file(path))
-            .await
-    }
-
-    async fn remove_partial_files(&self, folder: &str) -> Result<(), DestinationError> {
-        self.run((Operation::Sweep, folder), |root, path, idle_timer| {
-            root.walk(path, idle_timer, |entry, name| {
-                if name.starts_with(PARTIAL_FILE_PREFIX)
-                    && entry
-                        .metadata()?
-                        .modified()?
-                        .elapsed()
-                        .is_ok_and(|age| age > PARTIAL_FILE_RETENTION)
+    fn create<'a>(&'a self, name: &'a str, bytes: Bytes) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move {
+            let is_label = LABELS.contains(&name);
+            self.run((Operation::Write, name), move |root, path, idle_timer| {
+                let mut labels = LABELS.iter().map(|label| root.path.join(label).try_exists());
+                if !is_label
+                    && labels
+                        .find(|exists| !matches!(exists, Ok(false)))
+                        .transpose()?
+                        .is_none()
                 {
-                    fs::remove_file(entry.path())?;
+                    return Err(io::Error::other("the archive is not there: is its disk mounted?"));
                 }
-                Ok(())
+                let (folder, template) = (path.parent().unwrap_or(&root.path), fs::metadata(&root.path)?);
+                root.make_folder(folder, &template)?;
+                let mut file = tempfile::Builder::new()
+                    .prefix(PARTIAL_FILE_PREFIX)
+                    .tempfile_in(folder)?;
+                copy_owner_and_mode(file.as_file(), &template, 0o644);
+                for chunk in bytes.chunks(DIRECTORY_STEP_BYTES) {
+                    // Write to the inner file, because an error from the `NamedTempFile` would repeat the path.
+                    file.as_file_mut().write_all(chunk)?;
+                    idle_timer.record_progress();
+                }
+                file.as_file().sync_all()?;
+                let persisted = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
+                // Sync even if the file already existed: callers rely on its durability, and its writer may not have synced yet.
+                File::open(folder)?.sync_all()?;
+                persisted
             })
+            .await
         })
-        .await
+    }
+
+    fn read<'a>(&'a self, name: &'a str, range: Option<Range<u64>>) -> BoxFuture<'a, Result<Bytes, DestinationError>> {
+        Box::pin(async move {
+            self.run((Operation::Read, name), move |_, path, idle_timer| {
+                let mut file = File::open(path)?;
+                let Range { start, end } = range.unwrap_or(0..u64::MAX);
+                let len = end.min(file.metadata()?.len()).saturating_sub(start);
+                let len = len.min(ARCHIVE_FILE_BYTES_MAX as u64);
+                let mut bytes = Vec::with_capacity(usize::try_from(len).unwrap_or(0));
+                file.seek(SeekFrom::Start(start))?;
+                let mut limited = file.take(len);
+                while (&mut limited)
+                    .take(DIRECTORY_STEP_BYTES as u64)
+                    .read_to_end(&mut bytes)?
+                    > 0
+                {
+                    idle_timer.record_progress();
+                }
+                Ok(bytes.into())
+            })
+            .await
+        })
+    }
+
+    fn list<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<Listing, DestinationError>> {
+        Box::pin(async move {
+            self.run((Operation::List, folder), |root, path, idle_timer| {
+                let mut listing = Listing::default();
+                root.walk(path, idle_timer, |entry, name| {
+                    let metadata = entry.metadata()?;
+                    let modified = metadata.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
+                    let file = FileMetadata {
+                        bytes: metadata.len(),
+                        written_ms: u64::try_from(modified.as_millis()).unwrap_or(u64::MAX),
+                    };
+                    let added = listing.add(name, (!metadata.is_dir()).then_some(file));
+                    added.map_err(io::Error::other)
+                })?;
+                Ok(listing)
+            })
+            .await
+        })
+    }
+
+    fn delete<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move {
+            self.run((Operation::Delete, name), |_, path, _| fs::remove_file(path))
+                .await
+        })
+    }
+
+    fn remove_partial_files<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move {
+            self.run((Operation::Sweep, folder), |root, path, idle_timer| {
+                root.walk(path, idle_timer, |entry, name| {
+                    if name.starts_with(PARTIAL_FILE_PREFIX)
+                        && entry
+                            .metadata()?
+                            .modified()?
+                            .elapsed()
+                            .is_ok_and(|age| age > PARTIAL_FILE_RETENTION)
+                    {
+                        fs::remove_file(entry.path())?;
+                    }
+                    Ok(())
+                })
+            })
+            .await
+        })
     }
 }

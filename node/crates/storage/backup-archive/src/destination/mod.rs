@@ -15,8 +15,8 @@ use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use bytes::Bytes;
+use futures::future::BoxFuture;
 
 pub use self::address::{Address, InvalidAddress, S3Address, SshAddress};
 pub use self::credential::Credential;
@@ -41,40 +41,39 @@ pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Des
 }
 
 /// Storage for the files of an archive. Every call has a timeout, and may be cancelled.
-#[async_trait]
 pub trait Destination: Send + Sync + 'static {
     /// Creates a file atomically, and returns when it is durable. Never overwrites a file.
     ///
     /// # Errors
     /// [`DestinationErrorKind::Exists`] if the name already exists.
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError>;
+    fn create<'a>(&'a self, name: &'a str, bytes: Bytes) -> BoxFuture<'a, Result<(), DestinationError>>;
 
     /// Reads a file, or a non-empty range that begins within it. The range is clipped at the end of the file.
     ///
     /// # Errors
     /// [`DestinationErrorKind::NotFound`] if there is no such file.
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError>;
+    fn read<'a>(&'a self, name: &'a str, range: Option<Range<u64>>) -> BoxFuture<'a, Result<Bytes, DestinationError>>;
 
     /// Lists the direct children of a folder, in any order. `""` is the root of the destination. Any other missing folder counts
     /// as empty.
     ///
     /// # Errors
     /// When the destination cannot be read.
-    async fn list(&self, folder: &str) -> Result<Listing, DestinationError>;
+    fn list<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<Listing, DestinationError>>;
 
     /// Deletes a file.
     ///
     /// # Errors
     /// [`DestinationErrorKind::Denied`] with an append-only credential; possibly [`DestinationErrorKind::NotFound`].
-    async fn delete(&self, name: &str) -> Result<(), DestinationError>;
+    fn delete<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), DestinationError>>;
 
     /// Removes old partial files that interrupted writes left in a folder. Listings do not show such files, and most destinations
     /// have none.
     ///
     /// # Errors
     /// Possibly [`DestinationErrorKind::Denied`] with an append-only credential.
-    async fn remove_partial_files(&self, _folder: &str) -> Result<(), DestinationError> {
-        Ok(())
+    fn remove_partial_files<'a>(&'a self, _folder: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move { Ok(()) })
     }
 }
 

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Mutex, MutexGuard};
 
-use async_trait::async_trait;
 use bytes::Bytes;
+use futures::future::BoxFuture;
 
 use crate::destination::{Destination, DestinationError, DestinationErrorKind, FileMetadata, Listing};
 
@@ -45,47 +45,54 @@ fn error(kind: DestinationErrorKind, name: &str) -> DestinationError {
     DestinationError { kind, text }
 }
 
-#[async_trait]
 impl Destination for MemoryDestination {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
-        let mut files = self.files();
-        if files.contains_key(name) {
-            return Err(error(DestinationErrorKind::Exists, name));
-        }
-        files.insert(name.to_owned(), bytes);
-        Ok(())
-    }
-
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
-        let bytes = self.files().get(name).cloned();
-        let bytes = bytes.ok_or_else(|| error(DestinationErrorKind::NotFound, name))?;
-        let Some(Range { start, end }) = range else {
-            self.reads.lock().unwrap().push(name.to_owned());
-            return Ok(bytes);
-        };
-        Ok(bytes.slice(start as usize..bytes.len().min(end as usize)))
-    }
-
-    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
-        let (prefix, mut listing) = (format!("{folder}/"), Listing::default());
-        for (name, bytes) in self.files().iter() {
-            let Some(rest) = name.strip_prefix(prefix.trim_start_matches('/')) else {
-                continue;
-            };
-            let (bytes, written_ms) = (bytes.len() as u64, 0);
-            match rest.split_once('/') {
-                Some((folder, _)) => listing.folders.push(folder.to_owned()),
-                None => listing
-                    .files
-                    .push((rest.to_owned(), FileMetadata { bytes, written_ms })),
+    fn create<'a>(&'a self, name: &'a str, bytes: Bytes) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move {
+            let mut files = self.files();
+            if files.contains_key(name) {
+                return Err(error(DestinationErrorKind::Exists, name));
             }
-        }
-        listing.folders.dedup();
-        Ok(listing)
+            files.insert(name.to_owned(), bytes);
+            Ok(())
+        })
     }
 
-    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
-        self.files().remove(name);
-        Ok(())
+    fn read<'a>(&'a self, name: &'a str, range: Option<Range<u64>>) -> BoxFuture<'a, Result<Bytes, DestinationError>> {
+        Box::pin(async move {
+            let bytes = self.files().get(name).cloned();
+            let bytes = bytes.ok_or_else(|| error(DestinationErrorKind::NotFound, name))?;
+            let Some(Range { start, end }) = range else {
+                self.reads.lock().unwrap().push(name.to_owned());
+                return Ok(bytes);
+            };
+            Ok(bytes.slice(start as usize..bytes.len().min(end as usize)))
+        })
+    }
+
+    fn list<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<Listing, DestinationError>> {
+        Box::pin(async move {
+            let (prefix, mut listing) = (format!("{folder}/"), Listing::default());
+            for (name, bytes) in self.files().iter() {
+                let Some(rest) = name.strip_prefix(prefix.trim_start_matches('/')) else {
+                    continue;
+                };
+                let (bytes, written_ms) = (bytes.len() as u64, 0);
+                match rest.split_once('/') {
+                    Some((folder, _)) => listing.folders.push(folder.to_owned()),
+                    None => listing
+                        .files
+                        .push((rest.to_owned(), FileMetadata { bytes, written_ms })),
+                }
+            }
+            listing.folders.dedup();
+            Ok(listing)
+        })
+    }
+
+    fn delete<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move {
+            self.files().remove(name);
+            Ok(())
+        })
     }
 }

@@ -15,8 +15,8 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use async_trait::async_trait;
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use object_store::aws::{AmazonS3, AmazonS3Builder, AwsCredential, Checksum, S3ConditionalPut};
 use object_store::list::{PaginatedListOptions, PaginatedListStore};
 use object_store::path::Path;
@@ -153,81 +153,88 @@ fn endpoint(text: &str) -> Option<Url> {
     (is_bare && is_host && ["http", "https"].contains(&url.scheme())).then_some(url)
 }
 
-#[async_trait]
 impl Destination for S3 {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
-        // Send in chunks, so that the transport sees progress on a slow connection.
-        let payload: PutPayload = bytes
-            .chunks(TRANSFER_STEP_BYTES)
-            .map(|chunk| bytes.slice_ref(chunk))
-            .collect();
-        let path = self.path(name);
-        let put = async |store: &AmazonS3| {
-            let put = store.put_opts(&path, payload.clone(), PutMode::Create.into());
-            self.call((Operation::Write, name), put).await.map(drop)
-        };
-        if self.refuses_checksums.load(Ordering::Relaxed) {
-            return put(&self.store_without_checksum).await;
-        }
-        let checksum_error = match put(&self.store).await {
-            Err(error) if is_unsupported(&error) => error,
-            outcome => return outcome,
-        };
-        match put(&self.store_without_checksum).await {
-            Err(error) if error.kind != DestinationErrorKind::Exists => Err(checksum_error),
-            outcome => {
-                self.refuses_checksums.store(true, Ordering::Relaxed);
-                outcome
+    fn create<'a>(&'a self, name: &'a str, bytes: Bytes) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move {
+            // Send in chunks, so that the transport sees progress on a slow connection.
+            let payload: PutPayload = bytes
+                .chunks(TRANSFER_STEP_BYTES)
+                .map(|chunk| bytes.slice_ref(chunk))
+                .collect();
+            let path = self.path(name);
+            let put = async |store: &AmazonS3| {
+                let put = store.put_opts(&path, payload.clone(), PutMode::Create.into());
+                self.call((Operation::Write, name), put).await.map(drop)
+            };
+            if self.refuses_checksums.load(Ordering::Relaxed) {
+                return put(&self.store_without_checksum).await;
             }
-        }
-    }
-
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
-        let options = GetOptions {
-            range: range.map(Into::into),
-            ..GetOptions::default()
-        };
-        let get = async { self.store.get_opts(&self.path(name), options).await?.bytes().await };
-        self.call((Operation::Read, name), get).await
-    }
-
-    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
-        let path = self.path(folder);
-        let prefix = (!path.as_ref().is_empty()).then(|| format!("{path}/"));
-        let pages = async {
-            let (mut listing, mut page_token) = (Listing::default(), None);
-            loop {
-                let options = PaginatedListOptions {
-                    delimiter: Some("/".into()),
-                    page_token,
-                    ..PaginatedListOptions::default()
-                };
-                let page = self.store.list_paginated(prefix.as_deref(), options).await?;
-                let files = page.result.objects.into_iter().map(|file| {
-                    let written_ms = u64::try_from(file.last_modified.timestamp_millis()).unwrap_or(0);
-                    let bytes = file.size;
-                    (file.location, Some(FileMetadata { bytes, written_ms }))
-                });
-                let folders = page.result.common_prefixes.into_iter().map(|folder| (folder, None));
-                // Web consoles create an empty object with the name of the folder itself.
-                for (location, file) in files.chain(folders).filter(|(location, _)| *location != path) {
-                    let added = listing.add(location.filename().unwrap_or_default().to_owned(), file);
-                    added.map_err(|error| object_store::Error::Generic {
-                        store: "S3",
-                        source: error.into(),
-                    })?;
-                }
-                page_token = page.page_token.filter(|token| !token.is_empty());
-                if page_token.is_none() {
-                    return Ok(listing);
+            let checksum_error = match put(&self.store).await {
+                Err(error) if is_unsupported(&error) => error,
+                outcome => return outcome,
+            };
+            match put(&self.store_without_checksum).await {
+                Err(error) if error.kind != DestinationErrorKind::Exists => Err(checksum_error),
+                outcome => {
+                    self.refuses_checksums.store(true, Ordering::Relaxed);
+                    outcome
                 }
             }
-        };
-        self.call((Operation::List, folder), pages).await
+        })
     }
 
-    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
-        let path = self.path(name);
-        self.call((Operation::Delete, name), self.store.delete(&path)).await
+    fn read<'a>(&'a self, name: &'a str, range: Option<Range<u64>>) -> BoxFuture<'a, Result<Bytes, DestinationError>> {
+        Box::pin(async move {
+            let options = GetOptions {
+                range: range.map(Into::into),
+                ..GetOptions::default()
+            };
+            let get = async { self.store.get_opts(&self.path(name), options).await?.bytes().await };
+            self.call((Operation::Read, name), get).await
+        })
+    }
+
+    fn list<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<Listing, DestinationError>> {
+        Box::pin(async move {
+            let path = self.path(folder);
+            let prefix = (!path.as_ref().is_empty()).then(|| format!("{path}/"));
+            let pages = async {
+                let (mut listing, mut page_token) = (Listing::default(), None);
+                loop {
+                    let options = PaginatedListOptions {
+                        delimiter: Some("/".into()),
+                        page_token,
+                        ..PaginatedListOptions::default()
+                    };
+                    let page = self.store.list_paginated(prefix.as_deref(), options).await?;
+                    let files = page.result.objects.into_iter().map(|file| {
+                        let written_ms = u64::try_from(file.last_modified.timestamp_millis()).unwrap_or(0);
+                        let bytes = file.size;
+                        (file.location, Some(FileMetadata { bytes, written_ms }))
+                    });
+                    let folders = page.result.common_prefixes.into_iter().map(|folder| (folder, None));
+                    // Web consoles create an empty object with the name of the folder itself.
+                    for (location, file) in files.chain(folders).filter(|(location, _)| *location != path) {
+                        let added = listing.add(location.filename().unwrap_or_default().to_owned(), file);
+                        added.map_err(|error| object_store::Error::Generic {
+                            store: "S3",
+                            source: error.into(),
+                        })?;
+                    }
+                    page_token = page.page_token.filter(|token| !token.is_empty());
+                    if page_token.is_none() {
+                        return Ok(listing);
+                    }
+                }
+            };
+            self.call((Operation::List, folder), pages).await
+        })
+    }
+
+    fn delete<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move {
+            let path = self.path(name);
+            self.call((Operation::Delete, name), self.store.delete(&path)).await
+        })
     }
 }

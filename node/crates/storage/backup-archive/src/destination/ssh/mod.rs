@@ -11,8 +11,8 @@ use std::io;
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 
-use async_trait::async_trait;
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use tokio::time::timeout;
 
 pub(super) use self::connection::Link;
@@ -90,28 +90,30 @@ impl Ssh {
     }
 }
 
-#[async_trait]
 impl Destination for Ssh {
-    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), DestinationError> {
-        self.call(Operation::Write, name, None, bytes).await.map(drop)
+    fn create<'a>(&'a self, name: &'a str, bytes: Bytes) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move { self.call(Operation::Write, name, None, bytes).await.map(drop) })
     }
 
-    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, DestinationError> {
-        self.call(Operation::Read, name, range, Bytes::new()).await
+    fn read<'a>(&'a self, name: &'a str, range: Option<Range<u64>>) -> BoxFuture<'a, Result<Bytes, DestinationError>> {
+        Box::pin(async move { self.call(Operation::Read, name, range, Bytes::new()).await })
     }
 
-    async fn list(&self, folder: &str) -> Result<Listing, DestinationError> {
-        let body = self.call(Operation::List, folder, None, Bytes::new()).await?;
-        let decode_error =
-            || DestinationErrorKind::Other.with_cause(format!("{} sent a listing that cannot be read", self.address));
-        wire::decode_listing(&body).ok_or_else(decode_error)
+    fn list<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<Listing, DestinationError>> {
+        Box::pin(async move {
+            let body = self.call(Operation::List, folder, None, Bytes::new()).await?;
+            let decode_error = || {
+                DestinationErrorKind::Other.with_cause(format!("{} sent a listing that cannot be read", self.address))
+            };
+            wire::decode_listing(&body).ok_or_else(decode_error)
+        })
     }
 
-    async fn delete(&self, name: &str) -> Result<(), DestinationError> {
-        self.call(Operation::Delete, name, None, Bytes::new()).await.map(drop)
+    fn delete<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move { self.call(Operation::Delete, name, None, Bytes::new()).await.map(drop) })
     }
 
-    async fn remove_partial_files(&self, folder: &str) -> Result<(), DestinationError> {
-        self.call(Operation::Sweep, folder, None, Bytes::new()).await.map(drop)
+    fn remove_partial_files<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
+        Box::pin(async move { self.call(Operation::Sweep, folder, None, Bytes::new()).await.map(drop) })
     }
 }
