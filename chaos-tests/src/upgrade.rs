@@ -260,16 +260,13 @@ fn contents(dirs: &[PathBuf]) -> Contents {
     while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(&dir).expect("the directory can be listed") {
             let path = entry.expect("an entry of a directory").path();
-            let hash = match path.is_dir() {
-                true => {
-                    pending_dirs.push(path.clone());
-                    None
-                }
-                false => {
-                    let mut hasher = DefaultHasher::new();
-                    hasher.write(&fs::read(&path).expect("the file can be read"));
-                    Some(hasher.finish())
-                }
+            let hash = if path.is_dir() {
+                pending_dirs.push(path.clone());
+                None
+            } else {
+                let mut hasher = DefaultHasher::new();
+                hasher.write(&fs::read(&path).expect("the file can be read"));
+                Some(hasher.finish())
             };
             found.insert(path, hash);
         }

@@ -33,9 +33,10 @@ pub(crate) fn read_text(path: &Path, encoding: Option<&'static Encoding>) -> any
 
 /// The path `-` stands for standard input.
 pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let source: Box<dyn Read> = match path == Path::new("-") {
-        true => Box::new(stdin()),
-        false => Box::new(File::open(path)?),
+    let source: Box<dyn Read> = if path == Path::new("-") {
+        Box::new(stdin())
+    } else {
+        Box::new(File::open(path)?)
     };
     let mut bytes = Vec::new();
     source.take(SHEET_BYTES_MAX + 1).read_to_end(&mut bytes)?;

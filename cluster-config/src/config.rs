@@ -456,9 +456,10 @@ impl ClusterConfig {
         problems.extend(subscriptions.and_then(crate::CalendarSubscriptionsConfig::file_problem));
         problems.extend(self.site.file_problem());
         let file = self.file.clone();
-        match problems.is_empty() {
-            true => Ok(()),
-            false => Err(ConfigError::Problems { file, problems }),
+        if problems.is_empty() {
+            Ok(())
+        } else {
+            Err(ConfigError::Problems { file, problems })
         }
     }
 
@@ -484,9 +485,10 @@ impl ClusterConfig {
             self.file.clone(),
             Vec::from_iter(errors.map(Problem::of_certificate).chain(root).chain(binding)),
         );
-        match problems.is_empty() {
-            true => Ok(()),
-            false => Err(ConfigError::Problems { file, problems }),
+        if problems.is_empty() {
+            Ok(())
+        } else {
+            Err(ConfigError::Problems { file, problems })
         }
     }
 }

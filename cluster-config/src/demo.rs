@@ -251,11 +251,10 @@ pub fn with_edit_header(text: &str) -> String {
 #[must_use]
 pub fn with_alerts(text: &str, is_enabled: bool) -> String {
     let ([start_marker, end_marker], without_alerts) = (ALERTS_MARKERS, strip_marked_section(text, ALERTS_MARKERS));
-    match is_enabled {
-        false => without_alerts,
-        true => {
-            format!("{without_alerts}{start_marker}[alerts]\nto = [\"user1@demo.test\"]\ndelay_s = 5\n{end_marker}")
-        }
+    if is_enabled {
+        format!("{without_alerts}{start_marker}[alerts]\nto = [\"user1@demo.test\"]\ndelay_s = 5\n{end_marker}")
+    } else {
+        without_alerts
     }
 }
 

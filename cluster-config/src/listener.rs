@@ -173,8 +173,9 @@ impl Listener {
 /// The origin for links to the HTTPS server on `port`.
 #[must_use]
 pub fn https_origin(name: &Domain, port: u16) -> String {
-    match port == Listener::Https.standard_port() {
-        true => format!("https://{name}"),
-        false => format!("https://{name}:{port}"),
+    if port == Listener::Https.standard_port() {
+        format!("https://{name}")
+    } else {
+        format!("https://{name}:{port}")
     }
 }

@@ -123,9 +123,12 @@ impl OutboundConfig {
         let lists_host =
             move |smarthost: &Smarthost| matches!(host, Host::Domain(name) if smarthost.domains.contains(name));
         let is_listed = self.smarthosts.iter().any(lists_host);
-        self.smarthosts.iter().filter(move |smarthost| match is_listed {
-            true => lists_host(smarthost),
-            false => smarthost.domains.is_empty(),
+        self.smarthosts.iter().filter(move |smarthost| {
+            if is_listed {
+                lists_host(smarthost)
+            } else {
+                smarthost.domains.is_empty()
+            }
         })
     }
 

@@ -57,9 +57,12 @@ pub(crate) fn key(file: &Path) -> io::Result<PrivateKeyDer<'static>> {
         return Ok(key.clone_key());
     }
     let text = normalize_pem(&bytes)?;
-    PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|error| match text.contains("ENCRYPTED") {
-        true => invalid("it has a passphrase; openssl pkey -in FILE writes the key without one"),
-        false => explain_pem_error(&text, &error),
+    PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|error| {
+        if text.contains("ENCRYPTED") {
+            invalid("it has a passphrase; openssl pkey -in FILE writes the key without one")
+        } else {
+            explain_pem_error(&text, &error)
+        }
     })
 }
 

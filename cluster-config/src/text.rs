@@ -174,9 +174,12 @@ pub fn describe_lookalike(text: &str) -> Option<String> {
 /// When the file cannot be read, or its first line is empty. The error names the file.
 pub fn read_password(path: &Path) -> io::Result<mail_model::Secret> {
     let line = File::open(path).and_then(|file| read_line(io::BufReader::new(file)));
-    let password = line.and_then(|line| match line.is_empty() {
-        true => Err(invalid("its first line is empty")),
-        false => Ok(mail_model::Secret::new(line)),
+    let password = line.and_then(|line| {
+        if line.is_empty() {
+            Err(invalid("its first line is empty"))
+        } else {
+            Ok(mail_model::Secret::new(line))
+        }
     });
     password.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", path.display())))
 }

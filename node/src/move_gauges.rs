@@ -28,9 +28,10 @@ impl Worker for MoveGauges {
             loop {
                 let is_counting =
                     node.replicator.leads(GroupId::SYSTEM) && node.machines.has_reached(Level::ACCOUNT_MOVES);
-                let moves = match is_counting {
-                    true => directory.account_moves(Read::Local).await.ok(),
-                    false => Some(Vec::new()),
+                let moves = if is_counting {
+                    directory.account_moves(Read::Local).await.ok()
+                } else {
+                    Some(Vec::new())
                 };
                 if let Some(moves) = moves {
                     for stage in ["copying", "switched", "stopping", "failed"] {

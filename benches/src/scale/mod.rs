@@ -57,9 +57,10 @@ pub(crate) struct Options {
 
 impl Options {
     fn start(&self, dir: &Path, nodes: u16, groups: u16) -> anyhow::Result<Site> {
-        let temp_dir = match self.floor {
-            true => turns::floor_temp_dir()?,
-            false => turns::server_temp_dir(dir)?,
+        let temp_dir = if self.floor {
+            turns::floor_temp_dir()?
+        } else {
+            turns::server_temp_dir(dir)?
         };
         Site::start(temp_dir, nodes, groups)
     }

@@ -181,10 +181,13 @@ fn main() -> ExitCode {
             sites: Some(mode),
             ..
         } => simulate_sites(mode, seed, runs),
-        Command::Simulate { seed, runs, moves, .. } => match moves {
-            true => simulate_moves(seed, runs),
-            false => simulate(seed, runs),
-        },
+        Command::Simulate { seed, runs, moves, .. } => {
+            if moves {
+                simulate_moves(seed, runs)
+            } else {
+                simulate(seed, runs)
+            }
+        }
         Command::Campaign {
             seed,
             runs,
@@ -345,9 +348,10 @@ fn campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32, faults: &[Fault
 }
 
 fn imap_model(first_seed: u64, runs: u64, has_jmap: bool, is_real: bool, raft_every: u64) -> ExitCode {
-    let (protocols, target) = match has_jmap {
-        true => (Protocols::ImapAndJmap, "jmap-model"),
-        false => (Protocols::Imap, "imap-model"),
+    let (protocols, target) = if has_jmap {
+        (Protocols::ImapAndJmap, "jmap-model")
+    } else {
+        (Protocols::Imap, "imap-model")
     };
     let seeds = first_seed..first_seed.saturating_add(runs);
     let (mut total, mut failed) = (imap_model::Report::default(), 0);

@@ -203,9 +203,10 @@ fn run_on_this_thread(
     network: Option<&PrivateNetwork>,
 ) -> Result<Report, Violation> {
     let started_at = Instant::now();
-    let mut cluster = match faults.iter().any(|fault| fault.needs_mounts()) {
-        false => Cluster::start(shape_of(nodes)),
-        true => Cluster::start_on_mounts(shape_of(nodes), seed),
+    let mut cluster = if faults.iter().any(|fault| fault.needs_mounts()) {
+        Cluster::start_on_mounts(shape_of(nodes), seed)
+    } else {
+        Cluster::start(shape_of(nodes))
     };
     let mut report = Report::default();
     let may_rebuild = faults.contains(&FaultKind::Rot);
@@ -248,9 +249,12 @@ pub(crate) fn run_with_clients(
     let outcome = operation_result
         .and_then(|()| world.verdict())
         .and_then(|()| scan(&world, cluster))
-        .and_then(|()| match may_rebuild {
-            true => Ok(()),
-            false => check_nothing_rebuilt(cluster),
+        .and_then(|()| {
+            if may_rebuild {
+                Ok(())
+            } else {
+                check_nothing_rebuilt(cluster)
+            }
         });
     outcome.map_err(|Violation(description)| {
         cluster.print_log_tails();
@@ -305,13 +309,14 @@ fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
         })
     })?;
     let check = cluster.tool(&["check"]);
-    match check.status.success() {
-        true => Ok(()),
-        false => Err(Violation(format!(
+    if check.status.success() {
+        Ok(())
+    } else {
+        Err(Violation(format!(
             "holdfast check: {}{}",
             String::from_utf8_lossy(&check.stdout),
             String::from_utf8_lossy(&check.stderr)
-        ))),
+        )))
     }
 }
 

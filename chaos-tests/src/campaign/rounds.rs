@@ -109,9 +109,10 @@ impl<'r> Rounds<'r> {
 
     fn inject_fault(&mut self, fault: FaultKind, hits_all_nodes: bool) -> Result<(), Violation> {
         let nodes: Vec<u16> = self.cluster.nodes().collect();
-        let victims = match hits_all_nodes {
-            true => nodes,
-            false => nodes.sample(&mut self.rng, 1).copied().collect(),
+        let victims = if hits_all_nodes {
+            nodes
+        } else {
+            nodes.sample(&mut self.rng, 1).copied().collect()
         };
         match fault {
             FaultKind::Kill => {
@@ -121,11 +122,12 @@ impl<'r> Rounds<'r> {
             }
             FaultKind::PowerCut => {
                 self.mark_down(&victims);
-                let loss = match self.rng.random() {
-                    true => Loss::Everything,
-                    false => Loss::Some {
+                let loss = if self.rng.random() {
+                    Loss::Everything
+                } else {
+                    Loss::Some {
                         seed: self.rng.random(),
-                    },
+                    }
                 };
                 self.report.lost_data += self.cluster.cut_power(&victims, loss);
                 self.check_survivors_and_restart(&victims)

@@ -135,9 +135,10 @@ fn run_delivery_session(
 }
 
 fn record_accepted(world: &World, protocol: SmtpProtocol, account: u32, number: u32, reply_text: &str) {
-    match reply_text.contains(QUEUED_REPLY) {
-        true => world.ledger.record_queued(account, number),
-        false => world.ledger.record_acknowledged(account, number),
+    if reply_text.contains(QUEUED_REPLY) {
+        world.ledger.record_queued(account, number)
+    } else {
+        world.ledger.record_acknowledged(account, number)
     }
     world.count(|counts| {
         match protocol {

@@ -250,9 +250,10 @@ impl World {
 
     /// Pauses between two messages of a client.
     pub(super) fn pace(&self, rng: &mut StdRng) {
-        let ms_max = match self.is_load_reduced.load(Ordering::SeqCst) {
-            true => REDUCED_LOAD_PACE_MS_MAX,
-            false => self.pace_ms_max.load(Ordering::SeqCst),
+        let ms_max = if self.is_load_reduced.load(Ordering::SeqCst) {
+            REDUCED_LOAD_PACE_MS_MAX
+        } else {
+            self.pace_ms_max.load(Ordering::SeqCst)
         };
         thread::sleep(Duration::from_millis(rng.random_range(0..ms_max)));
     }

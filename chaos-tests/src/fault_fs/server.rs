@@ -212,9 +212,12 @@ impl Filesystem for Server {
     fn lookup(&self, request: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
         let (call_info, path) = self.call_on_name(Call::Lookup, parent, name);
         let is_too_long = name.len() > NAME_BYTES_MAX;
-        self.run(request, call_info, reply, move |shared, _| match is_too_long {
-            true => Err(Errno::ENAMETOOLONG.into()),
-            false => shared.disk().look_up(&path?),
+        self.run(request, call_info, reply, move |shared, _| {
+            if is_too_long {
+                Err(Errno::ENAMETOOLONG.into())
+            } else {
+                shared.disk().look_up(&path?)
+            }
         });
     }
 
@@ -290,9 +293,12 @@ impl Filesystem for Server {
     ) {
         let (call_info, from) = self.call_on_name(Call::Rename, parent, name);
         let (_, to) = self.call_on_name(Call::Rename, new_parent, new_name);
-        self.run(request, call_info, reply, move |shared, _| match flags.is_empty() {
-            true => shared.disk().rename(&from?, &to?),
-            false => Err(Errno::EINVAL.into()),
+        self.run(request, call_info, reply, move |shared, _| {
+            if flags.is_empty() {
+                shared.disk().rename(&from?, &to?)
+            } else {
+                Err(Errno::EINVAL.into())
+            }
         });
     }
 
@@ -427,9 +433,10 @@ impl Filesystem for Server {
                 return Ok(());
             }
             let (file, sync) = shared.disk().begin_sync(handle.0)?;
-            match data_only {
-                true => file.sync_data()?,
-                false => file.sync_all()?,
+            if data_only {
+                file.sync_data()?
+            } else {
+                file.sync_all()?
             }
             shared.disk().end_sync(&sync);
             Ok(())
@@ -485,9 +492,10 @@ impl Filesystem for Server {
     fn fsyncdir(&self, request: &Request, number: INodeNo, _handle: FileHandle, _data_only: bool, reply: ReplyEmpty) {
         let call_info = self.call_on_inode(Call::Sync, number);
         self.run(request, call_info, reply, move |shared, corruption| {
-            match corruption.skips_sync {
-                true => Ok(()),
-                false => shared.disk().sync_directory(number.0),
+            if corruption.skips_sync {
+                Ok(())
+            } else {
+                shared.disk().sync_directory(number.0)
             }
         });
     }

@@ -121,9 +121,10 @@ impl Change {
                 let path = root.join(path);
                 // A link to `/proc/self/fd` may lead into this very mount, which cannot answer now.
                 let is_dir = fs::symlink_metadata(&path).is_ok_and(|metadata| metadata.is_dir());
-                ignore_not_found(match is_dir {
-                    true => fs::remove_dir_all(path),
-                    false => fs::remove_file(path),
+                ignore_not_found(if is_dir {
+                    fs::remove_dir_all(path)
+                } else {
+                    fs::remove_file(path)
                 })
             }
             Self::Removed { path, unlinked } => ignore_not_found(fs::rename(unlinked.aside_path, root.join(path))),

@@ -89,9 +89,10 @@ impl CommandChooser<'_> {
     }
 
     fn flag(&mut self) -> Flags {
-        match self.one_in(4) {
-            true => Flags::DELETED,
-            false => Flags(1 << self.rng.random_range(0..self.mix.flag_kinds)),
+        if self.one_in(4) {
+            Flags::DELETED
+        } else {
+            Flags(1 << self.rng.random_range(0..self.mix.flag_kinds))
         }
     }
 
@@ -123,9 +124,12 @@ impl CommandChooser<'_> {
     /// Picks up to three messages of a non-empty view.
     fn pick_few(&mut self, view: &View) -> Set {
         let by_uid = self.one_in(2);
-        let number = |index: u32| match by_uid {
-            true => view.entries[index as usize].uid.unwrap_or(1),
-            false => index + 1,
+        let number = |index: u32| {
+            if by_uid {
+                view.entries[index as usize].uid.unwrap_or(1)
+            } else {
+                index + 1
+            }
         };
         let first = self.random_below(view.len());
         let last = (first + self.random_below(2)).min(view.len() - 1);

@@ -470,9 +470,10 @@ fn check_copy(
     history: &mut History,
 ) -> Result<Option<usize>, Breach> {
     let begin = pending.begin;
-    let copy_uid = match moves {
-        true => pending.codes("COPYUID").next(),
-        false => Some(code).filter(|code| code.name == "COPYUID"),
+    let copy_uid = if moves {
+        pending.codes("COPYUID").next()
+    } else {
+        Some(code).filter(|code| code.name == "COPYUID")
     };
     let read = |code: &Code| Some((code.number::<u32>(0)?, code.set(1)?, code.set(2)?));
     let copy_uid = copy_uid

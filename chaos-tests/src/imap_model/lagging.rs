@@ -126,9 +126,10 @@ impl LaggingGroup {
                     self.commit(command);
                 });
             }
-            return Err(match is_refused {
-                true => ProposeError::NotDone { group, reason },
-                false => ProposeError::Uncertain { group, reason },
+            return Err(if is_refused {
+                ProposeError::NotDone { group, reason }
+            } else {
+                ProposeError::Uncertain { group, reason }
             });
         }
         let duplicate =
@@ -144,12 +145,13 @@ impl LaggingGroup {
     async fn begin_read(&self) -> Result<(), ReadError> {
         self.delay(30).await;
         let (group, reason) = (self.id, FAULT_REASON);
-        match self.should_fail() {
-            true => Err(ReadError::Unavailable {
+        if self.should_fail() {
+            Err(ReadError::Unavailable {
                 group,
                 reason: reason.to_owned(),
-            }),
-            false => Ok(()),
+            })
+        } else {
+            Ok(())
         }
     }
 }

@@ -136,9 +136,10 @@ impl Simulator {
                 injected_bug,
             );
             run.prepare().await;
-            match is_fault_free {
-                true => run.run_clients().await,
-                false => drop(join(run.run_clients(), cluster.inject_faults(&run, seed)).await),
+            if is_fault_free {
+                run.run_clients().await
+            } else {
+                drop(join(run.run_clients(), cluster.inject_faults(&run, seed)).await)
             }
             cluster.set_failing_calls(false);
             run.audit().await;

@@ -294,9 +294,10 @@ impl View {
         found: &[u32],
         history: &mut History,
     ) -> Result<(), Breach> {
-        let numbers: Vec<Option<u32>> = match by_uid {
-            true => self.entries.iter().map(|entry| entry.uid).collect(),
-            false => (1..=self.len()).map(Some).collect(),
+        let numbers: Vec<Option<u32>> = if by_uid {
+            self.entries.iter().map(|entry| entry.uid).collect()
+        } else {
+            (1..=self.len()).map(Some).collect()
         };
         let are_known = numbers.contains(&None) || found.iter().all(|number| numbers.contains(&Some(*number)));
         require!(

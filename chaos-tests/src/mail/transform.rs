@@ -134,9 +134,10 @@ fn normalize_line_endings(message: &[u8]) -> Vec<u8> {
 
 /// Whether a line is a header field, a continuation line, or (if it is the first) an mbox separator line.
 fn is_field(line: &[u8], is_first: bool) -> bool {
-    match is_first {
-        true => is_mbox_line(line) || starts_with_field_name(line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line)),
-        false => matches!(line.first(), Some(b' ' | b'\t')) || starts_with_field_name(line),
+    if is_first {
+        is_mbox_line(line) || starts_with_field_name(line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line))
+    } else {
+        matches!(line.first(), Some(b' ' | b'\t')) || starts_with_field_name(line)
     }
 }
 
@@ -194,10 +195,7 @@ pub fn as_pop3_sends(message: &[u8]) -> Vec<u8> {
             byte => out.push(byte),
         }
     }
-    match out.is_empty() {
-        true => out,
-        false => with_last_line_end(&out),
-    }
+    if out.is_empty() { out } else { with_last_line_end(&out) }
 }
 
 #[cfg(test)]

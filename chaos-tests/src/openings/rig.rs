@@ -168,9 +168,10 @@ impl Rig {
     }
 
     fn expect_acknowledged(&self, output: &str) -> Result<Outcome, String> {
-        match output == self.acknowledged {
-            true => Ok(Outcome::RowsEqual),
-            false => Err(format!("{output:?} instead of {:?}", self.acknowledged)),
+        if output == self.acknowledged {
+            Ok(Outcome::RowsEqual)
+        } else {
+            Err(format!("{output:?} instead of {:?}", self.acknowledged))
         }
     }
 
@@ -181,9 +182,10 @@ impl Rig {
     }
 
     fn expect_stored_rows(&self) -> Result<(), String> {
-        match self.stored_rows()? == self.rows {
-            true => Ok(()),
-            false => Err("the stored rows differ".to_owned()),
+        if self.stored_rows()? == self.rows {
+            Ok(())
+        } else {
+            Err("the stored rows differ".to_owned())
         }
     }
 

@@ -205,12 +205,15 @@ impl Cluster {
         let file = self.file();
         let text = fs::read_to_string(&file).expect("the cluster file can be read");
         let mut nodes = self.nodes();
-        let line = |line: &str| match line.starts_with("base_port = ") {
-            true => format!(
-                "base_port = {}\n",
-                self.port(nodes.next().expect("one line for each node"), 0)
-            ),
-            false => format!("{line}\n"),
+        let line = |line: &str| {
+            if line.starts_with("base_port = ") {
+                format!(
+                    "base_port = {}\n",
+                    self.port(nodes.next().expect("one line for each node"), 0)
+                )
+            } else {
+                format!("{line}\n")
+            }
         };
         fs::write(&file, text.lines().map(line).collect::<String>()).expect("the cluster file can be written");
     }

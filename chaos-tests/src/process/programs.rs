@@ -60,9 +60,10 @@ pub fn directory() -> PathBuf {
 fn profile_dir() -> PathBuf {
     let current_exe = std::env::current_exe().expect("this program has a path");
     let dir = current_exe.parent().expect("the executable is in a directory");
-    match dir.ends_with("deps") {
-        true => dir.parent().expect("deps is below the profile's directory").to_owned(),
-        false => dir.to_owned(),
+    if dir.ends_with("deps") {
+        dir.parent().expect("deps is below the profile's directory").to_owned()
+    } else {
+        dir.to_owned()
     }
 }
 

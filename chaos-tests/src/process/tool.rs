@@ -169,9 +169,10 @@ impl Cluster {
     pub fn finish_upgrade(&self) -> u64 {
         let finish = || {
             let output = self.tool(&["upgrade", "finish"]);
-            match output.status.success() {
-                true => Ok(()),
-                false => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
+            if output.status.success() {
+                Ok(())
+            } else {
+                Err(String::from_utf8_lossy(&output.stderr).into_owned())
             }
         };
         retry_while_temporary(|_: &String| true, finish).unwrap_or_else(|refusal| panic!("{refusal}"));

@@ -194,9 +194,10 @@ impl Cluster<'_> {
             }
         }
         counts.retain(|_, surplus| *surplus != 0);
-        match counts.is_empty() {
-            true => Ok(()),
-            false => Err(format!("copies above or below the expected number: {counts:?}")),
+        if counts.is_empty() {
+            Ok(())
+        } else {
+            Err(format!("copies above or below the expected number: {counts:?}"))
         }
     }
 }

@@ -124,10 +124,11 @@ async fn move_leaders_to(world: &World, leading: &[Machine]) {
 /// Tries to raise the cluster to a level that one of the releases does not support.
 fn raise(world: &World, checks_nodes: bool) {
     world.keep_old_releases.store(true, Ordering::Relaxed);
-    match checks_nodes {
+    if checks_nodes {
         // The directory may refuse the raise.
-        true => drop(world.directory.levels.raise()),
-        false => world.directory.levels.raise_unchecked(),
+        drop(world.directory.levels.raise())
+    } else {
+        world.directory.levels.raise_unchecked()
     }
 }
 

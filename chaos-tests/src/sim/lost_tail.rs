@@ -53,9 +53,12 @@ pub async fn lose_synced_data(world: &Arc<World>) -> Result<(), Violation> {
     }
     let batches = usize::try_from(1 + world.random(BATCHES_MAX)).unwrap_or(1);
     let other_disks_crash = nemesis::random_crash(world);
-    world.crash_each(machine, |id| match id == *shelf {
-        true => Crash::LoseSynced { batches },
-        false => other_disks_crash,
+    world.crash_each(machine, |id| {
+        if id == *shelf {
+            Crash::LoseSynced { batches }
+        } else {
+            other_disks_crash
+        }
     });
     let now = read_disk(disk)?;
     world.start(machine).await?;

@@ -274,9 +274,10 @@ impl Port {
         let Some(receiver) = network.node(to) else {
             return Err(TransportError::Unreachable(to));
         };
-        let request = match uses_next_format && receiver.max_supported_level < NEXT_LEVEL {
-            true => simulation::with_newer_version(&request),
-            false => request,
+        let request = if uses_next_format && receiver.max_supported_level < NEXT_LEVEL {
+            simulation::with_newer_version(&request)
+        } else {
+            request
         };
         let (from, start) = (self.from, receiver.incarnation);
         // A delivered request is processed whether or not the caller still waits.

@@ -110,9 +110,10 @@ async fn corrupt_bodies(world: &Arc<World>, is_in_force: bool) -> Result<(), Vio
     world.crash(&world.machines[0], Crash::KeepAll);
     let (_, disk) = &world.machines[0].disks[0];
     for key in disk.keys(Column::Blob) {
-        disk.alter(Column::Blob, &key, |record| match is_in_force {
-            true => *record.last_mut().expect("a record") ^= 1,
-            false => {
+        disk.alter(Column::Blob, &key, |record| {
+            if is_in_force {
+                *record.last_mut().expect("a record") ^= 1;
+            } else {
                 let forged = piece::encode(b"forged", PiecePosition::Whole).expect("one piece");
                 *record = forged.record.to_vec();
             }

@@ -376,9 +376,10 @@ impl World {
 
     /// Returns the highest level that a machine's release accepts, which is normally the highest that it supports.
     pub(super) fn max_accepted_level(&self, machine: &Machine) -> Level {
-        match self.is_rule_disabled(LevelRule::NothingNewer) {
-            true => NEXT_LEVEL,
-            false => machine.max_supported_level(),
+        if self.is_rule_disabled(LevelRule::NothingNewer) {
+            NEXT_LEVEL
+        } else {
+            machine.max_supported_level()
         }
     }
 

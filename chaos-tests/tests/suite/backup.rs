@@ -24,9 +24,10 @@ fn wait_for(cluster: &Cluster, code: i32, condition: impl Fn(&Value) -> bool) ->
     let poll = || {
         let output = cluster.tool(&["backup", "status", "--json"]);
         let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-        match output.status.code() == Some(code) && condition(&report["groups"]) {
-            true => Ok(report["groups"].clone()),
-            false => Err(output),
+        if output.status.code() == Some(code) && condition(&report["groups"]) {
+            Ok(report["groups"].clone())
+        } else {
+            Err(output)
         }
     };
     retry_while_temporary(|_| true, poll).expect("the backup gets there")

@@ -180,9 +180,10 @@ fn assert_still_queued(cluster: &Cluster, recorded: &Recorded) {
             || {
                 let queued = cluster.queued();
                 let is_queued = queued.iter().any(|current_row| contains_recorded(current_row, row));
-                match is_queued || has_notice_for(row["message_id"].as_str().expect("an id")) {
-                    true => Ok(()),
-                    false => Err(queued),
+                if is_queued || has_notice_for(row["message_id"].as_str().expect("an id")) {
+                    Ok(())
+                } else {
+                    Err(queued)
                 }
             },
         );
@@ -226,9 +227,12 @@ fn append_everywhere(cluster: &Cluster, recorded: &Recorded) {
 fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
     let text = |row: &Value, key: &str| row[key].as_str().expect("a text").to_owned();
     let aliases = recorded.rows_of("alias list").map(|row| text(row, "address"));
-    let aliases = aliases.map(|address| match address.starts_with('@') {
-        true => format!("whoever{address}"),
-        false => address,
+    let aliases = aliases.map(|address| {
+        if address.starts_with('@') {
+            format!("whoever{address}")
+        } else {
+            address
+        }
     });
     let domains = recorded.rows_of("domain list").map(|row| text(row, "domain"));
     let mut session = Smtp::connect(cluster.port(3, 25), SmtpProtocol::Smtp).expect("the node listens");

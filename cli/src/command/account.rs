@@ -287,9 +287,12 @@ pub(super) fn find(global: &Global, client: &AdminClient, address: &str) -> anyh
 /// Makes a call about an account that is expected to exist.
 pub(super) fn call_for_account<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
     let answer = global.block_on(client.call_any(call))?;
-    answer.map_err(|error| match error.to_string().contains("no account ") {
-        true => error.with_advice(LIST_ADVICE).into(),
-        false => error.into(),
+    answer.map_err(|error| {
+        if error.to_string().contains("no account ") {
+            error.with_advice(LIST_ADVICE).into()
+        } else {
+            error.into()
+        }
     })
 }
 

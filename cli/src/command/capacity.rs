@@ -27,9 +27,10 @@ pub(super) struct Capacity {
 pub(super) fn run(global: &Global, capacity: &Capacity) -> anyhow::Result<ExitCode> {
     let (client, accounts) = (global.client()?, capacity.accounts);
     let report = global.block_on(client.call_any(&GetCapacity { accounts }))??;
-    match global.json {
-        true => output::json(&report)?,
-        false => show(&report)?,
+    if global.json {
+        output::json(&report)?
+    } else {
+        show(&report)?
     }
     if !report.unmeasured.is_empty() {
         let names = output::escaped(&report.unmeasured.join(", "));
@@ -37,9 +38,10 @@ pub(super) fn run(global: &Global, capacity: &Capacity) -> anyhow::Result<ExitCo
             "figures are older or missing for what did not answer: {names}"
         ));
     }
-    Ok(match report.warnings.is_empty() && report.unmeasured.is_empty() {
-        true => ExitCode::SUCCESS,
-        false => NEEDS_ATTENTION.into(),
+    Ok(if report.warnings.is_empty() && report.unmeasured.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
     })
 }
 

@@ -185,9 +185,10 @@ async fn run_cluster(
         0 if demo.restore_from.is_some() => accounts::DemoAccounts::restored(client).await?,
         count => accounts::DemoAccounts::Numbered(count),
     };
-    let sample_mail = match demo.sample_mail {
-        true => Box::pin(add_sample_mail(client, demo_dir, demo, &progress)).await,
-        false => Ok(()),
+    let sample_mail = if demo.sample_mail {
+        Box::pin(add_sample_mail(client, demo_dir, demo, &progress)).await
+    } else {
+        Ok(())
     };
     let relay_lines = relay::wait(client, &progress).await?;
     drop(progress);
@@ -303,9 +304,10 @@ impl StopSignals {
         Ok(Self {
             terminate: signal(SignalKind::terminate())?,
             interrupt: signal(SignalKind::interrupt())?,
-            hangup: match is_sighup_ignored() {
-                true => None,
-                false => Some(signal(SignalKind::hangup())?),
+            hangup: if is_sighup_ignored() {
+                None
+            } else {
+                Some(signal(SignalKind::hangup())?)
             },
         })
     }

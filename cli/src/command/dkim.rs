@@ -120,9 +120,10 @@ fn key_cells(key: &DkimKeyRow, signatures: Signatures) -> Vec<Cell> {
 }
 
 fn domain_cells(row: &DkimDomainRow) -> Vec<Cell> {
-    let selectors = match row.selectors.is_empty() {
-        true => Tone::Bad.cell("none"),
-        false => Tone::Good.cell(row.selectors.join(",")),
+    let selectors = if row.selectors.is_empty() {
+        Tone::Bad.cell("none")
+    } else {
+        Tone::Good.cell(row.selectors.join(","))
     };
     let problem = Tone::Warning.cell(row.lack.clone().unwrap_or_default());
     vec![row.domain.as_str().into(), selectors, problem]

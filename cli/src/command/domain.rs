@@ -67,9 +67,10 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
             };
             let answer = global.block_on(client.call_any(&call))?;
             answer.map_err(|error| error.with_advice(LIST_DOMAINS_HINT))?;
-            let (text, done) = match call.enabled {
-                true => ("is delivered to the name before the +", "details on"),
-                false => ("is delivered only if exactly that address exists", "details off"),
+            let (text, done) = if call.enabled {
+                ("is delivered to the name before the +", "details on")
+            } else {
+                ("is delivered only if exactly that address exists", "details off")
             };
             global.report_done(
                 &format!("NAME+ANYTHING@{domain} {text}"),

@@ -61,16 +61,18 @@ pub(super) fn run(global: &Global, filter: &Filter) -> anyhow::Result<()> {
         recipients: to.clone(),
     };
     let report = global.block_on(global.client()?.call_any(&call))??;
-    match global.json {
-        true => output::json(&report),
-        false => show(&report),
+    if global.json {
+        output::json(&report)
+    } else {
+        show(&report)
     }
 }
 
 pub(super) fn read_message(file: &Path) -> anyhow::Result<Vec<u8>> {
-    let input: Box<dyn Read> = match file == Path::new("-") {
-        true => Box::new(std::io::stdin()),
-        false => Box::new(File::open(file)?),
+    let input: Box<dyn Read> = if file == Path::new("-") {
+        Box::new(std::io::stdin())
+    } else {
+        Box::new(File::open(file)?)
     };
     let mut bytes = Vec::new();
     input.take(FILTER_TEST_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
@@ -119,9 +121,10 @@ fn show(report: &ScreeningTestReport) -> anyhow::Result<()> {
 }
 
 fn finding_cells(finding: &FindingRow) -> Vec<Cell> {
-    let recipients = match finding.recipients.is_empty() {
-        true => "all".to_owned(),
-        false => finding.recipients.join(","),
+    let recipients = if finding.recipients.is_empty() {
+        "all".to_owned()
+    } else {
+        finding.recipients.join(",")
     };
     let (step, reason) = (finding.step.as_str(), finding.reason.as_str());
     vec![
@@ -133,9 +136,10 @@ fn finding_cells(finding: &FindingRow) -> Vec<Cell> {
 }
 
 fn verdict_cells(row: &VerdictRow) -> Vec<Cell> {
-    let recipient = match row.is_forwarded {
-        true => format!("{} (forwarding)", row.recipient),
-        false => row.recipient.clone(),
+    let recipient = if row.is_forwarded {
+        format!("{} (forwarding)", row.recipient)
+    } else {
+        row.recipient.clone()
     };
     vec![recipient.into(), verdict_cell(&row.verdict)]
 }

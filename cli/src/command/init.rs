@@ -97,9 +97,10 @@ pub(super) fn complete(
 ) -> anyhow::Result<()> {
     let summary = BootstrapSummary::new(config, &bootstrap, restored, is_key_new);
     show_key(global, &summary).context("show the recovery key")?;
-    bootstrap.write().context(match is_key_new {
-        true => "the cluster was not created, and the recovery key above is void",
-        false => "the cluster was not created",
+    bootstrap.write().context(if is_key_new {
+        "the cluster was not created, and the recovery key above is void"
+    } else {
+        "the cluster was not created"
     })?;
     if !(global.json || global.quiet) {
         print_next_steps(config, &summary)?;

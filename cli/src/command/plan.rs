@@ -143,9 +143,10 @@ fn fill_row(row: &ShareRow) -> Option<Vec<Cell>> {
 
 fn proposal_row(row: &ProposalRow) -> Vec<Cell> {
     let (address, group) = (shell::quote(&row.address), row.to_group);
-    let command = match row.address.starts_with('-') {
-        true => format!("holdfast account move --to-group {group} -- {address}"),
-        false => format!("holdfast account move {address} --to-group {group}"),
+    let command = if row.address.starts_with('-') {
+        format!("holdfast account move --to-group {group} -- {address}")
+    } else {
+        format!("holdfast account move {address} --to-group {group}")
     };
     vec![
         output::bytes(row.bytes).into(),

@@ -146,9 +146,10 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         ),
         (
             "send-as hosts",
-            match send_as_hosts.is_empty() {
-                true => "none".to_owned(),
-                false => send_as_hosts.join(","),
+            if send_as_hosts.is_empty() {
+                "none".to_owned()
+            } else {
+                send_as_hosts.join(",")
             },
         ),
         ("undelete days", undelete_days.unwrap_or(0).to_string()),

@@ -77,9 +77,10 @@ fn parse_range(text: &str) -> Result<Choice<(u32, u32)>, &'static str> {
 }
 
 fn parse_primary_group(text: &str) -> Result<Choice<u32>, &'static str> {
-    match text.eq_ignore_ascii_case("private") {
-        true => Ok(Choice(None)),
-        false => Ok(Choice(Some(text.parse().map_err(|_| "write a number, or private")?))),
+    if text.eq_ignore_ascii_case("private") {
+        Ok(Choice(None))
+    } else {
+        Ok(Choice(Some(text.parse().map_err(|_| "write a number, or private")?)))
     }
 }
 
@@ -198,8 +199,9 @@ fn assign(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     for reason in report.skipped.iter().filter(|_| !global.json) {
         note(&format!("no number for {}", output::escaped(reason)));
     }
-    Ok(match report.skipped.is_empty() {
-        true => ExitCode::SUCCESS,
-        false => NEEDS_ATTENTION.into(),
+    Ok(if report.skipped.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
     })
 }

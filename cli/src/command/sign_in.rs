@@ -29,8 +29,9 @@ pub(super) fn run(global: &Global, sign_in: &SignIn) -> anyhow::Result<()> {
     let (credentials, _) = admin_client::credentials(&config)?;
     let token = credentials.sign_in_token(expires_s)?;
     let link = format!("{origin}/admin/sign-in?pass={token}");
-    match global.json {
-        true => output::json(&json!({ "link": link, "until_ms": expires_s * 1_000 })),
-        false => Ok(output::line(&link)?),
+    if global.json {
+        output::json(&json!({ "link": link, "until_ms": expires_s * 1_000 }))
+    } else {
+        Ok(output::line(&link)?)
     }
 }

@@ -151,9 +151,10 @@ fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
             .chain(undeliverable_line(status.undeliverable))
             .chain(index_backlog_line(status)),
     );
-    let lines = match is_brief {
-        true => [problems, summary],
-        false => print_tables(status).map(|()| [summary, problems])?,
+    let lines = if is_brief {
+        [problems, summary]
+    } else {
+        print_tables(status).map(|()| [summary, problems])?
     };
     lines.iter().flatten().try_for_each(|line| output::line(line))
 }

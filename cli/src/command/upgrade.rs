@@ -217,9 +217,12 @@ async fn raise_to_highest_level(
                     ))
                 });
                 let raise_result = client.call_any(&RaiseLevel { to: next.level }).await;
-                raise_result.map_err(|error| match error.is_uncertain() {
-                    true => anyhow!(error),
-                    false => anyhow!(error).context("not raised"),
+                raise_result.map_err(|error| {
+                    if error.is_uncertain() {
+                        anyhow!(error)
+                    } else {
+                        anyhow!(error).context("not raised")
+                    }
                 })?;
                 *has_started = true;
             }

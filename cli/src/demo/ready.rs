@@ -127,9 +127,10 @@ async fn is_responding(listener: Listener, binding: &ListenerBinding) -> bool {
     };
     let probe = async {
         let mut stream = TcpStream::connect((*address, binding.port)).await?;
-        match sends_greeting {
-            true => stream.read_u8().await.map(drop),
-            false => Ok(()),
+        if sends_greeting {
+            stream.read_u8().await.map(drop)
+        } else {
+            Ok(())
         }
     };
     timeout(DEMO_GREETING_TIMEOUT, probe)

@@ -46,12 +46,13 @@ fn site(first: Vec<Exchange>, second: Vec<Exchange>) -> Site {
         let mut exchanges = VecDeque::from(exchanges);
         site.mock_node(number, move |path| {
             let (expected_path, reply) = exchanges.pop_front()?;
-            Some(match path == expected_path {
-                true => (200, reply.to_string()),
-                false => (
+            Some(if path == expected_path {
+                (200, reply.to_string())
+            } else {
+                (
                     409,
                     json!({"kind": "refused", "error": format!("unexpected {path}")}).to_string(),
-                ),
+                )
             })
         });
     }

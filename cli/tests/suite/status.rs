@@ -123,9 +123,12 @@ fn labels_of_the_inventory_give_notes_also_for_nodes_of_an_earlier_release() {
     (shelf.name, shelf.labels.enclosure) = ("a".to_owned(), Some("left\u{1b}".to_owned()));
     let inventory = json!(inventory).to_string();
     site.close(1);
-    site.mock_node(0, move |path| match path == GetInventory::PATH {
-        true => Some((200, inventory.clone())),
-        false => Some((200, report(true))),
+    site.mock_node(0, move |path| {
+        if path == GetInventory::PATH {
+            Some((200, inventory.clone()))
+        } else {
+            Some((200, report(true)))
+        }
     });
     let stdout = String::from_utf8(site.output(&["status"]).stdout).unwrap();
     let note = "\nnote: losing enclosure \"left \" stops the directory, and destroys the directory";

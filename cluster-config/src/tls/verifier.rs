@@ -36,9 +36,10 @@ impl<V: ?Sized> Verifier<V> {
         let Some(lineage) = Lineage::from_chain(chain) else {
             return verify_with_ca(chain.first().ok_or(Error::NoCertificatesPresented)?, now);
         };
-        let validation_time = match self.known_keys.has_admitted(&lineage) {
-            true => UnixTime::since_unix_epoch(Duration::from_secs(lineage.admitted_s())),
-            false => now,
+        let validation_time = if self.known_keys.has_admitted(&lineage) {
+            UnixTime::since_unix_epoch(Duration::from_secs(lineage.admitted_s()))
+        } else {
+            now
         };
         let verified = verify_with_ca(&chain[lineage.renewals() as usize], validation_time)?;
         if !lineage.has_valid_signatures() {

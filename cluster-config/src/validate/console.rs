@@ -20,9 +20,10 @@ fn listed_names(table: &ServiceTable) -> &[Spanned<String>] {
 
 pub(super) fn read(report: &mut Report<'_>, table: &ServiceTable) -> ConsoleConfig {
     let is_demo = table.console_names.is_none() && report.text.contains(demo::CONSOLE_LINE);
-    let names = match is_demo {
-        true => Vec::from_iter(Domain::new(demo::CONSOLE_NAME)),
-        false => service_names(report, NAMES_KEY, listed_names(table), &[]),
+    let names = if is_demo {
+        Vec::from_iter(Domain::new(demo::CONSOLE_NAME))
+    } else {
+        service_names(report, NAMES_KEY, listed_names(table), &[])
     };
     let listed = table.console_from.as_ref();
     let networks = listed.map(|list| report.networks(NETWORKS_KEY, Some(list), Networks::default()));

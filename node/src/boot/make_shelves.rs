@@ -129,9 +129,12 @@ fn open(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<Shel
 /// Creates the shelf's initial replicas.
 fn add_replicas(setup: &Setup, shelf: &Shelf, identity: ShelfIdentity) -> anyhow::Result<Vec<ReplicaStore>> {
     let existing = shelf.replicas()?;
-    let store = |(replica, group)| match existing.iter().any(|info| info.id == replica) {
-        true => shelf.replica(replica),
-        false => shelf.create_replica(replica, group),
+    let store = |(replica, group)| {
+        if existing.iter().any(|info| info.id == replica) {
+            shelf.replica(replica)
+        } else {
+            shelf.create_replica(replica, group)
+        }
     };
     Ok(setup.replicas_on(identity.shelf).map(store).collect::<Result<_, _>>()?)
 }

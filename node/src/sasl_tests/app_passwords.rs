@@ -69,9 +69,10 @@ async fn revoking_an_app_password_ends_only_its_sessions() {
     let mut sessions = Vec::new();
     for (password, is_by_scram) in [(&*phone, false), (&phone, true), (&laptop, true), (PASSWORD, false)] {
         let mut session = SaslClient::open(Protocol::Imap, services).await;
-        let reply = match is_by_scram {
-            true => session.scram("user1", password).await,
-            false => session.plain("user1", password).await,
+        let reply = if is_by_scram {
+            session.scram("user1", password).await
+        } else {
+            session.plain("user1", password).await
         };
         assert_eq!(reply, "OK");
         sessions.push(session);

@@ -34,9 +34,10 @@ pub(super) fn method_call(operation: &Operation, blob_id: Option<Value>, ids: &E
             let mut email = blob_id.map_or_else(|| draft(*content), |id| json!({"blobId": id}));
             email["keywords"] = set_of(keywords(*flags));
             email["mailboxIds"] = set_of(places.clone());
-            match is_import {
-                true => ("Email/import", json!({"emails": {NEW: email}})),
-                false => ("Email/set", json!({"create": {NEW: email}})),
+            if is_import {
+                ("Email/import", json!({"emails": {NEW: email}}))
+            } else {
+                ("Email/set", json!({"create": {NEW: email}}))
             }
         }
         Operation::UpdateEmail(content, change, places) => {

@@ -259,9 +259,10 @@ async fn read_text(body: Incoming) -> Result<String, ClientError> {
 
 async fn successful(response: Response<Incoming>) -> Result<Incoming, ClientError> {
     let (status, body) = (response.status(), response.into_body());
-    match status.is_success() {
-        true => Ok(body),
-        false => Err(ClientError::Refused(format!("{status}: {}", read_text(body).await?))),
+    if status.is_success() {
+        Ok(body)
+    } else {
+        Err(ClientError::Refused(format!("{status}: {}", read_text(body).await?)))
     }
 }
 

@@ -120,9 +120,10 @@ impl<'a> FaultyMoves<'a> {
         let checked = checked.await.expect("all nodes are running");
         let mut findings = checked.map_err(|error| format!("the check fails: {error}"))?;
         findings.append(&mut lock(&self.cluster.events));
-        match findings.is_empty() {
-            true => Ok(()),
-            false => Err(findings.join("; ")),
+        if findings.is_empty() {
+            Ok(())
+        } else {
+            Err(findings.join("; "))
         }
     }
 

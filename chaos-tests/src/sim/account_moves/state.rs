@@ -86,9 +86,10 @@ impl State {
     pub(super) fn check(&self) -> Result<(), String> {
         let copies = [(self.route.from, &self.source), (self.route.to, &self.target)];
         let is_misplaced = |(group, copy): (GroupId, &Holding)| copy.is_live() && self.place.group != Some(group);
-        match copies.into_iter().any(is_misplaced) {
-            true => Err(format!("a copy is live outside the account's group: {self:?}")),
-            false => Ok(()),
+        if copies.into_iter().any(is_misplaced) {
+            Err(format!("a copy is live outside the account's group: {self:?}"))
+        } else {
+            Ok(())
         }
     }
 
@@ -100,13 +101,15 @@ impl State {
 
     /// Checks that the move has ended without an error, that the account is live in `home`, and that the other copy is deleted.
     pub(super) fn check_settled_in(&self, home: GroupId) -> Result<(), String> {
-        let expected = match home == self.route.from {
-            true => ["none", "resident", "absent"],
-            false => ["none", "absent", "resident"],
+        let expected = if home == self.route.from {
+            ["none", "resident", "absent"]
+        } else {
+            ["none", "absent", "resident"]
         };
-        match self.name() == expected && self.place.group == Some(home) {
-            true => Ok(()),
-            false => Err(format!("the account has not settled in group {home}: {self:?}")),
+        if self.name() == expected && self.place.group == Some(home) {
+            Ok(())
+        } else {
+            Err(format!("the account has not settled in group {home}: {self:?}"))
         }
     }
 }
@@ -122,9 +125,10 @@ fn name_of(copy: &Holding) -> &'static str {
         // The pause may be over.
         Some(MoveState::Sending { .. }) => "paused",
         Some(MoveState::Receiving { cursor, copied, .. }) => {
-            match *cursor == MoveCursor::default() && *copied == Amount::default() {
-                true => "empty",
-                false => "partial",
+            if *cursor == MoveCursor::default() && *copied == Amount::default() {
+                "empty"
+            } else {
+                "partial"
             }
         }
         Some(MoveState::Left { .. }) => "left",

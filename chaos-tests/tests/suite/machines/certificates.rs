@@ -219,9 +219,12 @@ impl Fixture {
         let acme = format!(
             "[acme]\ndirectory = '{directory}'\nroot = {root:?}\ncontact = 'ann@demo.test'\n{binding}\n[limits]"
         );
-        let names = |line: &str| match line.starts_with("names = ") {
-            true => format!("names = ['{IN_ZONE_NAME}', '{OUT_OF_ZONE_NAME}']\n"),
-            false => format!("{line}\n"),
+        let names = |line: &str| {
+            if line.starts_with("names = ") {
+                format!("names = ['{IN_ZONE_NAME}', '{OUT_OF_ZONE_NAME}']\n")
+            } else {
+                format!("{line}\n")
+            }
         };
         let text: String = text.replace("[limits]", &acme).lines().map(names).collect();
         fs::write(file, text).expect("it can be written");

@@ -70,9 +70,10 @@ pub(super) fn run(global: &Global, client: &AdminClient, leave: &Leave) -> anyho
         successor: leave.hand_over.clone(),
         successor_end_date: leave.until.clone(),
     };
-    let mut report = match leave.dry_run {
-        true => call_for_account(global, client, &PreviewLeave(call))?,
-        false => global.block_on(client.call_any(&call))??,
+    let mut report = if leave.dry_run {
+        call_for_account(global, client, &PreviewLeave(call))?
+    } else {
+        global.block_on(client.call_any(&call))??
     };
     let is_blocked = report.steps.iter().any(|step| step.effect == StepEffect::Blocker);
     if let Some(target) = leave.to.as_deref().zip(leave.into.as_ref()).filter(|_| !is_blocked) {

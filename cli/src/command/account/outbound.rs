@@ -78,15 +78,14 @@ pub(super) fn forward(global: &Global, client: &AdminClient, command: &Forward) 
         keeps_copy: !command.no_copy,
     };
     global.block_on(client.call_any(&call))??;
-    match command.stop {
-        true => report_change(global, address, "forwarding ended", "forwards nothing")?,
-        false => {
-            let text = format!(
-                "forwards its mail to {}",
-                format_targets(&call.targets, call.keeps_copy)
-            );
-            report_change(global, address, "forwarding set", &text)?;
-        }
+    if command.stop {
+        report_change(global, address, "forwarding ended", "forwards nothing")?
+    } else {
+        let text = format!(
+            "forwards its mail to {}",
+            format_targets(&call.targets, call.keeps_copy)
+        );
+        report_change(global, address, "forwarding set", &text)?;
     }
     Ok(ExitCode::SUCCESS)
 }

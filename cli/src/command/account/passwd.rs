@@ -51,9 +51,10 @@ pub(super) fn run(
     };
     settings::change(global, client, address, settings)
         .context("the password is set, but --must-change-password could not be applied")?;
-    let remaining = match global.quiet && !global.json {
-        true => Vec::new(),
-        false => global.block_on(fetch_remaining(client, address))?,
+    let remaining = if global.quiet && !global.json {
+        Vec::new()
+    } else {
+        global.block_on(fetch_remaining(client, address))?
     };
     let (what, done) = (address, "password set");
     let report = PasswordSet {

@@ -106,9 +106,10 @@ pub(super) fn restore(
     let removed = global.block_on(find(client, account))??;
     let call = RestoreAccount {
         account: removed.account,
-        password: match removed.is_list || removed.is_shared {
-            true => Password(String::new()),
-            false => password.read(client.config(), display_name(&removed))?,
+        password: if removed.is_list || removed.is_shared {
+            Password(String::new())
+        } else {
+            password.read(client.config(), display_name(&removed))?
         },
     };
     let made: AccountCreated = global.block_on(client.call_any(&call))??;

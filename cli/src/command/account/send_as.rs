@@ -53,14 +53,15 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &SendAs) -> an
         allowed,
     };
     global.block_on(client.call_any(&call))??;
-    match allowed {
-        true => report_change(global, account, "right added", &format!("may send as {from}")),
-        false => report_change(
+    if allowed {
+        report_change(global, account, "right added", &format!("may send as {from}"))
+    } else {
+        report_change(
             global,
             account,
             "right removed",
             &format!("has lost the right to send as {from}"),
-        ),
+        )
     }
 }
 

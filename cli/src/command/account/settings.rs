@@ -73,11 +73,12 @@ pub(in crate::command) struct SettingsArgs {
 }
 
 fn parse_end_date(text: &str) -> Result<String, String> {
-    match text.eq_ignore_ascii_case("none") {
-        true => Ok(String::new()),
-        false => date::parse(text, None)
+    if text.eq_ignore_ascii_case("none") {
+        Ok(String::new())
+    } else {
+        date::parse(text, None)
             .map(|date| date.to_string())
-            .map_err(|cause| format!("it {cause}")),
+            .map_err(|cause| format!("it {cause}"))
     }
 }
 

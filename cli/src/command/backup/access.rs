@@ -267,9 +267,10 @@ impl KeyOption {
 impl ArchiveKey {
     /// Reads one line from standard input. On a terminal, prompts without echo.
     pub(super) fn prompt() -> anyhow::Result<Self> {
-        let line = match stdin().is_terminal() {
-            true => rpassword::prompt_password("recovery key or backup key: "),
-            false => text::read_nonblank_line(stdin().lock()),
+        let line = if stdin().is_terminal() {
+            rpassword::prompt_password("recovery key or backup key: ")
+        } else {
+            text::read_nonblank_line(stdin().lock())
         };
         let line = line.context("read the key")?;
         ensure!(

@@ -111,13 +111,15 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     let is_intact = report.faults.is_empty() && report.findings().is_empty();
     report.advice_without_cluster = (!is_intact).then_some(ADVICE_WITHOUT_CLUSTER);
 
-    match global.json {
-        true => output::json(&report)?,
-        false => show(global, &report)?,
+    if global.json {
+        output::json(&report)?
+    } else {
+        show(global, &report)?
     }
-    Ok(match is_intact {
-        true => ExitCode::SUCCESS,
-        false => NEEDS_ATTENTION.into(),
+    Ok(if is_intact {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
     })
 }
 

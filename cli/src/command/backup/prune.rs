@@ -79,9 +79,10 @@ pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
     for PruneFailure { group, text } in &report.troubles {
         note(&format!("group {group} was not pruned: {text}"));
     }
-    Ok(match report.troubles.is_empty() {
-        true => ExitCode::SUCCESS,
-        false => NEEDS_ATTENTION.into(),
+    Ok(if report.troubles.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
     })
 }
 
@@ -96,9 +97,10 @@ async fn prune_all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<
     let groups = archive.groups().await?;
     for (number, group) in groups.iter().enumerate() {
         progress.set_count("pruning groups", number, groups.len());
-        let oldest = match report.is_untouched() {
-            true => Some(oldest_backup(&archive, *group).await?),
-            false => None,
+        let oldest = if report.is_untouched() {
+            Some(oldest_backup(&archive, *group).await?)
+        } else {
+            None
         };
         match backup_archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
             Ok(pruned) => report.add(pruned),

@@ -316,13 +316,12 @@ impl Summary {
                 "the groups are those of the backup: write groups = {mail_groups} into the cluster file"
             ));
         }
-        lines.push(match is_key_new {
-            false => "the recovery key stays the same".to_owned(),
-            true => {
-                "without the recovery key, DKIM keys and ordered certificates are replaced by new ones: see holdfast dkim show"
+        lines.push(if is_key_new {
+"without the recovery key, DKIM keys and ordered certificates are replaced by new ones: see holdfast dkim show"
                     .to_owned()
-            }
-        });
+} else {
+"the recovery key stays the same".to_owned()
+});
         lines.iter().try_for_each(|line| output::line(line))
     }
 }

@@ -159,9 +159,10 @@ async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) 
                 progress.suspend(|| note(&output::escaped(&format!("node {}: {}", error.node, error.text))));
             }
         }
-        let stall_timeout = match outcome.errors.is_empty() {
-            true => BACKUP_STALL_TIMEOUT,
-            false => BACKUP_ERROR_TIMEOUT,
+        let stall_timeout = if outcome.errors.is_empty() {
+            BACKUP_STALL_TIMEOUT
+        } else {
+            BACKUP_ERROR_TIMEOUT
         };
         if last_progress_at.elapsed() >= stall_timeout {
             let groups = group_list(outcome.lacking.iter().copied());

@@ -59,9 +59,10 @@ pub(super) fn run(global: &Global, schedule: &Schedule) -> anyhow::Result<()> {
     if report.place.is_none() && !global.quiet {
         note(NO_BACKUP);
     }
-    match is_change || global.json {
-        true => global.report_done(&describe_schedule(&report), &report.schedule),
-        false => Ok(output::line(&describe_schedule(&report))?),
+    if is_change || global.json {
+        global.report_done(&describe_schedule(&report), &report.schedule)
+    } else {
+        Ok(output::line(&describe_schedule(&report))?)
     }
 }
 

@@ -35,9 +35,10 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
         None => note(NO_BACKUP),
         Some(destination) => show(destination, &report)?,
     }
-    Ok(match report.place.is_some() && report.troubles.is_empty() {
-        true => ExitCode::SUCCESS,
-        false => NEEDS_ATTENTION.into(),
+    Ok(if report.place.is_some() && report.troubles.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
     })
 }
 

@@ -63,9 +63,10 @@ pub(in crate::command) fn run<C: Collection>(
     per_account::show_lines(&outcomes, |outcome| &outcome.report.kept);
     let sum = |count: fn(&Report) -> usize| outcomes.iter().map(|outcome| count(&outcome.report)).sum::<usize>();
     let [deleted, restored, kept] = [sum(|it| it.deleted), sum(|it| it.restored), sum(|it| it.kept.len())];
-    let text = match undo.dry_run {
-        true => format!("dry run: {noun}s to delete: {deleted}, to restore: {restored}, to leave as they are: {kept}"),
-        false => format!("{noun}s deleted: {deleted}, restored: {restored}, left as they are: {kept}"),
+    let text = if undo.dry_run {
+        format!("dry run: {noun}s to delete: {deleted}, to restore: {restored}, to leave as they are: {kept}")
+    } else {
+        format!("{noun}s deleted: {deleted}, restored: {restored}, left as they are: {kept}")
     };
     global.report_done(
         &text,
@@ -89,9 +90,10 @@ impl Undo {
                 .filter_map(|item| Some((item, self.change_for::<C>(item, &mut report.kept)?)))
                 .unzip();
             report.has_written |= !self.dry_run && !changes.is_empty();
-            let outcomes = match self.dry_run {
-                true => vec![CardChangeOutcome::Done; changes.len()],
-                false => calls::change::<C>(client, person, &changes).await?,
+            let outcomes = if self.dry_run {
+                vec![CardChangeOutcome::Done; changes.len()]
+            } else {
+                calls::change::<C>(client, person, &changes).await?
             };
             for ((item, change), outcome) in items.iter().zip(&changes).zip(&outcomes) {
                 match outcome {

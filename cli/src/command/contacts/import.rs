@@ -132,9 +132,10 @@ impl Import {
     ) -> anyhow::Result<()> {
         for _ in 0..CONTACT_PLANS_MAX {
             let books = Books::fetch(client, person).await?;
-            let deleted = match self.include_deleted {
-                true => Vec::new(),
-                false => calls::deleted_entries::<AddressBook>(client, person).await?,
+            let deleted = if self.include_deleted {
+                Vec::new()
+            } else {
+                calls::deleted_entries::<AddressBook>(client, person).await?
             };
             let planned = self.plan(&books, deleted, import_ms, files, report);
             let book = self

@@ -38,9 +38,10 @@ pub(super) fn read(bytes: &[u8], options: ReadOptions) -> anyhow::Result<Contact
 }
 
 pub(super) fn describe(remark: &Remark) -> String {
-    match remark.needs_date_order {
-        true => format!("{}, or add --date-order dmy or mdy", remark.text),
-        false => remark.text.clone(),
+    if remark.needs_date_order {
+        format!("{}, or add --date-order dmy or mdy", remark.text)
+    } else {
+        remark.text.clone()
     }
 }
 

@@ -105,13 +105,15 @@ fn status(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     status
         .problems
         .retain(|problem| problem.kind == ProblemKind::LdapSource);
-    match global.json {
-        true => output::json(&status)?,
-        false => show(&status)?,
+    if global.json {
+        output::json(&status)?
+    } else {
+        show(&status)?
     }
-    Ok(match status.problems.is_empty() {
-        true => ExitCode::SUCCESS,
-        false => exit::NEEDS_ATTENTION.into(),
+    Ok(if status.problems.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        exit::NEEDS_ATTENTION.into()
     })
 }
 

@@ -33,9 +33,10 @@ pub(super) fn run(global: &Global, client: &AdminClient, arguments: &SyncArgumen
     ensure_configured(client)?;
     global.block_on(level::ensure_reached(client, Level::SIGN_IN))??;
     let accept_removals = arguments.accept_removals;
-    let started = match arguments.dry_run {
-        true => global.block_on(client.call_with_retries(&PreviewSync { accept_removals }))??,
-        false => global.block_on(client.call_with_retries(&StartSync { accept_removals }))??,
+    let started = if arguments.dry_run {
+        global.block_on(client.call_with_retries(&PreviewSync { accept_removals }))??
+    } else {
+        global.block_on(client.call_with_retries(&StartSync { accept_removals }))??
     };
     let progress = global.progress();
     let result = block_on(&progress, follow(client, &started, &progress))?;
@@ -49,9 +50,10 @@ pub(super) fn run(global: &Global, client: &AdminClient, arguments: &SyncArgumen
         }
         result => result?,
     };
-    match global.json {
-        true => output::json(&outcome)?,
-        false => show(global, &outcome)?,
+    if global.json {
+        output::json(&outcome)?
+    } else {
+        show(global, &outcome)?
     }
     if let Some(error) = &outcome.error {
         note(&format!("the copy has failed: {}", output::escaped(error)));

@@ -43,9 +43,10 @@ struct FilterArgs {
 
 /// Rejects blank text, so that an empty variable in a script cannot select all mail.
 pub(in crate::command) fn non_empty_text(text: &str) -> Result<String, &'static str> {
-    match text.trim().is_empty() {
-        true => Err("write some text, or leave the option out"),
-        false => Ok(text.to_owned()),
+    if text.trim().is_empty() {
+        Err("write some text, or leave the option out")
+    } else {
+        Ok(text.to_owned())
     }
 }
 

@@ -167,14 +167,15 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
             list.description.clone().unwrap_or_default().into(),
         ]
     };
-    match global.json {
-        true => output::json(&lists)?,
-        false => output::rows(&Rows {
+    if global.json {
+        output::json(&lists)?
+    } else {
+        output::rows(&Rows {
             kind: None,
             header: &["LIST", "STATE", "MEMBERS", "ARCHIVE", "DESCRIPTION"],
             rows: &Vec::from_iter(lists.iter().map(row)),
             empty_text: "there are no mailing lists: holdfast mailing-list add ADDRESS creates one",
-        })?,
+        })?
     }
     if lists.iter().any(|list| list.members.is_none()) {
         note("the groups of some lists do not answer: see holdfast status");

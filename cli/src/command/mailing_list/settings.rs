@@ -230,13 +230,14 @@ pub(super) fn set(global: &Global, client: &AdminClient, set: &Set) -> anyhow::R
 }
 
 pub(super) fn set_paused(global: &Global, client: &AdminClient, list: &str, is_paused: bool) -> anyhow::Result<()> {
-    let (value, done, text) = match is_paused {
-        true => (
+    let (value, done, text) = if is_paused {
+        (
             "yes",
             "paused",
             "is paused: posts wait for holdfast mailing-list resume",
-        ),
-        false => ("no", "resumed", "sends posts again"),
+        )
+    } else {
+        ("no", "resumed", "sends posts again")
     };
     let call = ChangeList {
         list: list.to_owned(),

@@ -36,9 +36,10 @@ pub(super) fn show(global: &Global, client: &AdminClient) -> anyhow::Result<Exit
             note(&Vec::from_iter(stages.iter().map(|(stage, count)| format!("{stage}: {count}"))).join(", "));
         }
     }
-    Ok(match all.iter().any(|row| row.error.is_some() || row.missing > 0) {
-        true => NEEDS_ATTENTION.into(),
-        false => ExitCode::SUCCESS,
+    Ok(if all.iter().any(|row| row.error.is_some() || row.missing > 0) {
+        NEEDS_ATTENTION.into()
+    } else {
+        ExitCode::SUCCESS
     })
 }
 

@@ -149,11 +149,10 @@ fn next_steps(config: &ClusterConfig, node: &NodeConfig, dir: &Path) -> String {
         dir.display(),
         node.state_dir.display(),
     );
-    let copy_steps = match dir == node.state_dir {
-        true => String::new(),
-        false => {
-            format!("copy {from} to the machine of {name}, as {to}, and delete it here\ncopy {file} there, too\n")
-        }
+    let copy_steps = if dir == node.state_dir {
+        String::new()
+    } else {
+        format!("copy {from} to the machine of {name}, as {to}, and delete it here\ncopy {file} there, too\n")
     };
     let run = format!("    holdfast-node --config {file} --node {name}");
     format!(

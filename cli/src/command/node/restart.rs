@@ -74,9 +74,10 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
     let client = AdminClient::new(global.cluster()?)?;
     let config = client.config();
     let named_nodes = restart.nodes.iter().map(|name| find_node(&client, name));
-    let nodes: Vec<&NodeConfig> = match restart.all {
-        true => config.nodes.iter().collect(),
-        false => named_nodes.collect::<anyhow::Result<_>>()?,
+    let nodes: Vec<&NodeConfig> = if restart.all {
+        config.nodes.iter().collect()
+    } else {
+        named_nodes.collect::<anyhow::Result<_>>()?
     };
     let progress = global.progress();
     let mut restarted = Vec::new();

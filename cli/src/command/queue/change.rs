@@ -140,8 +140,9 @@ fn summary(totals: &QueueChanged) -> String {
     ];
     let counts = counts.iter().filter(|(count, _)| *count > 0);
     let parts: Vec<_> = counts.map(|(count, what)| format!("{count} {what}")).collect();
-    match parts.is_empty() {
-        true => "no waiting mail was found".to_owned(),
-        false => parts.join(", "),
+    if parts.is_empty() {
+        "no waiting mail was found".to_owned()
+    } else {
+        parts.join(", ")
     }
 }

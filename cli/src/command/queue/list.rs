@@ -39,9 +39,10 @@ pub(super) fn list(
     } = global.block_on(fetch(client, filter, scope, all))??;
     // Programs that read JSON expect only queued mail, unless they ask for scheduled mail.
     let is_shown = scope == Scope::Scheduled || (scope == Scope::Both && !global.json);
-    let mut later = match scope == Scope::Queued && global.json {
-        true => ScheduledMail::default(),
-        false => global.block_on(scheduled::fetch(client, filter, scope, all && is_shown))??,
+    let mut later = if scope == Scope::Queued && global.json {
+        ScheduledMail::default()
+    } else {
+        global.block_on(scheduled::fetch(client, filter, scope, all && is_shown))??
     };
     if is_shown {
         rows.append(&mut later.rows);

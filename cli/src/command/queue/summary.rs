@@ -23,9 +23,10 @@ pub(super) fn run(
     scope: Scope,
     by_sender: bool,
 ) -> anyhow::Result<ExitCode> {
-    let (group_by, name) = match by_sender {
-        true => (SumBy::Sender, "SENDER"),
-        false => (SumBy::Domain, "DOMAIN"),
+    let (group_by, name) = if by_sender {
+        (SumBy::Sender, "SENDER")
+    } else {
+        (SumBy::Domain, "DOMAIN")
     };
     let (mut sums, mut failure_status) = match scope {
         Scope::Scheduled => (BTreeMap::new(), None),

@@ -27,11 +27,12 @@ pub(super) async fn when_healthy<T>(
 ) -> anyhow::Result<T> {
     let deadline = Instant::now() + NEW_CLUSTER_TIMEOUT;
     loop {
-        let result = match status::fetch_status(client).await.is_healthy() {
-            true => action().await,
-            false => Err(anyhow!(
+        let result = if status::fetch_status(client).await.is_healthy() {
+            action().await
+        } else {
+            Err(anyhow!(
                 "the cluster is not healthy: see holdfast status, and check that the firewalls allow UDP 900 and TCP 90 between the nodes"
-            )),
+            ))
         };
         if result.is_ok() || Instant::now() >= deadline {
             return result;

@@ -21,21 +21,24 @@ pub(super) fn describe(site: &Site<'_>, backup: Option<&Backup>) -> String {
         rows.push((node.name.as_str(), describe_machine(site, target, node)));
     }
     let tcp_ports = Vec::from_iter(public_ports(site).iter().map(u16::to_string)).join(", ");
-    let firewall = match options.firewall {
-        true => format!("REPLACE all nftables rules; allow SSH, TCP {tcp_ports}, and traffic between the nodes"),
-        false => format!(
+    let firewall = if options.firewall {
+        format!("REPLACE all nftables rules; allow SSH, TCP {tcp_ports}, and traffic between the nodes")
+    } else {
+        format!(
             "unchanged; it must allow TCP {tcp_ports}, and between the nodes UDP {} and TCP {}",
             Listener::Quic.standard_port(),
             Listener::Admin.standard_port()
-        ),
+        )
     };
-    let filter = match options.no_filter {
-        true => "none",
-        false => "install Rspamd, Redis and Unbound on each machine",
+    let filter = if options.no_filter {
+        "none"
+    } else {
+        "install Rspamd, Redis and Unbound on each machine"
     };
-    let certificate = match options.no_acme {
-        true => "from the cluster's own CA; mail clients will warn".to_owned(),
-        false => format!("from {}; this accepts the CA's terms", options.acme_directory),
+    let certificate = if options.no_acme {
+        "from the cluster's own CA; mail clients will warn".to_owned()
+    } else {
+        format!("from {}; this accepts the CA's terms", options.acme_directory)
     };
     let sending = match &options.smarthost {
         Some(smarthost) => format!("through {}", smarthost.host),

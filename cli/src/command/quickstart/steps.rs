@@ -241,11 +241,11 @@ impl Setup<'_> {
         let message_id = test_message::submit(options, self.password())?;
         let client = AdminClient::new(self.site.config.clone())?;
         let is_remote = |recipient: &Address| recipient.domain() != options.address.domain();
-        let is_done = match options.test_recipient.as_ref().is_some_and(is_remote) {
-            true => self
-                .global
-                .block_on(test_message::wait_until_sent(&client, &message_id))?,
-            false => true,
+        let is_done = if options.test_recipient.as_ref().is_some_and(is_remote) {
+            self.global
+                .block_on(test_message::wait_until_sent(&client, &message_id))?
+        } else {
+            true
         };
         run_subcommand(&["trace", &message_id])?;
         ensure!(

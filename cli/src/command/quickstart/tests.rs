@@ -54,9 +54,10 @@ fn targets(options: &Quickstart, old: &str, new: &str) -> Vec<Target> {
 
 fn problems(options: &Quickstart, targets: Vec<Target>, authority: Option<&str>) -> Vec<String> {
     let problems = checks::machine_problems(options, &targets);
-    match problems.is_empty() {
-        true => checks::site_problems(&Site::new(options, targets).unwrap(), authority),
-        false => problems,
+    if problems.is_empty() {
+        checks::site_problems(&Site::new(options, targets).unwrap(), authority)
+    } else {
+        problems
     }
 }
 

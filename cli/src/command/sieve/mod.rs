@@ -187,9 +187,10 @@ fn read_script(input: impl Read) -> std::io::Result<Vec<u8>> {
 }
 
 fn read_valid_script(file: &Path, language: Language) -> anyhow::Result<Vec<u8>> {
-    let source = match file == Path::new("-") {
-        true => read_script(std::io::stdin()),
-        false => File::open(file).and_then(read_script),
+    let source = if file == Path::new("-") {
+        read_script(std::io::stdin())
+    } else {
+        File::open(file).and_then(read_script)
     };
     let source = source.with_context(|| format!("read the script in {}", file.display()))?;
     // A script of the legacy language is one that is stored already.

@@ -28,9 +28,10 @@ pub(super) async fn fetch(client: &AdminClient) -> Answers<'_> {
         answers.insert(index, answer);
         let reports = Vec::from_iter(answers.values().flatten());
         let silent = nodes.iter().enumerate().filter(|(at, _)| !answers.contains_key(at));
-        patience = match are_known_dead(silent.map(|(_, node)| node.name.as_str()), &reports) {
-            true => STATUS_DEAD_NODE_TIMEOUT,
-            false => STATUS_TIMEOUT,
+        patience = if are_known_dead(silent.map(|(_, node)| node.name.as_str()), &reports) {
+            STATUS_DEAD_NODE_TIMEOUT
+        } else {
+            STATUS_TIMEOUT
         };
     }
     let timed_out = |node: &NodeConfig| CallError::NoAnswer {

@@ -64,11 +64,11 @@ impl ServerOptions {
     }
 
     pub(in crate::command) fn read_password(&self, user: &str) -> anyhow::Result<String> {
-        let password = match self.password_stdin {
-            true => text::read_line(stdin().lock().take(PASSWORD_BYTES_MAX))
-                .context("read the password from standard input")?,
-            false => rpassword::prompt_password(format!("Password of {user} on the old server: "))
-                .context("there is no terminal to ask for the password: give it as one line with --password-stdin")?,
+        let password = if self.password_stdin {
+            text::read_line(stdin().lock().take(PASSWORD_BYTES_MAX)).context("read the password from standard input")?
+        } else {
+            rpassword::prompt_password(format!("Password of {user} on the old server: "))
+                .context("there is no terminal to ask for the password: give it as one line with --password-stdin")?
         };
         ensure!(!password.is_empty(), "the password is empty");
         Ok(password)

@@ -37,9 +37,10 @@ pub(in crate::command) struct RightsOptions {
 }
 
 fn parse_prefix(prefix: &str) -> Result<String, &'static str> {
-    match prefix.ends_with(|last: char| last.is_ascii_punctuation() && last != '}') {
-        true => Ok(prefix.to_owned()),
-        false => Err("end it with the old server's separator, as in 'shared/{user}/'"),
+    if prefix.ends_with(|last: char| last.is_ascii_punctuation() && last != '}') {
+        Ok(prefix.to_owned())
+    } else {
+        Err("end it with the old server's separator, as in 'shared/{user}/'")
     }
 }
 

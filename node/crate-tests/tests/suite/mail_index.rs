@@ -103,9 +103,10 @@ fn a_lookup_without_accents_never_contradicts_the_scan() {
         let segment = Segment::open(&bytes[..], LABEL).unwrap();
         for _ in 0..30 {
             let source = &messages[rng.random_range(0..messages.len())].1;
-            let key = match rng.random() {
-                true => random_part(rng, source),
-                false => random_part(rng, &fold_ignoring_accents(source)),
+            let key = if rng.random() {
+                random_part(rng, source)
+            } else {
+                random_part(rng, &fold_ignoring_accents(source))
             };
             let verdicts = look_up(&segment, Scope::Body, &key, Accents::Ignored).unwrap();
             for (verdict, (_, text)) in verdicts.into_iter().zip(&messages) {

@@ -105,9 +105,10 @@ impl Situation {
             && let Some(MoveState::Receiving { cursor, .. }) = self.holdings[to].state()
             && (number(&self.holdings[to]), cursor) == (number(holding), last)
         {
-            return match *to == named {
-                true => Step::InGroup(named, MoveStep::Arrive(last.clone())),
-                false => Step::Switch(named, *to),
+            return if *to == named {
+                Step::InGroup(named, MoveStep::Arrive(last.clone()))
+            } else {
+                Step::Switch(named, *to)
             };
         }
         Step::InGroup(best, MoveStep::Resume)

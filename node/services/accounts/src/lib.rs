@@ -111,10 +111,11 @@ async fn ensure_mailboxes(
     quota_bytes: Option<u64>,
 ) -> Result<(), StoreError> {
     let handle = store.account(account, group);
-    match handle.ensure(quota_bytes).await? {
-        true => Ok(()),
+    if handle.ensure(quota_bytes).await? {
+        Ok(())
+    } else {
         // An earlier attempt may have set a different quota.
-        false => handle.set_quota(quota_bytes).await,
+        handle.set_quota(quota_bytes).await
     }
 }
 

@@ -62,9 +62,10 @@ pub(super) async fn add(node: CallContext, call: AddAccount) -> Result<AccountCr
 pub(super) async fn set_enabled(node: CallContext, call: SetAccountEnabled) -> Result<Done, ApiError> {
     let (account, record) = find(&node, &call.address).await?;
     let directory = &node.directory;
-    match call.enabled {
-        true => directory.change(EnableAccount { account }).await?,
-        false => directory.change(DisableAccount { account }).await?,
+    if call.enabled {
+        directory.change(EnableAccount { account }).await?
+    } else {
+        directory.change(DisableAccount { account }).await?
     };
     if call.enabled && record.kind.is_list() {
         super::mailing_lists::wake(&node, account, record.group).await;
@@ -210,9 +211,10 @@ async fn holder_address(node: &CallContext, address: &Address) -> Option<String>
 /// Like [`find`], for a call that makes no sense for a mailing list.
 pub(super) async fn find_person(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
     let (id, account) = find(node, text).await?;
-    match account.kind.is_list() {
-        true => Err(not_a_person(text)),
-        false => Ok((id, account)),
+    if account.kind.is_list() {
+        Err(not_a_person(text))
+    } else {
+        Ok((id, account))
     }
 }
 

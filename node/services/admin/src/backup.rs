@@ -25,9 +25,10 @@ use super::failure::ApiError;
 /// Reads the current backup state from the directory.
 pub(super) async fn current_state(node: &CallContext) -> Result<BackupSnapshot, ApiError> {
     let (local, directory, now_ms) = (&node.local, &node.directory, now_ms());
-    let state = match directory.level(Read::Fresh).await? < Level::BACKUP {
-        true => cluster_directory::BackupState::default(),
-        false => without_absent_nodes(local, directory.backup(Read::Fresh).await?, now_ms),
+    let state = if directory.level(Read::Fresh).await? < Level::BACKUP {
+        cluster_directory::BackupState::default()
+    } else {
+        without_absent_nodes(local, directory.backup(Read::Fresh).await?, now_ms)
     };
     let previous = node.backup.borrow();
     Ok(previous.next_snapshot(state, previous.behind_s.clone(), now_ms))

@@ -62,9 +62,10 @@ pub(super) async fn records(node: CallContext, call: GetDnsRecords) -> Result<Dn
         config.inbound.map(|inbound| inbound.resolvers),
         config.outbound.map(|outbound| outbound.resolvers),
     ];
-    let findings = match call.is_checked {
-        true => check(site, resolvers.into_iter().flatten().flatten().next()).await?,
-        false => Vec::new(),
+    let findings = if call.is_checked {
+        check(site, resolvers.into_iter().flatten().flatten().next()).await?
+    } else {
+        Vec::new()
     };
     Ok(DnsReport { sections, findings })
 }

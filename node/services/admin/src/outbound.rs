@@ -87,9 +87,10 @@ pub(super) async fn get(node: CallContext, call: GetOutboundSettings) -> Result<
         return Ok(None);
     }
     let settings = node.directory.outbound_settings(account, Read::Fresh).await?;
-    match settings == OutboundSettings::default() {
-        true => Ok(None),
-        false => row(&node, account, settings).await.map(Some),
+    if settings == OutboundSettings::default() {
+        Ok(None)
+    } else {
+        row(&node, account, settings).await.map(Some)
     }
 }
 

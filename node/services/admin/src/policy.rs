@@ -48,9 +48,10 @@ pub(super) async fn get(node: CallContext, _: GetPolicy) -> Result<PolicyRow, Ap
         default_domain: policy.default_domain.as_ref().map(ToString::to_string),
         postmaster,
         time_zone: policy.time_zone,
-        foreign_from: match policy.refuses_foreign_from {
-            true => ForeignFromRule::Refuse,
-            false => ForeignFromRule::Warn,
+        foreign_from: if policy.refuses_foreign_from {
+            ForeignFromRule::Refuse
+        } else {
+            ForeignFromRule::Warn
         },
         send_as_hosts: policy.send_as_hosts,
     })

@@ -85,11 +85,12 @@ fn warnings(script: Option<&Script>, is_upgraded: bool) -> Vec<String> {
 }
 
 async fn ensure_exists(account: &Account, name: &str) -> Result<(), ApiError> {
-    match account.scripts(Freshness::Latest).await?.contains(name) {
-        true => Ok(()),
-        false => Err(ApiError::refused(format_args!(
+    if account.scripts(Freshness::Latest).await?.contains(name) {
+        Ok(())
+    } else {
+        Err(ApiError::refused(format_args!(
             "the account has no script {name:?}: see holdfast sieve list"
-        ))),
+        )))
     }
 }
 

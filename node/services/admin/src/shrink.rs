@@ -28,10 +28,11 @@ pub(super) async fn remove_node(node: CallContext, call: RemoveNode) -> Result<R
     // The groups already run without an unresponsive node.
     let give_up = call.accept_risk || call.refuse && node.local.replicator.health().dead.contains(&id);
     if !give_up {
-        impact.ensure_no_replicas(&match call.refuse {
+        impact.ensure_no_replicas(&if call.refuse {
             // During a drain, the compromised node would stay in the cluster.
-            true => "To lock it out at once, add".to_owned(),
-            false => drain_first_advice("node", &call.node),
+            "To lock it out at once, add".to_owned()
+        } else {
+            drain_first_advice("node", &call.node)
         })?;
     }
     impact
@@ -54,11 +55,12 @@ pub(super) async fn remove_shelf(node: CallContext, call: RemoveShelf) -> Result
     );
     let Some(shelf) = entry.shelf(&call.shelf).map(|shelf| shelf.id) else {
         let mut removed = topology.removed_shelves.iter();
-        return match removed.any(|shelf| shelf.node == entry.id && shelf.name == call.shelf) {
-            true => Ok(already_removed(&node)),
-            false => Err(ApiError::not_found(format_args!(
+        return if removed.any(|shelf| shelf.node == entry.id && shelf.name == call.shelf) {
+            Ok(already_removed(&node))
+        } else {
+            Err(ApiError::not_found(format_args!(
                 "there is no shelf {name}: holdfast shelf list shows all"
-            ))),
+            )))
         };
     };
     // For a node's last shelf, neither a drain nor --accept-risk would help.

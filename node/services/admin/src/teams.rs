@@ -186,9 +186,12 @@ async fn save(directory: &Directory, call: ChangeTeam) -> Result<Done, ApiError>
         || call.gid_number.is_some()
         || [call.add, call.remove] != <[TeamMembers; 2]>::default();
     let result = replace_addresses(directory, &name, &current, &wanted).await;
-    result.map_err(|error| match has_changed {
-        true => ApiError::uncertain(format_args!("the team is saved, but not its addresses: {error}")),
-        false => error,
+    result.map_err(|error| {
+        if has_changed {
+            ApiError::uncertain(format_args!("the team is saved, but not its addresses: {error}"))
+        } else {
+            error
+        }
     })?;
     Ok(Done {})
 }

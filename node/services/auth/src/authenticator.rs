@@ -438,9 +438,10 @@ impl Authenticator {
             return Err(LoginError::Stopped);
         }
         let trust = self.state().throttle.trust_level(&attempt, now());
-        let verified = match is_repeat {
-            true => None,
-            false => self.verify_proof(local_record.as_ref(), proof, trust).await?,
+        let verified = if is_repeat {
+            None
+        } else {
+            self.verify_proof(local_record.as_ref(), proof, trust).await?
         };
         let outcome = self.decide(name, proof, local_record.as_ref(), verified, trust).await;
         if matches!(outcome, Err(LoginError::Denied))
@@ -530,16 +531,18 @@ impl Authenticator {
     ) {
         let [client, site, _] = attempt.networks;
         let account_permit = self.account_queues.acquire((client, attempt.target)).await;
-        let delay = match is_repetition {
-            true => INITIAL_DELAY,
-            false => self.state().throttle.delay(attempt, now()),
+        let delay = if is_repetition {
+            INITIAL_DELAY
+        } else {
+            self.state().throttle.delay(attempt, now())
         };
         if !delay.is_zero() {
             tokio::time::sleep(delay).await;
         }
-        match attempt.is_known || is_repetition {
-            true => (account_permit, None),
-            false => (account_permit, Some(self.site_queues.acquire(site).await)),
+        if attempt.is_known || is_repetition {
+            (account_permit, None)
+        } else {
+            (account_permit, Some(self.site_queues.acquire(site).await))
         }
     }
 
@@ -586,9 +589,10 @@ impl Authenticator {
             let reason = "the SCRAM client was sent the salt of an earlier password".to_owned();
             return Err(Unavailable { reason }.into());
         }
-        let verified = match has_same_secrets(local_record, fresh.as_ref()) {
-            true => verified,
-            false => self.verify_proof(fresh.as_ref(), proof, trust).await?,
+        let verified = if has_same_secrets(local_record, fresh.as_ref()) {
+            verified
+        } else {
+            self.verify_proof(fresh.as_ref(), proof, trust).await?
         };
         let (record, verified) = fresh.zip(verified).ok_or(LoginError::Denied)?;
         ensure_may_use_proof(&record, proof, verified)?;

@@ -149,9 +149,10 @@ impl Issuer {
             cache = self.cache.borrow().clone();
         }
         let candidates = cache.keys.iter().filter(|key| key.matches(&header));
-        let mut refusal = match cache.is_current && cache.fetch_started >= Some(received_at) {
-            true => invalid("the issuer does not have its key"),
-            false => LoginError::NoIssuerKeys,
+        let mut refusal = if cache.is_current && cache.fetch_started >= Some(received_at) {
+            invalid("the issuer does not have its key")
+        } else {
+            LoginError::NoIssuerKeys
         };
         for key in candidates.take(ISSUER_KEYS_TRIED_MAX) {
             match jsonwebtoken::decode::<Value>(token, &key.public, &self.validation(&header, audience)) {

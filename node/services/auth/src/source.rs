@@ -76,9 +76,10 @@ impl Authenticator {
             Ok(SourceAnswer::Accepted { changed_ms }) => {
                 let changed_ms = changed_ms.filter(|_| stops_access);
                 let previous = previous_password(record, link, changed_ms, has_grace);
-                return match self.is_one_of(previous, password).await? {
-                    true => Ok(false),
-                    false => self.store_new_password(record, link, password, changed_ms).await,
+                return if self.is_one_of(previous, password).await? {
+                    Ok(false)
+                } else {
+                    self.store_new_password(record, link, password, changed_ms).await
                 };
             }
             Ok(answer @ (SourceAnswer::Refused | SourceAnswer::RefusedWithoutTime | SourceAnswer::LockedOut)) => {
@@ -97,9 +98,10 @@ impl Authenticator {
             return Ok(true);
         }
         // A wrong password must count as one, or it could be guessed without a limit while the source is down.
-        match link.verified_ms.is_some() && !is_stored {
-            true => Ok(false),
-            false => Err(error.into()),
+        if link.verified_ms.is_some() && !is_stored {
+            Ok(false)
+        } else {
+            Err(error.into())
         }
     }
 

@@ -78,9 +78,10 @@ pub async fn archive_base(
     for index in lost {
         // Every replica has already been asked for this blob once, so a replica that is unreachable now does not block the base
         // snapshot.
-        let records = match is_replica_unreachable {
-            true => Err(BackupReadError::Unreachable(index)),
-            false => reader.blobs(&state, &[index]).await,
+        let records = if is_replica_unreachable {
+            Err(BackupReadError::Unreachable(index))
+        } else {
+            reader.blobs(&state, &[index]).await
         };
         is_replica_unreachable = matches!(records, Err(BackupReadError::Unreachable(_)));
         let records = if is_replica_unreachable {

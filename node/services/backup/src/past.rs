@@ -160,9 +160,10 @@ impl PastGroup {
             task.app = Arc::new(kept);
         }
         let past = Self::replay(reader, task, scratch, |_, _| {}).await?;
-        match past.replay.position() == position {
-            true => Ok(past),
-            false => Err(unreachable_error(position)),
+        if past.replay.position() == position {
+            Ok(past)
+        } else {
+            Err(unreachable_error(position))
         }
     }
 

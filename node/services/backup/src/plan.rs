@@ -100,9 +100,10 @@ impl PlanInputs<'_> {
 
     /// Whether this node archives the log now.
     pub(super) fn wants_log(&self, waited: WaitTimes) -> bool {
-        let interval = match self.is_urgent() {
-            true => Duration::ZERO,
-            false => self.log_interval(),
+        let interval = if self.is_urgent() {
+            Duration::ZERO
+        } else {
+            self.log_interval()
         };
         let may_start = self.is_first_rank() || waited.log >= interval + takeover_delay(self.rank);
         self.has_entries() && self.log_loss.is_none() && may_start && waited.since_log >= interval

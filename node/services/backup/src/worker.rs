@@ -58,9 +58,10 @@ impl Worker for BackupWorker {
             loop {
                 let applied = replicator.applied(GroupId::SYSTEM);
                 self.refresh(&mut worker_state, applied).await;
-                let pause = match self.round(&mut worker_state) {
-                    true => BACKUP_REPORT_INTERVAL,
-                    false => BACKUP_CHECK_INTERVAL,
+                let pause = if self.round(&mut worker_state) {
+                    BACKUP_REPORT_INTERVAL
+                } else {
+                    BACKUP_CHECK_INTERVAL
                 };
                 tokio::select! {
                     () = next_poll(pause) => {}

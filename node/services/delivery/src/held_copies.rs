@@ -178,11 +178,12 @@ async fn group_if_held(
 
 /// A hold is in the directory a moment before it is in the account's group, which keeps nothing until then.
 fn ensure_kept(was_kept: Result<bool, StoreError>) -> Result<(), StoreError> {
-    match was_kept.map_err(unavailable)? {
-        true => Ok(()),
-        false => Err(unavailable(
+    if was_kept.map_err(unavailable)? {
+        Ok(())
+    } else {
+        Err(unavailable(
             "the settings of the account have not reached its group yet",
-        )),
+        ))
     }
 }
 

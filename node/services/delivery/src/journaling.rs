@@ -275,12 +275,13 @@ impl<'a> Journaling<'a> {
                 signing.push(&bytes);
             }
             writer.push(&bytes).await?;
-            next = match tail.is_some() {
-                true => match chunks.next().await {
+            next = if tail.is_some() {
+                match chunks.next().await {
                     Some(chunk) => Some(chunk.map_err(unavailable)?.to_vec()),
                     None => tail.take(),
-                },
-                false => None,
+                }
+            } else {
+                None
             };
         }
         let body = writer.finish().await?;
@@ -302,9 +303,10 @@ impl<'a> Journaling<'a> {
             is_utf8: false,
             prefix: signatures.into_bytes(),
             // Until an upgrade is finished, a report can expire like any notification.
-            originator: match self.store.level(group) >= Level::HOLDS {
-                true => Originator::Journal,
-                false => Originator::Cluster,
+            originator: if self.store.level(group) >= Level::HOLDS {
+                Originator::Journal
+            } else {
+                Originator::Cluster
             },
             dsn_target: DsnTarget::Nobody,
         };

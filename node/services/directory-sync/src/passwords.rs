@@ -125,9 +125,10 @@ impl PasswordChecker {
 /// What the result of a bind means, given the entry as it was just before.
 pub(crate) fn answer(entry: Option<&Entry>, is_accepted: bool, now_ms: u64) -> SourceAnswer {
     let Some(login) = entry.map(LoginState::read) else {
-        return match is_accepted {
-            true => SourceAnswer::Unidentified,
-            false => SourceAnswer::Refused,
+        return if is_accepted {
+            SourceAnswer::Unidentified
+        } else {
+            SourceAnswer::Refused
         };
     };
     match changed_ms(login.password, now_ms) {

@@ -176,9 +176,10 @@ pub(crate) fn person(config: &LdapSourceConfig, id: SourceId, entry: &Entry, now
         dn: entry.dn.clone(),
         addresses: fields.addresses(&config.address_attributes),
         password_changed_ms: changed_ms(login.password, now_ms),
-        status: match login.blocks_login(now_ms) {
-            true => SourceStatus::Blocked,
-            false => SourceStatus::Active,
+        status: if login.blocks_login(now_ms) {
+            SourceStatus::Blocked
+        } else {
+            SourceStatus::Active
         },
         is_missing: false,
         reset_ms: None,
@@ -245,9 +246,10 @@ impl<'a> Fields<'a> {
 
     fn uid(&mut self, attribute: &str) -> Option<String> {
         let uid = self.text("uid", &[attribute]).filter(|uid| !uid.is_empty())?;
-        match uid.contains(char::is_whitespace) {
-            true => self.flaw(format!("the uid {uid:?} contains blanks")),
-            false => Some(uid),
+        if uid.contains(char::is_whitespace) {
+            self.flaw(format!("the uid {uid:?} contains blanks"))
+        } else {
+            Some(uid)
         }
     }
 
@@ -286,9 +288,10 @@ impl<'a> Fields<'a> {
 
     fn team_name(&mut self) -> Option<String> {
         let name = entry_name(&self.text("name", &["cn"])?).ok()?;
-        match (1..=ENTRY_NAME_BYTES_MAX).contains(&name.len()) {
-            true => Some(name),
-            false => self.flaw(format!("the cn does not have 1 to {ENTRY_NAME_BYTES_MAX} bytes")),
+        if (1..=ENTRY_NAME_BYTES_MAX).contains(&name.len()) {
+            Some(name)
+        } else {
+            self.flaw(format!("the cn does not have 1 to {ENTRY_NAME_BYTES_MAX} bytes"))
         }
     }
 

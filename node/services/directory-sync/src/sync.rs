@@ -201,9 +201,10 @@ impl SourceSync {
         let snapshot = Box::pin(Snapshot::read(&self.servers, level)).await?;
         tally.found(&snapshot);
         let state = State::read(&self.directory, &snapshot, level).await?;
-        let percent_max = match options.accepts_removals {
-            true => 100,
-            false => self.servers.config.removals_percent_max,
+        let percent_max = if options.accepts_removals {
+            100
+        } else {
+            self.servers.config.removals_percent_max
         };
         let plan = spawn_blocking(move || plan(&snapshot, &state, percent_max, options.is_manual)).await?;
         tally.planned(&plan);

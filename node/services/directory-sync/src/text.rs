@@ -8,9 +8,10 @@ use crate::limits::SYNC_LINE_BYTES_MAX;
 pub(crate) fn printable(text: &str) -> String {
     let mut printable = String::with_capacity(text.len());
     for letter in text.chars() {
-        match is_control(letter) {
-            true => printable.extend(letter.to_string().bytes().map(|byte| format!("\\{byte:02X}"))),
-            false => printable.push(letter),
+        if is_control(letter) {
+            printable.extend(letter.to_string().bytes().map(|byte| format!("\\{byte:02X}")))
+        } else {
+            printable.push(letter)
         }
     }
     printable

@@ -102,9 +102,10 @@ impl Signing {
     }
 
     fn end_line(&mut self) {
-        match replace(&mut self.is_line_empty, true) {
-            true => self.filter = None,
-            false => self.filter_header(CRLF),
+        if replace(&mut self.is_line_empty, true) {
+            self.filter = None;
+        } else {
+            self.filter_header(CRLF)
         }
     }
 

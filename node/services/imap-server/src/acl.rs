@@ -162,9 +162,10 @@ async fn grantee_of(directory: &Directory, identifier: &str, owner: &Address) ->
     if matches!(identifier, "anyone" | "authenticated") {
         return Ok(Some(Grantee::Everyone));
     }
-    let address = match identifier.contains('@') {
-        true => Address::new(identifier),
-        false => Address::of(identifier, owner.domain().clone()),
+    let address = if identifier.contains('@') {
+        Address::new(identifier)
+    } else {
+        Address::of(identifier, owner.domain().clone())
     };
     if let Ok(address) = address
         && let Some(account) = directory.account_of(&address, Read::Fresh).await?

@@ -63,9 +63,10 @@ impl Session {
         let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         if command.numbering == Numbering::Sequence {
             // Looking up the target fetched the latest position of its group. The feed may lag behind it.
-            let freshness = match target.account.id() == selected.view.account().id() {
-                true => Freshness::Seen,
-                false => Freshness::Latest,
+            let freshness = if target.account.id() == selected.view.account().id() {
+                Freshness::Seen
+            } else {
+                Freshness::Latest
             };
             selected
                 .report_updates(&mut self.channel, freshness, UpdateMode::NO_EXPUNGES)

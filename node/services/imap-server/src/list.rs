@@ -71,9 +71,12 @@ impl Session {
         patterns: &[ListPattern],
         options: &ListOptions,
     ) -> Result<(), Failure> {
-        let coverage = |level: &MailboxPath| match options.only_special {
-            true => Coverage::None,
-            false => coverage_of(patterns, options.only_subscribed, level),
+        let coverage = |level: &MailboxPath| {
+            if options.only_special {
+                Coverage::None
+            } else {
+                coverage_of(patterns, options.only_subscribed, level)
+            }
         };
         let hierarchy = self.hierarchy(root, &coverage, IfDown::UseEarlierList).await?;
         let listed = if options.only_subscribed {

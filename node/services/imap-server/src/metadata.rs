@@ -104,9 +104,10 @@ impl Session {
             (page, remaining) = remaining.split_at(values.len().clamp(1, remaining.len()));
             let mut entries = Vec::new();
             for (name, value) in page.iter().zip(values) {
-                let value = match *name == computed {
-                    true => computed_value(account, &self.context.directory, mailbox).await?,
-                    false => value.map(|value| value.0),
+                let value = if *name == computed {
+                    computed_value(account, &self.context.directory, mailbox).await?
+                } else {
+                    value.map(|value| value.0)
                 };
                 let octets = value.as_ref().map(Vec::len);
                 if request

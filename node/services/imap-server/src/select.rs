@@ -61,9 +61,10 @@ impl Session {
         };
         let zone = self.context.mail.zone.clone();
         let mut selected = Selected::open(&account, name, mode, zone, self.is_rev2).await?;
-        let listing = match self.is_rev2 {
-            true => Some(Box::pin(self.listing_of(path)).await?),
-            false => None,
+        let listing = if self.is_rev2 {
+            Some(Box::pin(self.listing_of(path)).await?)
+        } else {
+            None
         };
         if let Some(shares) = shares {
             let prefix = Prefix::of_path(self.machine.shared_root(), path);

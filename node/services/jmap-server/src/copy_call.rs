@@ -59,13 +59,14 @@ impl CopyArguments {
     }
 
     pub(crate) fn check_source_state(&self, current: &str) -> Result<()> {
-        match self
+        if self
             .if_from_in_state
             .as_ref()
             .is_none_or(|expected| expected == current)
         {
-            true => Ok(()),
-            false => Err(Failure::new("stateMismatch", "ifFromInState is not the current state")),
+            Ok(())
+        } else {
+            Err(Failure::new("stateMismatch", "ifFromInState is not the current state"))
         }
     }
 

@@ -322,9 +322,10 @@ async fn change(
 ) -> Result<(), Refused> {
     let identity = identity.ok_or_else(SetError::not_found)?;
     let Some(patch) = patch else {
-        return match identity.may_delete() {
-            true => identity.store(call, run, false).await,
-            false => Err(SetError::new("forbidden", "only an administrator can remove an address").into()),
+        return if identity.may_delete() {
+            identity.store(call, run, false).await
+        } else {
+            Err(SetError::new("forbidden", "only an administrator can remove an address").into())
         };
     };
     let changed = changed_properties(&identity.object(), patch_paths(patch)?)?;

@@ -181,12 +181,13 @@ impl Jmap {
     }
 
     fn account_of(&self, user: &User) -> Result<Account, Problem> {
-        match self.delivery.store.supports_change_log(user.group) {
-            true => Ok(self.access.own(user.account, user.group)),
-            false => Err(Problem::status(
+        if self.delivery.store.supports_change_log(user.group) {
+            Ok(self.access.own(user.account, user.group))
+        } else {
+            Err(Problem::status(
                 503,
                 "JMAP works once the administrator has finished the upgrade",
-            )),
+            ))
         }
     }
 }

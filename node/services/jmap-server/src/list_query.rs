@@ -167,10 +167,8 @@ impl ListQuery {
         let mut keyed = Vec::from_iter(objects.into_iter().map(|object| (keys_of(&object), object)));
         keyed.sort_by(|(one, _), (other, _)| {
             let orders = one.iter().zip(other).zip(&self.order);
-            let mut orders = orders.map(|((one, other), (_, is_descending))| match is_descending {
-                true => other.cmp(one),
-                false => one.cmp(other),
-            });
+            let mut orders = orders
+                .map(|((one, other), (_, is_descending))| if is_descending { other.cmp(one) } else { one.cmp(other) });
             orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
         });
         keyed.into_iter().map(|(_, object)| object).collect()

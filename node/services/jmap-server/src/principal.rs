@@ -308,9 +308,10 @@ pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Resu
 /// The directory has no log, so this and the next method answer only for the current state.
 pub(crate) async fn changes(call: &mut Call<'_>, arguments: Arguments) -> Result {
     let since = ChangesArguments::take(arguments)?.since;
-    match Listing::read(call).await?.state == since {
-        true => Ok(no_changes(&since)),
-        false => Err(Failure::cannot_calculate_changes()),
+    if Listing::read(call).await?.state == since {
+        Ok(no_changes(&since))
+    } else {
+        Err(Failure::cannot_calculate_changes())
     }
 }
 

@@ -90,9 +90,10 @@ fn invalid(cause: String) -> SetError {
 
 /// IMAP can open a mailbox with `r` alone, so such a grant must not look as if it gave no access.
 fn shown(granted: Rights) -> Rights {
-    match granted.contains(Rights::READ) {
-        true => granted | Rights::LOOKUP,
-        false => granted,
+    if granted.contains(Rights::READ) {
+        granted | Rights::LOOKUP
+    } else {
+        granted
     }
 }
 
@@ -107,9 +108,10 @@ impl RightNames {
 
     pub(crate) fn share_with(&self, grants: &[Grant]) -> Value {
         let entry = |grant: &Grant| (principal_id(grant.grantee), self.object(shown(grant.rights)));
-        match grants.is_empty() {
-            true => Value::Null,
-            false => Value::Object(grants.iter().map(entry).collect()),
+        if grants.is_empty() {
+            Value::Null
+        } else {
+            Value::Object(grants.iter().map(entry).collect())
         }
     }
 

@@ -103,9 +103,10 @@ impl StateFormat {
 
     /// `None` also for a state of another view.
     pub(crate) fn parse(&self, text: &str) -> Option<LogState> {
-        let text = match self.version.is_empty() {
-            true => text,
-            false => text.rsplit_once('_')?.0,
+        let text = if self.version.is_empty() {
+            text
+        } else {
+            text.rsplit_once('_')?.0
         };
         parse(text.strip_suffix(&self.suffix)?)
     }

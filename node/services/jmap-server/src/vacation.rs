@@ -49,9 +49,10 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         .into_keys()
         .for_each(|id| response.create(id, Err(singleton())));
     for (id, patch) in set.update {
-        let result = match id == ID {
-            true => for_object(update(call, &mut run, patch).await)?,
-            false => Err(SetError::not_found()),
+        let result = if id == ID {
+            for_object(update(call, &mut run, patch).await)?
+        } else {
+            Err(SetError::not_found())
         };
         response.update(id, result);
     }

@@ -42,9 +42,10 @@ impl View {
     }
 
     pub(crate) async fn without_settings(account: &Account) -> Result<Self> {
-        let rights = match account.is_shared() {
-            true => Box::pin(account.rights(Freshness::Seen)).await?,
-            false => AccountRights::OWNER,
+        let rights = if account.is_shared() {
+            Box::pin(account.rights(Freshness::Seen)).await?
+        } else {
+            AccountRights::OWNER
         };
         Ok(Self {
             rights,

@@ -25,9 +25,10 @@ impl Session {
         self.identity = Identity::Anonymous;
         if bind.password.expose().is_empty() {
             // A website would take success for proof of the name (RFC 4513 section 5.1.2).
-            return match bind.name.is_empty() {
-                true => Ok(()),
-                false => Err(Code::UnwillingToPerform.because("a bind with a name needs a password")),
+            return if bind.name.is_empty() {
+                Ok(())
+            } else {
+                Err(Code::UnwillingToPerform.because("a bind with a name needs a password"))
             };
         }
         self.require_confidentiality()?;
@@ -42,9 +43,10 @@ impl Session {
     }
 
     pub(crate) fn require_confidentiality(&self) -> Result<(), Outcome> {
-        match accepts_passwords(&self.channel.connection, &self.context.session) {
-            true => Ok(()),
-            false => Err(Code::ConfidentialityRequired.because("use StartTLS or LDAPS to send a password")),
+        if accepts_passwords(&self.channel.connection, &self.context.session) {
+            Ok(())
+        } else {
+            Err(Code::ConfidentialityRequired.because("use StartTLS or LDAPS to send a password"))
         }
     }
 
@@ -148,23 +150,21 @@ impl LdapContext {
         password: &Secret,
         peer: IpAddr,
     ) -> Result<LoggedIn, LoginError> {
-        let user = match self.is_website(peer) {
-            true => {
-                self.session
-                    .auth
-                    .log_in_at_website(purpose, &name.text, password, peer)
-                    .await?
-            }
-            false => {
-                self.session
-                    .auth
-                    .log_in_for(purpose, &name.text, password, peer)
-                    .await?
-            }
+        let user = if self.is_website(peer) {
+            self.session
+                .auth
+                .log_in_at_website(purpose, &name.text, password, peer)
+                .await?
+        } else {
+            self.session
+                .auth
+                .log_in_for(purpose, &name.text, password, peer)
+                .await?
         };
-        match name.account.is_none_or(|account| account == user.account) {
-            true => Ok(user),
-            false => Err(LoginError::Denied),
+        if name.account.is_none_or(|account| account == user.account) {
+            Ok(user)
+        } else {
+            Err(LoginError::Denied)
         }
     }
 

@@ -54,9 +54,10 @@ impl Worker for LdapFollower {
                     }
                 };
                 let deadline = Instant::now() + RELOAD_PAUSE_MAX;
-                match pause.is_zero() {
-                    true => next_poll(TREE_POLL_INTERVAL).await,
-                    false => sleep(pause.clamp(TREE_POLL_INTERVAL, RELOAD_PAUSE_MAX)).await,
+                if pause.is_zero() {
+                    next_poll(TREE_POLL_INTERVAL).await
+                } else {
+                    sleep(pause.clamp(TREE_POLL_INTERVAL, RELOAD_PAUSE_MAX)).await
                 }
                 // A small tree is cheap enough to follow an import.
                 if pause > IMPORT_CHECK_INTERVAL {

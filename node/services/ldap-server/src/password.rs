@@ -70,9 +70,10 @@ impl LdapContext {
             .login_record(&name.text, Read::Fresh)
             .await
             .map_err(|_| try_later())?;
-        match record.map(|record| record.account) == own.account {
-            true => Ok(()),
-            false => Err(Code::InsufficientAccessRights.because("you can change only your own password")),
+        if record.map(|record| record.account) == own.account {
+            Ok(())
+        } else {
+            Err(Code::InsufficientAccessRights.because("you can change only your own password"))
         }
     }
 

@@ -56,13 +56,12 @@ impl Session {
     pub(crate) async fn compare(&mut self, compare: Compare) -> Result<Outcome, Outcome> {
         let (tree, viewer) = self.view(&compare.entry, Scope::Base).await?;
         let outcome = tree.compare(&compare, viewer, Effort::Quick);
-        match needs_more_effort(&outcome, viewer) {
-            true => {
-                self.context
-                    .run_heavy(move || tree.compare(&compare, viewer, Effort::Full))
-                    .await
-            }
-            false => Ok(outcome),
+        if needs_more_effort(&outcome, viewer) {
+            self.context
+                .run_heavy(move || tree.compare(&compare, viewer, Effort::Full))
+                .await
+        } else {
+            Ok(outcome)
         }
     }
 

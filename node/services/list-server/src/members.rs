@@ -183,21 +183,22 @@ impl List {
     pub(crate) fn refusal_of(&self, address: &Address) -> Option<AddOutcome> {
         let base = address.split_detail().map_or_else(|| address.clone(), |(base, _)| base);
         let is_own = self.addresses.contains(&base) || self.role_at(address).0 != mail_model::ListRole::Post;
-        match is_own || self.addresses.contains(address) {
-            true => Some(AddOutcome::OwnAddress),
-            false => self
-                .banned
+        if is_own || self.addresses.contains(address) {
+            Some(AddOutcome::OwnAddress)
+        } else {
+            self.banned
                 .get_or_init(|| self.settings.banned())
                 .matches(address)
-                .then_some(AddOutcome::Banned),
+                .then_some(AddOutcome::Banned)
         }
     }
 
     pub(crate) async fn check_room(&self, new_members: usize) -> Result<(), ListError> {
         let (totals, _) = self.account.list_state(Freshness::Seen).await?;
-        match totals.members as usize + new_members <= MEMBERS_MAX {
-            true => Ok(()),
-            false => Err(ListError::Refused(RefusalReason::TooManyMembers)),
+        if totals.members as usize + new_members <= MEMBERS_MAX {
+            Ok(())
+        } else {
+            Err(ListError::Refused(RefusalReason::TooManyMembers))
         }
     }
 }

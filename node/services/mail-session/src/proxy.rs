@@ -105,9 +105,10 @@ pub async fn relay(channel: &mut Channel, session: ProxiedSession, mut input: By
             break;
         }
         let write = async {
-            match has_input {
-                true => to_server.write(&input).await.map(Some),
-                false => to_server.flush().await.map(|()| None),
+            if has_input {
+                to_server.write(&input).await.map(Some)
+            } else {
+                to_server.flush().await.map(|()| None)
             }
         };
         tokio::select! {

@@ -134,13 +134,15 @@ impl KeyRotator {
         let inventory = self.local.machines.current();
         let keys = self.local.key.keys();
         let decryption_keys = keys.decryption_keys()?;
-        let certificate_keys = match self.local.machines.has_reached(Level::SERVICE_ADDRESSES) {
-            true => Some(self.open(SecretName::CertificateKeys, &decryption_keys).await?),
-            false => None,
+        let certificate_keys = if self.local.machines.has_reached(Level::SERVICE_ADDRESSES) {
+            Some(self.open(SecretName::CertificateKeys, &decryption_keys).await?)
+        } else {
+            None
         };
-        let srs = match self.local.machines.has_reached(Level::OUTBOUND_MAIL) {
-            true => Some(self.open(SecretName::SrsKeys, &decryption_keys).await?),
-            false => None,
+        let srs = if self.local.machines.has_reached(Level::OUTBOUND_MAIL) {
+            Some(self.open(SecretName::SrsKeys, &decryption_keys).await?)
+        } else {
+            None
         };
         if let Some(srs) = &srs {
             (self.srs_keys)(srs.bytes(), srs.created_ms());

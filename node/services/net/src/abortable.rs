@@ -31,9 +31,10 @@ impl StreamAborter {
 
     fn check_not_aborted(&self, context: &Context<'_>) -> io::Result<()> {
         self.waker.register(context.waker());
-        match self.is_aborted() {
-            true => Err(io::ErrorKind::ConnectionAborted.into()),
-            false => Ok(()),
+        if self.is_aborted() {
+            Err(io::ErrorKind::ConnectionAborted.into())
+        } else {
+            Ok(())
         }
     }
 }

@@ -161,9 +161,10 @@ fn successful((head, body): (response::Parts, Bytes)) -> anyhow::Result<(HeaderM
 fn percent_encode(text: &str) -> String {
     let mut encoded = String::with_capacity(text.len());
     for byte in text.bytes() {
-        match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
-            true => encoded.push(char::from(byte)),
-            false => write!(encoded, "%{byte:02X}").expect("writing to a string succeeds"),
+        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+            encoded.push(char::from(byte))
+        } else {
+            write!(encoded, "%{byte:02X}").expect("writing to a string succeeds")
         }
     }
     encoded

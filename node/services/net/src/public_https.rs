@@ -88,9 +88,10 @@ impl HttpsUrl {
     }
 
     fn authority(&self) -> String {
-        match self.port == Listener::Https.standard_port() {
-            true => self.host.clone(),
-            false => format!("{}:{}", self.host, self.port),
+        if self.port == Listener::Https.standard_port() {
+            self.host.clone()
+        } else {
+            format!("{}:{}", self.host, self.port)
         }
     }
 
@@ -157,9 +158,10 @@ impl Connector for SystemConnector {
                 .flat_map(|answer| answer.addresses())
                 .take(PUBLIC_ADDRESSES_MAX / 2);
             let addresses = Vec::from_iter(first.chain(v6.iter().flat_map(|answer| answer.addresses())));
-            match addresses.is_empty() && (v4.is_err() || v6.is_err()) {
-                true => Err(io::Error::other("the DNS lookup has failed")),
-                false => Ok(addresses),
+            if addresses.is_empty() && (v4.is_err() || v6.is_err()) {
+                Err(io::Error::other("the DNS lookup has failed"))
+            } else {
+                Ok(addresses)
             }
         })
     }
@@ -248,9 +250,10 @@ impl PublicClient {
         };
         addresses.retain(|address| is_public(*address) || self.allowed_networks.contains(*address));
         addresses.truncate(PUBLIC_ADDRESSES_MAX);
-        match addresses.is_empty() {
-            true => Err(RequestError::NoPublicAddress),
-            false => Ok(addresses),
+        if addresses.is_empty() {
+            Err(RequestError::NoPublicAddress)
+        } else {
+            Ok(addresses)
         }
     }
 

@@ -121,9 +121,10 @@ impl<P: OutboundEnv> SendTask<P> {
 
     async fn send_dsn(&self, pending: PendingDsn) -> Result<(), NotifyError> {
         let PendingDsn { number, kind } = pending;
-        let addressee = match self.entry.row.recipients.iter().any(|to| pending.lists(to)) {
-            true => self.addressee(kind).await?,
-            false => None,
+        let addressee = if self.entry.row.recipients.iter().any(|to| pending.lists(to)) {
+            self.addressee(kind).await?
+        } else {
+            None
         };
         // The daily DSN does not count as a bounce of this message.
         let is_bounced =
@@ -140,9 +141,10 @@ impl<P: OutboundEnv> SendTask<P> {
         let bytes = &self
             .compose_dsn(pending, is_retained, &id_suffix, &addressee, date)
             .await?;
-        let key = match addressee.is_daily {
-            true => self.entry.daily_key(),
-            false => self.entry.dsn_key(&id_suffix),
+        let key = if addressee.is_daily {
+            self.entry.daily_key()
+        } else {
+            self.entry.dsn_key(&id_suffix)
         };
         let dsn_message = GeneratedMessage { bytes, date, key };
         self.context

@@ -267,9 +267,10 @@ impl<P: OutboundEnv> QueueRunner<P> {
         {
             let requested_at = Instant::now();
             for (claim_id, is_renewed) in claim_ids.iter().zip(self.queue.renew(claim_ids.to_vec()).await?) {
-                match is_renewed {
-                    true => self.claims.record_renewal(claim_id, requested_at),
-                    false => self.claims.expire(claim_id),
+                if is_renewed {
+                    self.claims.record_renewal(claim_id, requested_at)
+                } else {
+                    self.claims.expire(claim_id)
                 }
             }
         }

@@ -61,9 +61,10 @@ impl Principal {
         }
         let (person, address) = (account.person.as_ref(), account.addresses.first()?);
         let name = person.map(|person| person.name.clone()).filter(|name| !name.is_empty());
-        let kind = match account.kind.is_shared() {
-            true => PrincipalKind::SharedAccount,
-            false => PrincipalKind::Person,
+        let kind = if account.kind.is_shared() {
+            PrincipalKind::SharedAccount
+        } else {
+            PrincipalKind::Person
         };
         let name = name.unwrap_or_else(|| address.to_string());
         Some(Self {

@@ -29,11 +29,12 @@ impl RecordedResults {
         for field in reader.finish() {
             let value = String::from_utf8_lossy(&field.value);
             let statements = Vec::from_iter(value.split(';').map(|text| Vec::from_iter(text.split_whitespace())));
-            match field.name.starts_with(b"X") {
-                true => results.add_filter(&statements),
-                false => statements
+            if field.name.starts_with(b"X") {
+                results.add_filter(&statements)
+            } else {
+                statements
                     .iter()
-                    .for_each(|words| is_denied_by_spf |= results.add_check(words, sender_domain)),
+                    .for_each(|words| is_denied_by_spf |= results.add_check(words, sender_domain))
             }
         }
         // Anybody can replay a signed message with any sender address of its domain.

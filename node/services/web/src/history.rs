@@ -204,9 +204,10 @@ mod tests {
             time_ms: time_s * 1_000,
             node: NodeId([node; 16]),
             kind: kind.to_owned(),
-            subject: match kind.starts_with("shelf") {
-                true => Subject::Shelf(ShelfId([about; 16])),
-                false => Subject::Node(NodeId([about; 16])),
+            subject: if kind.starts_with("shelf") {
+                Subject::Shelf(ShelfId([about; 16]))
+            } else {
+                Subject::Node(NodeId([about; 16]))
             },
             text: "ann@a.org".to_owned(),
             evidence: Vec::new(),

@@ -20,9 +20,10 @@ pub(super) fn split_by_host(names: Vec<Domain>, named: Router, others: Router) -
     }
     Router::new().fallback(move |request: Request| {
         let host = requested_host(request.uri(), request.headers());
-        let routes = match host.is_some_and(|host| names.contains(&host)) {
-            true => named.clone(),
-            false => others.clone(),
+        let routes = if host.is_some_and(|host| names.contains(&host)) {
+            named.clone()
+        } else {
+            others.clone()
         };
         TowerToHyperService::new(routes).call(request)
     })
@@ -35,9 +36,10 @@ pub(super) fn split_off_console(config: &ConsoleConfig, console: Router, others:
         let client = request.extensions().get::<ClientAddress>();
         let is_admitted = client.is_some_and(|client| networks.admits(client.0));
         async move {
-            match is_admitted {
-                true => next.run(request).await,
-                false => refuse_network(request.uri().path()),
+            if is_admitted {
+                next.run(request).await
+            } else {
+                refuse_network(request.uri().path())
             }
         }
     });

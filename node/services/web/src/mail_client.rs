@@ -67,9 +67,10 @@ impl MailClients {
     }
 
     pub(crate) fn ensure_running(&self) -> Result<(), Denial> {
-        match *self.web.clients.stopping.borrow() {
-            true => Err(Denial::new(503, "the server is shutting down")),
-            false => Ok(()),
+        if *self.web.clients.stopping.borrow() {
+            Err(Denial::new(503, "the server is shutting down"))
+        } else {
+            Ok(())
         }
     }
 

@@ -18,13 +18,14 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(policy: Option<&Policy>) 
     };
     let (hosts, text) = (Arc::<[_]>::from_iter(policy.hosts()), policy.text());
     let handler = move |uri: Uri, headers: HeaderMap| async move {
-        let (result, status, body) = match requested_host(&uri, &headers).is_some_and(|name| hosts.contains(&name)) {
-            true => ("served", StatusCode::OK, text),
-            false => (
+        let (result, status, body) = if requested_host(&uri, &headers).is_some_and(|name| hosts.contains(&name)) {
+            ("served", StatusCode::OK, text)
+        } else {
+            (
                 "unknown-host",
                 StatusCode::NOT_FOUND,
                 "This host has no MTA-STS policy.\n".to_owned(),
-            ),
+            )
         };
         metrics::counter!("holdfast_mta_sts_requests_total", "result" => result).increment(1);
         (status, body)

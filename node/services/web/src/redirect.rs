@@ -50,9 +50,10 @@ pub(super) fn routes(origin: Option<Origin>) -> Router {
 
 fn redirect(method: &Method, location: String) -> Response {
     // Outlook follows only 302, and only 307 keeps the body of a POST.
-    let status = match method.is_safe() {
-        true => StatusCode::FOUND,
-        false => StatusCode::TEMPORARY_REDIRECT,
+    let status = if method.is_safe() {
+        StatusCode::FOUND
+    } else {
+        StatusCode::TEMPORARY_REDIRECT
     };
     (status, [(header::LOCATION, location)]).into_response()
 }

@@ -120,9 +120,12 @@ async fn page(State(client): State<Arc<Client>>, visitor: Visitor, request: Part
 
 fn sign_in_url(uri: &Uri) -> String {
     // The sign-in leads back only to a plain path, but a `mailto:` link or a search can have any text. The client decodes it.
-    let encode = |byte: u8| match byte.is_ascii_alphanumeric() || b"-_~%/=".contains(&byte) {
-        true => char::from(byte).to_string(),
-        false => format!("%{byte:02X}"),
+    let encode = |byte: u8| {
+        if byte.is_ascii_alphanumeric() || b"-_~%/=".contains(&byte) {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
     };
     match String::from_iter(uri.path().bytes().map(encode)).as_str() {
         "/" => "/account/sign-in".to_owned(),

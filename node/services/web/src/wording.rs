@@ -4,8 +4,9 @@
 pub(super) fn capitalized(text: &str) -> String {
     let first_word = text.split(' ').next().unwrap_or_default();
     let is_word = first_word == "a" || first_word.len() > 1 && first_word.bytes().all(|byte| byte.is_ascii_lowercase());
-    match is_word && first_word != "holdfast" {
-        true => text[..1].to_ascii_uppercase() + &text[1..],
-        false => text.to_owned(),
+    if is_word && first_word != "holdfast" {
+        text[..1].to_ascii_uppercase() + &text[1..]
+    } else {
+        text.to_owned()
     }
 }

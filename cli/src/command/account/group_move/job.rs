@@ -154,9 +154,10 @@ impl Job {
             State::Waiting | State::Copying => return self.fail("somebody has requested a new move meanwhile"),
             State::Stopping | State::Unavailable => return,
         };
-        match group == self.from_group {
-            true => self.end(Outcome::Stopped),
-            false => self.fail(format!("too late to stop: the account has switched to group {group}")),
+        if group == self.from_group {
+            self.end(Outcome::Stopped)
+        } else {
+            self.fail(format!("too late to stop: the account has switched to group {group}"))
         }
     }
 

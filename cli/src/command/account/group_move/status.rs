@@ -22,9 +22,10 @@ pub(super) fn run(global: &Global, client: &AdminClient) -> anyhow::Result<ExitC
             empty_text: "no account is moving",
         })?;
     }
-    Ok(match moves.iter().any(needs_attention) {
-        true => NEEDS_ATTENTION.into(),
-        false => ExitCode::SUCCESS,
+    Ok(if moves.iter().any(needs_attention) {
+        NEEDS_ATTENTION.into()
+    } else {
+        ExitCode::SUCCESS
     })
 }
 

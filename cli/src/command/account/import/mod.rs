@@ -126,9 +126,10 @@ struct ChangedAccount {
 pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> anyhow::Result<ExitCode> {
     let mut table = read_table(global, client, import)?;
     drop_unsupported(global, client, &mut table)?;
-    let reason = match import.without_posix {
-        true => "as --without-posix says",
-        false => "because they need holdfast upgrade finish",
+    let reason = if import.without_posix {
+        "as --without-posix says"
+    } else {
+        "because they need holdfast upgrade finish"
     };
     table.posix.notes(reason).iter().for_each(|text| note(text));
     let team_entries = std::mem::take(&mut table.teams);
@@ -194,9 +195,10 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
     print_report(global, &report)?;
     print_unusable_passwords(global, &report.unusable_passwords);
     if report.errors.is_empty() {
-        return Ok(match report.unusable_passwords.is_empty() {
-            true => ExitCode::SUCCESS,
-            false => NEEDS_ATTENTION.into(),
+        return Ok(if report.unusable_passwords.is_empty() {
+            ExitCode::SUCCESS
+        } else {
+            NEEDS_ATTENTION.into()
         });
     }
     note(&format!(

@@ -191,9 +191,10 @@ fn parse_row(columns: &[Option<Column>], row: &Row, date_order: Option<DateOrder
     if account.password.is_some() && account.password_hash.is_some() {
         return Err("it has both a password and a password hash".to_owned());
     }
-    match account.address.is_empty() {
-        true => Err("it has no address".to_owned()),
-        false => Ok(account),
+    if account.address.is_empty() {
+        Err("it has no address".to_owned())
+    } else {
+        Ok(account)
     }
 }
 

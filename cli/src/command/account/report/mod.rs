@@ -89,9 +89,10 @@ pub(super) fn run(global: &Global, client: &AdminClient, report: &Report) -> any
     }
     let mut rows = Vec::new();
     for (part, path, description) in PARTS {
-        let written = match report.dry_run {
-            true => Written::default(),
-            false => global.block_on(gather(part, client, (&address, &account), &dir, path))?,
+        let written = if report.dry_run {
+            Written::default()
+        } else {
+            global.block_on(gather(part, client, (&address, &account), &dir, path))?
         };
         rows.push(PartRow {
             path,
@@ -181,9 +182,10 @@ fn print(global: &Global, report: &Report, rows: &[PartRow]) -> anyhow::Result<E
             rows: &rows.iter().map(cells).collect::<Vec<_>>(),
             empty_text: "",
         })?;
-        note(&match report.dry_run {
-            true => "dry run: nothing was written".to_owned(),
-            false => format!("{out}/{INDEX_FILE} says what is included and what is not"),
+        note(&if report.dry_run {
+            "dry run: nothing was written".to_owned()
+        } else {
+            format!("{out}/{INDEX_FILE} says what is included and what is not")
         });
     }
     for row in rows {
@@ -191,8 +193,9 @@ fn print(global: &Global, report: &Report, rows: &[PartRow]) -> anyhow::Result<E
             note(&output::escaped(&format!("{} is incomplete: {text}", row.path)));
         }
     }
-    Ok(match is_complete(rows) {
-        true => ExitCode::SUCCESS,
-        false => NEEDS_ATTENTION.into(),
+    Ok(if is_complete(rows) {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
     })
 }

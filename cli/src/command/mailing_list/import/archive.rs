@@ -60,13 +60,12 @@ pub(super) async fn import(
             new_keys.push(key);
         }
     }
-    let added = match target.run.is_dry_run || wanted.is_empty() {
-        true => wanted.len(),
-        false => {
-            let added = Box::pin(copy(target, NewPosts { files, wanted })).await?;
-            target.mark_imported(&new_keys).await?;
-            added
-        }
+    let added = if target.run.is_dry_run || wanted.is_empty() {
+        wanted.len()
+    } else {
+        let added = Box::pin(copy(target, NewPosts { files, wanted })).await?;
+        target.mark_imported(&new_keys).await?;
+        added
     };
     report.posts_added += added;
     report.posts_skipped += posts.uids.len() - added;

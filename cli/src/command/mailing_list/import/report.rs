@@ -74,9 +74,10 @@ impl ListReport {
             ));
         }
         for row in &self.dropped {
-            let (tone, mark) = match row.needs_check {
-                true => (Tone::Warning, "! "),
-                false => (Tone::Plain, "  "),
+            let (tone, mark) = if row.needs_check {
+                (Tone::Warning, "! ")
+            } else {
+                (Tone::Plain, "  ")
             };
             lines.push((
                 tone,

@@ -157,9 +157,10 @@ fn generated_searches_find_the_same_entries_as_slapd() {
     let (mut differences, mut selective) = (Vec::new(), 0);
     for _ in 0..3_000 {
         let filter = slapd_data::filter(&mut rng, &records, 3);
-        let (base, scope) = match rng.random_bool(0.8) {
-            true => (BASE, Scope::Subtree),
-            false => (
+        let (base, scope) = if rng.random_bool(0.8) {
+            (BASE, Scope::Subtree)
+        } else {
+            (
                 pick(
                     &mut rng,
                     &[
@@ -173,7 +174,7 @@ fn generated_searches_find_the_same_entries_as_slapd() {
                 *[Scope::Base, Scope::OneLevel, Scope::Subtree, Scope::Descendants]
                     .choose(&mut rng)
                     .unwrap(),
-            ),
+            )
         };
         // slapd ignores an initial part of only a space in `mail`, but not in other attributes.
         if filter.contains("(mail= *") {

@@ -61,9 +61,12 @@ pub fn typed_address(address: &str) -> (&'static str, String) {
     if address.is_ascii() {
         return ("rfc822", address.to_owned());
     }
-    let encode_char = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
-        true => letter.to_string(),
-        false => format!("\\x{{{:X}}}", u32::from(letter)),
+    let encode_char = |letter: char| {
+        if letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
+            letter.to_string()
+        } else {
+            format!("\\x{{{:X}}}", u32::from(letter))
+        }
     };
     ("utf-8", address.chars().map(encode_char).collect())
 }

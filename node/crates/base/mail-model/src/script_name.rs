@@ -23,9 +23,10 @@ impl ScriptName {
     /// Fails if `text` is empty, too long, or has a control character or a line separator.
     pub fn new(text: &str) -> Result<Self, InvalidScriptName> {
         let is_forbidden = |letter: char| letter.is_control() || matches!(letter, '\u{2028}' | '\u{2029}');
-        match text.is_empty() || text.len() > SCRIPT_NAME_BYTES_MAX || text.contains(is_forbidden) {
-            true => Err(InvalidScriptName),
-            false => Ok(Self(text.to_owned())),
+        if text.is_empty() || text.len() > SCRIPT_NAME_BYTES_MAX || text.contains(is_forbidden) {
+            Err(InvalidScriptName)
+        } else {
+            Ok(Self(text.to_owned()))
         }
     }
 

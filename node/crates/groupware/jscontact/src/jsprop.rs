@@ -75,9 +75,10 @@ pub(crate) fn for_missing(path: &[String], wanted: &Value, present: Option<&Valu
                     item.extend(present.clone());
                 }
             }
-            match extended == *present {
-                true => Vec::new(),
-                false => for_missing(path, &extended.into(), None),
+            if extended == *present {
+                Vec::new()
+            } else {
+                for_missing(path, &extended.into(), None)
             }
         }
         _ => Vec::new(),

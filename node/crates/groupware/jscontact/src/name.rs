@@ -37,9 +37,10 @@ pub(crate) fn read(full: Option<&Property>, parts: Option<&Property>) -> Value {
 }
 
 pub(crate) fn full_line(text: &str, is_derived: bool) -> Property {
-    match is_derived {
-        true => Property::text("FN", text).with("DERIVED", "TRUE"),
-        false => Property::text("FN", text),
+    if is_derived {
+        Property::text("FN", text).with("DERIVED", "TRUE")
+    } else {
+        Property::text("FN", text)
     }
 }
 

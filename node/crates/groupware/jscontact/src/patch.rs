@@ -273,9 +273,10 @@ impl Writer<'_> {
         if path[0] != "relatedTo" && (!keeps_id || loses_parameter) && line.parameter("PROP-ID").ne([id]) {
             line = with_id(line, id);
         }
-        match has_new_label {
-            true => self.edits.put_with_label(old, line, label),
-            false => self.edits.put(old, line),
+        if has_new_label {
+            self.edits.put_with_label(old, line, label)
+        } else {
+            self.edits.put(old, line)
         }
         jsprops
     }

@@ -23,9 +23,10 @@ pub(crate) fn bare_uid(uid: &str) -> &str {
 /// What all spellings of a UID have in common. Letter case counts unless it is hexadecimal: the ids of Exchange are in base64.
 pub(crate) fn uid_key(uid: &str) -> String {
     let uid = bare_uid(uid);
-    match uid.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-') {
-        true => uid.to_ascii_lowercase(),
-        false => uid.to_owned(),
+    if uid.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-') {
+        uid.to_ascii_lowercase()
+    } else {
+        uid.to_owned()
     }
 }
 
@@ -49,9 +50,10 @@ pub(crate) fn member_property(card: &VCard) -> Option<&'static str> {
 fn naming(old: &Property, uid: &str) -> Property {
     let had_prefix = bare_uid(&old.value) != old.value.trim();
     let needs_prefix = old.name == APPLE_MEMBER || (had_prefix && !uid.contains(':'));
-    let uri = match needs_prefix {
-        true => format!("{UUID_PREFIX}{}", bare_uid(uid)),
-        false => uid.to_owned(),
+    let uri = if needs_prefix {
+        format!("{UUID_PREFIX}{}", bare_uid(uid))
+    } else {
+        uid.to_owned()
     };
     Property {
         value: uri.replace('\\', "\\\\"),
@@ -72,9 +74,10 @@ pub(crate) fn with_new_uids<'u>(
     for (index, old) in group.lines().iter().map(|line| line.property()).enumerate() {
         if let Some(uid) = is_member(old).then(|| new_uid(&old.to_text())).flatten() {
             let card = changed.get_or_insert_with(|| group.clone());
-            match appends && index < fixed_lines {
-                true => card.push(naming(old, uid)),
-                false => card.replace(index, naming(old, uid)),
+            if appends && index < fixed_lines {
+                card.push(naming(old, uid))
+            } else {
+                card.replace(index, naming(old, uid))
             }
         }
     }

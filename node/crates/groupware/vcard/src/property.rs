@@ -169,9 +169,10 @@ fn escape_parameter(value: &str) -> String {
         .replace('^', "^^")
         .replace('\n', "^n")
         .replace('"', "^'");
-    match escaped.contains([':', ';', ',']) {
-        true => format!("\"{escaped}\""),
-        false => escaped,
+    if escaped.contains([':', ';', ',']) {
+        format!("\"{escaped}\"")
+    } else {
+        escaped
     }
 }
 

@@ -53,9 +53,12 @@ impl GlobalAcl {
         // By default the INBOX is shown as the prefix itself. What is taken away under its other name counts too.
         let is_inbox = levels == [crate::names::INBOX];
         let top = Vec::from_iter(prefix.strip_suffix(&separator).unwrap_or(prefix).chars());
-        let rules = self.0.iter().filter(|(pattern, entry)| match is_inbox {
-            true => is_match(pattern, &top) || entry.is_negative && is_match(pattern, &name),
-            false => is_match(pattern, &name),
+        let rules = self.0.iter().filter(|(pattern, entry)| {
+            if is_inbox {
+                is_match(pattern, &top) || entry.is_negative && is_match(pattern, &name)
+            } else {
+                is_match(pattern, &name)
+            }
         });
         rules.map(|(_, entry)| entry.clone()).collect()
     }
@@ -189,9 +192,10 @@ pub(crate) fn format(grants: &[NamedGrant]) -> String {
             AclGrantee::User(name) => format!("user={name}"),
         };
         let (word, rights) = (word.replace(['\r', '\n'], " "), grant.rights | common);
-        match word.contains([' ', '"', '\\']) {
-            true => format!("\"{}\" {rights}\n", word.replace('\\', "\\\\").replace('"', "\\\"")),
-            false => format!("{word} {rights}\n"),
+        if word.contains([' ', '"', '\\']) {
+            format!("\"{}\" {rights}\n", word.replace('\\', "\\\\").replace('"', "\\\""))
+        } else {
+            format!("{word} {rights}\n")
         }
     };
     grants.iter().map(line).collect()

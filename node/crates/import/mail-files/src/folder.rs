@@ -124,9 +124,10 @@ impl Folder {
             (Format::Maildir, _) => acl::read(tree, &self.path, AclScope::Folder).map(Some),
             (Format::Mbox, Some((parent, name))) => {
                 let directory = parent.join(".imap").join(name);
-                match directory.is_dir() {
-                    true => acl::read(tree, &directory, AclScope::Folder).map(Some),
-                    false => Ok(Some(Vec::new())),
+                if directory.is_dir() {
+                    acl::read(tree, &directory, AclScope::Folder).map(Some)
+                } else {
+                    Ok(Some(Vec::new()))
                 }
             }
             _ => Ok(None),

@@ -133,11 +133,12 @@ impl<'e> Account<'e> {
         };
         let added = call!(self, request, Reply::Added(added) => added);
         self.step = added.step;
-        match expected == added.hash {
-            true => Ok(added),
-            false => Err(Error::Permanent(
+        if expected == added.hash {
+            Ok(added)
+        } else {
+            Err(Error::Permanent(
                 "the stored messages differ from those that were sent".to_owned(),
-            )),
+            ))
         }
     }
 

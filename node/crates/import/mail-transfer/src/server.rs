@@ -237,9 +237,10 @@ impl ServerCertVerifier for Verifier {
         ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        match self.pinned.iter().any(|pinned| pinned == leaf) {
-            true => Ok(ServerCertVerified::assertion()),
-            false => self.standard.verify_server_cert(leaf, chain, name, ocsp, now),
+        if self.pinned.iter().any(|pinned| pinned == leaf) {
+            Ok(ServerCertVerified::assertion())
+        } else {
+            self.standard.verify_server_cert(leaf, chain, name, ocsp, now)
         }
     }
 

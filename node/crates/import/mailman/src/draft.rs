@@ -327,9 +327,10 @@ impl<'a> Draft<'a> {
                 (_, Err(problem)) => self.report(setting, &pattern, &format!("check: not banned: {problem}")),
                 (_, Ok(true)) => self.report(setting, &pattern, "check: not banned: it matches somebody who may post"),
                 (_, Ok(false)) => {
-                    match !expressions.is_empty() && (pattern.starts_with('^') || is_accepted(&pattern)) {
-                        true => self.report(setting, &pattern, "check: now banned, even if accept-from matches too"),
-                        false => widened.push(setting),
+                    if !expressions.is_empty() && (pattern.starts_with('^') || is_accepted(&pattern)) {
+                        self.report(setting, &pattern, "check: now banned, even if accept-from matches too")
+                    } else {
+                        widened.push(setting)
                     }
                     banned.insert(pattern);
                 }

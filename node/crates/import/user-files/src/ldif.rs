@@ -144,9 +144,10 @@ fn attribute(line: &str) -> anyhow::Result<Option<(String, Vec<u8>)>> {
 pub fn format_record(attributes: &[(&str, String)]) -> String {
     let line = |(name, value): &(&str, String)| {
         let is_printable = value.bytes().all(|byte| (b' '..=b'~').contains(&byte));
-        match is_printable && !value.starts_with([' ', ':', '<']) && !value.ends_with(' ') {
-            true => format!("{name}: {value}\n"),
-            false => format!("{name}:: {}\n", STANDARD.encode(value)),
+        if is_printable && !value.starts_with([' ', ':', '<']) && !value.ends_with(' ') {
+            format!("{name}: {value}\n")
+        } else {
+            format!("{name}:: {}\n", STANDARD.encode(value))
         }
     };
     String::from_iter(attributes.iter().filter(|(_, value)| !value.is_empty()).map(line)) + "\n"

@@ -17,9 +17,10 @@ pub(crate) fn failure(status: &str, text: &str) -> Bounce {
         || has_any(&words, phrases::OWN_FAILURE)
         || !is_bad_address && (has_any(&words, phrases::POLICY) || codes.iter().any(blames_system));
     let reason = reason(status, text);
-    match is_rejected {
-        true => Bounce::Rejected { reason },
-        false => Bounce::Failed { reason },
+    if is_rejected {
+        Bounce::Rejected { reason }
+    } else {
+        Bounce::Failed { reason }
     }
 }
 

@@ -31,13 +31,15 @@ pub(crate) fn classify(notice: &Notice) -> Bounce {
     }
     // A person may write as the postmaster, and a reply repeats the subject of the post.
     let is_reply = starts_with_any(&subject, "re:|fw:|fwd:|aw:");
-    let is_failure = match is_reply {
-        true => says_failure && has_code,
-        false => says_failure || has_title,
+    let is_failure = if is_reply {
+        says_failure && has_code
+    } else {
+        says_failure || has_title
     };
     // Without a text, nothing tells whose fault the failure is.
-    match is_failure && !words.is_empty() {
-        true => cause::failure("", &notice.text),
-        false => Bounce::Other,
+    if is_failure && !words.is_empty() {
+        cause::failure("", &notice.text)
+    } else {
+        Bounce::Other
     }
 }

@@ -17,9 +17,10 @@ pub(crate) fn wrap(body: &Attributes, content: String) -> String {
             attributes.extend([" ", name, "=\"", &escape(&value), "\""]);
         }
     }
-    match attributes.is_empty() {
-        true => content,
-        false => format!("<div{attributes}>{content}</div>"),
+    if attributes.is_empty() {
+        content
+    } else {
+        format!("<div{attributes}>{content}</div>")
     }
 }
 

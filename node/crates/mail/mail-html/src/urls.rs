@@ -40,9 +40,10 @@ pub(crate) fn image(text: &str) -> Option<String> {
 pub(crate) fn css_image(text: &str) -> Option<String> {
     let mut css = String::from("url(\"");
     for byte in image(text)?.bytes() {
-        match byte.is_ascii_graphic() && !b"\"'\\()<>".contains(&byte) {
-            true => css.push(byte.into()),
-            false => css.push_str(&format!("%{byte:02X}")),
+        if byte.is_ascii_graphic() && !b"\"'\\()<>".contains(&byte) {
+            css.push(byte.into())
+        } else {
+            css.push_str(&format!("%{byte:02X}"))
         }
     }
     Some(css + "\")")
@@ -50,8 +51,9 @@ pub(crate) fn css_image(text: &str) -> Option<String> {
 
 fn absolute(text: &str) -> Option<Url> {
     let text = text.trim_ascii();
-    match text.starts_with("//") {
-        true => Url::parse(&format!("https:{text}")).ok(),
-        false => Url::parse(text).ok(),
+    if text.starts_with("//") {
+        Url::parse(&format!("https:{text}")).ok()
+    } else {
+        Url::parse(text).ok()
     }
 }

@@ -226,9 +226,10 @@ impl<'a> Draft<'a> {
             self.replace("X-Original-From", &from);
         }
         let Some(author) = author else { return };
-        let mut original = match name.is_empty() {
-            true => format!("<{}>", author.quoted()),
-            false => format!("{}\r\n <{}>", phrase(&name), author.quoted()),
+        let mut original = if name.is_empty() {
+            format!("<{}>", author.quoted())
+        } else {
+            format!("{}\r\n <{}>", phrase(&name), author.quoted())
         }
         .into_bytes();
         if self.removed.iter().any(|name| name == "reply-to") {

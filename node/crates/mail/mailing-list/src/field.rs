@@ -37,9 +37,10 @@ pub(crate) fn unstructured(text: &str) -> String {
 /// A short text as a display name.
 pub(crate) fn phrase(text: &str) -> String {
     let text = one_line(text, 10 * FOLD_COLUMN);
-    match is_plain(&text) && !text.contains(['"', '\\']) {
-        true => format!("\"{text}\""),
-        false => encoded_words(&text),
+    if is_plain(&text) && !text.contains(['"', '\\']) {
+        format!("\"{text}\"")
+    } else {
+        encoded_words(&text)
     }
 }
 

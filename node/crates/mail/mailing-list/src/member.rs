@@ -203,9 +203,10 @@ impl Member {
 
     /// Pauses or resumes the mail. Resuming forgets the bounces.
     pub fn set_paused(&mut self, is_paused: bool) {
-        match is_paused {
-            true => self.state = MemberState::Paused,
-            false => (self.state, self.bounces) = (MemberState::Active, None),
+        if is_paused {
+            self.state = MemberState::Paused;
+        } else {
+            (self.state, self.bounces) = (MemberState::Active, None);
         }
     }
 

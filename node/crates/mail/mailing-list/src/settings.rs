@@ -115,9 +115,10 @@ impl Settings {
         let value = setting
             .normalize(text)
             .map_err(|reason| SettingError::Invalid(setting.key, reason))?;
-        match value == setting.default {
-            true => self.0.remove(setting.key),
-            false => self.0.insert(setting.key.to_owned(), value),
+        if value == setting.default {
+            self.0.remove(setting.key)
+        } else {
+            self.0.insert(setting.key.to_owned(), value)
         };
         Ok(())
     }

@@ -141,9 +141,10 @@ fn is_dot_atom(text: &[u8]) -> bool {
 
 /// A local part as it stands in an address: in quotes if it needs them (RFC 5322 3.4.1).
 pub(crate) fn quoted_local(local: &str) -> Cow<'_, str> {
-    match is_dot_atom(local.as_bytes()) {
-        true => local.into(),
-        false => format!("\"{}\"", local.replace('\\', "\\\\").replace('"', "\\\"")).into(),
+    if is_dot_atom(local.as_bytes()) {
+        local.into()
+    } else {
+        format!("\"{}\"", local.replace('\\', "\\\\").replace('"', "\\\"")).into()
     }
 }
 

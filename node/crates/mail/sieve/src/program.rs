@@ -181,9 +181,10 @@ impl Program {
     }
 
     pub(crate) fn included(&self, include: &Include) -> Option<&Named> {
-        match include.is_global {
-            true => self.site.global.get(&include.name),
-            false => self.personal.get(&include.name),
+        if include.is_global {
+            self.site.global.get(&include.name)
+        } else {
+            self.personal.get(&include.name)
         }
     }
 }

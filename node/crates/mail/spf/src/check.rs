@@ -190,9 +190,10 @@ impl<D: Dns> Evaluation<'_, D> {
         self.depends_on_local_part |= uses(Variable::LocalPart) || uses(Variable::Sender);
         self.terms += 1 + usize::from(needs_ptr);
         let is_allowed = self.terms <= SPF_TERMS_MAX;
-        let validated_name = match needs_ptr && is_allowed {
-            true => self.validated_name(domain).await,
-            false => None,
+        let validated_name = if needs_ptr && is_allowed {
+            self.validated_name(domain).await
+        } else {
+            None
         };
         let values = Values {
             sender: self.sender,
@@ -200,18 +201,20 @@ impl<D: Dns> Evaluation<'_, D> {
             validated_name: validated_name.as_deref().unwrap_or("unknown"),
         };
         let name = target.map_or_else(|| domain.to_owned(), |target| target.expand(&values));
-        match is_allowed {
-            true => Ok(name),
-            false => Err(Invalid::TooManyLookups(name)),
+        if is_allowed {
+            Ok(name)
+        } else {
+            Err(Invalid::TooManyLookups(name))
         }
     }
 
     /// Counts a void lookup for `name` if `records` is empty.
     fn count_void<T>(&mut self, records: &[T], name: &str) -> Result<(), Invalid> {
         self.void_terms += usize::from(records.is_empty());
-        match self.void_terms > SPF_VOID_TERMS_MAX {
-            true => Err(Invalid::TooManyVoidLookups(name.to_owned())),
-            false => Ok(()),
+        if self.void_terms > SPF_VOID_TERMS_MAX {
+            Err(Invalid::TooManyVoidLookups(name.to_owned()))
+        } else {
+            Ok(())
         }
     }
 }

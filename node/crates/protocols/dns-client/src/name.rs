@@ -18,9 +18,10 @@ pub fn name_to_string(name: &Name) -> String {
             text.push('.');
         }
         for octet in label.iter().map(u8::to_ascii_lowercase) {
-            match octet.is_ascii_graphic() && !b".\\\"();<>".contains(&octet) {
-                true => text.push(char::from(octet)),
-                false => write!(text, "\\{octet:03}").expect("writing to a string succeeds"),
+            if octet.is_ascii_graphic() && !b".\\\"();<>".contains(&octet) {
+                text.push(char::from(octet))
+            } else {
+                write!(text, "\\{octet:03}").expect("writing to a string succeeds")
             }
         }
     }

@@ -26,8 +26,9 @@ pub(crate) fn check(response: &DnsResponse, query: &Query, is_recursive: bool) -
     }
     // A non-recursive server stops at an alias that points outside its zones.
     let has_zone = response.authoritative && (is_denial || response.answers.is_empty());
-    match response.recursion_available || has_zone {
-        true => Ok(()),
-        false => Err(Failure::Lame),
+    if response.recursion_available || has_zone {
+        Ok(())
+    } else {
+        Err(Failure::Lame)
     }
 }

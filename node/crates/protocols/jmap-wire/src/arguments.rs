@@ -135,12 +135,13 @@ impl Arguments {
     /// # Errors
     /// `invalidProperties`.
     pub fn finish_properties(self) -> Result<(), SetError> {
-        match self.0.is_empty() {
-            true => Ok(()),
-            false => Err(SetError::invalid(
+        if self.0.is_empty() {
+            Ok(())
+        } else {
+            Err(SetError::invalid(
                 self.0.into_iter().map(|(name, _)| name),
                 "a client cannot set these",
-            )),
+            ))
         }
     }
 

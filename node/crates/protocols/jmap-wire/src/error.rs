@@ -84,12 +84,13 @@ impl MethodError {
     /// # Errors
     /// If it does.
     pub fn check_count(count: usize, max: usize) -> Result<(), Self> {
-        match count <= max {
-            true => Ok(()),
-            false => Err(Self::new(
+        if count <= max {
+            Ok(())
+        } else {
+            Err(Self::new(
                 "requestTooLarge",
                 format!("these are {count} objects, and the limit is {max}"),
-            )),
+            ))
         }
     }
 

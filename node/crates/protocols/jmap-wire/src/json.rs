@@ -80,9 +80,10 @@ impl<'de> Visitor<'de> for Counted<'_> {
 
     /// JSON has one type of number, so `10.0` and `1e1` are the integer 10.
     fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
-        Ok(match number.fract() == 0.0 && number.abs() <= INT_MAX as f64 {
-            true => (number as i64).into(),
-            false => number.into(),
+        Ok(if number.fract() == 0.0 && number.abs() <= INT_MAX as f64 {
+            (number as i64).into()
+        } else {
+            number.into()
         })
     }
 
@@ -114,9 +115,10 @@ impl<'de> Visitor<'de> for Counted<'_> {
 
 /// RFC 7493 2.1. `serde_json` refuses surrogates itself.
 fn check_characters<E: de::Error>(text: &str) -> Result<(), E> {
-    match !text.is_ascii() && text.contains(is_noncharacter) {
-        true => Err(E::custom("a string has a Unicode noncharacter")),
-        false => Ok(()),
+    if !text.is_ascii() && text.contains(is_noncharacter) {
+        Err(E::custom("a string has a Unicode noncharacter"))
+    } else {
+        Ok(())
     }
 }
 
@@ -127,9 +129,10 @@ fn is_noncharacter(letter: char) -> bool {
 /// Replaces the noncharacters in serialized JSON by U+FFFD. A message may have them, and a response must not.
 #[must_use]
 pub fn without_noncharacters(json: String) -> String {
-    match !json.is_ascii() && json.contains(is_noncharacter) {
-        true => json.replace(is_noncharacter, "\u{fffd}"),
-        false => json,
+    if !json.is_ascii() && json.contains(is_noncharacter) {
+        json.replace(is_noncharacter, "\u{fffd}")
+    } else {
+        json
     }
 }
 

@@ -99,9 +99,10 @@ impl Layer {
         let Range { mut start, mut end } = self.ids(kind);
         while start < end {
             let middle = start.midpoint(end);
-            match self.folded_name(middle) < name {
-                true => start = middle + 1,
-                false => end = middle,
+            if self.folded_name(middle) < name {
+                start = middle + 1;
+            } else {
+                end = middle;
             }
         }
         start
@@ -110,9 +111,10 @@ impl Layer {
     /// The account of a person or of a private group, and whether the person is hidden.
     pub(crate) fn owner(&self, id: u32) -> Option<(u64, bool)> {
         let groups = self.ids(Kind::PrivateGroups);
-        let index = match groups.contains(&id) {
-            true => self.group_owners[(id - groups.start) as usize],
-            false => id.checked_sub(self.ids(Kind::Persons).start)?,
+        let index = if groups.contains(&id) {
+            self.group_owners[(id - groups.start) as usize]
+        } else {
+            id.checked_sub(self.ids(Kind::Persons).start)?
         };
         self.persons.get(index as usize).copied()
     }

@@ -214,9 +214,10 @@ pub(crate) fn push_escaped(out: &mut Vec<u8>, value: &[u8]) {
             b' ' => index == 0 || index + 1 == value.len(),
             _ => false,
         };
-        match is_special {
-            true => out.extend_from_slice(format!("\\{byte:02X}").as_bytes()),
-            false => out.push(byte),
+        if is_special {
+            out.extend_from_slice(format!("\\{byte:02X}").as_bytes())
+        } else {
+            out.push(byte)
         }
     }
 }

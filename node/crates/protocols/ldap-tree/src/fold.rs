@@ -25,10 +25,11 @@ pub(crate) fn case_ignore(text: &str) -> String {
 
 pub(crate) fn case_ignore_at(text: &str, place: Place) -> String {
     let lower = |letter: char| letter.to_lowercase().next().unwrap_or(letter);
-    let folded = match text.is_ascii() {
-        true => text.to_ascii_lowercase(),
+    let folded = if text.is_ascii() {
+        text.to_ascii_lowercase()
+    } else {
         // Decomposing can produce capitals.
-        false => text.chars().map(lower).nfkd().map(lower).nfc().collect(),
+        text.chars().map(lower).nfkd().map(lower).nfc().collect()
     };
     squeeze(folded, place)
 }

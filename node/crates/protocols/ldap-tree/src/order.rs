@@ -181,12 +181,13 @@ fn sort_attribute(key: &SortKey) -> Result<&'static Attribute, Code> {
         name.starts_with(LOCALE_RULE_PREFIX)
             || Rule::named(name, None).is_some_and(|rule| rule.kind == RuleKind::Ordering)
     };
-    match matches!(
+    if matches!(
         attribute.source,
         Source::Column(_) | Source::Fixed | Source::AuxiliaryClass
     ) && key.rule.as_deref().is_none_or(is_ordering)
     {
-        true => Ok(attribute),
-        false => Err(Code::InappropriateMatching),
+        Ok(attribute)
+    } else {
+        Err(Code::InappropriateMatching)
     }
 }

@@ -152,9 +152,10 @@ impl Scan<'_> {
             budget.spend(Work::TestEntry, 1)?;
             ids.push(id);
         }
-        match needle.is_sufficient {
-            true => Ok(IdSet::List(ids)),
-            false => self.test_each(&IdSet::List(ids), budget),
+        if needle.is_sufficient {
+            Ok(IdSet::List(ids))
+        } else {
+            self.test_each(&IdSet::List(ids), budget)
         }
     }
 

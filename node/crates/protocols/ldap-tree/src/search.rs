@@ -131,9 +131,10 @@ impl<'a> Run<'a> {
         .plan(&search.filter, true)?;
         let scope = tree.scope(base, search.scope);
         let groups = tree.section(Kind::PrivateGroups).ids.clone();
-        let skipped = match groups.is_empty() || groups.contains(&base) || asks_for_posix_groups(&search.filter) {
-            true => 0..0,
-            false => groups,
+        let skipped = if groups.is_empty() || groups.contains(&base) || asks_for_posix_groups(&search.filter) {
+            0..0
+        } else {
+            groups
         };
         Ok(Self {
             tree,

@@ -192,9 +192,10 @@ impl Tree {
         let Range { mut start, mut end } = section.ids;
         while start < end {
             let middle = start.midpoint(end);
-            match self.folded_name(middle) <= name {
-                true => start = middle + 1,
-                false => end = middle,
+            if self.folded_name(middle) <= name {
+                start = middle + 1;
+            } else {
+                end = middle;
             }
         }
         start

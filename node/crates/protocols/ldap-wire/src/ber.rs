@@ -80,9 +80,10 @@ impl<'a> Reader<'a> {
 
     /// Returns the content of the next element if it has this tag.
     pub(crate) fn optional(&mut self, tag: u8) -> Result<Option<&'a [u8]>, Malformed> {
-        match self.0.first() == Some(&tag) {
-            true => Ok(Some(self.any()?.1)),
-            false => Ok(None),
+        if self.0.first() == Some(&tag) {
+            Ok(Some(self.any()?.1))
+        } else {
+            Ok(None)
         }
     }
 

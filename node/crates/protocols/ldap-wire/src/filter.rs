@@ -144,9 +144,10 @@ impl FilterReader {
 
     fn count_item(&mut self) -> Result<(), Outcome> {
         self.items += 1;
-        match self.items <= FILTER_ITEMS_MAX {
-            true => Ok(()),
-            false => Err(Code::AdminLimitExceeded.because("the filter has too many items")),
+        if self.items <= FILTER_ITEMS_MAX {
+            Ok(())
+        } else {
+            Err(Code::AdminLimitExceeded.because("the filter has too many items"))
         }
     }
 }

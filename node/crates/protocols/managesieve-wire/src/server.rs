@@ -143,9 +143,10 @@ impl Machine for Server {
         } else {
             LOGIN_TIMEOUT
         };
-        match self.lines.is_in_body() {
-            true => self.lines.deadline_of_body(waiting_since, timeout, timeout),
-            false => self.lines.deadline(waiting_since, timeout),
+        if self.lines.is_in_body() {
+            self.lines.deadline_of_body(waiting_since, timeout, timeout)
+        } else {
+            self.lines.deadline(waiting_since, timeout)
         }
     }
 

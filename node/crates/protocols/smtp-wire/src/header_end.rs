@@ -62,9 +62,10 @@ impl HeaderEnd {
         if self.state == State::Body {
             return bytes;
         }
-        let bytes = match self.buffered.is_empty() {
-            true => bytes,
-            false => concat_bytes(&[&self.buffered, &bytes]),
+        let bytes = if self.buffered.is_empty() {
+            bytes
+        } else {
+            concat_bytes(&[&self.buffered, &bytes])
         };
         self.process(bytes, false)
     }

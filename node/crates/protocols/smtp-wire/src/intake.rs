@@ -154,9 +154,10 @@ impl MessageValidator {
     fn count_output(&mut self, output: &[u8]) -> Result<(), Fault> {
         self.stored_bytes += output.len() as u64;
         self.hops.push(output);
-        match self.hops.count() > RECEIVED_FIELDS_MAX {
-            true => Err(Fault::Loop),
-            false => Ok(()),
+        if self.hops.count() > RECEIVED_FIELDS_MAX {
+            Err(Fault::Loop)
+        } else {
+            Ok(())
         }
     }
 

@@ -129,9 +129,10 @@ impl Base {
 
     /// Checks that the catalog has `pieces`. The error counts all missing pieces of the base snapshot.
     fn expect_pieces(&self, pieces: &[PieceName], catalog: &Catalog) -> Result<(), ArchiveError> {
-        match pieces.iter().all(|name| catalog.has(*name)) {
-            true => Ok(()),
-            false => self.expect_complete(catalog),
+        if pieces.iter().all(|name| catalog.has(*name)) {
+            Ok(())
+        } else {
+            self.expect_complete(catalog)
         }
     }
 

@@ -123,9 +123,10 @@ impl FileHeader {
     pub(crate) fn parse_whole(file: &str, bytes: &Bytes) -> Result<(Self, Bytes), ArchiveError> {
         let header = Self::parse(file, bytes, bytes.len() as u64)?;
         let body = bytes.slice(header.bytes.len()..);
-        match blake3::hash(&body) == *header.hash(0) {
-            true => Ok((header, body)),
-            false => Err(FaultKind::Damaged.into_error(file)),
+        if blake3::hash(&body) == *header.hash(0) {
+            Ok((header, body))
+        } else {
+            Err(FaultKind::Damaged.into_error(file))
         }
     }
 
@@ -164,9 +165,10 @@ impl FileHeader {
 
     /// Checks that the writer of the file had this key.
     pub(crate) fn expect_tag(&self, key: &SealingKey) -> Result<(), ArchiveError> {
-        match key.tag_of(&self.hash_before(1)) == *self.hash(1) {
-            true => Ok(()),
-            false => Err(FaultKind::Forged.into_error(&self.file)),
+        if key.tag_of(&self.hash_before(1)) == *self.hash(1) {
+            Ok(())
+        } else {
+            Err(FaultKind::Forged.into_error(&self.file))
         }
     }
 

@@ -204,9 +204,10 @@ impl Archive {
 
     pub(crate) fn expect_key(&self, key: &SealingKey) -> Result<(), ArchiveError> {
         let (needs, has) = (self.label.key, key.id());
-        match needs == has {
-            true => Ok(()),
-            false => Err(ArchiveError::OtherKey { needs, has }),
+        if needs == has {
+            Ok(())
+        } else {
+            Err(ArchiveError::OtherKey { needs, has })
         }
     }
 }

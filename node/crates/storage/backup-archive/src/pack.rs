@@ -91,9 +91,10 @@ pub(crate) fn contents(header: &FileHeader) -> Result<(Envelopes, Vec<(PieceName
         ));
         position += len as usize;
     }
-    match position == end {
-        true => Ok((Envelopes(envelopes), pieces)),
-        false => Err(header.damaged_error()),
+    if position == end {
+        Ok((Envelopes(envelopes), pieces))
+    } else {
+        Err(header.damaged_error())
     }
 }
 

@@ -145,9 +145,10 @@ impl Writer {
             // subset.
             run_number: audit.map_or(start.position.entry.index.0, |audit| audit.run_number.wrapping_add(1)),
             // Only a base snapshot of a later state advances the rotation.
-            verify_all_bytes_max: match position < Some(start.position) {
-                true => self.verify_all_bytes,
-                false => u64::MAX,
+            verify_all_bytes_max: if position < Some(start.position) {
+                self.verify_all_bytes
+            } else {
+                u64::MAX
             },
         };
         let latest_ms = position.map_or(0, |latest| latest.time_ms);
@@ -369,9 +370,10 @@ impl Chunker {
     fn add_row(&mut self, key: &[u8], value: &[u8]) -> Result<(), ArchiveError> {
         pairs::push(&mut self.rows, key, value);
         let ends_piece = self.key.row_hash(key) % u64::from(ROWS_PIECE_BYTES) < (key.len() + value.len()) as u64;
-        match ends_piece || self.rows.len() >= ROWS_PIECE_BYTES_MAX {
-            true => self.end_rows(),
-            false => Ok(()),
+        if ends_piece || self.rows.len() >= ROWS_PIECE_BYTES_MAX {
+            self.end_rows()
+        } else {
+            Ok(())
         }
     }
 

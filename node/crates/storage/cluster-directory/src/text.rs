@@ -41,9 +41,10 @@ pub fn checked_text(what: &str, text: &str) -> Result<String, InvalidText> {
 /// See [`checked_text`]. Also when the text has a colon.
 pub fn passwd_field(what: &str, text: &str) -> Result<String, InvalidText> {
     checked_text(what, text)?;
-    match text.contains(':') {
-        true => Err(InvalidText(format!("the {what} contains a colon"))),
-        false => Ok(text.to_owned()),
+    if text.contains(':') {
+        Err(InvalidText(format!("the {what} contains a colon")))
+    } else {
+        Ok(text.to_owned())
     }
 }
 
@@ -52,9 +53,10 @@ pub fn passwd_field(what: &str, text: &str) -> Result<String, InvalidText> {
 /// # Errors
 /// Also when the path is relative.
 pub fn passwd_path(what: &str, text: &str) -> Result<String, InvalidText> {
-    match text.is_empty() || text.starts_with('/') {
-        true => passwd_field(what, text),
-        false => Err(InvalidText(format!("the {what} does not begin with a slash"))),
+    if text.is_empty() || text.starts_with('/') {
+        passwd_field(what, text)
+    } else {
+        Err(InvalidText(format!("the {what} does not begin with a slash")))
     }
 }
 

@@ -155,9 +155,10 @@ impl Capacity {
 
     /// The load of a replica, in multiples of the smallest load.
     pub(crate) fn replica_load(&self, group: GroupId) -> u64 {
-        match self.counts_bytes {
-            true => self.group_bytes(group).div_ceil(REPLICA_BYTES_MIN).max(1),
-            false => 1,
+        if self.counts_bytes {
+            self.group_bytes(group).div_ceil(REPLICA_BYTES_MIN).max(1)
+        } else {
+            1
         }
     }
 

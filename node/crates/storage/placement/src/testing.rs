@@ -91,11 +91,12 @@ impl World {
         let mut move_count = 0;
         for _ in 0..1_000 {
             let required = self.required_moves().moves;
-            let moves: Vec<Move> = match required.is_empty() {
-                true => Balance::new(&self.view(), groups_after_moves(&self.groups))
+            let moves: Vec<Move> = if required.is_empty() {
+                Balance::new(&self.view(), groups_after_moves(&self.groups))
                     .take(1)
-                    .collect(),
-                false => required,
+                    .collect()
+            } else {
+                required
             };
             if moves.is_empty() {
                 return move_count;

@@ -107,12 +107,15 @@ pub(crate) fn decode_record<T: for<'b> Decode<'b, ()>>(
         None => return Err(RecordError::malformed(what, "it is empty")),
     };
     let mut decoder = Decoder::new(body);
-    let row = decoder.decode().map_err(|error| match error.is_unknown_variant() {
-        true => RecordError::Newer {
-            what,
-            cause: error.to_string(),
-        },
-        false => RecordError::malformed(what, error),
+    let row = decoder.decode().map_err(|error| {
+        if error.is_unknown_variant() {
+            RecordError::Newer {
+                what,
+                cause: error.to_string(),
+            }
+        } else {
+            RecordError::malformed(what, error)
+        }
     })?;
     Ok((row, record.slice(1 + decoder.position()..)))
 }

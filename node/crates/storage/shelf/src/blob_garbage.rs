@@ -266,13 +266,10 @@ fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting:
     for file in files {
         bytes += file.bytes;
         copy_bytes += file.bytes.saturating_sub(file.garbage_bytes);
-        let is_selected = match chosen.is_empty() {
-            true => should_collect(total_bytes, garbage, budget, is_collecting),
-            false => {
-                should_collect(total_bytes, garbage, budget, true)
-                    && bytes <= GARBAGE_ROUND_BYTES
-                    && copy_bytes <= free / 8
-            }
+        let is_selected = if chosen.is_empty() {
+            should_collect(total_bytes, garbage, budget, is_collecting)
+        } else {
+            should_collect(total_bytes, garbage, budget, true) && bytes <= GARBAGE_ROUND_BYTES && copy_bytes <= free / 8
         };
         if !is_selected {
             break;

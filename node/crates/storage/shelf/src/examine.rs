@@ -194,9 +194,10 @@ fn read_twice(config: &ShelfConfig) -> Examination {
 /// no shelf, since it may be a bare mount point. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
-    let mut examination = match is_open {
-        true => Examination::default(),
-        false => read_twice(config),
+    let mut examination = if is_open {
+        Examination::default()
+    } else {
+        read_twice(config)
     };
     if is_open {
         examination.record(IDENTITY_STEP, check_identity(config));

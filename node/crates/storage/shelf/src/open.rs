@@ -200,9 +200,12 @@ pub fn store_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), 
     let label = ShelfLabel::new(&config.name, config.epoch);
     config.check(&label)?;
     let existing = crashsafe::read_file(&config.dir, name);
-    let stored = existing.and_then(|existing| match existing.as_deref() == Some(bytes) {
-        true => Ok(()),
-        false => crashsafe::write_file(&config.dir, name, bytes),
+    let stored = existing.and_then(|existing| {
+        if existing.as_deref() == Some(bytes) {
+            Ok(())
+        } else {
+            crashsafe::write_file(&config.dir, name, bytes)
+        }
     });
     stored.map_err(|error| ShelfError::io(&label, "store file copy", config.dir.join(name).display(), &error))
 }
@@ -244,9 +247,10 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
         _lock: lock,
     });
     let mark = mark.max(clean_stop.filter(|shutdown_batch| *shutdown_batch > recovered.batch));
-    let verdict = match recovered.is_verified {
-        true => RestartVerdict::from_marks(clean_stop, mark, recovered.batch),
-        false => RestartVerdict::Unproved,
+    let verdict = if recovered.is_verified {
+        RestartVerdict::from_marks(clean_stop, mark, recovered.batch)
+    } else {
+        RestartVerdict::Unproved
     };
     open_rollback::settle_displaced(&config.dir, verdict.is_trusted()).map_err(directory_error)?;
     let shelf = Shelf::start_numbered(label, Arc::new(recovered.engine), mark.unwrap_or(0))?;

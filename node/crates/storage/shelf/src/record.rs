@@ -74,9 +74,10 @@ pub(crate) fn unseal_record<R: for<'b> Decode<'b, ()>>(
 ) -> Result<R, ShelfError> {
     let body = unseal(label, operation, key, value)?;
     minicbor::decode(&body).map_err(|error| {
-        let class = match error.is_unknown_variant() {
-            true => ErrorClass::Newer,
-            false => ErrorClass::Medium,
+        let class = if error.is_unknown_variant() {
+            ErrorClass::Newer
+        } else {
+            ErrorClass::Medium
         };
         ShelfError::new(label, class, operation, format_args!("record: {error}"))
     })

@@ -95,9 +95,10 @@ impl RereadEngine {
     ) -> Result<Option<Bytes>, ShelfError> {
         let mut is_first = true;
         self.with_retry(column, || {
-            match std::mem::take(&mut is_first) || column != Column::Blob {
-                true => get(),
-                false => Ok(multi_get(&[key.to_vec()])?.pop().flatten()),
+            if std::mem::take(&mut is_first) || column != Column::Blob {
+                get()
+            } else {
+                Ok(multi_get(&[key.to_vec()])?.pop().flatten())
             }
         })
     }

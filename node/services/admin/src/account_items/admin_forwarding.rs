@@ -18,9 +18,10 @@ impl ItemKind for AdminForwarding {
     fn list<'a>(&'a self, node: &'a CallContext, person: &'a Person) -> BoxFuture<'a, Result<Vec<Item>, ApiError>> {
         Box::pin(async move {
             let settings = own_settings(node, person).await?;
-            let detail = match settings.keeps_copy {
-                true => "gets this account's mail; a copy is kept",
-                false => "gets this account's mail; no copy is kept",
+            let detail = if settings.keeps_copy {
+                "gets this account's mail; a copy is kept"
+            } else {
+                "gets this account's mail; no copy is kept"
             };
             let mut items = Vec::new();
             for target in &settings.forwarded_to {
@@ -62,12 +63,13 @@ impl ItemKind for AdminForwarding {
                     let targets = describe_targets(node, &own_settings(node, person).await?).await?;
                     steps.extend(targets.map(|targets| Step::implied(format!("end the forwarding to {targets}"))));
                     for source in sources(node, person).await? {
-                        steps.push(match source.is_configured {
-                            true => Step::blocker(source.text()),
-                            false => Step::warning(format!(
+                        steps.push(if source.is_configured {
+                            Step::blocker(source.text())
+                        } else {
+                            Step::warning(format!(
                                 "the mail for postmaster passes to the next oldest account: {}",
                                 source.command
-                            )),
+                            ))
                         });
                     }
                 }
@@ -78,9 +80,10 @@ impl ItemKind for AdminForwarding {
 }
 
 async fn own_settings(node: &CallContext, person: &Person) -> Result<OutboundSettings, ApiError> {
-    match has_level(node, Level::OUTBOUND_MAIL).await? {
-        true => Ok(node.directory.outbound_settings(person.id, Read::Fresh).await?),
-        false => Ok(OutboundSettings::default()),
+    if has_level(node, Level::OUTBOUND_MAIL).await? {
+        Ok(node.directory.outbound_settings(person.id, Read::Fresh).await?)
+    } else {
+        Ok(OutboundSettings::default())
     }
 }
 

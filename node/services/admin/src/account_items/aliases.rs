@@ -58,8 +58,9 @@ async fn aliases(node: &CallContext, person: &Person) -> Result<Vec<(Address, Re
 }
 
 fn describe(referrer: &Referrer) -> String {
-    match referrer.is_own_alias {
-        true => format!("leads only to {}", referrer.target),
-        false => format!("leads to {} and others", referrer.target),
+    if referrer.is_own_alias {
+        format!("leads only to {}", referrer.target)
+    } else {
+        format!("leads to {} and others", referrer.target)
     }
 }

@@ -71,12 +71,13 @@ fn describe(settings: &IdentitySettings) -> String {
 
 fn review<'a>(person: &Person, settings: &IdentitySettings) -> Step<'a> {
     let (facts, row) = (describe(settings), row(settings));
-    let advice = match row.bcc.is_empty() && row.reply_to.is_empty() {
-        true => "The owner can check it in the settings of webmail".to_owned(),
-        false => format!(
+    let advice = if row.bcc.is_empty() && row.reply_to.is_empty() {
+        "The owner can check it in the settings of webmail".to_owned()
+    } else {
+        format!(
             "holdfast account identity clear {} removes Bcc and Reply-To",
             shell_word(&person.address())
-        ),
+        )
     };
     Step::review(format!("the identity {} stays: {facts}. {advice}", row.sender))
 }

@@ -204,8 +204,9 @@ pub(super) fn page_read<T>(after: Option<&T>) -> Read {
 pub(super) fn shell_word(value: &dyn ToString) -> String {
     let text = value.to_string();
     let is_plain = |character: char| character.is_ascii_alphanumeric() || "@.+-_/:".contains(character);
-    match text.chars().all(is_plain) {
-        true => text,
-        false => format!("'{}'", text.replace('\'', r"'\''")),
+    if text.chars().all(is_plain) {
+        text
+    } else {
+        format!("'{}'", text.replace('\'', r"'\''"))
     }
 }

@@ -142,9 +142,10 @@ fn secure<'a>(
         }
         Ok(())
     };
-    let text = match must_change {
-        true => "set a new password, which the owner must change",
-        false => "set a new password",
+    let text = if must_change {
+        "set a new password, which the owner must change"
+    } else {
+        "set a new password"
     };
     let mut steps = vec![Step::change(text.to_owned(), set_password)];
     if person.account.login_rules.is_locked {

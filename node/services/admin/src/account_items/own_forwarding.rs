@@ -46,8 +46,9 @@ impl ItemKind for OwnForwarding {
 }
 
 fn describe(forward: &Forward) -> &'static str {
-    match forward.keeps_copy {
-        true => "set on the account page, keeps a copy",
-        false => "set on the account page, keeps no copy",
+    if forward.keeps_copy {
+        "set on the account page, keeps a copy"
+    } else {
+        "set on the account page, keeps no copy"
     }
 }

@@ -30,9 +30,10 @@ impl<'a> Plan<'a> {
             match planned {
                 Ok(planned) => {
                     for step in planned {
-                        match step.is_missing {
-                            true => missing_kinds.push(missing_kind(kind, &step.text)),
-                            false => steps.push((kind, step)),
+                        if step.is_missing {
+                            missing_kinds.push(missing_kind(kind, &step.text))
+                        } else {
+                            steps.push((kind, step))
                         }
                     }
                 }
@@ -107,12 +108,13 @@ impl<'a> Plan<'a> {
         let blockers = self.steps.iter().filter(|(_, step)| step.effect == StepEffect::Blocker);
         // Tools print an error as it is, so a user's text must not bring control characters.
         let lines = Vec::from_iter(blockers.map(|(_, step)| step.text.replace(char::is_control, " ")));
-        match lines.is_empty() {
-            true => Ok(()),
-            false => Err(ApiError::refused(format_args!(
+        if lines.is_empty() {
+            Ok(())
+        } else {
+            Err(ApiError::refused(format_args!(
                 "nothing was changed, because:\n  {}",
                 lines.join("\n  ")
-            ))),
+            )))
         }
     }
 }

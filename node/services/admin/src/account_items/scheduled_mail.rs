@@ -91,13 +91,16 @@ async fn own_steps<'a>(
         }
     };
     let can_hold = node.store.supports_submission_holds(account.group());
-    let change = scheduled.map(|scheduled| match can_hold {
-        true => Step::change(format!("hold {scheduled}"), async move {
-            Ok(Box::pin(hold_all(&account, reason)).await?)
-        }),
-        false => Step::warning(format!(
-            "{scheduled} cannot be held before holdfast upgrade finish; a locked or removed account sends none"
-        )),
+    let change = scheduled.map(|scheduled| {
+        if can_hold {
+            Step::change(format!("hold {scheduled}"), async move {
+                Ok(Box::pin(hold_all(&account, reason)).await?)
+            })
+        } else {
+            Step::warning(format!(
+                "{scheduled} cannot be held before holdfast upgrade finish; a locked or removed account sends none"
+            ))
+        }
     });
     let review = held.map(|held| Step::review(format!("{held} already held: {}", list_command(person))));
     change.into_iter().chain(review).collect()

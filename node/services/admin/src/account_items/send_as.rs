@@ -83,9 +83,10 @@ async fn plan_leave<'a>(node: &'a CallContext, person: &Person) -> Result<Vec<St
     }
     for delegation in delegations(node, person).await? {
         // An alias may stand for a function, which a successor takes over.
-        steps.push(match delegation.is_for_alias(node).await? {
-            true => Step::review(delegation.advice()),
-            false => delegation.revoke(node),
+        steps.push(if delegation.is_for_alias(node).await? {
+            Step::review(delegation.advice())
+        } else {
+            delegation.revoke(node)
         });
     }
     Ok(steps)
@@ -113,9 +114,10 @@ async fn plan_erasure<'a>(node: &'a CallContext, person: &Person) -> Result<Vec<
         return Ok(steps);
     }
     for right in rights_of_others(node, person, addresses).await? {
-        let name = match addresses.contains(&right.address) {
-            true => right.address.clone(),
-            false => without_detail(&right.address),
+        let name = if addresses.contains(&right.address) {
+            right.address.clone()
+        } else {
+            without_detail(&right.address)
         };
         if addresses.contains(&name)
             && node.directory.holder_of(&right.address, Read::Fresh).await?.is_none()
@@ -178,9 +180,10 @@ fn revocation(account: AccountId, right: SendAs) -> SetSendAs {
 }
 
 async fn own_rights(node: &CallContext, person: &Person) -> Result<Vec<SendAs>, ApiError> {
-    match has_level(node, Level::ACCOUNT_RULES).await? {
-        true => Ok(node.directory.send_as_state(person.id, Read::Fresh).await?.rights),
-        false => Ok(Vec::new()),
+    if has_level(node, Level::ACCOUNT_RULES).await? {
+        Ok(node.directory.send_as_state(person.id, Read::Fresh).await?.rights)
+    } else {
+        Ok(Vec::new())
     }
 }
 

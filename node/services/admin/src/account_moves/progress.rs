@@ -96,9 +96,10 @@ impl<'a> ProgressReader<'a> {
             account: account.0,
             from_group: group.0,
             to_group: group.0,
-            state: match holding.as_ref().is_some_and(Holding::is_live) {
-                true => AccountMoveState::Settled,
-                false => AccountMoveState::Unavailable,
+            state: if holding.as_ref().is_some_and(Holding::is_live) {
+                AccountMoveState::Settled
+            } else {
+                AccountMoveState::Unavailable
             },
             unanswered_group: holding.is_none().then_some(group.0),
             ..AccountMoveRow::default()

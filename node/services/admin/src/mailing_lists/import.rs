@@ -23,12 +23,13 @@ fn record_names(keys: &[String]) -> Result<Vec<String>, ApiError> {
     let is_valid = |key: &String| {
         key.len() <= IMPORT_KEY_BYTES_MAX && key.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'/')
     };
-    match keys.len() <= IMPORT_KEYS_PER_CALL && keys.iter().all(is_valid) {
-        true => Ok(keys
+    if keys.len() <= IMPORT_KEYS_PER_CALL && keys.iter().all(is_valid) {
+        Ok(keys
             .iter()
             .map(|key| format!("{}{key}", mailstore::record::IMPORTED_RECORDS))
-            .collect()),
-        false => Err(ApiError::refused("the call has too many keys, or an invalid one")),
+            .collect())
+    } else {
+        Err(ApiError::refused("the call has too many keys, or an invalid one"))
     }
 }
 

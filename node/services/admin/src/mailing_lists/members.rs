@@ -51,11 +51,12 @@ fn to_member(new: &NewMember) -> Option<Member> {
 }
 
 fn ensure_batch(count: usize) -> Result<(), ApiError> {
-    match count <= MEMBERS_PER_CALL {
-        true => Ok(()),
-        false => Err(ApiError::refused(format_args!(
+    if count <= MEMBERS_PER_CALL {
+        Ok(())
+    } else {
+        Err(ApiError::refused(format_args!(
             "one call changes at most {MEMBERS_PER_CALL} members"
-        ))),
+        )))
     }
 }
 

@@ -97,9 +97,10 @@ async fn assign_page(directory: &Directory, call: AssignPosixNumbers) -> Result<
 
 async fn of_accounts(directory: &Directory, after: Option<AccountId>) -> Result<Assignments, ApiError> {
     let page = directory.accounts(after, Read::Fresh).await?;
-    let next = match page.has_more {
-        true => AssignPosixNumbers::Accounts(page.rows.last().map(|row| row.account.0)),
-        false => AssignPosixNumbers::Teams(None),
+    let next = if page.has_more {
+        AssignPosixNumbers::Accounts(page.rows.last().map(|row| row.account.0))
+    } else {
+        AssignPosixNumbers::Teams(None)
     };
     let lacks_number = |row: &&AccountSummary| {
         let is_due = row

@@ -111,9 +111,10 @@ impl HeldMailMonitor {
         let (deliveries, restored) = count_held(&self.context, group).await?;
         let is_new = |name: &&String| previous.is_none_or(|previous| !previous.deliveries.contains_key(*name));
         for name in deliveries.keys().filter(is_new) {
-            let text = match name == QueueRow::JOURNAL {
-                true => "the archive has not accepted some journal reports, and they are kept".to_owned(),
-                false => format!("{name} has used up its allowance, and its further mail to other sites is held"),
+            let text = if name == QueueRow::JOURNAL {
+                "the archive has not accepted some journal reports, and they are kept".to_owned()
+            } else {
+                format!("{name} has used up its allowance, and its further mail to other sites is held")
             };
             self.journal
                 .record_with_evidence(EventKind::MailHeld, Subject::Group(group), text, advice(name));

@@ -62,9 +62,10 @@ fn parse_cursor(cursor: &str) -> Option<(AccountId, SubmissionId)> {
 /// Checks the level of the group, which needs no quorum.
 fn queue_of(context: &DeliveryContext, group: u32) -> Result<OutboundQueue, ApiError> {
     let group = mail_group(group)?;
-    match context.store.supports_submission_holds(group) {
-        true => Ok(context.store.outbound(group)),
-        false => Err(ApiError::refused(level_needed(Level::SCHEDULED_MAIL_HOLDS))),
+    if context.store.supports_submission_holds(group) {
+        Ok(context.store.outbound(group))
+    } else {
+        Err(ApiError::refused(level_needed(Level::SCHEDULED_MAIL_HOLDS)))
     }
 }
 

@@ -57,9 +57,10 @@ pub(super) async fn change(
 }
 
 fn release_error(error: ReleaseError) -> ApiError {
-    match error.is_permanent() {
-        true => ApiError::refused(error),
-        false => ApiError::unavailable(error),
+    if error.is_permanent() {
+        ApiError::refused(error)
+    } else {
+        ApiError::unavailable(error)
     }
 }
 
@@ -102,11 +103,12 @@ impl UndeliverablePass<'_> {
     /// Releases one message. A message that cannot be released stays undeliverable, and does not block the other messages.
     async fn release(&mut self, entry: &UndeliverableEntry, selected: RecipientSelection) {
         let (count, redirect) = (selected.indexes.len(), self.redirect.as_ref());
-        let released = match Instant::now() < self.deadline {
-            true => release(self.context, &self.queue, (&entry.message, selected), redirect)
+        let released = if Instant::now() < self.deadline {
+            release(self.context, &self.queue, (&entry.message, selected), redirect)
                 .await
-                .map_err(|error| format!("failed to release undeliverable mail: {error}")),
-            false => Err("the call timed out: repeat the command".to_owned()),
+                .map_err(|error| format!("failed to release undeliverable mail: {error}"))
+        } else {
+            Err("the call timed out: repeat the command".to_owned())
         };
         match released {
             Ok(()) if redirect.is_some_and(Recipients::has_account) => self.changed.delivered += count,

@@ -226,13 +226,14 @@ async fn remaining_access(
         summary.owner == owner && !summary.share.is_expired(now_ms()) && !is_other_part
     });
     Ok(Vec::from_iter(remaining.map(|summary| {
-        match summary.grantee == current.grantee {
-            true => format!("{} still has access to the whole account", call.grantee),
-            false => format!(
+        if summary.grantee == current.grantee {
+            format!("{} still has access to the whole account", call.grantee)
+        } else {
+            format!(
                 "{} still has the access that {} has",
                 call.grantee,
                 grantee_name(summary)
-            ),
+            )
         }
     })))
 }

@@ -14,15 +14,14 @@ use crate::failure::ApiError;
 pub(crate) async fn show(node: CallContext, call: GetShares) -> Result<SharesReport, ApiError> {
     let (id, account) = find_person(&node, &call.address).await?;
     let given = given(&node, id).await?;
-    let received = match account.kind.is_person() {
-        true => {
-            let shares = node
-                .directory
-                .received_shares(Grantee::Account(id), Read::Fresh)
-                .await?;
-            with_visible_grants(&node, shares).await?
-        }
-        false => Vec::new(),
+    let received = if account.kind.is_person() {
+        let shares = node
+            .directory
+            .received_shares(Grantee::Account(id), Read::Fresh)
+            .await?;
+        with_visible_grants(&node, shares).await?
+    } else {
+        Vec::new()
     };
     let unavailable = &unavailable_owners(&given) | &unavailable_owners(&received);
     let mut report = SharesReport {
@@ -55,9 +54,10 @@ pub(crate) async fn with_visible_grants(
 ) -> Result<Vec<ListedShare>, ApiError> {
     let (mut visible, mut others) = (Vec::new(), Vec::new());
     for summary in shares {
-        match node.view.has_account(&node.directory, summary.owner).await? {
-            true => visible.push(summary),
-            false => others.push(summary),
+        if node.view.has_account(&node.directory, summary.owner).await? {
+            visible.push(summary)
+        } else {
+            others.push(summary)
         }
     }
     let mut listed = with_grants(&node.directory, &node.store, visible).await;

@@ -170,9 +170,10 @@ impl Issuer {
         let body = get_json(url, root, &authorization, ISSUER_DOCUMENT_BYTES_MAX).await;
         let claims: Value = serde_json::from_slice(&body.map_err(unavailable)?).unwrap_or_default();
         // Section 5.3.2.
-        match claims["sub"].is_string() && claims["sub"] == id_claims["sub"] {
-            true => Ok(claims),
-            false => Err(invalid("the user information is not about its subject")),
+        if claims["sub"].is_string() && claims["sub"] == id_claims["sub"] {
+            Ok(claims)
+        } else {
+            Err(invalid("the user information is not about its subject"))
         }
     }
 }

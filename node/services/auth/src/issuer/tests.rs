@@ -184,9 +184,10 @@ async fn rfc_7519_4_1_issuer_audience_and_times_are_validated() {
         claims[claim] = value;
         claims.as_object_mut().unwrap().retain(|_, value| !value.is_null());
         let outcome = rig.issuer.validate_token(&secret(&signer.sign(&claims))).await;
-        match is_valid {
-            true => assert_eq!(outcome.unwrap().name, "ann@a.org", "{claims}"),
-            false => assert!(is_invalid(&outcome), "{claims}: {outcome:?}"),
+        if is_valid {
+            assert_eq!(outcome.unwrap().name, "ann@a.org", "{claims}")
+        } else {
+            assert!(is_invalid(&outcome), "{claims}: {outcome:?}")
         }
     }
     assert_eq!(rig.fetches(), 1);

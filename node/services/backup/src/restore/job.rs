@@ -301,15 +301,16 @@ impl Job {
 
     fn mode(&self, state_ms: u64) -> RestoreMode {
         let spec = &self.spec;
-        match spec.in_place {
-            true => RestoreMode::InPlace {
+        if spec.in_place {
+            RestoreMode::InPlace {
                 with_copies: spec.copies,
-            },
-            false => RestoreMode::Beside {
+            }
+        } else {
+            RestoreMode::Beside {
                 top: self.title(state_ms),
                 lifetime_ms: u64::from(spec.keep_days) * 86_400_000,
                 is_visible: spec.show,
-            },
+            }
         }
     }
 

@@ -118,9 +118,10 @@ impl DryRun {
         }
         facts.now = mail.date;
         facts.has_virus = results.has_virus;
-        facts.spam_percent = match mail.is_junk {
-            true => Some(100),
-            false => results.spam_percent.map(|percent| percent.min(99)),
+        facts.spam_percent = if mail.is_junk {
+            Some(100)
+        } else {
+            results.spam_percent.map(|percent| percent.min(99))
         };
         let outcome = self.program.run(&message, &facts, RunOptions::default());
         let is_out_of_steps = outcome.failures.iter().any(|failure| failure.is_out_of_steps);

@@ -160,9 +160,10 @@ impl Plan<'_> {
             return Ok((Check::None, self.keep_because("Junk is not sent to other sites")));
         }
         // The site's scripts are not the account's, and the members of an alias are not its choice.
-        let hold = match line.is_site {
-            true => None,
-            false => self.suspicion_hold(remote.contains(to).then_some(to)).await?,
+        let hold = if line.is_site {
+            None
+        } else {
+            self.suspicion_hold(remote.contains(to).then_some(to)).await?
         };
         for mailbox in &remote {
             self.summary.redirects.push(Party::Address(mailbox.to_string()));

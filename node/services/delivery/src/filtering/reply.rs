@@ -41,15 +41,13 @@ impl Plan<'_> {
                 (body, tag) = (language.text("mail-vacation"), Some(language.tag()));
             }
         }
-        let message = self.write(
-            (name, &from),
-            &vacation.to,
-            (subject.as_str(), tag),
-            |reply| match vacation.is_mime {
-                true => reply.with_entity(&body),
-                false => reply.with_text(&body),
-            },
-        );
+        let message = self.write((name, &from), &vacation.to, (subject.as_str(), tag), |reply| {
+            if vacation.is_mime {
+                reply.with_entity(&body)
+            } else {
+                reply.with_text(&body)
+            }
+        });
         let sender = vacation.to.to_string().to_lowercase();
         let id = RememberedId(derive_id(&[b"vacation", vacation.handle.as_bytes(), sender.as_bytes()]));
         let once = (vacation.period_seconds > 0).then_some((id, vacation.period_seconds * 1_000));

@@ -209,9 +209,10 @@ async fn execute(
     let (program, prefix, shared, facts) = (scripts.program.clone(), prefix.to_vec(), message.clone(), facts.clone());
     let run = move || program.run(&Message::new(&prefix, &shared.parsed), &facts, RunOptions::default());
     let outcome = spawn_blocking(run).await;
-    match message.has_read_failed.load(Ordering::Relaxed) {
-        true => Err(Postponed::Other("the spooled message cannot be read".to_owned())),
-        false => outcome.map_err(|error| Postponed::Other(error.to_string())),
+    if message.has_read_failed.load(Ordering::Relaxed) {
+        Err(Postponed::Other("the spooled message cannot be read".to_owned()))
+    } else {
+        outcome.map_err(|error| Postponed::Other(error.to_string()))
     }
 }
 

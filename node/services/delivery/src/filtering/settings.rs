@@ -86,8 +86,9 @@ async fn check_forward(context: &DeliveryContext, account: &Account, forward: &F
         .await
         .map_err(StoreError::from)?;
     let targets = targets.map_err(InvalidSetting::Target)?;
-    match targets.remote.is_empty() && targets.accounts.iter().all(|target| target.account == account.id()) {
-        true => Err(InvalidSetting::OwnAddress(to).into()),
-        false => Ok(()),
+    if targets.remote.is_empty() && targets.accounts.iter().all(|target| target.account == account.id()) {
+        Err(InvalidSetting::OwnAddress(to).into())
+    } else {
+        Ok(())
     }
 }

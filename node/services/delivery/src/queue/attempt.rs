@@ -113,9 +113,10 @@ impl<'w, 'q> Attempts<'w, 'q> {
             // Avoid resending to a full mailbox. The last attempt always sends, because the account may already have the message.
             let row = delivery.row();
             let may_wait = batch.enforces_quota() && !is_last_attempt(row, self.trigger);
-            match may_wait && self.is_full(row).await {
-                true => self.deferred.push((delivery, target)),
-                false => ready.push(delivery),
+            if may_wait && self.is_full(row).await {
+                self.deferred.push((delivery, target))
+            } else {
+                ready.push(delivery)
             }
         }
         batch.deliveries = ready;
@@ -131,9 +132,10 @@ impl<'w, 'q> Attempts<'w, 'q> {
             }
             Err(error) => {
                 tracing::debug!(source = %self.queue.group(), %target, %error, "failed to deliver queued mail, deferred");
-                let reason = match batch.enforces_quota() {
-                    true => Undeliverable::Full,
-                    false => Undeliverable::Expired,
+                let reason = if batch.enforces_quota() {
+                    Undeliverable::Full
+                } else {
+                    Undeliverable::Expired
                 };
                 for delivery in &batch.deliveries {
                     self.defer_or_give_up(delivery, target, reason).await;

@@ -71,9 +71,10 @@ impl SuspicionMonitor {
             return Ok(());
         }
         let (rules, unannounced) = self.publish(detector).await?;
-        let groups = match rules.is_empty() {
-            true => Vec::new(),
-            false => self.context.store.led_groups_with(QueueKind::Outbound).await,
+        let groups = if rules.is_empty() {
+            Vec::new()
+        } else {
+            self.context.store.led_groups_with(QueueKind::Outbound).await
         };
         passes.retain(|group, (applied, at)| {
             groups.binary_search(group).is_ok() && *applied == rules && at.elapsed() < SUSPICION_RESCAN_INTERVAL

@@ -278,9 +278,10 @@ impl Transaction {
             self.has_full_members |= quotas.iter().any(|quota| *quota != QuotaCheck::Fits);
             return Ok(());
         }
-        Err(match quotas.contains(&QuotaCheck::Full) {
-            true => Refusal::Full,
-            false => Refusal::TooLarge,
+        Err(if quotas.contains(&QuotaCheck::Full) {
+            Refusal::Full
+        } else {
+            Refusal::TooLarge
         })
     }
 
@@ -463,9 +464,10 @@ impl Transaction {
             open.retain(|account| acknowledged.contains(&account));
             open
         });
-        let after_refusal = match answers.iter().all(Answer::is_accepted) {
-            true => Vec::new(),
-            false => self.recipient_outcomes(&outcomes),
+        let after_refusal = if answers.iter().all(Answer::is_accepted) {
+            Vec::new()
+        } else {
+            self.recipient_outcomes(&outcomes)
         };
         Delivered {
             answers,

@@ -153,9 +153,10 @@ impl Transaction {
             group,
             envelope,
             recipients: self.outgoing_recipients(quotas, supports_forwarding),
-            allowance: match self.is_only_for_old_server() {
-                true => None,
-                false => Some(self.rate_limit().await?),
+            allowance: if self.is_only_for_old_server() {
+                None
+            } else {
+                Some(self.rate_limit().await?)
             },
             stored_sender,
             has_alias_members: self.has_alias_members(),
@@ -184,9 +185,10 @@ impl Transaction {
                     (recipient.forwarded_dsn(), Some(Forwarded { copy, account }))
                 }
                 RemoteReason::Forwarded(_, through) => {
-                    let copy = match recipient.destinations.iter().any(has_copy) {
-                        true => LocalCopy::InMailbox,
-                        false => LocalCopy::Missing,
+                    let copy = if recipient.destinations.iter().any(has_copy) {
+                        LocalCopy::InMailbox
+                    } else {
+                        LocalCopy::Missing
                     };
                     let account = through.first().map(|forwarder| forwarder.account);
                     (recipient.forwarded_dsn(), Some(Forwarded { copy, account }))
@@ -238,9 +240,10 @@ impl Transaction {
     /// The header field that marks the message as Junk for the next site, if it is Junk for every remote addressee.
     fn junk_header(&self) -> &'static str {
         let mut remote = self.screened().filter(|(_, to, _)| to.account().is_none());
-        match remote.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
-            true => JUNK_FIELD,
-            false => "",
+        if remote.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
+            JUNK_FIELD
+        } else {
+            ""
         }
     }
 

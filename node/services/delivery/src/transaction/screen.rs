@@ -153,9 +153,10 @@ impl Transaction {
     /// Returns, for each reply, the index range of the addressees that it covers.
     pub(super) fn reply_ranges(&self) -> Vec<Range<usize>> {
         let counts = self.recipients.iter().map(|recipient| recipient.destinations.len());
-        let counts = match self.origin.replies_per_recipient {
-            true => counts.collect(),
-            false => vec![counts.sum()],
+        let counts = if self.origin.replies_per_recipient {
+            counts.collect()
+        } else {
+            vec![counts.sum()]
         };
         let next_range = |start: &mut usize, count| {
             *start += count;

@@ -39,9 +39,10 @@ impl Submission {
             from: matches!(sender, ReversePath::Mailbox(_)).then(|| sender.to_string()),
         };
         Self {
-            rewriter: match may_be_signed {
-                true => MessageRewriter::for_signing(additions),
-                false => MessageRewriter::new(additions),
+            rewriter: if may_be_signed {
+                MessageRewriter::for_signing(additions)
+            } else {
+                MessageRewriter::new(additions)
             },
             sent_hasher: blake3::Hasher::new(),
             identity: None,

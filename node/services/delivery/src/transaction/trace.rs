@@ -35,17 +35,19 @@ impl Transaction {
         account: &cluster_directory::Recipient,
         verdict: Option<&Verdict>,
     ) -> Vec<u8> {
-        let mut prefix = match account.is_list {
-            true => self.facts_for(account).fields(),
-            false => String::new(),
+        let mut prefix = if account.is_list {
+            self.facts_for(account).fields()
+        } else {
+            String::new()
         };
         prefix.push_str(&return_path_field(&self.sender));
         prefix.push_str(&delivered_to_field(&account.address_with_detail()));
         prefix.extend(verdict.map(|verdict| verdict.fields.as_str()));
-        match account.is_list && self.origin.submitter.is_some() {
+        if account.is_list && self.origin.submitter.is_some() {
             // The members must not learn where the author is.
-            true => prefix.push_str(&self.received(date).field_without_client()),
-            false => prefix.push_str(received),
+            prefix.push_str(&self.received(date).field_without_client())
+        } else {
+            prefix.push_str(received)
         }
         prefix.into_bytes()
     }

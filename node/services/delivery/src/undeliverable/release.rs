@@ -132,9 +132,10 @@ fn remote_recipients(
         Some(redirect) => redirect.remote.iter().zip(failed.next().into_iter().cycle()).collect(),
         None => failed.map(|to| (&to.mailbox, to)).collect(),
     };
-    let copy = match redirect.is_some_and(Recipients::has_account) {
-        true => LocalCopy::InMailbox,
-        false => LocalCopy::Missing,
+    let copy = if redirect.is_some_and(Recipients::has_account) {
+        LocalCopy::InMailbox
+    } else {
+        LocalCopy::Missing
     };
     let recipients = targets.into_iter().map(|(mailbox, failed)| RemoteRecipient {
         mailbox: mailbox.clone(),

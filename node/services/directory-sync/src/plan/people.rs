@@ -274,9 +274,10 @@ impl<'a> Planner<'a> {
         entry.password_changed_ms = entry
             .password_changed_ms
             .max(link.and_then(|link| link.password_changed_ms));
-        entry.addresses = match pair.may_lose_addresses() {
-            true => self.final_addresses("account", &name_of(claim.current), claim),
-            false => [claim.wanted.clone(), self.addresses.dropped(claim)].concat(),
+        entry.addresses = if pair.may_lose_addresses() {
+            self.final_addresses("account", &name_of(claim.current), claim)
+        } else {
+            [claim.wanted.clone(), self.addresses.dropped(claim)].concat()
         };
         if let Some(release) = release.filter(|_| entry.addresses.is_empty()) {
             entry.addresses.clone_from(&release.addresses);

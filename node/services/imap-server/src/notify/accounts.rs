@@ -153,9 +153,10 @@ impl Session {
             if let Some(path) = prefix.path(&info.name)
                 && request.events_of(prefix.facts(list, &path)).names
             {
-                let listing = match exists {
-                    true => prefix.listing(list, &info.name),
-                    false => Listing::default(),
+                let listing = if exists {
+                    prefix.listing(list, &info.name)
+                } else {
+                    Listing::default()
                 };
                 write_listing(&mut self.channel.out, &listing, &path, None, self.machine.encoding());
             }

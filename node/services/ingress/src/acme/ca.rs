@@ -87,15 +87,16 @@ pub(super) async fn place_order(
         let offered = authorization.challenge(challenge_type(uses_dns));
         let offered = offered.with_context(|| format!("the CA offers no supported challenge type for {name}"))?;
         let proof = offered.key_authorization();
-        challenges.push(match uses_dns {
-            true => Challenge::Dns {
+        challenges.push(if uses_dns {
+            Challenge::Dns {
                 name,
                 answer: proof.dns_value(),
-            },
-            false => Challenge::Http {
+            }
+        } else {
+            Challenge::Http {
                 token: offered.token.clone(),
                 answer: proof.as_str().to_owned(),
-            },
+            }
         });
     }
     Ok((url, challenges))

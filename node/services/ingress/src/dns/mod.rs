@@ -124,9 +124,10 @@ impl NameServer {
     /// The mail domains that lie in the zone, and the DKIM records.
     async fn read_domains_and_dkim(&self, level: Level) -> Result<(Vec<Domain>, Vec<(String, String)>), Unavailable> {
         let domains = self.directory.domain_names(Read::Fresh).await?;
-        let dkim = match level >= Level::OUTBOUND_MAIL {
-            true => dkim::records(&self.directory.dkim_keys(Read::Fresh).await?),
-            false => Vec::new(),
+        let dkim = if level >= Level::OUTBOUND_MAIL {
+            dkim::records(&self.directory.dkim_keys(Read::Fresh).await?)
+        } else {
+            Vec::new()
         };
         Ok((domains, dkim))
     }

@@ -119,12 +119,13 @@ impl Call<'_> {
                 row => Ok(Some(Blob::Upload(row?))),
             };
         }
-        let bytes = match id.starts_with('V') {
-            true => match self.read_script_blobs().await {
+        let bytes = if id.starts_with('V') {
+            match self.read_script_blobs().await {
                 Err(Failure(error)) if error.kind == "forbidden" => None,
                 blobs => blobs?.get(id).cloned(),
-            },
-            false => contacts::read_blob(self, id).await?,
+            }
+        } else {
+            contacts::read_blob(self, id).await?
         };
         let Some(bytes) = bytes else { return Ok(None) };
         let _charge = self.charge_memory(bytes.len() as u64)?;

@@ -106,12 +106,13 @@ impl Drop for Upload {
 }
 
 fn check_size(bytes: u64, bytes_max: u64) -> Result<(), Problem> {
-    match bytes <= bytes_max {
-        true => Ok(()),
-        false => Err(Problem {
+    if bytes <= bytes_max {
+        Ok(())
+    } else {
+        Err(Problem {
             status: 413,
             ..Problem::limit("maxSizeUpload", format!("a file has at most {bytes_max} bytes"))
-        }),
+        })
     }
 }
 

@@ -93,9 +93,10 @@ impl Listing {
             kind,
             view: View::read(&call.account, Freshness::Latest).await?,
             list: call.account.collections(kind).list(Freshness::Seen).await?,
-            grants: match call.jmap.has_sharing(call.user) {
-                true => Some(call.all_grants().await?),
-                false => None,
+            grants: if call.jmap.has_sharing(call.user) {
+                Some(call.all_grants().await?)
+            } else {
+                None
             },
         })
     }

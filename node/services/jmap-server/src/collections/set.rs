@@ -41,9 +41,10 @@ pub(crate) async fn set(call: &mut Call<'_>, kind: CollectionKind, mut arguments
         let updated = for_object(Box::pin(run.update(call, &id, patch)).await)?;
         run.set.response.update(id, updated);
     }
-    let shares = match request.destroy.is_empty() {
-        true => GrantShares::default(),
-        false => call.jmap.access.grant_shares(&call.account).await,
+    let shares = if request.destroy.is_empty() {
+        GrantShares::default()
+    } else {
+        call.jmap.access.grant_shares(&call.account).await
     };
     for id in request.destroy {
         let id = call.resolve(id);

@@ -109,9 +109,10 @@ fn check_settable(properties: &Object) -> Result<(), SetError> {
             .into_iter()
             .filter(|name| properties.contains_key(*name)),
     );
-    match own.is_empty() {
-        true => Ok(()),
-        false => Err(SetError::invalid(own, "only the server sets these")),
+    if own.is_empty() {
+        Ok(())
+    } else {
+        Err(SetError::invalid(own, "only the server sets these"))
     }
 }
 

@@ -29,9 +29,12 @@ pub(super) struct Placement {
 impl Placement {
     pub(super) fn take(call: &Call<'_>, properties: &mut Arguments) -> Result<Self, SetError> {
         let mut set = |name| members(name, properties.property(name)?.unwrap_or_default());
-        let mailboxes = set("mailboxIds").and_then(|ids| match ids.is_empty() {
-            true => Err(super::rejected(Rejection::NoMailboxLeft)),
-            false => mailbox_set(call, &ids),
+        let mailboxes = set("mailboxIds").and_then(|ids| {
+            if ids.is_empty() {
+                Err(super::rejected(Rejection::NoMailboxLeft))
+            } else {
+                mailbox_set(call, &ids)
+            }
         });
         let flags = set("keywords").and_then(|keywords| flag_set(&keywords));
         let ((mailboxes, flags), received) = both(both(mailboxes, flags), properties.property("receivedAt"))?;

@@ -85,9 +85,10 @@ async fn snippet(
     let subject = structure.envelope().and_then(|envelope| envelope.subject.as_ref());
     let charset = HeaderCharset::of(&structure, 0);
     let subject = subject.and_then(|subject| highlight(&charset.decode(subject), &terms.subject, None));
-    let preview = match terms.body.is_empty() {
-        true => None,
-        false => preview(call, details, &structure, &terms.body).await?,
+    let preview = if terms.body.is_empty() {
+        None
+    } else {
+        preview(call, details, &structure, &terms.body).await?
     };
     Ok((subject, preview))
 }

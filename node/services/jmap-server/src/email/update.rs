@@ -86,12 +86,13 @@ async fn check_unchanged(call: &Call<'_>, email: EmailId, patch: Vec<(Vec<String
         .await?
         .map_err(|cause| SetError::invalid(names, cause))?;
     let changed = changed_properties(&current.ok_or_else(SetError::not_found)?, patch)?;
-    match changed.is_empty() {
-        true => Ok(()),
-        false => Err(SetError::invalid(
+    if changed.is_empty() {
+        Ok(())
+    } else {
+        Err(SetError::invalid(
             changed.keys().cloned(),
             "only keywords, mailboxIds and snoozed can change",
         )
-        .into()),
+        .into())
     }
 }

@@ -58,9 +58,10 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     );
     arguments.finish()?;
     let mut run = SetCall::begin(call, DataKind::Mailbox, set.if_in_state.as_deref()).await?;
-    let shares = match set.destroy.is_empty() {
-        true => GrantShares::default(),
-        false => call.jmap.access.grant_shares(&call.account).await,
+    let shares = if set.destroy.is_empty() {
+        GrantShares::default()
+    } else {
+        call.jmap.access.grant_shares(&call.account).await
     };
     // An earlier object under the same creation id must not stand in for one of this call.
     let earlier = Vec::from_iter(set.create.keys().filter_map(|id| call.created_ids.remove_entry(id)));

@@ -110,9 +110,10 @@ async fn prepare(call: &Call<'_>, identity: &Identity, sent: Object) -> Result<P
     if !Box::pin(call.may_send_from(&author)).await? {
         return Err(SetError::new("forbiddenFrom", "the account may not send as this address").into());
     }
-    let original_bytes = match properties.includes_original {
-        true => u64::from(details.summary.hot.size),
-        false => 0,
+    let original_bytes = if properties.includes_original {
+        u64::from(details.summary.hot.size)
+    } else {
+        0
     };
     check_size(call, original_bytes)?;
     // The original, the MDN, and the copy that is being sent.

@@ -67,9 +67,10 @@ fn login_of(user: &User) -> PushLogin {
 fn time_left(subscription: &PushSubscription) -> Duration {
     let until_expiry = Duration::from_millis(subscription.expires_ms.saturating_sub(now_ms()));
     let age = Duration::from_millis(now_ms().saturating_sub(subscription.created_ms));
-    match subscription.is_verified() {
-        true => until_expiry,
-        false => until_expiry.min(JMAP_VERIFICATION_TTL.saturating_sub(age)),
+    if subscription.is_verified() {
+        until_expiry
+    } else {
+        until_expiry.min(JMAP_VERIFICATION_TTL.saturating_sub(age))
     }
 }
 

@@ -156,9 +156,12 @@ impl Sender {
             own,
             shared: message::wanted(subscription, self.shared.current(scopes).await?),
         };
-        let first = || match message::is_recorded(recorded, &current.shared) {
-            true => current.shared.clone(),
-            false => SharedStates::new(),
+        let first = || {
+            if message::is_recorded(recorded, &current.shared) {
+                current.shared.clone()
+            } else {
+                SharedStates::new()
+            }
         };
         let known = States {
             own: recorded.clone(),
@@ -198,9 +201,10 @@ impl Sender {
         let (endpoint, is_verification) = (&subscription.endpoint, states.is_none());
         let Some(key) = service.key(&endpoint.vapid_key) else {
             // Another node may have got a new key a moment before this one.
-            return match service.has_lost_key(&endpoint.vapid_key) && self.failures >= JMAP_PUSH_ATTEMPTS_MAX {
-                true => self.remove().await,
-                false => Ok(self.back_off(PushError::Cryptography)),
+            return if service.has_lost_key(&endpoint.vapid_key) && self.failures >= JMAP_PUSH_ATTEMPTS_MAX {
+                self.remove().await
+            } else {
+                Ok(self.back_off(PushError::Cryptography))
             };
         };
         let Ok(url) = HttpsUrl::parse(&endpoint.url) else {

@@ -148,12 +148,13 @@ fn take_types(properties: &mut Arguments) -> Result<Option<Vec<String>>, SetErro
     let fits = |names: &Vec<String>| {
         names.len() <= JMAP_SUBSCRIPTION_TYPES_MAX && names.iter().all(|name| name.len() <= JMAP_TYPE_NAME_BYTES_MAX)
     };
-    match types.as_ref().is_none_or(fits) {
-        true => Ok(types),
-        false => Err(SetError::invalid(
+    if types.as_ref().is_none_or(fits) {
+        Ok(types)
+    } else {
+        Err(SetError::invalid(
             ["types"],
             "there are too many names, or one is too long",
-        )),
+        ))
     }
 }
 

@@ -159,9 +159,10 @@ impl Task {
         use DataKind::{Delivery, Email, Mailbox, Thread};
         let (old, new) = (&last.heads.log, &current.heads.log);
         let account = self.account.with_log_scope(current.view.rights.readable_mailboxes());
-        let entries = match old.last.epoch == new.last.epoch {
-            true => account.log_entries(old.last, new.last.position).await,
-            false => Err(Rejection::ChangesUnknown.into()),
+        let entries = if old.last.epoch == new.last.epoch {
+            account.log_entries(old.last, new.last.position).await
+        } else {
+            Err(Rejection::ChangesUnknown.into())
         };
         let entries = match entries {
             Err(StoreError::Rejected(Rejection::ChangesUnknown)) => vec![LogEntry::Gap],

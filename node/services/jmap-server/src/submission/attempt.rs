@@ -54,9 +54,10 @@ impl Attempt {
     pub(super) fn result(&self, recipients: &[String]) -> SubmissionResult {
         let mut result = SubmissionResult::default();
         for recipient in recipients.iter().filter(|to| !self.progress.accepted.contains(*to)) {
-            let replies = match self.progress.unconfirmed.contains(recipient) {
-                true => &mut result.unconfirmed,
-                false => &mut result.refusals,
+            let replies = if self.progress.unconfirmed.contains(recipient) {
+                &mut result.unconfirmed
+            } else {
+                &mut result.refusals
             };
             let reply = self.refusals.get(recipient).or(self.failure.as_ref());
             replies.insert(recipient.clone(), reply.map(ToString::to_string).unwrap_or_default());

@@ -96,12 +96,13 @@ async fn parse(
         parameters: envelope.mail_from.parameters.unwrap_or_default(),
         recipients,
         client: call.user.client.to_string(),
-        delegate: match call.account.is_shared() {
-            true => Some(SubmissionDelegate {
+        delegate: if call.account.is_shared() {
+            Some(SubmissionDelegate {
                 account: call.user.account,
                 password_version: password_version_of_user(call).await?,
-            }),
-            false => None,
+            })
+        } else {
+            None
         },
     };
     check_envelope(call, sender, &request, message["size"].as_u64().unwrap_or(0)).await?;

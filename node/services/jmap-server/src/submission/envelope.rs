@@ -134,11 +134,12 @@ impl Envelope {
             until_ms =
                 Some(time_ms.ok_or_else(|| invalid(format!("{name:.40} is not valid, or repeats another parameter")))?);
         }
-        match until_ms
+        if until_ms
             .is_some_and(|until_ms| u128::from(until_ms.saturating_sub(now_ms)) > JMAP_SEND_DELAY_MAX.as_millis())
         {
-            true => Err(invalid("the time is further away than maxDelayedSend")),
-            false => Ok(until_ms.filter(|until_ms| *until_ms > now_ms)),
+            Err(invalid("the time is further away than maxDelayedSend"))
+        } else {
+            Ok(until_ms.filter(|until_ms| *until_ms > now_ms))
         }
     }
 }

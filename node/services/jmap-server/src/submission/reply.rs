@@ -110,17 +110,18 @@ impl fmt::Display for Reply {
 impl From<Reply> for LoggedOutcome {
     fn from(reply: Reply) -> Self {
         let (is_permanent, code, enhanced) = (reply.is_permanent(), reply.code, Some(reply.enhanced.to_owned()));
-        match is_permanent {
-            true => Self::Refused {
+        if is_permanent {
+            Self::Refused {
                 code,
                 enhanced,
                 text: reply.text,
-            },
-            false => Self::Deferred {
+            }
+        } else {
+            Self::Deferred {
                 code,
                 enhanced,
                 text: reply.text,
-            },
+            }
         }
     }
 }

@@ -26,9 +26,10 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     let mut run = SetCall::begin(call, DataKind::Submission, set.if_in_state.as_deref()).await?;
     // The email of each submission that this call has changed.
     let mut emails = BTreeMap::<String, EmailId>::new();
-    let identities = match set.create.is_empty() {
-        true => Vec::new(),
-        false => Defaults::read(call, Read::Fresh).await?.with_stored(call).await?,
+    let identities = if set.create.is_empty() {
+        Vec::new()
+    } else {
+        Defaults::read(call, Read::Fresh).await?.with_stored(call).await?
     };
     for (creation_id, properties) in set.create {
         let created = for_object(create(call, &mut run, &identities, (&creation_id, properties)).await)?;
@@ -39,9 +40,10 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         );
         call.record_creation(&mut run.response, creation_id, created.map(|(object, _)| object));
     }
-    let rows = match set.update.is_empty() {
-        true => BTreeMap::new(),
-        false => BTreeMap::from_iter(call.account.submissions().await?),
+    let rows = if set.update.is_empty() {
+        BTreeMap::new()
+    } else {
+        BTreeMap::from_iter(call.account.submissions().await?)
     };
     for (id, patch) in set.update {
         let id = call.resolve(id);

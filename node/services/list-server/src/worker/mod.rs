@@ -155,11 +155,10 @@ impl Lists {
                 Ok(true) => {}
                 Ok(false) => return,
                 Err(error) => {
-                    match error.is_temporary() {
-                        true => tracing::debug!(list = %account.id(), %error, "a mailing list is delayed, will retry"),
-                        false => {
-                            tracing::warn!(list = %account.id(), %error, "a step of a mailing list has failed, will retry")
-                        }
+                    if error.is_temporary() {
+                        tracing::debug!(list = %account.id(), %error, "a mailing list is delayed, will retry")
+                    } else {
+                        tracing::warn!(list = %account.id(), %error, "a step of a mailing list has failed, will retry")
                     }
                     return sleep(RETRY_DELAY).await;
                 }

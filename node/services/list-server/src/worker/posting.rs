@@ -345,9 +345,10 @@ impl List {
     async fn authentication(&self, message: &Message) -> Result<Authentication, ListError> {
         let (facts, proven) = (&message.arrival.facts, &message.arrival.proven);
         // A post may have been held for days, and nobody knows when a pause ends.
-        let arrival_s = match self.settings.is_on("paused") {
-            true => u64::MAX,
-            false => (now_ms() + SIGNATURE_TTL_MIN_MS) / 1_000,
+        let arrival_s = if self.settings.is_on("paused") {
+            u64::MAX
+        } else {
+            (now_ms() + SIGNATURE_TTL_MIN_MS) / 1_000
         };
         Ok(Authentication {
             is_proven: proven.is_some(),
@@ -370,18 +371,19 @@ impl List {
             ..ListFacts::default()
         };
         let original = &message.arrival.facts;
-        match frame.is_from_rewritten {
-            true => ListFacts {
+        if frame.is_from_rewritten {
+            ListFacts {
                 confirmed_author: own.parent_list.clone(),
                 ..own
-            },
-            false => ListFacts {
+            }
+        } else {
+            ListFacts {
                 submitter: original.submitter,
                 confirmed_author: original.confirmed_author.clone(),
                 has_lenient_policy: original.has_lenient_policy,
                 has_lasting_signature: original.has_lasting_signature && !frame.breaks_signature,
                 ..own
-            },
+            }
         }
     }
 }

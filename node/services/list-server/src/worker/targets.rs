@@ -72,16 +72,15 @@ impl<'a> Targets<'a> {
         let local = route.accounts.iter().map(|account| {
             let address = account.address_with_detail();
             let recipients = vec![address.clone()];
-            let facts = match account.is_list {
-                true => {
-                    ListFacts {
-                        recipients,
-                        ..ListFacts::default()
-                    }
-                    .fields()
-                        + self.facts
+            let facts = if account.is_list {
+                ListFacts {
+                    recipients,
+                    ..ListFacts::default()
                 }
-                false => String::new(),
+                .fields()
+                    + self.facts
+            } else {
+                String::new()
             };
             LocalTarget {
                 account: account.account,

@@ -33,9 +33,10 @@ pub fn examine(trace: &[u8], message: &[u8], site: &Site) -> Examined {
     let sender = reporter::confirmed(trace, message);
     let tls_sender = reporter::confirmed_for_tls(trace, message);
     let is_confirmed = sender.is_some() || tls_sender.is_some();
-    let budget = match is_confirmed {
-        true => REPORT_UNPACKED_BYTES_MAX,
-        false => UNCONFIRMED_UNPACKED_BYTES_MAX,
+    let budget = if is_confirmed {
+        REPORT_UNPACKED_BYTES_MAX
+    } else {
+        UNCONFIRMED_UNPACKED_BYTES_MAX
     };
     let tally = match find_report(message, budget, site) {
         Ok(tally) => tally,

@@ -103,9 +103,10 @@ impl Catalogs {
     pub async fn get(&self, account: &Account) -> Result<Arc<Catalog>, Error> {
         for _ in 0..=CATALOG_LOAD_ATTEMPTS_MAX {
             let scope = account.rights(Freshness::Seen).await?.readable_mailboxes();
-            let key = match account.is_shared() {
-                true => Key::of_reader(account.id(), scope.as_ref()),
-                false => Key::Owner(account.id()),
+            let key = if account.is_shared() {
+                Key::of_reader(account.id(), scope.as_ref())
+            } else {
+                Key::Owner(account.id())
             };
             match self.get_with_scope(account, key, scope).await {
                 // A right has ended, or a mailbox was deleted, since the rights were read.

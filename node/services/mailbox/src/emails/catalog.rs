@@ -98,9 +98,10 @@ impl Email {
     pub fn system_flags(&self) -> SystemFlags {
         let flags = self.current_copies().map(|copy| copy.row.flags);
         let union = flags.clone().fold(SystemFlags::NONE, |union, flags| union | flags);
-        match flags.into_iter().all(|flags| flags.contains(SystemFlags::SEEN)) {
-            true => union,
-            false => union.without(SystemFlags::SEEN),
+        if flags.into_iter().all(|flags| flags.contains(SystemFlags::SEEN)) {
+            union
+        } else {
+            union.without(SystemFlags::SEEN)
         }
     }
 

@@ -49,9 +49,10 @@ pub(super) fn thread_counts<'a>(
     }
     let is_unread_outside_trash = counts.iter().any(|(id, it)| Some(*id) != trash && it.unread_emails > 0);
     for (id, counts) in &mut counts {
-        let is_unread = match Some(*id) == trash {
-            true => counts.unread_emails > 0,
-            false => is_unread_outside_trash,
+        let is_unread = if Some(*id) == trash {
+            counts.unread_emails > 0
+        } else {
+            is_unread_outside_trash
         };
         (counts.threads, counts.unread_threads) = (1, u32::from(is_unread));
     }

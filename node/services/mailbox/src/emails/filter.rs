@@ -110,9 +110,10 @@ impl EmailFilter {
         };
         let deciding = catalog.emails().filter(|email| catalog.has(email, label) != needs_all);
         let deciding = HashSet::from_iter(deciding.map(Email::thread));
-        Some(match needs_all {
-            true => catalog.threads().filter(|thread| !deciding.contains(thread)).collect(),
-            false => deciding,
+        Some(if needs_all {
+            catalog.threads().filter(|thread| !deciding.contains(thread)).collect()
+        } else {
+            deciding
         })
     }
 }

@@ -125,9 +125,12 @@ impl History {
             LogEntry::Copy(_, Some(before), Some(after)) if before.counts_like(after) => Vec::new(),
             LogEntry::Copy(id, Some(row), _) | LogEntry::Copy(id, _, Some(row)) if self.kind == DataKind::Mailbox => {
                 // An email decides whether its thread is unread in other mailboxes too.
-                let mailboxes = || match self.knows_all_threads {
-                    true => BTreeSet::from_iter(catalog.thread(row.thread).flat_map(Email::mailboxes)),
-                    false => BTreeSet::from_iter(catalog.mailboxes.keys().copied()),
+                let mailboxes = || {
+                    if self.knows_all_threads {
+                        BTreeSet::from_iter(catalog.thread(row.thread).flat_map(Email::mailboxes))
+                    } else {
+                        BTreeSet::from_iter(catalog.mailboxes.keys().copied())
+                    }
                 };
                 let others = seen_threads.entry(row.thread).or_insert_with(mailboxes);
                 others.iter().copied().chain([id.mailbox]).collect()

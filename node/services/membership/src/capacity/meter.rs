@@ -62,9 +62,10 @@ impl Meter {
         let mut usage = with_planner_input(node, topology, |input| input.updated_usage(&spaces, &group_bytes));
         let silent_groups = Vec::from_iter(groups.iter().filter(|id| !sizes.contains_key(id)).map(|id| id.0));
         // A domain has accounts in many groups, so a sum without one of them would look like a loss of mail.
-        match silent_groups.is_empty() {
-            true => usage.domains = largest_domains(&accounts),
-            false => unmeasured.push(group_list(silent_groups)),
+        if silent_groups.is_empty() {
+            usage.domains = largest_domains(&accounts);
+        } else {
+            unmeasured.push(group_list(silent_groups))
         }
         Ok(Measurement {
             usage,

@@ -150,9 +150,10 @@ impl Member {
         else {
             return false;
         };
-        let presented_chain = match is_caller {
-            true => client.get_ref().1.peer_certificates(),
-            false => server.get_ref().1.peer_certificates(),
+        let presented_chain = if is_caller {
+            client.get_ref().1.peer_certificates()
+        } else {
+            server.get_ref().1.peer_certificates()
         };
         known.accepts(presented_chain.unwrap())
     }

@@ -63,9 +63,10 @@ impl CallMonitor {
             _ if previous_age >= UNFIT_CALL_THRESHOLD => CallLatency::Recovered,
             // If the age has decreased, this is a different call.
             Some(call) if age >= SLOW_CALL_THRESHOLD && (previous_age < SLOW_CALL_THRESHOLD || age < previous_age) => {
-                match self.is_often_slow(now) {
-                    true => CallLatency::OftenSlow(call),
-                    false => CallLatency::Slow(call),
+                if self.is_often_slow(now) {
+                    CallLatency::OftenSlow(call)
+                } else {
+                    CallLatency::Slow(call)
                 }
             }
             _ => CallLatency::Normal,

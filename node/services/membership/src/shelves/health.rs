@@ -297,9 +297,10 @@ impl Health {
         let relapsed = self
             .last_suspected
             .is_some_and(|suspected_at| now.saturating_duration_since(suspected_at) < RELAPSE_WINDOW);
-        self.probation = match relapsed {
-            true => (2 * self.probation).min(PROBATION_FACTOR_MAX * self.probation_min),
-            false => self.probation_min,
+        self.probation = if relapsed {
+            (2 * self.probation).min(PROBATION_FACTOR_MAX * self.probation_min)
+        } else {
+            self.probation_min
         };
         self.last_suspected = Some(now);
         self.probation_start = now;

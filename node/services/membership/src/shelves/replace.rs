@@ -23,9 +23,12 @@ impl ShelfHandle {
     pub async fn prepare_replacement(&self, accept_risk: bool) -> anyhow::Result<Option<Replacement<'_>>> {
         let permit = self.replacement_permit.acquire().await?;
         let config = self.config.clone();
-        let check_task = spawn_blocking(move || match shelf::is_reserved(&config.dir) {
-            true => Ok(false),
-            false => check(&config, &[], accept_risk).map(|()| true),
+        let check_task = spawn_blocking(move || {
+            if shelf::is_reserved(&config.dir) {
+                Ok(false)
+            } else {
+                check(&config, &[], accept_risk).map(|()| true)
+            }
         });
         Ok(check_task.await??.then_some(Replacement {
             shelf: self,

@@ -349,9 +349,10 @@ impl ShelfSupervisor {
                     );
                 }
                 let reason = self.status.borrow().reason.clone();
-                match reason.is_empty() {
-                    true => (Event::Opened, reason),
-                    false => (Event::Opened, format!("recovered from: {reason}")),
+                if reason.is_empty() {
+                    (Event::Opened, reason)
+                } else {
+                    (Event::Opened, format!("recovered from: {reason}"))
                 }
             }
             ActionResult::RetireFinished(Ok(())) => (Event::ReplicasRetired, self.status.borrow().reason.clone()),

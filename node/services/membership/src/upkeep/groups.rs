@@ -134,9 +134,10 @@ impl Upkeep {
             }
             Ok(MemberProgress::Done) => {
                 self.record_joined(rows, group, &target_members).await;
-                match permit.is_some() {
-                    true => self.replicator.compare(group).await,
-                    false => Ok(None),
+                if permit.is_some() {
+                    self.replicator.compare(group).await
+                } else {
+                    Ok(None)
                 }
             }
             Ok(MemberProgress::InProgress) => {

@@ -18,9 +18,10 @@ use crate::limits::DIGEST_PAGE_BYTES;
 impl LocalEndpoint {
     pub(crate) async fn describe(&self) -> Result<Description, StoreError> {
         // The step is read first. If an import changes the account after that, the step is too low, and every change fails.
-        let imports = match self.has_import_level {
-            true => self.account.imports().await?,
-            false => Imports::default(),
+        let imports = if self.has_import_level {
+            self.account.imports().await?
+        } else {
+            Imports::default()
         };
         let list = self.account.list(Freshness::Latest).await?;
         let folders = list.ordinary().filter(|info| !info.no_select).filter_map(|info| {

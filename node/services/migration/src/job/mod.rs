@@ -130,9 +130,10 @@ impl Job<'_> {
     async fn record_copy(&self, copy: CopyResult) -> Result<(), Error> {
         let is_recorded =
             |(recorded, time_ms): &(CopyResult, u64)| *recorded == copy && now_ms() < time_ms + COPY_RECORD_INTERVAL_MS;
-        match self.transfer.error.is_none() && self.transfer.copy.as_ref().is_some_and(is_recorded) {
-            true => Ok(()),
-            false => self.report(TransferReport::Copied(self.transfer.stage, copy)).await,
+        if self.transfer.error.is_none() && self.transfer.copy.as_ref().is_some_and(is_recorded) {
+            Ok(())
+        } else {
+            self.report(TransferReport::Copied(self.transfer.stage, copy)).await
         }
     }
 

@@ -49,9 +49,10 @@ impl<'d> Names<'d> {
 
     async fn user(&mut self, name: &str) -> Result<Resolved, Unavailable> {
         let has_domain = name.contains('@');
-        let address = match has_domain {
-            true => Address::new(name),
-            false => Address::of(name, self.domain.clone()),
+        let address = if has_domain {
+            Address::new(name)
+        } else {
+            Address::of(name, self.domain.clone())
         };
         let by_address = match address {
             Ok(address) => self.holder(address).await?,

@@ -139,9 +139,12 @@ impl Source for FakeServer {
                 .messages
                 .iter()
                 .filter(|message| selection.contains(message.entry.uid));
-            let items = selected.map(|message| match self.unreadable.contains(&message.entry.uid.get()) {
-                true => Item::Problem(Problem::Missing("damaged".to_owned())),
-                false => Item::Message(message.clone()),
+            let items = selected.map(|message| {
+                if self.unreadable.contains(&message.entry.uid.get()) {
+                    Item::Problem(Problem::Missing("damaged".to_owned()))
+                } else {
+                    Item::Message(message.clone())
+                }
             });
             self.open = items.chain([Item::End(numbers.uid_next)]).collect();
             Ok(Some(numbers))

@@ -104,15 +104,14 @@ async fn wait_for_expiry(mut claim: watch::Receiver<Instant>) {
 impl<'a> DeliveryAttempt<'a> {
     async fn run(&mut self) -> ControlFlow<()> {
         let smarthosts = Vec::from_iter(self.client.config.smarthosts_for(&self.message.host));
-        match smarthosts.is_empty() {
-            true => {
-                let flow = self.deliver_via_mx().await;
-                if let Some(result) = self.route_result.take() {
-                    self.client.health.record_mx(&self.message.host, result);
-                }
-                flow
+        if smarthosts.is_empty() {
+            let flow = self.deliver_via_mx().await;
+            if let Some(result) = self.route_result.take() {
+                self.client.health.record_mx(&self.message.host, result);
             }
-            false => self.deliver_via_smarthosts(smarthosts).await,
+            flow
+        } else {
+            self.deliver_via_smarthosts(smarthosts).await
         }
     }
 
@@ -170,12 +169,11 @@ impl<'a> DeliveryAttempt<'a> {
             Host::Domain(domain) => domain,
             Host::Literal(address) => {
                 let host = routes.literal_host(*address);
-                return match host.is_own_cluster || host.is_loopback {
-                    true => self.finish_with(&self.loop_failure()),
-                    false => {
-                        self.try_host(&address.to_string(), &host, TlsRequirement::Opportunistic, true)
-                            .await
-                    }
+                return if host.is_own_cluster || host.is_loopback {
+                    self.finish_with(&self.loop_failure())
+                } else {
+                    self.try_host(&address.to_string(), &host, TlsRequirement::Opportunistic, true)
+                        .await
                 };
             }
         };
@@ -302,12 +300,13 @@ impl<'a> DeliveryAttempt<'a> {
             return Continue(());
         }
         if host.addresses.is_empty() {
-            self.record_for_all(&match is_implicit_mx {
-                true => local_result(
+            self.record_for_all(&if is_implicit_mx {
+                local_result(
                     StatusCode(5, 1, 2),
                     format!("{name} has neither an MX record nor a usable address"),
-                ),
-                false => local_result(StatusCode(4, 4, 4), format!("the MX host {name} has no usable address")),
+                )
+            } else {
+                local_result(StatusCode(4, 4, 4), format!("the MX host {name} has no usable address"))
             });
             return Continue(());
         }

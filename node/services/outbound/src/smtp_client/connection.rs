@@ -443,9 +443,12 @@ async fn write_unless_expired(
         stream.flush().await
     });
     // Check the clock before each write, because a timer may fire late in a suspended process.
-    let guarded_write = poll_fn(|context| match claim.is_some_and(is_expired) {
-        true => Poll::Ready(Err(io::Error::other(CLAIM_EXPIRED_TEXT))),
-        false => write.as_mut().poll(context),
+    let guarded_write = poll_fn(|context| {
+        if claim.is_some_and(is_expired) {
+            Poll::Ready(Err(io::Error::other(CLAIM_EXPIRED_TEXT)))
+        } else {
+            write.as_mut().poll(context)
+        }
     });
     timeout(CHUNK_TIMEOUT, guarded_write).await?
 }

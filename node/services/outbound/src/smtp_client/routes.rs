@@ -113,12 +113,13 @@ impl Routes {
                     look_up_addresses(&self.resolver, name.as_str(), &[RecordType::A, RecordType::AAAA]).await?;
                 (addresses, ttl) = (interleave_families(&answers), min_ttl(&answers));
             }
-            match addresses.is_empty() {
-                true => Err(local_result(
+            if addresses.is_empty() {
+                Err(local_result(
                     StatusCode(4, 4, 4),
                     format!("the smarthost {name} has no address"),
-                )),
-                false => Ok((addresses, ttl)),
+                ))
+            } else {
+                Ok((addresses, ttl))
             }
         };
         self.smarthosts.get(name, || with_ttl(look_up())).await
@@ -288,12 +289,13 @@ fn mx_hosts_from_answer(domain: &Domain, answer: &Answer) -> Result<Vec<(u16, Do
     let mut hosts = Vec::from_iter(valid_hosts);
     hosts.sort_by_key(|(preference, _)| *preference);
     hosts.truncate(MX_HOSTS_MAX);
-    match hosts.is_empty() {
-        true => Err(local_result(
+    if hosts.is_empty() {
+        Err(local_result(
             StatusCode(4, 4, 4),
             format!("no MX record of {domain} has a host name"),
-        )),
-        false => Ok(hosts),
+        ))
+    } else {
+        Ok(hosts)
     }
 }
 

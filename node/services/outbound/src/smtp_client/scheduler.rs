@@ -458,9 +458,10 @@ impl WorkPermit<'_> {
 }
 
 async fn pass_gate(gate: &Semaphore, is_bulk: bool) -> Option<SemaphorePermit<'_>> {
-    match is_bulk {
-        true => Some(acquire_permit(gate).await),
-        false => None,
+    if is_bulk {
+        Some(acquire_permit(gate).await)
+    } else {
+        None
     }
 }
 
@@ -535,9 +536,10 @@ mod tests {
                             .wait(SLOW_CONNECT_THRESHOLD, sleep(connect_time))
                             .await;
                         if Arc::strong_count(&self.open_connections) > self.room {
-                            match lease.record_failure(&ConnectionError::new(Cause::Unreachable, "no")) {
-                                true => continue,
-                                false => break,
+                            if lease.record_failure(&ConnectionError::new(Cause::Unreachable, "no")) {
+                                continue;
+                            } else {
+                                break;
                             }
                         }
                         lease.record_opened();

@@ -108,9 +108,10 @@ impl Filters {
             .filter(is_applicable)
             .map(|filter| filter.learn(content, is_spam, address, hosts));
         let errors = join_all(requests).await.concat();
-        match errors.is_empty() {
-            true => Ok(()),
-            false => Err(errors.join("; ")),
+        if errors.is_empty() {
+            Ok(())
+        } else {
+            Err(errors.join("; "))
         }
     }
 
@@ -139,9 +140,10 @@ async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Optio
     if indexes.is_empty() {
         return None;
     }
-    let response = match content.size() > config.message_bytes_max {
-        true => Some(FilterResponse::TooLarge),
-        false => filter.query(envelope, content).await,
+    let response = if content.size() > config.message_bytes_max {
+        Some(FilterResponse::TooLarge)
+    } else {
+        filter.query(envelope, content).await
     };
     let (
         result,

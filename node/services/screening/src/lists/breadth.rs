@@ -51,9 +51,10 @@ pub(super) fn check_pattern(pattern: &Pattern, effect: RuleEffect, own_domains: 
                     || matches!(*field, "to" | "received") && matches_own_domain())
         }),
     };
-    match is_too_broad {
-        true => Err(TooBroad::Pattern(pattern.clone())),
-        false => Ok(()),
+    if is_too_broad {
+        Err(TooBroad::Pattern(pattern.clone()))
+    } else {
+        Ok(())
     }
 }
 

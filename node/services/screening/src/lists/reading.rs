@@ -37,9 +37,10 @@ pub(super) enum ListParseError {
 pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, ListParseError> {
     // Only UTF-16 text has zero bytes. For other text, lossy decoding makes a comment in a legacy charset harmless, because no
     // pattern contains the replacement character.
-    let text = match bytes.contains(&0) {
-        true => text::read(bytes)?,
-        false => text::read(String::from_utf8_lossy(bytes).as_bytes())?,
+    let text = if bytes.contains(&0) {
+        text::read(bytes)?
+    } else {
+        text::read(String::from_utf8_lossy(bytes).as_bytes())?
     };
     let (mut patterns, mut invalid_count, mut first_invalid) = (Vec::new(), 0, None);
     for (line, number) in text.lines().zip(1..) {

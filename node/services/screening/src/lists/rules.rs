@@ -76,9 +76,10 @@ impl Rules {
     /// Reads the rules again if they have changed.
     pub async fn refresh(&self, directory: &Directory) -> Result<Arc<Tables>, Unavailable> {
         let _refresh_guard = self.refresh_lock.lock().await;
-        let changes = match directory.level(Read::Local).await? >= Level::SCREENING {
-            true => directory.list_changes(Read::Local).await?,
-            false => 0,
+        let changes = if directory.level(Read::Local).await? >= Level::SCREENING {
+            directory.list_changes(Read::Local).await?
+        } else {
+            0
         };
         if let Some(cached) = self
             .cache

@@ -18,9 +18,10 @@ pub struct SiteRules(Arc<Tables>);
 impl Lists {
     /// Returns the site's rules with every change acknowledged before the call, or `None` if this node's replica lacks one.
     pub async fn site_rules(&self, directory: &Directory) -> Result<Option<SiteRules>, Unavailable> {
-        let changes = match directory.level(Read::Fresh).await? >= Level::SCREENING {
-            true => directory.list_changes(Read::Fresh).await?,
-            false => 0,
+        let changes = if directory.level(Read::Fresh).await? >= Level::SCREENING {
+            directory.list_changes(Read::Fresh).await?
+        } else {
+            0
         };
         let tables = self.rules.refresh(directory).await?;
         Ok((tables.change_count >= changes).then_some(SiteRules(tables)))

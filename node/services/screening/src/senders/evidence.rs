@@ -95,12 +95,13 @@ impl Evidence {
         let signature_checks = signatures(dns, forwarders, &author, &header, content);
         let (client, (signatures, chain)) = join(client, signature_checks).await;
         // As with a second From field, a second Subject would show the reader something that the domain has not signed.
-        let author = match signatures
+        let author = if signatures
             .iter()
             .any(|signature_checks| signature_checks.result == SECOND_SUBJECT)
         {
-            true => Author::Unclear(SECOND_SUBJECT.reason),
-            false => author,
+            Author::Unclear(SECOND_SUBJECT.reason)
+        } else {
+            author
         };
         let is_reported = is_reported && client.is_some() && !is_report_or_reply(&header);
         let dmarc = dmarc(dns, &author, client.as_ref(), &signatures, is_reported).await;

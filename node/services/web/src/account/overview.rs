@@ -25,9 +25,10 @@ impl Overview {
     ) -> Option<Self> {
         let directory = &context.directory;
         let (_, usage) = context.store.usage(account.group, vec![id]).await.ok()?.pop()?;
-        let outbound = match directory.level(Read::Local).await.ok()? >= Level::OUTBOUND_MAIL {
-            true => directory.outbound_settings(id, Read::Local).await.ok()?,
-            false => Default::default(),
+        let outbound = if directory.level(Read::Local).await.ok()? >= Level::OUTBOUND_MAIL {
+            directory.outbound_settings(id, Read::Local).await.ok()?
+        } else {
+            Default::default()
         };
         let mut forwarded_to = Vec::<String>::new();
         for target in &outbound.forwarded_to {

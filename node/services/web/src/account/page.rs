@@ -214,12 +214,13 @@ impl Owner {
             return ([SESSION_COOKIE.clear()], site_data, self.state.sign_in_page("", notice)).into_response();
         }
         let is_search = matches!(fields.action, Action::FindDeleted | Action::Undelete) && self.duty().is_none();
-        let found = match is_search {
-            true => Box::pin(self.find_deleted(&fields))
+        let found = if is_search {
+            Box::pin(self.find_deleted(&fields))
                 .await
                 .map_err(|error| notice.get_or_insert(error))
-                .ok(),
-            false => None,
+                .ok()
+        } else {
+            None
         };
         let is_shown_again = is_refused || is_search || fields.action == Action::BeginSecondFactor;
         let (action, typed) = (fields.action, if is_shown_again { fields } else { Fields::default() });

@@ -115,9 +115,10 @@ impl Owner {
             .log_in_for(Purpose::WebSignIn, &name, password, self.client);
         Box::pin(login).await.map(drop).map_err(|error| {
             report_denial(&context.refusals, PROTOCOL, self.client, &name, &error);
-            match error.is_permanent() {
-                true => Notice::refused("account-password-wrong"),
-                false => Notice::from(&error),
+            if error.is_permanent() {
+                Notice::refused("account-password-wrong")
+            } else {
+                Notice::from(&error)
             }
         })
     }

@@ -39,9 +39,10 @@ impl Owner {
         let is_current = self.require_session()?.id() == id;
         self.change_sessions(WebSessionChange::End(id)).await?;
         self.is_signed_out = is_current;
-        Ok(Notice::done(match is_current {
-            true => "account-signed-out",
-            false => "account-sessions-ended",
+        Ok(Notice::done(if is_current {
+            "account-signed-out"
+        } else {
+            "account-sessions-ended"
         }))
     }
 

@@ -193,9 +193,10 @@ impl AccountPageState {
         };
         let session = self.start_session(user, sign_in, visitor).await?;
         let cookie = [session_cookie(&session)];
-        Ok(match session.record.awaits_code && !session.record.is_by_openid {
-            true => (cookie, self.code_page(&session, (user, account), stays_signed_in, None)).into_response(),
-            false => self.enter(&session, visitor),
+        Ok(if session.record.awaits_code && !session.record.is_by_openid {
+            (cookie, self.code_page(&session, (user, account), stays_signed_in, None)).into_response()
+        } else {
+            self.enter(&session, visitor)
         })
     }
 

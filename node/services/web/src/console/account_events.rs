@@ -152,9 +152,10 @@ fn preview<C: Call<Reply = EventReport>>(visit: &Visit, call: C) -> Step<'_, Vec
 
 /// A headline, and the steps.
 pub(super) fn result(report: &EventReport, headline: &str) -> Vec<Part> {
-    let note = match report.is_complete() {
-        true => Note::new(Tone::Good, headline, ""),
-        false => Note::new(Tone::Bad, "Not everything is done", "Repeat the change to do the rest."),
+    let note = if report.is_complete() {
+        Note::new(Tone::Good, headline, "")
+    } else {
+        Note::new(Tone::Bad, "Not everything is done", "Repeat the change to do the rest.")
     };
     [note.into()].into_iter().chain(steps(report, "Done")).collect()
 }

@@ -206,13 +206,14 @@ async fn load_removed(visit: &mut Visit) -> Result<(), Fault> {
     visit
         .input
         .preset("address", row.addresses.first().map_or("", String::as_str));
-    match row
+    if row
         .addresses
         .iter()
         .any(|address| address == visit.input.text("address"))
     {
-        true => Ok(()),
-        false => Err(Fault::invalid("This link is out of date.")),
+        Ok(())
+    } else {
+        Err(Fault::invalid("This link is out of date."))
     }
 }
 

@@ -92,9 +92,10 @@ fn row(visit: &Visit, record: AuditRow) -> Vec<Cell> {
         .client
         .map(|client| format!(" from {client}"))
         .unwrap_or_default();
-    let accounts = match record.account_count > record.accounts.len() {
-        true => format!("{} accounts", record.account_count),
-        false => abridged(&record.accounts),
+    let accounts = if record.account_count > record.accounts.len() {
+        format!("{} accounts", record.account_count)
+    } else {
+        abridged(&record.accounts)
     };
     vec![
         visit.time_cell(record.time_ms),

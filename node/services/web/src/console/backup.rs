@@ -258,13 +258,14 @@ fn result(visit: &Visit, account: &RestoredAccount) -> Section {
     let state = account
         .state_ms
         .map(|time_ms| format!("From the state of {}.", visit.time(time_ms)));
-    let summary = match faults.is_empty() && account.left_out.iter().all(|row| !row.needs_attention) {
-        true => Note::new(Tone::Good, &format!("Restored: {messages}"), &state.unwrap_or_default()),
-        false => Note::new(
+    let summary = if faults.is_empty() && account.left_out.iter().all(|row| !row.needs_attention) {
+        Note::new(Tone::Good, &format!("Restored: {messages}"), &state.unwrap_or_default())
+    } else {
+        Note::new(
             Tone::Bad,
             &format!("The restore is incomplete. Restored: {messages}"),
             &faults.join(" "),
-        ),
+        )
     };
     let rows = account.folders.iter().map(|folder| {
         vec![

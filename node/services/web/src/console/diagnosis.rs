@@ -165,9 +165,10 @@ impl Case<'_> {
                 amounts::bytes(usage.used_bytes),
                 amounts::bytes(limit_bytes)
             );
-            notes.push(match usage.used_bytes >= limit_bytes {
-                true => self.note(Tone::Bad, "The mailbox is full", &text, &QUOTA),
-                false => self.note(Tone::Warning, "The mailbox is nearly full", &text, &QUOTA),
+            notes.push(if usage.used_bytes >= limit_bytes {
+                self.note(Tone::Bad, "The mailbox is full", &text, &QUOTA)
+            } else {
+                self.note(Tone::Warning, "The mailbox is nearly full", &text, &QUOTA)
             });
         }
         for item in self

@@ -102,11 +102,12 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
         Ok(dns) => dns,
         Err(fault) => return Ok(page.with(settings).with(check.with(fault.note()))),
     };
-    let check = match call.is_checked {
-        true => check.with_all(findings(&dns.findings)),
-        false => check.with(Part::hint(
+    let check = if call.is_checked {
+        check.with_all(findings(&dns.findings))
+    } else {
+        check.with(Part::hint(
             "The check asks the DNS as other servers and mail clients do. It takes a few seconds.",
-        )),
+        ))
     };
     let sections = dns.sections.into_iter().flat_map(|section| {
         let lines = (!section.lines.is_empty()).then(|| Part::Code(section.lines.join("\n")));

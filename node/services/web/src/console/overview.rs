@@ -145,9 +145,10 @@ fn figures(visit: &Visit, status: &ClusterStatus) -> Part {
 
 async fn history(visit: &Visit) -> Section {
     let is_month = visit.input.text("period") == "month";
-    let (period, heading, format) = match is_month {
-        true => (StatisticsPeriod::Month, "The last 30 days", "%-d %b"),
-        false => (StatisticsPeriod::Day, "The last 24 hours", "%a %H:%M"),
+    let (period, heading, format) = if is_month {
+        (StatisticsPeriod::Month, "The last 30 days", "%-d %b")
+    } else {
+        (StatisticsPeriod::Day, "The last 24 hours", "%a %H:%M")
     };
     let charts = match visit.call(&GetStatistics { period }).await {
         Ok(statistics) => Part::Charts(Charts::new(&statistics, |time_ms| visit.format_time(time_ms, format))),

@@ -93,9 +93,10 @@ pub(super) async fn show(visit: Visit) -> Shown {
         "No such mail is waiting.",
     );
     let messages = (total > 0).then(|| {
-        let heading = match total > queue.rows.len() as u64 {
-            true => format!("The oldest {} of {total} deliveries", queue.rows.len()),
-            false => "Deliveries".to_owned(),
+        let heading = if total > queue.rows.len() as u64 {
+            format!("The oldest {} of {total} deliveries", queue.rows.len())
+        } else {
+            "Deliveries".to_owned()
         };
         let rows = queue.rows.iter().map(|queued| row(&visit, queued));
         Section::new(&heading).with(Part::table(&["To", "From", "Why", "Queued", ""], rows, ""))

@@ -68,9 +68,10 @@ fn role(input: &Input) -> Result<Role, Fault> {
 }
 
 fn scope(input: &Input) -> Scope {
-    match input.has("domains") {
-        true => Scope::Domains(input.list("domains").into_iter().collect()),
-        false => Scope::Cluster,
+    if input.has("domains") {
+        Scope::Domains(input.list("domains").into_iter().collect())
+    } else {
+        Scope::Cluster
     }
 }
 

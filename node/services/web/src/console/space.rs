@@ -54,9 +54,12 @@ fn shelves(report: &CapacityReport, plan: &PlanReport) -> Section {
             .days_until_full
             .map(|days| format!("full in {}", describe_days(days)));
         let share = plan.shelves.iter().find(|share| share.shelf == row.shelf);
-        let replicas = share.map(|share| match share.planned == share.replicas {
-            true => share.replicas.to_string(),
-            false => format!("{}, soon {}", share.replicas, share.planned),
+        let replicas = share.map(|share| {
+            if share.planned == share.replicas {
+                share.replicas.to_string()
+            } else {
+                format!("{}, soon {}", share.replicas, share.planned)
+            }
         });
         vec![
             Cell::link(&row.shelf, "/nodes/shelf", &[("node", node), ("shelf", shelf)])

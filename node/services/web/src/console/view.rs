@@ -326,9 +326,10 @@ impl Cell {
 
     /// A link to the page of an address, unless the node has replaced it because it is in another domain.
     pub(super) fn address(address: &str, path: &str) -> Self {
-        match address.contains('@') {
-            true => Self::link(address, path, &[("address", address)]),
-            false => address.into(),
+        if address.contains('@') {
+            Self::link(address, path, &[("address", address)])
+        } else {
+            address.into()
         }
     }
 

@@ -144,9 +144,10 @@ fn is_inline_text(part: &Part) -> bool {
 /// An estimate. Base64 has 57 bytes in a line of 78.
 fn decoded_size(part: &Part) -> u64 {
     let (encoding, size) = (part.mime.encoding.as_ref(), part.body_end - part.body_start);
-    match encoding.is_some_and(|encoding| encoding.eq_ignore_ascii_case(b"base64")) {
-        true => size * 57 / 78,
-        false => size,
+    if encoding.is_some_and(|encoding| encoding.eq_ignore_ascii_case(b"base64")) {
+        size * 57 / 78
+    } else {
+        size
     }
 }
 

@@ -73,9 +73,10 @@ impl Frame {
                 .collect(),
             signed_in_as: identity.person.addresses.first().map(ToString::to_string),
             token: identity.form_token.clone().unwrap_or_default(),
-            sign_out_path: match identity.has_list_cookie {
-                true => list.links.path("/sign-out"),
-                false => "/account".to_owned(),
+            sign_out_path: if identity.has_list_cookie {
+                list.links.path("/sign-out")
+            } else {
+                "/account".to_owned()
             },
             has_feed: list.may_read_archive(role),
             picker: identity.picker(language, &list.links.path("")),

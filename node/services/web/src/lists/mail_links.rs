@@ -66,15 +66,14 @@ pub(super) async fn leave(
     body: Bytes,
 ) -> Result {
     let list = state.find(&address).await?;
-    let notice = match is_one_click(&body) {
-        true => {
-            Box::pin(list.unsubscribe(&token)).await?;
-            Notice::done(Text::new("lists-left"))
-        }
-        false => Notice::new(
+    let notice = if is_one_click(&body) {
+        Box::pin(list.unsubscribe(&token)).await?;
+        Notice::done(Text::new("lists-left"))
+    } else {
+        Notice::new(
             StatusCode::BAD_REQUEST,
             Text::new("lists-not-one-click").with("field", "List-Unsubscribe=One-Click"),
-        ),
+        )
     };
     let language = match visitor {
         Ok(visitor) => state.identify(&visitor).await.unwrap_or_default().language(&visitor),

@@ -27,9 +27,10 @@ impl PostRow {
         address = address
             .filter(|_| visit.sees_addresses())
             .map(|address| visit.show(&address));
-        let author = match has_name {
-            true => visit.show(&post.author_name),
-            false => address.take().unwrap_or_else(|| visit.language.text("lists-somebody")),
+        let author = if has_name {
+            visit.show(&post.author_name)
+        } else {
+            address.take().unwrap_or_else(|| visit.language.text("lists-somebody"))
         };
         Self {
             id: post.id.clone(),

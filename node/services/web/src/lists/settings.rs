@@ -120,9 +120,10 @@ async fn check(visit: &Visit, fields: &Fields, changes: &[(String, String)]) -> 
             .map_err(ListError::from)?;
         stays_owner |= person.addresses.contains(&address) || holder.is_some() && holder == person.account;
     }
-    match stays_owner || fields.has("steps-down") {
-        true => Ok(()),
-        false => Err(Notice::refused(Text::new("lists-settings-would-step-down"))),
+    if stays_owner || fields.has("steps-down") {
+        Ok(())
+    } else {
+        Err(Notice::refused(Text::new("lists-settings-would-step-down")))
     }
 }
 

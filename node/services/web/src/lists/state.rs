@@ -80,9 +80,10 @@ impl Identity {
 
     /// Where the visitor signs in with an account, to come back to the path `next`.
     pub(super) fn sign_in_url(&self, next: &str) -> String {
-        match self.is_unfinished {
-            true => "/account".to_owned(),
-            false => format!("/account/sign-in?next={}", query_value(next)),
+        if self.is_unfinished {
+            "/account".to_owned()
+        } else {
+            format!("/account/sign-in?next={}", query_value(next))
         }
     }
 }

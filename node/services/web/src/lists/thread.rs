@@ -72,9 +72,10 @@ pub(super) async fn find_post(visit: Visit) -> Result {
     visit.require_archive()?;
     let Post { id, thread, .. } = posts::requested(&visit).await?;
     let first_page = Box::pin(visit.list.thread_posts(&thread, None, LIST_POSTS_PER_PAGE)).await?;
-    let rest = match first_page.iter().any(|post| post.id == id) {
-        true => format!("/thread/{thread}#{id}"),
-        false => format!("/thread/{thread}?from={id}#{id}"),
+    let rest = if first_page.iter().any(|post| post.id == id) {
+        format!("/thread/{thread}#{id}")
+    } else {
+        format!("/thread/{thread}?from={id}#{id}")
     };
     Ok(Redirect::to(&visit.list.links.path(&rest)).into_response())
 }
@@ -103,9 +104,10 @@ async fn page(visit: &Visit, shown: &[Post], view: View) -> Result {
     };
     let contents = posts::contents(visit, shown, bytes_max).await?;
     let link_to = |parent: &Post| Parent {
-        url: match shown.iter().any(|post| post.id == parent.id) {
-            true => format!("#{}", parent.id),
-            false => visit.list.links.path(&format!("/post/{}", parent.id)),
+        url: if shown.iter().any(|post| post.id == parent.id) {
+            format!("#{}", parent.id)
+        } else {
+            visit.list.links.path(&format!("/post/{}", parent.id))
         },
         author: PostRow::new(visit, parent).author,
     };

@@ -111,9 +111,10 @@ impl Visit {
 
     /// For raw mail, in which addresses cannot be hidden.
     pub(super) fn require_addresses(&self) -> Result<()> {
-        match self.sees_addresses() {
-            true => Ok(()),
-            false => Err(self.deny("lists-file-has-addresses")),
+        if self.sees_addresses() {
+            Ok(())
+        } else {
+            Err(self.deny("lists-file-has-addresses"))
         }
     }
 
@@ -150,9 +151,10 @@ impl Visit {
     pub(super) fn show(&self, written: &str) -> String {
         // This comes first, because a control character could split an address.
         let cleaned = text::clean(written);
-        match self.sees_addresses() {
-            true => cleaned,
-            false => text::hide_addresses(&cleaned, &self.language.text("lists-address-hidden")),
+        if self.sees_addresses() {
+            cleaned
+        } else {
+            text::hide_addresses(&cleaned, &self.language.text("lists-address-hidden"))
         }
     }
 

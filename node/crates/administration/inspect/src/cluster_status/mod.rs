@@ -482,9 +482,10 @@ impl ReplicaStatus {
             shelf: &self.shelf,
             votes: self.votes,
             is_live,
-            has_data: match is_live {
-                true => self.votes.is_voter() || !self.is_empty,
-                false => !self.is_given_up,
+            has_data: if is_live {
+                self.votes.is_voter() || !self.is_empty
+            } else {
+                !self.is_given_up
             },
         }
     }

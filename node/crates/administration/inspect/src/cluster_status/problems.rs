@@ -90,9 +90,10 @@ fn no_leader(status: &ClusterStatus) -> Option<Problem> {
 fn node_problem(node: &NodeStatus, status: &ClusterStatus) -> Option<Problem> {
     let (name, reason) = (&node.name, node.reason.as_ref()?);
     let needed = &status.survival.service.nodes_not;
-    let caution = match needed.is_empty() || !status.all_groups_have_leader() {
-        true => String::new(),
-        false => format!(". Meanwhile, do not stop {}", needed.join(" or ")),
+    let caution = if needed.is_empty() || !status.all_groups_have_leader() {
+        String::new()
+    } else {
+        format!(". Meanwhile, do not stop {}", needed.join(" or "))
     };
     let (kind, description, advice) = match node.state {
         NodeState::Down => (
@@ -253,17 +254,18 @@ fn service_problems(status: &ClusterStatus) -> Vec<Problem> {
     }
     for row in held {
         let (sender, count) = (row.charged_to.as_str(), row.deliveries);
-        let (subject, description, advice) = match row.is_restored {
-            true => (
+        let (subject, description, advice) = if row.is_restored {
+            (
                 "",
                 format!("mail to {count} recipients waits since the cluster was restored"),
                 "run holdfast queue list --reason restored",
-            ),
-            false => (
+            )
+        } else {
+            (
                 sender,
                 format!("{sender} has used up its allowance, and mail to {count} recipients waits"),
                 "holdfast events says what to do",
-            ),
+            )
         };
         problems.push(Problem::new(Kind::MailHeld, subject, &description, advice));
     }
@@ -303,17 +305,18 @@ fn stuck_transfers(stuck: &StuckTransfers) -> Problem {
         0 | 1 => stuck.address.clone(),
         count => format!("{count} accounts, such as {},", stuck.address),
     };
-    let (subject, description, advice) = match stuck.is_import {
-        true => (
+    let (subject, description, advice) = if stuck.is_import {
+        (
             "import",
             format!("the import into {accounts} was interrupted, so logins and new mail have to wait"),
             "repeat the import, or give it up with holdfast migrate stop",
-        ),
-        false => (
+        )
+    } else {
+        (
             "old server",
             format!("copying {accounts} from the old server fails ({})", stuck.error),
             "holdfast migrate status has the details",
-        ),
+        )
     };
     Problem::new(Kind::Migration, subject, &description, advice)
 }

@@ -19,13 +19,16 @@ pub(super) fn from_status(status: &ClusterStatus) -> Vec<Problem> {
     let cause = promotion
         .or_else(|| lost_primary.map(|site| promotion_advice(site, status)))
         .or_else(|| waiting_nodes(status));
-    let mut problems = Vec::from_iter(cause.map(|problem| match status.all_groups_have_leader() {
-        true => problem,
-        false => Problem {
-            kind: Kind::NoLeader,
-            subject: String::new(),
-            ..problem
-        },
+    let mut problems = Vec::from_iter(cause.map(|problem| {
+        if status.all_groups_have_leader() {
+            problem
+        } else {
+            Problem {
+                kind: Kind::NoLeader,
+                subject: String::new(),
+                ..problem
+            }
+        }
     }));
     problems.extend(no_serving_node(status));
     for site in &status.sites {
@@ -79,9 +82,10 @@ fn unfinished_promotion(status: &ClusterStatus) -> Option<Problem> {
     let promoted = status.sites.iter().find(|site| site.role == SiteRoleName::Primary);
     let site = fenced.or(promoted.filter(|_| status.groups.iter().any(is_left)))?;
     let description = format!("the promotion of site {} is not finished", site.name);
-    let advice = match site.role == SiteRoleName::Standby && status.all_groups_have_leader() {
-        true => "the primary site runs, so it is withdrawn once all nodes of the standby are up",
-        false => "repeat holdfast site promote, and keep the other site off",
+    let advice = if site.role == SiteRoleName::Standby && status.all_groups_have_leader() {
+        "the primary site runs, so it is withdrawn once all nodes of the standby are up"
+    } else {
+        "repeat holdfast site promote, and keep the other site off"
     };
     Some(Problem::new(Kind::SitePromotion, &site.name, &description, advice))
 }
@@ -130,9 +134,10 @@ fn site_down(site: &SiteStatus, status: &ClusterStatus) -> Problem {
         (false, _) => ("", "bring it back".to_owned()),
         (true, SiteRoleName::Standby) => (", so new mail has no copy at the standby", "bring it back".to_owned()),
         (true, _) => {
-            let caution = match needed.is_empty() {
-                true => String::new(),
-                false => format!(". Until it is back, do not stop {}", abridged(needed)),
+            let caution = if needed.is_empty() {
+                String::new()
+            } else {
+                format!(". Until it is back, do not stop {}", abridged(needed))
             };
             let advice = format!("the service needs no action{caution}");
             (", and the other sites serve all accounts", advice)
@@ -153,9 +158,10 @@ fn standby_problems(site: &SiteStatus, status: &ClusterStatus) -> Vec<Problem> {
         let (missing, all) = (standby.groups_without_copy.len(), status.groups.len());
         let copy = standby.missing_copy();
         let description = format!("the standby site {name} has no {copy} of {missing} of {all} groups");
-        let advice = match site.nodes.is_empty() {
-            true => "add a node there with holdfast node add",
-            false => "holdfast plan show has the progress",
+        let advice = if site.nodes.is_empty() {
+            "add a node there with holdfast node add"
+        } else {
+            "holdfast plan show has the progress"
         };
         problems.push(Problem::new(Kind::StandbyBehind, "copies", &description, advice));
     }

@@ -83,10 +83,13 @@ fn service_names_section(site: &Site) -> Section {
             Some(zone) if !site.has_other_records(name) && service.console.names.contains(name) => {
                 vec![Data::Cname(dns::console_name(zone))]
             }
-            Some(zone) if !site.has_other_records(name) => match service.webmail_names.contains(name) {
-                true => vec![Data::Cname(dns::webmail_name(zone))],
-                false => vec![Data::Cname(zone.to_string())],
-            },
+            Some(zone) if !site.has_other_records(name) => {
+                if service.webmail_names.contains(name) {
+                    vec![Data::Cname(dns::webmail_name(zone))]
+                } else {
+                    vec![Data::Cname(zone.to_string())]
+                }
+            }
             _ if service.floating_addresses.is_empty() => {
                 let addresses = dns::addresses(&undrained_nodes(site, &service.listeners_of(name)));
                 addresses.into_iter().map(Data::Address).collect()
@@ -194,9 +197,10 @@ fn authentication_records(site: &Site, sending: &OutboundSetup, domain: &Domain)
         records.extend(data.map(|data| (dkim_name(&selector, domain), data)));
     }
     records.push(dmarc_record(site, domain));
-    let smarthost_note = match sending.routes.has_smarthost {
-        true => " SPF needs a term for your smarthost: its provider says which.",
-        false => "",
+    let smarthost_note = if sending.routes.has_smarthost {
+        " SPF needs a term for your smarthost: its provider says which."
+    } else {
+        ""
     };
     let text = format!(
         "What vouches for mail from {domain}: SPF, DKIM and DMARC. Keep a DMARC record that it has, and add to an SPF record \

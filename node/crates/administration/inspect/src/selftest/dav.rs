@@ -42,9 +42,10 @@ pub(super) async fn probe(
     }
     let request = format!("PROPFIND {DAV_PATH} HTTP/1.1\r\nhost: {host}\r\ndepth: 0\r\nconnection: close\r\n\r\n");
     let head = lines.exchange((&request, "HTTP/1.1 401"), is_last).await;
-    match head.is_ok_and(|head| head.to_lowercase().contains("\nwww-authenticate: basic")) {
-        true => Ok(State::Ok),
-        false => Err(protocol.no_login),
+    if head.is_ok_and(|head| head.to_lowercase().contains("\nwww-authenticate: basic")) {
+        Ok(State::Ok)
+    } else {
+        Err(protocol.no_login)
     }
 }
 

@@ -256,9 +256,10 @@ async fn probe_web(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result
         return Ok(State::Ok);
     }
     let head = Lines::new(stream).exchange((&request, "HTTP/1.1 "), is_last).await?;
-    match head.to_lowercase().contains("\nlocation: https://") {
-        true => Ok(State::Redirects),
-        false => Err("the server does not redirect to HTTPS"),
+    if head.to_lowercase().contains("\nlocation: https://") {
+        Ok(State::Redirects)
+    } else {
+        Err("the server does not redirect to HTTPS")
     }
 }
 
@@ -306,9 +307,10 @@ async fn fetch_policy(
         .await;
     let answer = answer.map_err(|_| "the server does not serve the MTA-STS policy")?;
     let served = answer.split_once("\r\n\r\n").map(|(_, body)| body.to_owned());
-    match served == service.mta_sts.as_ref().map(mta_sts::Policy::text) {
-        true => Ok(State::Ok),
-        false => Err("the server has another MTA-STS policy than the cluster file"),
+    if served == service.mta_sts.as_ref().map(mta_sts::Policy::text) {
+        Ok(State::Ok)
+    } else {
+        Err("the server has another MTA-STS policy than the cluster file")
     }
 }
 

@@ -156,9 +156,10 @@ impl Report {
         let mut findings = Vec::from_iter(away.iter().map(|node| format!("Server {node} does not answer.")));
         let port_faults = faults(reachable_checks());
         findings.extend(port_faults.iter().map(PortFault::sentence));
-        let shown = match answering.is_empty() {
-            true => Vec::from_iter(&checks),
-            false => reachable_checks().collect(),
+        let shown = if answering.is_empty() {
+            Vec::from_iter(&checks)
+        } else {
+            reachable_checks().collect()
         };
         // An MTA-STS fault counts as impaired, not down: an enforced policy with a wrong MX certificate blocks only the senders
         // that follow the policy. Without ManageSieve, LDAP, DAV, webmail, the console or push, mail and its filters still work.

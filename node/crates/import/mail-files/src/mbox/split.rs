@@ -42,9 +42,10 @@ pub(super) fn read_header(scanner: &mut Scanner, separator: &Separator) -> io::R
 /// Reads the message that starts with `separator`.
 pub(super) fn read_entry(scanner: &mut Scanner, separator: Separator, dialect: Dialect) -> io::Result<Entry> {
     let (header, has_body) = read_header(scanner, &separator)?;
-    let stated_end = match has_body && dialect.uses_content_length() {
-        true => stated_end(scanner, &header)?,
-        false => None,
+    let stated_end = if has_body && dialect.uses_content_length() {
+        stated_end(scanner, &header)?
+    } else {
+        None
     };
     scanner.position = stated_end.unwrap_or(scanner.position);
     let next = find_separator(scanner, separator.date.is_none() || dialect == Dialect::Thunderbird)?;

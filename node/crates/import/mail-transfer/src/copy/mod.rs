@@ -298,9 +298,10 @@ impl<'r> Run<'r> {
             || self.options.reserves_uids
             || self.report.missing_count > 0
             || targets.iter().any(|target| !target.undecided.is_empty());
-        match folders.is_empty() || self.options.is_dry_run {
-            true => Ok(()),
-            false => self.account.finish(folders, keeps_reservation).await,
+        if folders.is_empty() || self.options.is_dry_run {
+            Ok(())
+        } else {
+            self.account.finish(folders, keeps_reservation).await
         }
     }
 
@@ -340,12 +341,13 @@ impl<'r> Run<'r> {
             }
         }
         self.flush(target).await?;
-        match wanted.is_empty() {
-            true => Ok(()),
-            false => Err(Error::Temporary(format!(
+        if wanted.is_empty() {
+            Ok(())
+        } else {
+            Err(Error::Temporary(format!(
                 "{} changes while it is read",
                 target.report.source_name
-            ))),
+            )))
         }
     }
 

@@ -175,9 +175,10 @@ impl Mirror {
         endpoint: &dyn Endpoint,
         options: &CopyOptions,
     ) -> Result<Report, Error> {
-        match options.only.as_ref().is_some_and(BTreeMap::is_empty) {
-            true => Ok(Report::default()),
-            false => attempt(source, endpoint, options, &Progress::default()).await,
+        if options.only.as_ref().is_some_and(BTreeMap::is_empty) {
+            Ok(Report::default())
+        } else {
+            attempt(source, endpoint, options, &Progress::default()).await
         }
     }
 

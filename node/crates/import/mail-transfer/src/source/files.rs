@@ -40,9 +40,10 @@ impl FileSource {
 
 impl From<mail_files::Problem> for Problem {
     fn from(problem: mail_files::Problem) -> Self {
-        match problem.is_loss {
-            true => Self::Missing(problem.to_string()),
-            false => Self::Note(problem.to_string()),
+        if problem.is_loss {
+            Self::Missing(problem.to_string())
+        } else {
+            Self::Note(problem.to_string())
         }
     }
 }

@@ -248,9 +248,10 @@ async fn read_acl(
     acl.entries
         .retain(|entry| master.is_none_or(|master| master == user || !names(entry, master)));
     // Dovecot shows the entry `owner` under the name of the login, even in a folder that has no owner.
-    let own_rights = match shows_own_rights {
-        true => client.my_rights(folder).await?,
-        false => Rights::ALL,
+    let own_rights = if shows_own_rights {
+        client.my_rights(folder).await?
+    } else {
+        Rights::ALL
     };
     for entry in acl.entries.iter_mut().filter(|entry| names(entry, user)) {
         if !is_public {

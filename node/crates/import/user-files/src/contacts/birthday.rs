@@ -14,9 +14,10 @@ pub(super) fn parse(text: &str, order: Option<DateOrder>) -> Result<String, &'st
         let day = format!("{}-{}", &digits[..2], &digits[2..]);
         return date::parse(&format!("2000-{day}"), None).map(|_| format!("--{day}"));
     }
-    let day = match is_compact(8) && digits == text {
-        true => date::parse(&[&text[..4], &text[4..6], &text[6..]].join("-"), None),
-        false => date::parse(text, order),
+    let day = if is_compact(8) && digits == text {
+        date::parse(&[&text[..4], &text[4..6], &text[6..]].join("-"), None)
+    } else {
+        date::parse(text, order)
     };
     day.map(|day| day.to_string())
 }

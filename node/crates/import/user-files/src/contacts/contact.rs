@@ -227,9 +227,10 @@ impl Contact {
         if seen.len() > 1 || column.field == Field::Member {
             self.categories.push(LIST_CATEGORY.to_owned());
         }
-        match seen.is_empty() {
-            true => self.note(&column.heading, value),
-            false => self.derived.push((column.heading.clone(), value.to_owned())),
+        if seen.is_empty() {
+            self.note(&column.heading, value)
+        } else {
+            self.derived.push((column.heading.clone(), value.to_owned()))
         }
     }
 

@@ -106,9 +106,10 @@ pub fn read(bytes: &[u8], options: ReadOptions) -> Result<ContactFile, ReadError
         let above = Vec::from_iter(lines.take(line_count)).join("\n");
         matches!(table::read(&above, options, budget), Ok(None))
     };
-    match vcard::first_card_line(text.as_bytes()).is_some_and(is_title) {
-        true => read_vcards(text.replace('\n', "\r\n").as_bytes(), options, budget),
-        false => Ok(table::read(&text, options, budget)?.context(UNKNOWN_FORMAT)?),
+    if vcard::first_card_line(text.as_bytes()).is_some_and(is_title) {
+        read_vcards(text.replace('\n', "\r\n").as_bytes(), options, budget)
+    } else {
+        Ok(table::read(&text, options, budget)?.context(UNKNOWN_FORMAT)?)
     }
 }
 

@@ -111,9 +111,10 @@ pub fn addresses(entry: &impl Attributes, attributes: &[impl AsRef<str>]) -> Vec
     for attribute in attributes {
         let attribute: &str = attribute.as_ref();
         let address = |value: String| {
-            let (prefix, text) = match attribute.eq_ignore_ascii_case("proxyAddresses") {
-                true => value.split_once(':')?,
-                false => ("smtp", value.as_str()),
+            let (prefix, text) = if attribute.eq_ignore_ascii_case("proxyAddresses") {
+                value.split_once(':')?
+            } else {
+                ("smtp", value.as_str())
             };
             (prefix.eq_ignore_ascii_case("smtp") && !text.is_empty()).then(|| MailAddress {
                 text: text.trim().to_owned(),

@@ -51,9 +51,10 @@ impl MdnDraft {
         message_id: &str,
     ) -> Result<Vec<u8>, InvalidProperties> {
         let report = self.report(request)?;
-        let subtype = match report.is_ascii() {
-            true => "disposition-notification",
-            false => "global-disposition-notification",
+        let subtype = if report.is_ascii() {
+            "disposition-notification"
+        } else {
+            "global-disposition-notification"
         };
         let mut parts = vec![
             json!({"partId": "text"}),

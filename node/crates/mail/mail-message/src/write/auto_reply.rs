@@ -108,21 +108,22 @@ impl AutoReply<'_> {
     pub fn with_rejection(&self, rejection: &Rejection<'_>) -> Vec<u8> {
         let (host, id, recipient) = (rejection.host, self.id, text::one_line(rejection.recipient));
         let recipient = recipient.replace(|letter: char| !letter.is_ascii(), "?");
-        let (kind, report) = match rejection.is_dsn {
-            true => (
+        let (kind, report) = if rejection.is_dsn {
+            (
                 "delivery-status",
                 format!(
                     "Reporting-MTA: dns; {host}\r\n\r\nFinal-Recipient: rfc822; {recipient}\r\nAction: failed\r\nStatus: 5.7.1\r\n"
                 ),
-            ),
-            false => (
+            )
+        } else {
+            (
                 "disposition-notification",
                 format!(
                     "Reporting-UA: {host}\r\nFinal-Recipient: rfc822; {recipient}\r\n{}\
                      Disposition: automatic-action/MDN-sent-automatically; deleted\r\n",
                     String::from_iter(self.thread().last().map(|id| format!("Original-Message-ID: {id}\r\n")))
                 ),
-            ),
+            )
         };
         let header = self.original[..self.original.len().min(DSN_HEADER_BYTES_MAX)].split(|byte| *byte == b'\n');
         let header = header.map(<[u8]>::trim_ascii_end).take_while(|line| !line.is_empty());

@@ -94,10 +94,11 @@ impl Dsn<'_> {
     /// Returns how many bytes from the start of the original message [`Self::message`] needs.
     #[must_use]
     pub fn original_bytes_needed(&self) -> usize {
-        match self.may_return_full_message() {
+        if self.may_return_full_message() {
             // One extra byte reveals that the message is too large.
-            true => DSN_RETURNED_MESSAGE_BYTES_MAX + 1,
-            false => DSN_HEADER_BYTES_MAX,
+            DSN_RETURNED_MESSAGE_BYTES_MAX + 1
+        } else {
+            DSN_HEADER_BYTES_MAX
         }
     }
 
@@ -122,9 +123,10 @@ impl Dsn<'_> {
         let parts = [
             text_part("text/plain", lines.filter(|line| !self.is_delimiter(line))),
             self.status_part().into_bytes(),
-            match returns_full_message {
-                true => enclosed_message_part(original_prefix),
-                false => text_part("text/rfc822-headers", self.lines_of_header(original_prefix)),
+            if returns_full_message {
+                enclosed_message_part(original_prefix)
+            } else {
+                text_part("text/rfc822-headers", self.lines_of_header(original_prefix))
             },
         ];
         let mut message = downgraded(self.header(wording, is_8bit).as_bytes());
@@ -234,9 +236,10 @@ pub fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + Clone) 
     let is_plain = |line: &[u8]| {
         line.len() <= OUTPUT_LINE_BYTES_MAX && line.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'))
     };
-    let (recoding, charset_and_encoding) = match lines.clone().all(is_plain) {
-        true => (Recoding::Keep, "us-ascii"),
-        false => (Recoding::Quote, "utf-8\r\nContent-Transfer-Encoding: quoted-printable"),
+    let (recoding, charset_and_encoding) = if lines.clone().all(is_plain) {
+        (Recoding::Keep, "us-ascii")
+    } else {
+        (Recoding::Quote, "utf-8\r\nContent-Transfer-Encoding: quoted-printable")
     };
     let mut part = format!("Content-Type: {kind}; charset={charset_and_encoding}\r\n\r\n").into_bytes();
     let mut recoder = Recoder::for_utf8(recoding);

@@ -108,9 +108,10 @@ impl JournalReport<'_> {
             } else {
                 "Expanded"
             };
-            lines.push(match is_direct {
-                true => format!("{kind}: {address}"),
-                false => format!("{kind}: {address}, {route}: {named}"),
+            lines.push(if is_direct {
+                format!("{kind}: {address}")
+            } else {
+                format!("{kind}: {address}, {route}: {named}")
             });
         }
         Vec::from_iter(lines.iter().map(|line| line.replace(char::is_control, " ")))

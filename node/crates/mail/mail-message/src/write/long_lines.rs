@@ -102,9 +102,10 @@ impl Recoder {
 
     fn escape_quoted(&mut self, text: &[u8], out: &mut Vec<u8>) {
         for &byte in text {
-            match byte.is_ascii() {
-                true => self.put_quoted(byte, out),
-                false => escape(byte).into_iter().for_each(|byte| self.put_quoted(byte, out)),
+            if byte.is_ascii() {
+                self.put_quoted(byte, out)
+            } else {
+                escape(byte).into_iter().for_each(|byte| self.put_quoted(byte, out))
             }
         }
     }
@@ -160,9 +161,10 @@ pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
         let start = out.len();
         let is_list = LIST_FIELDS.iter().any(|name| field.has_name(name));
         for line in lines(field.0) {
-            match is_long(line) {
-                true => fold(line, is_list, out),
-                false => out.extend_from_slice(line),
+            if is_long(line) {
+                fold(line, is_list, out)
+            } else {
+                out.extend_from_slice(line)
             }
         }
         if lines(&out[start..]).any(is_long)

@@ -306,9 +306,10 @@ fn addresses(text: &str) -> Result<String, ValueError> {
             lines.push(mailbox.to_string());
         }
     }
-    match lines.len() <= OWNERS_MAX {
-        true => Ok(lines.join("\n")),
-        false => Err(ValueError::TooManyAddresses),
+    if lines.len() <= OWNERS_MAX {
+        Ok(lines.join("\n"))
+    } else {
+        Err(ValueError::TooManyAddresses)
     }
 }
 

@@ -117,12 +117,13 @@ impl Compiler {
 
     /// Fails unless the script has required `extension`.
     fn require(&self, extension: Extension, arguments: &Arguments) -> Result<(), Error> {
-        match self.extensions.contains(extension) {
-            true => Ok(()),
-            false => Err(arguments.error(format!(
+        if self.extensions.contains(extension) {
+            Ok(())
+        } else {
+            Err(arguments.error(format!(
                 "this needs require \"{}\"; at the top of the script",
                 extension.name()
-            ))),
+            )))
         }
     }
 
@@ -207,9 +208,10 @@ impl Compiler {
         if !self.assigned.contains(variable) {
             self.assigned.push(variable.clone());
         }
-        match self.assigned.len() > VARIABLES_MAX {
-            true => Err(arguments.error(format!("the script has more than {VARIABLES_MAX} variables"))),
-            false => Ok(()),
+        if self.assigned.len() > VARIABLES_MAX {
+            Err(arguments.error(format!("the script has more than {VARIABLES_MAX} variables")))
+        } else {
+            Ok(())
         }
     }
 
@@ -237,9 +239,10 @@ impl Compiler {
                 return Err(arguments.error("the octets of ${hex:...} are not UTF-8"));
             }
         }
-        match self.extensions.contains(Extension::Variables) {
-            true => Template::parse(&text, |name| self.variable(name)).map_err(|cause| arguments.error(cause)),
-            false => Ok(Template::Constant(text)),
+        if self.extensions.contains(Extension::Variables) {
+            Template::parse(&text, |name| self.variable(name)).map_err(|cause| arguments.error(cause))
+        } else {
+            Ok(Template::Constant(text))
         }
     }
 

@@ -33,9 +33,10 @@ impl Glob {
     pub(super) fn expression(&self, folding: Folding, captures: bool) -> String {
         let open = if captures { "(" } else { "(?:" };
         let any = format!("{open}(?-u:.)*?)");
-        let one = match folding.is_unicode() {
-            true => format!("{open}[^{MARKS}][{MARKS}]*)"),
-            false => format!("{open}.)"),
+        let one = if folding.is_unicode() {
+            format!("{open}[^{MARKS}][{MARKS}]*)")
+        } else {
+            format!("{open}.)")
         };
         let mut expression = "^".to_owned();
         for (index, run) in self.0.iter().enumerate() {

@@ -39,9 +39,10 @@ impl Translation {
             is_unicode: method.comparator == Comparator::UnicodeCasemap,
             is_legacy: method.is_legacy,
         };
-        let units: Vec<char> = match this.is_unicode {
-            true => octets::text(pattern).chars().collect(),
-            false => pattern.iter().copied().map(char::from).collect(),
+        let units: Vec<char> = if this.is_unicode {
+            octets::text(pattern).chars().collect()
+        } else {
+            pattern.iter().copied().map(char::from).collect()
         };
         let mut rest = &units[..];
         while let Some((first, after)) = rest.split_first() {
@@ -66,10 +67,13 @@ impl Translation {
                 self.references.push(None);
                 self.expression.push('(');
             }
-            (')', _) => match self.open_groups.pop().is_some() || self.is_legacy {
-                true => self.expression.push(')'),
-                false => self.literal(')'),
-            },
+            (')', _) => {
+                if self.open_groups.pop().is_some() || self.is_legacy {
+                    self.expression.push(')')
+                } else {
+                    self.literal(')')
+                }
+            }
             ('{', [',', ..]) => self.expression.push_str("{0"),
             ('{', ['0'..='9', ..]) => self.expression.push('{'),
             // POSIX has no lazy repetition: in `a+?`, the question mark makes `a+` optional.
@@ -100,10 +104,13 @@ impl Translation {
                 self.references.push(Some(closed));
                 self.expression.push_str("(0)");
             }
-            'w' | 'W' | 'd' | 'D' | 's' | 'S' | 'b' | 'B' | '<' | '>' => match self.is_unicode {
-                true => self.expression.push_str(&unicode_escape(unit)),
-                false => self.expression.extend(['\\', unit]),
-            },
+            'w' | 'W' | 'd' | 'D' | 's' | 'S' | 'b' | 'B' | '<' | '>' => {
+                if self.is_unicode {
+                    self.expression.push_str(&unicode_escape(unit))
+                } else {
+                    self.expression.extend(['\\', unit])
+                }
+            }
             _ => self.literal(unit),
         }
         Ok(())

@@ -105,9 +105,10 @@ impl Run<'_> {
                     spent.and_then(|()| search.push(decoded.as_bytes(), budget))
                 }
             };
-            match result.is_err() || search.is_found {
-                true => ControlFlow::Break(()),
-                false => ControlFlow::Continue(()),
+            if result.is_err() || search.is_found {
+                ControlFlow::Break(())
+            } else {
+                ControlFlow::Continue(())
             }
         })?;
         result?;
@@ -163,9 +164,10 @@ impl Run<'_> {
             chunk.iter().try_for_each(|byte| {
                 start += 1;
                 is_in_boundary |= *byte == b'-';
-                match is_in_boundary && *byte == b'\n' {
-                    true => ControlFlow::Break(()),
-                    false => ControlFlow::Continue(()),
+                if is_in_boundary && *byte == b'\n' {
+                    ControlFlow::Break(())
+                } else {
+                    ControlFlow::Continue(())
                 }
             })
         })?;

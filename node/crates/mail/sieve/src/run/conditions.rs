@@ -329,9 +329,10 @@ impl<'a> Run<'a> {
             self.duplicate_checks.push(DuplicateCheck { id, seconds, renews });
         }
         let checks = self.duplicate_checks.iter();
-        match checks.filter(|check| check.id.handle.starts_with(owner)).count() > DUPLICATE_CHECKS_MAX {
-            true => Err(format!("there are more than {DUPLICATE_CHECKS_MAX} different duplicate tests").into()),
-            false => Ok(is_duplicate),
+        if checks.filter(|check| check.id.handle.starts_with(owner)).count() > DUPLICATE_CHECKS_MAX {
+            Err(format!("there are more than {DUPLICATE_CHECKS_MAX} different duplicate tests").into())
+        } else {
+            Ok(is_duplicate)
         }
     }
 

@@ -192,9 +192,10 @@ impl<'a> Run<'a> {
     /// Counts memory that the current command or test holds.
     fn hold(&mut self, bytes: usize) -> Result<(), Stop> {
         self.statement_bytes += bytes;
-        match self.statement_bytes > STATEMENT_BYTES_MAX {
-            true => Err("the values of the variables are too large".to_owned().into()),
-            false => Ok(()),
+        if self.statement_bytes > STATEMENT_BYTES_MAX {
+            Err("the values of the variables are too large".to_owned().into())
+        } else {
+            Ok(())
         }
     }
 

@@ -207,9 +207,10 @@ impl<'a> Run<'a> {
 
     /// Decodes a part until its text has `wanted_bytes`.
     fn beginning_of(&mut self, part: &Part, wanted_bytes: usize) -> Result<String, Stop> {
-        let mut decoder = match part.mime.subtype.eq_ignore_ascii_case(b"html") || is_xhtml(&part.mime) {
-            true => html_decoder(&part.mime),
-            false => BodyText::with_markup(&part.mime),
+        let mut decoder = if part.mime.subtype.eq_ignore_ascii_case(b"html") || is_xhtml(&part.mime) {
+            html_decoder(&part.mime)
+        } else {
+            BodyText::with_markup(&part.mime)
         };
         let (budget, mut text) = (&mut self.budget, String::new());
         let mut spent = budget.spend(READING_STEPS);

@@ -18,9 +18,10 @@ pub(crate) enum EnvelopePart {
 }
 
 pub(crate) fn envelope_part(name: &str) -> Result<EnvelopePart, String> {
-    match name.eq_ignore_ascii_case("auth") {
-        true => Ok(EnvelopePart::Auth),
-        false => legacy_envelope_part(name),
+    if name.eq_ignore_ascii_case("auth") {
+        Ok(EnvelopePart::Auth)
+    } else {
+        legacy_envelope_part(name)
     }
 }
 
@@ -83,9 +84,10 @@ pub(crate) fn author(text: &str) -> Result<Option<(String, Address)>, String> {
 }
 
 pub(crate) fn reply_text(text: &[u8]) -> Result<String, String> {
-    match text.len() > REPLY_BYTES_MAX {
-        true => Err(format!("the text is longer than {} KiB", REPLY_BYTES_MAX >> 10)),
-        false => Ok(octets::text(text).into_owned()),
+    if text.len() > REPLY_BYTES_MAX {
+        Err(format!("the text is longer than {} KiB", REPLY_BYTES_MAX >> 10))
+    } else {
+        Ok(octets::text(text).into_owned())
     }
 }
 
@@ -104,17 +106,19 @@ pub(crate) fn mime_entity(entity: &[u8]) -> Result<String, String> {
 /// The legacy language takes only an entity that needs no repair.
 pub(crate) fn legacy_mime_entity(text: &str) -> Result<(), String> {
     mime_entity(text.as_bytes())?;
-    match text.lines().take_while(|line| !line.is_empty()).all(str::is_ascii) {
-        true => check_line_lengths(text),
-        false => Err("with :mime, the header fields must be in ASCII".to_owned()),
+    if text.lines().take_while(|line| !line.is_empty()).all(str::is_ascii) {
+        check_line_lengths(text)
+    } else {
+        Err("with :mime, the header fields must be in ASCII".to_owned())
     }
 }
 
 fn check_line_lengths(entity: &str) -> Result<(), String> {
-    match entity.lines().any(|line| line.len() > OUTPUT_LINE_BYTES_MAX) {
-        true => Err(format!(
+    if entity.lines().any(|line| line.len() > OUTPUT_LINE_BYTES_MAX) {
+        Err(format!(
             "with :mime, no line may be longer than {OUTPUT_LINE_BYTES_MAX} bytes"
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }

@@ -37,9 +37,10 @@ impl Run<'_> {
             Variable::Global(_) => &mut self.globals,
         };
         variables.insert(variable.name().to_owned(), value);
-        match variables.len() > VARIABLES_MAX {
-            true => Err(format!("there are more than {VARIABLES_MAX} global variables").into()),
-            false => Ok(()),
+        if variables.len() > VARIABLES_MAX {
+            Err(format!("there are more than {VARIABLES_MAX} global variables").into())
+        } else {
+            Ok(())
         }
     }
 
@@ -56,9 +57,10 @@ impl Run<'_> {
                 Piece::Match(number) => {
                     let LastMatch { value, captures } = &self.frame.last_match;
                     let captured = &value[captures.get(*number).cloned().unwrap_or_default()];
-                    match self.is_legacy() {
-                        true => text.extend_from_slice(String::from_utf8_lossy(captured).as_bytes()),
-                        false => text.extend_from_slice(captured),
+                    if self.is_legacy() {
+                        text.extend_from_slice(String::from_utf8_lossy(captured).as_bytes())
+                    } else {
+                        text.extend_from_slice(captured)
                     }
                 }
             }

@@ -59,9 +59,10 @@ impl Parser<'_> {
     }
 
     fn accept(&mut self, symbol: u8) -> Result<bool, Error> {
-        match self.token == Token::Symbol(symbol) {
-            true => self.advance().map(|()| true),
-            false => Ok(false),
+        if self.token == Token::Symbol(symbol) {
+            self.advance().map(|()| true)
+        } else {
+            Ok(false)
         }
     }
 

@@ -90,9 +90,10 @@ impl Namespaces {
 
     /// The prefixes that a server may leave out of `LIST "" "*"`.
     pub(super) fn prefixes_to_list(&self) -> Vec<&[u8]> {
-        let mut prefixes = match self.is_public {
-            true => self.personal.iter().map(|shared| &shared.prefix[..]).collect(),
-            false => vec![self.prefix()],
+        let mut prefixes = if self.is_public {
+            self.personal.iter().map(|shared| &shared.prefix[..]).collect()
+        } else {
+            vec![self.prefix()]
         };
         prefixes.retain(|prefix| !prefix.is_empty());
         prefixes
@@ -120,9 +121,10 @@ impl Namespaces {
             containing.map(|namespace| namespace.prefix.len()).max()
         };
         let (own, foreign) = (longest_prefix(&self.personal), longest_prefix(&self.foreign));
-        match self.is_public {
-            true => !is_inbox(name) && own > foreign,
-            false => is_inbox(name) || own >= foreign || self.holdfast_name(name).is_some(),
+        if self.is_public {
+            !is_inbox(name) && own > foreign
+        } else {
+            is_inbox(name) || own >= foreign || self.holdfast_name(name).is_some()
         }
     }
 

@@ -101,9 +101,10 @@ impl Client {
             (_, None) => self.phase = Phase::Ready,
             (Tls::Active, Some(Login::Token(user, token))) if self.extensions.auth_xoauth2 => {
                 let line = format!("AUTH XOAUTH2 {}", xoauth2(user, token));
-                match line.len() + "\r\n".len() <= AUTH_SENT_BYTES_MAX {
-                    true => self.send_opening_command(&line, Command::Token),
-                    false => self.send_opening_command("AUTH XOAUTH2", Command::AuthToken),
+                if line.len() + "\r\n".len() <= AUTH_SENT_BYTES_MAX {
+                    self.send_opening_command(&line, Command::Token)
+                } else {
+                    self.send_opening_command("AUTH XOAUTH2", Command::AuthToken)
                 }
             }
             (Tls::Active, Some(Login::Token(..))) => self.fail(Failure::NoTokenMechanism),

@@ -63,9 +63,10 @@ impl Transaction {
         // Retrying in another transaction distinguishes the two.
         let status = reply.status();
         let is_too_many = matches!(reply.code(), 452 | 552) && matches!((status.1, status.2), (0, 0) | (5, 3));
-        let outcome = match is_too_many && self.has_accepted {
-            true => Outcome::TooManyRecipients,
-            false => Outcome::Refused(reply),
+        let outcome = if is_too_many && self.has_accepted {
+            Outcome::TooManyRecipients
+        } else {
+            Outcome::Refused(reply)
         };
         self.outcomes[index].get_or_insert(outcome);
     }

@@ -59,9 +59,12 @@ pub(super) fn parse_orcpt(value: &[u8]) -> Option<String> {
     if address.is_ascii() {
         return Some(text);
     }
-    let escape_char = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=') {
-        true => letter.to_string(),
-        false => format!("\\x{{{:X}}}", u32::from(letter)),
+    let escape_char = |letter: char| {
+        if letter.is_ascii_graphic() && !matches!(letter, '+' | '=') {
+            letter.to_string()
+        } else {
+            format!("\\x{{{:X}}}", u32::from(letter))
+        }
     };
     let text = format!("utf-8;{}", address.chars().map(escape_char).collect::<String>());
     (text.len() <= ORIGINAL_RECIPIENT_BYTES_MAX).then_some(text)

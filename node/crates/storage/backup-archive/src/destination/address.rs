@@ -89,9 +89,10 @@ impl FromStr for Address {
 /// Splits at the first colon that is not within the brackets of an IPv6 address.
 fn split_login(text: &str) -> Option<(&str, &str)> {
     let colon = text.find(':')?;
-    let colon = match text[..colon].contains('[') {
-        true => text.find("]:")? + 1,
-        false => colon,
+    let colon = if text[..colon].contains('[') {
+        text.find("]:")? + 1
+    } else {
+        colon
     };
     Some((&text[..colon], &text[colon + 1..]))
 }

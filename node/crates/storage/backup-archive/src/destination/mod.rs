@@ -93,11 +93,10 @@ impl Operation {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-".contains(&byte);
         let is_part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
         let is_root = name.is_empty() && matches!(self, Self::List | Self::Sweep);
-        match is_root || name.len() <= DESTINATION_FILE_NAME_BYTES_MAX && name.split('/').all(is_part) {
-            true => Ok(()),
-            false => {
-                Err(DestinationErrorKind::Other.with_cause(format!("{self}: invalid archive file name: {name:?}")))
-            }
+        if is_root || name.len() <= DESTINATION_FILE_NAME_BYTES_MAX && name.split('/').all(is_part) {
+            Ok(())
+        } else {
+            Err(DestinationErrorKind::Other.with_cause(format!("{self}: invalid archive file name: {name:?}")))
         }
     }
 }

@@ -106,9 +106,10 @@ fn start(
 
 fn check_open_group(txn: &StateTxn<'_>, group: GroupId) -> Result<(), CommandError> {
     let exists = group != GroupId::SYSTEM && rows::group(txn, group)?.is_some();
-    match exists && !rows::seats(txn)?.forming.contains(&group) {
-        true => Ok(()),
-        false => Err(Rejection::NoSuchGroup { group }.into()),
+    if exists && !rows::seats(txn)?.forming.contains(&group) {
+        Ok(())
+    } else {
+        Err(Rejection::NoSuchGroup { group }.into())
     }
 }
 

@@ -252,9 +252,10 @@ fn load_settings(txn: &StateTxn<'_>, applied: &AppliedAt) -> Result<Backup, Comm
 
 fn ensure_epoch(txn: &StateTxn<'_>, applied: &AppliedAt, epoch_ms: u64) -> Result<(), CommandError> {
     let backup = load_settings(txn, applied)?;
-    match backup.destination.is_some() && backup.epoch_ms == epoch_ms {
-        true => Ok(()),
-        false => Err(Rejection::BackupChanged.into()),
+    if backup.destination.is_some() && backup.epoch_ms == epoch_ms {
+        Ok(())
+    } else {
+        Err(Rejection::BackupChanged.into())
     }
 }
 

@@ -120,9 +120,10 @@ fn set_signing_keys(
                 }
             }
         }
-        match *new == DkimDomain::default() {
-            true => txn.delete(row),
-            false => rows::write(txn, row, new),
+        if *new == DkimDomain::default() {
+            txn.delete(row)
+        } else {
+            rows::write(txn, row, new)
         }
     }
     Ok(())
@@ -130,13 +131,14 @@ fn set_signing_keys(
 
 fn withdraw(keys: &mut DkimKeys, number: u64, now_ms: u64) -> Result<(), Rejection> {
     let position = keys.pairs.iter().position(|pair| pair.number == number);
-    match keys
+    if keys
         .pairs
         .remove(position.ok_or(Rejection::DkimChanged)?)
         .is_withdrawable(now_ms)
     {
-        true => Ok(()),
-        false => Err(Rejection::DkimKeyInUse),
+        Ok(())
+    } else {
+        Err(Rejection::DkimKeyInUse)
     }
 }
 

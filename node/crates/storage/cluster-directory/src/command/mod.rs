@@ -600,9 +600,10 @@ impl DirectoryCommand {
             cases::protect_copies(txn, self)?;
         }
         let changes_people = applied.level >= Level::LDAP && self.changes_people(applied.level);
-        let before = match changes_people && applied.level >= Level::POSIX_ACCOUNTS {
-            true => modifications::Before::read(txn, self)?,
-            false => None,
+        let before = if changes_people && applied.level >= Level::POSIX_ACCOUNTS {
+            modifications::Before::read(txn, self)?
+        } else {
+            None
         };
         let reply = self.dispatch(txn, applied)?;
         if let Some(owner) = self.changed_owner().filter(|_| applied.level >= Level::SHARING)

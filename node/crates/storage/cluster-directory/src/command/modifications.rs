@@ -112,9 +112,10 @@ impl<'c> Before<'c> {
 fn record_team(txn: &mut StateTxn<'_>, name: &str, teams: [Option<Team>; 2], now_ms: u64) -> Result<(), ShelfError> {
     let exists = teams[1].is_some();
     let [old, new]: [Members; 2] = teams.map(|team| team.map(|team| team.members).unwrap_or_default());
-    match exists {
-        true => touch(txn, &EntryKey::team(name), now_ms, old != new, false)?,
-        false => txn.delete(key::modified(&EntryKey::team(name))),
+    if exists {
+        touch(txn, &EntryKey::team(name), now_ms, old != new, false)?
+    } else {
+        txn.delete(key::modified(&EntryKey::team(name)))
     }
     for id in old.accounts.symmetric_difference(&new.accounts) {
         if !rows::is_erased(txn, *id)? {

@@ -20,9 +20,10 @@ pub(super) fn release_addresses(
     account: AccountId,
     addresses: &[Address],
 ) -> Result<(), ShelfError> {
-    let rights = match level >= Level::ACCOUNT_ITEMS && !addresses.is_empty() {
-        true => rights_to_send_as(txn, account)?,
-        false => Vec::new(),
+    let rights = if level >= Level::ACCOUNT_ITEMS && !addresses.is_empty() {
+        rights_to_send_as(txn, account)?
+    } else {
+        Vec::new()
     };
     holds::leave_domains(txn, account, addresses)?;
     for address in addresses {

@@ -158,9 +158,10 @@ pub(super) fn factor_of(record: &mut Account) -> Result<&mut SecondFactor, Rejec
 }
 
 pub(super) fn checked_hashes(hashes: &[RecoveryHash]) -> Result<Vec<RecoveryHash>, Rejection> {
-    match hashes.len() <= RECOVERY_CODES_MAX {
-        true => Ok(hashes.to_vec()),
-        false => Err(Rejection::too_many("recovery codes", RECOVERY_CODES_MAX)),
+    if hashes.len() <= RECOVERY_CODES_MAX {
+        Ok(hashes.to_vec())
+    } else {
+        Err(Rejection::too_many("recovery codes", RECOVERY_CODES_MAX))
     }
 }
 
@@ -210,9 +211,10 @@ mod tests {
             (Recovery([1; 32].into()), false),
             (Recovery([2; 32].into()), true),
         ] {
-            let expected = match is_accepted {
-                true => ChangeReply::Done,
-                false => ChangeReply::Rejected(Rejection::CodeUsed),
+            let expected = if is_accepted {
+                ChangeReply::Done
+            } else {
+                ChangeReply::Rejected(Rejection::CodeUsed)
             };
             assert_eq!(try_code(&mut replica, account, attempt), expected, "{attempt:?}");
         }

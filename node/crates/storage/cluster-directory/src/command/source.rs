@@ -155,9 +155,10 @@ fn merged_addresses(rows: &dyn Rows, account: &Account, entry: &SourceEntry) -> 
             || references::is_referenced(rows, &Target::Address(address.clone()))?;
         merged.extend(is_kept.then(|| address.clone()));
     }
-    match merged.len() <= ACCOUNT_ADDRESSES_MAX {
-        true => Ok(merged),
-        false => Err(too_many()),
+    if merged.len() <= ACCOUNT_ADDRESSES_MAX {
+        Ok(merged)
+    } else {
+        Err(too_many())
     }
 }
 
@@ -238,9 +239,10 @@ fn replace_password(record: &mut Account, link: &mut SourceLink, credentials: &[
 
 impl RecordSourcePassword {
     pub(super) fn level(&self) -> Level {
-        match self.changed_ms.is_some() || self.password == SourcePassword::Withdrawn {
-            true => Level::SOURCE_STOPS,
-            false => Level::SIGN_IN,
+        if self.changed_ms.is_some() || self.password == SourcePassword::Withdrawn {
+            Level::SOURCE_STOPS
+        } else {
+            Level::SIGN_IN
         }
     }
 

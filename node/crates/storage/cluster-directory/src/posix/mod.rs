@@ -205,11 +205,12 @@ fn is_copied(change: Option<NumberChange>, was_copied: bool) -> bool {
 }
 
 pub(crate) fn ensure_text_fits(text: &str) -> Result<(), Rejection> {
-    match text.len() <= PERSON_TEXT_BYTES_MAX {
-        true => Ok(()),
-        false => Err(Rejection::too_many(
+    if text.len() <= PERSON_TEXT_BYTES_MAX {
+        Ok(())
+    } else {
+        Err(Rejection::too_many(
             "octets of a home, a shell or a gecos",
             PERSON_TEXT_BYTES_MAX,
-        )),
+        ))
     }
 }

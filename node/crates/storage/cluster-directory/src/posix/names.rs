@@ -28,9 +28,10 @@ impl NameClass {
         {
             return Self::Unsafe;
         }
-        match SYSTEM_NAMES.split(' ').any(|known| known.eq_ignore_ascii_case(name)) {
-            true => Self::System,
-            false => Self::Ordinary,
+        if SYSTEM_NAMES.split(' ').any(|known| known.eq_ignore_ascii_case(name)) {
+            Self::System
+        } else {
+            Self::Ordinary
         }
     }
 

@@ -41,9 +41,10 @@ pub struct SourceEntry {
 impl SourceEntry {
     /// The lowest level that can store it.
     pub(crate) fn level(&self) -> Level {
-        match self.is_missing || self.reset_ms.is_some() {
-            true => Level::SOURCE_STOPS,
-            false => Level::SIGN_IN,
+        if self.is_missing || self.reset_ms.is_some() {
+            Level::SOURCE_STOPS
+        } else {
+            Level::SIGN_IN
         }
     }
 }

@@ -69,9 +69,10 @@ impl GroupCommand for AppendMessages {
     type Reply = Appended;
 
     fn level(&self) -> Level {
-        match self.messages.iter().any(|item| item.downgraded_size.is_some()) {
-            true => Level::ACCOUNT_RULES,
-            false => Level::FIRST,
+        if self.messages.iter().any(|item| item.downgraded_size.is_some()) {
+            Level::ACCOUNT_RULES
+        } else {
+            Level::FIRST
         }
     }
 

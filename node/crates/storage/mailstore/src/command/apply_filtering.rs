@@ -166,9 +166,10 @@ impl FilteredDelivery<'_, '_, '_, '_> {
         account.check_writable(id)?;
         let (level, row) = (account.buffer.level(), account.mailbox(id)?);
         check_counts(level, 0, u64::from(row.messages) + 1)?;
-        match row.next_uid() > u64::from(u32::MAX) {
-            true => Err(Rejection::Limit(LimitKind::Uids).into()),
-            false => Ok(id),
+        if row.next_uid() > u64::from(u32::MAX) {
+            Err(Rejection::Limit(LimitKind::Uids).into())
+        } else {
+            Ok(id)
         }
     }
 

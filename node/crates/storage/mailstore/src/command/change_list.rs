@@ -133,9 +133,10 @@ impl GroupCommand for ChangeList {
             let body = body_of(account.buffer, copies.body, new_body)?;
             copies.queue(account.buffer, self.account, body)?;
         }
-        let fate = match step.retains_removed {
-            true => DeletedMailFate::Retained,
-            false => DeletedMailFate::Discarded,
+        let fate = if step.retains_removed {
+            DeletedMailFate::Retained
+        } else {
+            DeletedMailFate::Discarded
         };
         // Undelete has one deletion for each entry.
         if step.retains_removed && step.removed.len() > 1 {

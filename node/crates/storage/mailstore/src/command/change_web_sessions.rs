@@ -92,9 +92,10 @@ fn put(account: &mut AccountTxn<'_, '_, '_>, id: &str, session: &WebSession) -> 
 
 /// The ids of the sessions that are removed when `new` starts.
 fn displaced_by(new: &WebSession, mut others: Vec<(String, WebSession)>, now_ms: u64) -> Vec<String> {
-    let mut room = match new.awaits_code {
-        true => PENDING_WEB_SESSIONS_MAX - 1,
-        false => WEB_SESSIONS_MAX - 1,
+    let mut room = if new.awaits_code {
+        PENDING_WEB_SESSIONS_MAX - 1
+    } else {
+        WEB_SESSIONS_MAX - 1
     };
     let mut displaced = Vec::new();
     others.sort_by_key(|(_, session)| std::cmp::Reverse(session.used_ms));

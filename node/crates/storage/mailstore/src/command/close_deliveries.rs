@@ -74,13 +74,14 @@ impl GroupCommand for CloseDeliveries {
     type Reply = Vec<(AccountId, GroupId)>;
 
     fn level(&self) -> Level {
-        match self
+        if self
             .deliveries
             .iter()
             .any(|closed| closed.scope == CloseScope::Outbound)
         {
-            true => Level::OUTBOUND_MAIL,
-            false => Level::FIRST,
+            Level::OUTBOUND_MAIL
+        } else {
+            Level::FIRST
         }
     }
 

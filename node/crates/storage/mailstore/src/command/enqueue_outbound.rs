@@ -105,9 +105,10 @@ impl GroupCommand for EnqueueOutbound {
             return Level::THEFT_DETECTION;
         }
         let is_forwarded = self.recipients.iter().any(|(to, _)| to.forwarded.is_some());
-        match is_forwarded || self.stored_sender.is_some() || self.bounce_for.is_some() {
-            true => Level::FORWARDING,
-            false => Level::OUTBOUND_MAIL,
+        if is_forwarded || self.stored_sender.is_some() || self.bounce_for.is_some() {
+            Level::FORWARDING
+        } else {
+            Level::OUTBOUND_MAIL
         }
     }
 

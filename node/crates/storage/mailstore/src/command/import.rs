@@ -158,9 +158,10 @@ impl GroupCommand for UpdateImported {
             }
         }
         if !expunged.is_empty() {
-            let fate = match self.retains_deleted {
-                true => DeletedMailFate::Retained,
-                false => DeletedMailFate::Discarded,
+            let fate = if self.retains_deleted {
+                DeletedMailFate::Retained
+            } else {
+                DeletedMailFate::Discarded
             };
             account.delete(self.mailbox, &expunged, fate)?;
         }

@@ -122,9 +122,10 @@ impl ListCopies {
             let own_bytes = copy.local.iter().map(|target| target.prefix.len()).max();
             copy.prefix.len() + own_bytes.unwrap_or(0) > PREFIX_BYTES_MAX
         };
-        match self.copies.iter().any(is_too_long) {
-            true => Err(Rejection::Limit(LimitKind::Size)),
-            false => Ok(()),
+        if self.copies.iter().any(is_too_long) {
+            Err(Rejection::Limit(LimitKind::Size))
+        } else {
+            Ok(())
         }
     }
 

@@ -195,9 +195,10 @@ impl Account {
         let (request, is_bound) = {
             let query: AnyQuery = query.into();
             let is_bound = query.account().is_none();
-            let query = match self.store().inner.copies == Copies::Superseded && !is_bound {
-                true => AnyQuery::ReadSuperseded(ReadSuperseded::new(&query)),
-                false => query,
+            let query = if self.store().inner.copies == Copies::Superseded && !is_bound {
+                AnyQuery::ReadSuperseded(ReadSuperseded::new(&query))
+            } else {
+                query
             };
             (encode_query(&query), is_bound)
         };
@@ -268,10 +269,13 @@ impl Account {
                 Err(Rejection::NoSuchAccount.into())
             }
             Some(Rejection::Moved(_)) if request.is_bound => Err(moving_error()),
-            Some(redirect @ (Rejection::Moved(_) | Rejection::Paused)) => match request.route.follow(redirect).await {
-                true => Ok(false),
-                false => Err(moving_error()),
-            },
+            Some(redirect @ (Rejection::Moved(_) | Rejection::Paused)) => {
+                if request.route.follow(redirect).await {
+                    Ok(false)
+                } else {
+                    Err(moving_error())
+                }
+            }
             Some(Rejection::NoSuchAccount) => Ok(true),
             _ => {
                 self.record_answer(request, token);

@@ -29,9 +29,10 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn undeliverable_total(&self) -> Result<Amount, StoreError> {
-        match self.supports_forwarding() {
-            true => Ok(self.query(GetUndeliverableTotal).await?.0),
-            false => Ok(Amount::default()),
+        if self.supports_forwarding() {
+            Ok(self.query(GetUndeliverableTotal).await?.0)
+        } else {
+            Ok(Amount::default())
         }
     }
 
@@ -40,9 +41,10 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn undeliverable(&self, after: Option<OutboundRowId>) -> Result<Vec<UndeliverableEntry>, StoreError> {
-        match self.supports_forwarding() {
-            true => Ok(self.query(ListUndeliverable { after }).await?.0),
-            false => Ok(Vec::new()),
+        if self.supports_forwarding() {
+            Ok(self.query(ListUndeliverable { after }).await?.0)
+        } else {
+            Ok(Vec::new())
         }
     }
 

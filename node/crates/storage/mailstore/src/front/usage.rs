@@ -49,9 +49,10 @@ impl Mailstore {
             tokio::task::yield_now().await;
             let read = async {
                 let (quota, _) = self.query(group, latest, GetAccount { account }).await?;
-                let deleted = match self.supports_undelete(group) {
-                    true => Some(self.query(group, latest, GetDeletedTotal { account }).await?.0),
-                    false => None,
+                let deleted = if self.supports_undelete(group) {
+                    Some(self.query(group, latest, GetDeletedTotal { account }).await?.0)
+                } else {
+                    None
                 };
                 Ok((account, Usage { quota, deleted }))
             };

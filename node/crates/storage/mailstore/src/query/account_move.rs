@@ -93,12 +93,11 @@ impl GroupQuery for GetMovePage {
         let (mut page, mut keys) = (MovePage::default(), BTreeSet::new());
         let (mut row_bytes, mut body_row_bytes, mut body_bytes) = (0, 0, 0);
         for (scanned_key, value) in scan.rows {
-            let (row_key, value) = match key::is_in(AccountTable::ChangedKey, &scanned_key) {
-                true => {
-                    let row_key = key::moves::changed_key_of(&scanned_key);
-                    (row_key.to_vec(), rows.bytes(row_key)?.map(Vec::from))
-                }
-                false => (scanned_key.clone(), Some(Vec::from(value))),
+            let (row_key, value) = if key::is_in(AccountTable::ChangedKey, &scanned_key) {
+                let row_key = key::moves::changed_key_of(&scanned_key);
+                (row_key.to_vec(), rows.bytes(row_key)?.map(Vec::from))
+            } else {
+                (scanned_key.clone(), Some(Vec::from(value)))
             };
             if keys.insert(row_key.clone()) {
                 row_bytes += row_key.len() + value.as_ref().map_or(0, Vec::len);

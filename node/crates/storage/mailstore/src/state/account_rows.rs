@@ -92,9 +92,10 @@ pub(crate) fn scan_account(
             if is_full {
                 return ControlFlow::Break(());
             }
-            match is_own {
-                true => found.push((row_key.to_vec(), Bytes::copy_from_slice(value))),
-                false => skipped += 1,
+            if is_own {
+                found.push((row_key.to_vec(), Bytes::copy_from_slice(value)))
+            } else {
+                skipped += 1;
             }
             row_key.clone_into(&mut last_key);
             ControlFlow::Continue(())

@@ -93,16 +93,18 @@ impl Deletion {
 
     /// Returns at most `limit` of the deletion's messages from the UID `from` on, ascending.
     pub(crate) fn messages(&self, rows: &impl Rows, from: u32, limit: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
-        let range = match self.row.is_mailbox_deletion {
-            true => key::hot_rows_from(self.account, self.row.location.mailbox, from),
-            false => key::undelete::deleted_messages(self.account, self.modseq, from),
+        let range = if self.row.is_mailbox_deletion {
+            key::hot_rows_from(self.account, self.row.location.mailbox, from)
+        } else {
+            key::undelete::deleted_messages(self.account, self.modseq, from)
         };
         let mut messages = Vec::new();
         for (key, bytes) in rows.rows(&range, limit)? {
             let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a deleted message"))?;
-            let hot = match self.row.is_mailbox_deletion {
-                true => HotRow::from_bytes(&bytes)?,
-                false => deleted_hot_row(&bytes)?,
+            let hot = if self.row.is_mailbox_deletion {
+                HotRow::from_bytes(&bytes)?
+            } else {
+                deleted_hot_row(&bytes)?
             };
             messages.push((uid, hot));
         }

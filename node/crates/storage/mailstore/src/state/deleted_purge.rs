@@ -38,9 +38,10 @@ impl PurgeScope {
 
     /// The part of `purged` that reduces the surplus of this scope.
     fn counted(self, purged: Amount, is_draft: bool) -> Amount {
-        match is_draft == (self == Self::Drafts) {
-            true => purged,
-            false => Amount::default(),
+        if is_draft == (self == Self::Drafts) {
+            purged
+        } else {
+            Amount::default()
         }
     }
 }

@@ -103,8 +103,9 @@ pub(crate) fn visible_copies(
             copies.push((id, hot.ok_or_else(|| missing("hot row of a copy"))?));
         }
     }
-    match copies.is_empty() {
-        true => Err(Rejection::NoSuchObject.into()),
-        false => Ok(copies),
+    if copies.is_empty() {
+        Err(Rejection::NoSuchObject.into())
+    } else {
+        Ok(copies)
     }
 }

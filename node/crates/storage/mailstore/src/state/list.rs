@@ -39,9 +39,10 @@ pub(crate) fn list_records(
             key::object_name_of(key).map(str::to_owned),
             codec::decode("list record", value),
         ));
-        match found.len() < limit && bytes < DETAILS_BYTES / 2 {
-            true => ControlFlow::Continue(()),
-            false => ControlFlow::Break(()),
+        if found.len() < limit && bytes < DETAILS_BYTES / 2 {
+            ControlFlow::Continue(())
+        } else {
+            ControlFlow::Break(())
         }
     })?;
     let named = |(name, value): (Option<String>, Result<ObjectValue, codec::CodecError>)| {

@@ -123,9 +123,10 @@ impl AccountTxn<'_, '_, '_> {
             ..hot.clone()
         };
         // With its old save date, mail that has expired from Junk or Trash would expire again at once.
-        let saved_ms = match self.buffer.level() >= Level::PERSONS {
-            true => self.buffer.now_ms(),
-            false => cold.saved_ms,
+        let saved_ms = if self.buffer.level() >= Level::PERSONS {
+            self.buffer.now_ms()
+        } else {
+            cold.saved_ms
         };
         let snooze = cold.snooze.filter(|snooze| snooze.has_woken || self.can_snooze_more());
         let cold = ColdRow {

@@ -80,9 +80,10 @@ impl<'w, 't, 'v> OutboundTxn<'w, 't, 'v> {
         let outcome = change(&mut row);
         if row != previous_row {
             self.remove(row_id, &previous_row);
-            match row.is_done() {
-                true => self.release_message(row_id)?,
-                false => self.put(row_id, &row),
+            if row.is_done() {
+                self.release_message(row_id)?
+            } else {
+                self.put(row_id, &row)
             }
         }
         Ok(Some(outcome))

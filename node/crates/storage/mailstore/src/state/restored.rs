@@ -34,9 +34,10 @@ impl AccountTxn<'_, '_, '_> {
 
     /// Checks that this command may add to a mailbox.
     pub(crate) fn check_writable(&mut self, id: MailboxId) -> Result<(), Failure> {
-        match !self.is_restoring && self.is_restored(id)? {
-            true => Err(Rejection::RestoredMailbox.into()),
-            false => Ok(()),
+        if !self.is_restoring && self.is_restored(id)? {
+            Err(Rejection::RestoredMailbox.into())
+        } else {
+            Ok(())
         }
     }
 

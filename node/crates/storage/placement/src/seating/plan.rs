@@ -210,9 +210,10 @@ impl<'a> Shelves<'a> {
             capacity: input.capacity,
             rule: input.site_rule(),
             active: input.active_site(),
-            awaiting_repair: match input.sites.iter().all(ShelfLocation::is_active) {
-                true => BTreeSet::new(),
-                false => input.groups_awaiting_repair(),
+            awaiting_repair: if input.sites.iter().all(ShelfLocation::is_active) {
+                BTreeSet::new()
+            } else {
+                input.groups_awaiting_repair()
             },
             vote_changes: input.groups.values().filter(|rows| rows.iter().any(is_marked)).count(),
         };

@@ -46,9 +46,12 @@ impl RetiredReplicaIds {
     /// The cleanup steps for replicas in this set that a shelf still holds.
     pub fn local_steps(&self, on_shelf: &[StoredReplica]) -> impl Iterator<Item = LocalStep> {
         let leftovers = on_shelf.iter().filter(|stored| self.contains(stored.replica));
-        leftovers.map(|stored| match stored.retired {
-            false => LocalStep::Retire(stored.replica),
-            true => LocalStep::Remove(stored.replica),
+        leftovers.map(|stored| {
+            if stored.retired {
+                LocalStep::Remove(stored.replica)
+            } else {
+                LocalStep::Retire(stored.replica)
+            }
         })
     }
 }

@@ -251,9 +251,10 @@ fn applied_after(machine: &Machine, after: EntryId) -> Result<Result<LogIndex, B
             _ => return Ok(Err(BackupReadError::Purged)),
         },
     };
-    Ok(match entry_id(local_log_id) == after {
-        true => Ok(applied.index),
-        false => Err(BackupReadError::Recovered),
+    Ok(if entry_id(local_log_id) == after {
+        Ok(applied.index)
+    } else {
+        Err(BackupReadError::Recovered)
     })
 }
 

@@ -64,13 +64,12 @@ impl<C: GroupTypes> Groups<C> {
                 continue;
             }
             let noop = self.requests.noop_command();
-            let has_moved = match sites.is_remote(node) {
-                true => {
-                    replica
-                        .hand_over_to_site(preferred, noop, self.peers.distance(node))
-                        .await
-                }
-                false => replica.hand_over_to(preferred, noop).await,
+            let has_moved = if sites.is_remote(node) {
+                replica
+                    .hand_over_to_site(preferred, noop, self.peers.distance(node))
+                    .await
+            } else {
+                replica.hand_over_to(preferred, noop).await
             };
             if has_moved {
                 tracing::debug!(group = %replica.group(), leader = %preferred, "transferring leadership for balance");

@@ -115,9 +115,12 @@ impl<C: GroupTypes> Groups<C> {
                 continue;
             }
             let has_leader_failed = health.is_bad(leader);
-            let may_lead = |place| match is_elected && !has_leader_failed {
-                true => !is_unfit(place),
-                false => !health.is_bad(place),
+            let may_lead = |place| {
+                if is_elected && !has_leader_failed {
+                    !is_unfit(place)
+                } else {
+                    !health.is_bad(place)
+                }
             };
             let members = replica.members().into_iter();
             let mut eligible: Vec<ReplicaId> = members

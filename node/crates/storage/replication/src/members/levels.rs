@@ -65,9 +65,10 @@ impl<C: GroupTypes> Groups<C> {
                 answer => answers.push((*votes, matches!(answer, Some(ReplyRow::Done)))),
             }
         }
-        match is_majority(answers) {
-            true => Ok(()),
-            false => Err("a majority of the group's replicas does not answer".to_owned()),
+        if is_majority(answers) {
+            Ok(())
+        } else {
+            Err("a majority of the group's replicas does not answer".to_owned())
         }
     }
 

@@ -219,9 +219,10 @@ impl<C: GroupTypes> Groups<C> {
         let first_commands = (!first_commands.is_empty()).then(|| (first_commands, self.peers.timeline().stamp_ms()));
         let write_result = append_sole_membership(&spec.store, spec.place, first_commands).await;
         // If the write failed, restore the replica's previous status.
-        match is_doubtful && write_result.is_err() {
-            true => self.replicas.doubtful.insert(spec),
-            false => self.replicas.run(spec).await?,
+        if is_doubtful && write_result.is_err() {
+            self.replicas.doubtful.insert(spec)
+        } else {
+            self.replicas.run(spec).await?
         }
         Ok(write_result?)
     }

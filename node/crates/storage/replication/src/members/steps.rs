@@ -246,13 +246,14 @@ impl<C: GroupTypes> Groups<C> {
             return Err(MemberChangeError::Diverged { group, comparison });
         }
         let has_answered = |id: &ReplicaId| comparison.digests.contains_key(id);
-        match has_answered(&leader.id()) && new_voters.iter().all(has_answered) {
-            true => Ok(true),
+        if has_answered(&leader.id()) && new_voters.iter().all(has_answered) {
+            Ok(true)
+        } else {
             // An error prevents an immediate retry, which would make all replicas read their whole state again.
-            false => Err(MemberChangeError::NotAccepted {
+            Err(MemberChangeError::NotAccepted {
                 group,
                 reason: "a new member did not report its digest".to_owned(),
-            }),
+            })
         }
     }
 }

@@ -65,9 +65,10 @@ impl<C: GroupTypes> Groups<C> {
                 return Ok(MemberProgress::InProgress);
             }
         }
-        let change = match are_all_members {
-            true => ChangeMembers::ReplaceAllVoters(voters),
-            false => ChangeMembers::AddNodes(places),
+        let change = if are_all_members {
+            ChangeMembers::ReplaceAllVoters(voters)
+        } else {
+            ChangeMembers::AddNodes(places)
         };
         commit(&leader, change, true, &base_membership).await?;
         Ok(MemberProgress::InProgress)

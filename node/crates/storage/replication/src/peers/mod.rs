@@ -122,9 +122,10 @@ impl<C: GroupTypes> Peers<C> {
 
     /// Whether the round trip to a node is short enough for a request to wait for the previous request.
     pub(crate) fn has_low_latency(&self, node: NodeId) -> bool {
-        let limit_ms = match self.sites().is_remote(node) {
-            true => SITE_SHARED_FRAME_RTT_MS_MAX,
-            false => SHARED_FRAME_RTT_MS_MAX,
+        let limit_ms = if self.sites().is_remote(node) {
+            SITE_SHARED_FRAME_RTT_MS_MAX
+        } else {
+            SHARED_FRAME_RTT_MS_MAX
         };
         node == self.node || self.round_trip(node) <= Duration::from_millis(limit_ms)
     }
@@ -229,9 +230,12 @@ impl<C: GroupTypes> Peers<C> {
 
     /// Records whether a local shelf is usable.
     pub(crate) fn set_local_shelf_failed(&self, shelf: ShelfId, is_bad: bool) {
-        self.report_shelves(|health| match is_bad {
-            true => health.local_bad_shelves.insert(shelf),
-            false => health.local_bad_shelves.remove(&shelf),
+        self.report_shelves(|health| {
+            if is_bad {
+                health.local_bad_shelves.insert(shelf)
+            } else {
+                health.local_bad_shelves.remove(&shelf)
+            }
         });
     }
 

@@ -83,9 +83,10 @@ impl<C: GroupTypes> Replicas<C> {
         let read = run_throttled::<C, _>(&shelf, move || {
             let (mut lengths, mut body) = (Vec::new(), Vec::<u8>::new());
             for index in blobs {
-                let record = match index.0 <= applied.0 {
-                    true => store.blob(index).ok().flatten(),
-                    false => None,
+                let record = if index.0 <= applied.0 {
+                    store.blob(index).ok().flatten()
+                } else {
+                    None
                 };
                 let record = record.filter(|record| piece::verify(record).is_ok());
                 let record = record.unwrap_or_default();

@@ -37,10 +37,13 @@ impl<C: GroupTypes> Requests<C> {
             Ok(record) => Ok(shelf
                 .run_io(move || machine.store().restore_blob(index, record))
                 .await?),
-            Err(error) => match shelf.run_io(move || machine.refers_to(index)).await? {
-                true => Err(error.into()),
-                false => Ok(()),
-            },
+            Err(error) => {
+                if shelf.run_io(move || machine.refers_to(index)).await? {
+                    Err(error.into())
+                } else {
+                    Ok(())
+                }
+            }
         }
     }
 }

@@ -91,9 +91,12 @@ impl Commands {
 
     pub(super) fn command(&self, rng: &mut SmallRng, view: &View) -> String {
         let by_uid = !view.has_unreported_expunges && rng.random_bool(0.5);
-        let filter = |rng: &mut SmallRng| match rng.random_bool(0.5) {
-            true => "ALL".to_owned(),
-            false => self.key(rng, view, 1),
+        let filter = |rng: &mut SmallRng| {
+            if rng.random_bool(0.5) {
+                "ALL".to_owned()
+            } else {
+                self.key(rng, view, 1)
+            }
         };
         let command = match rng.random_range(0..20) {
             0 if by_uid => return format!("ESEARCH IN (mailboxes (INBOX One Two)) {}", self.string_key(rng)),

@@ -148,9 +148,12 @@ fn split_somewhere<'a>(rng: &mut SmallRng, text: &'a str) -> (&'a str, &'a str) 
 }
 
 fn hex_escaped(bytes: &[u8], escape: char) -> String {
-    let escaped = |byte: &u8| match byte.is_ascii_alphanumeric() {
-        true => char::from(*byte).to_string(),
-        false => format!("{escape}{byte:02X}"),
+    let escaped = |byte: &u8| {
+        if byte.is_ascii_alphanumeric() {
+            char::from(*byte).to_string()
+        } else {
+            format!("{escape}{byte:02X}")
+        }
     };
     bytes.iter().map(escaped).collect()
 }
@@ -247,9 +250,10 @@ fn content(rng: &mut SmallRng, language: Language, depth: u32) -> Vec<u8> {
 /// Each field is sometimes missing. Subjects, ids and dates repeat, so that there are threads and ties.
 fn header(rng: &mut SmallRng, language: Language) -> String {
     let id = |rng: &mut SmallRng| format!("<{}@id.test>", rng.random_range(0..60));
-    let subject = match rng.random_bool(0.5) {
-        true => language.header_text(rng),
-        false => pick(rng, &["Budget", "budget (fwd)", "Ärger", ""]).to_owned(),
+    let subject = if rng.random_bool(0.5) {
+        language.header_text(rng)
+    } else {
+        pick(rng, &["Budget", "budget (fwd)", "Ärger", ""]).to_owned()
     };
     let (day, zone) = (rng.random_range(0..29), pick(rng, &["+0000", "-0800", "+0900"]));
     let fields = [

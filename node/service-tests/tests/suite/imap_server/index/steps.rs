@@ -290,9 +290,10 @@ impl Scenario {
             // Flags change first, so that the compared sessions have nothing to report.
             self.write(&format!(r"UID STORE {set} +FLAGS (\Deleted)")).await;
             self.fixture.open(folder).await;
-            match self.rng.random_bool(0.5) {
-                true => self.write(&format!("UID EXPUNGE {set}")).await,
-                false => self.write(&format!("UID MOVE {set} Archive")).await,
+            if self.rng.random_bool(0.5) {
+                self.write(&format!("UID EXPUNGE {set}")).await
+            } else {
+                self.write(&format!("UID MOVE {set} Archive")).await
             };
             if self.rng.random_bool(0.5) {
                 println!("purge");

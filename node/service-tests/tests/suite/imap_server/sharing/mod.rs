@@ -120,9 +120,10 @@ impl Fixture {
             accounts: [self.id(READER).await].into(),
             ..Members::default()
         };
-        let (add, remove) = match is_member {
-            true => (reader, Members::default()),
-            false => (Members::default(), reader),
+        let (add, remove) = if is_member {
+            (reader, Members::default())
+        } else {
+            (Members::default(), reader)
         };
         let command = ChangeTeam {
             name: "office".to_owned(),

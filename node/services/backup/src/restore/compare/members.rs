@@ -35,9 +35,10 @@ pub(in crate::restore) async fn compare_members(
         let (names, values): (Vec<_>, Vec<_>) = page.await?.into_iter().unzip();
         let Some(last) = names.last() else { break };
         after = Some(last.clone());
-        let present = match is_list {
-            true => live.account.list_records(&names).await?,
-            false => vec![None; names.len()],
+        let present = if is_list {
+            live.account.list_records(&names).await?
+        } else {
+            vec![None; names.len()]
         };
         for (value, present) in values.iter().zip(present) {
             if present.is_some() {

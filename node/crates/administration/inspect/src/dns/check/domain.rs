@@ -40,13 +40,11 @@ async fn check_mx(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
         ));
     }
     for name in &hosts {
-        let host = match checker.site.relays.iter().any(|relay| relay.as_str() == *name) {
-            true => checker.resolve_host(name).await?,
-            false => {
-                let impact =
-                    "mail for the domain does not reach the cluster; if this is your relay, name it with --relay";
-                checker.resolve_cluster_host(name, impact).await?
-            }
+        let host = if checker.site.relays.iter().any(|relay| relay.as_str() == *name) {
+            checker.resolve_host(name).await?
+        } else {
+            let impact = "mail for the domain does not reach the cluster; if this is your relay, name it with --relay";
+            checker.resolve_cluster_host(name, impact).await?
         };
         if host.addresses.is_empty() {
             return Err(Verdict::Wrong.problem(format!("{name} has no address"), "other servers cannot deliver there"));

@@ -203,9 +203,10 @@ fn check_alignment(
             _ if sending.dkim.keys.is_empty() => crate::dns::NO_KEYS,
             cause => cause.unwrap_or("its record is wrong"),
         };
-        let impact = match has_spf {
-            true => "only SPF vouches for the From field, so mail fails DMARC once somebody forwards it",
-            false => "nothing is known to vouch for the From field, so mail fails DMARC",
+        let impact = if has_spf {
+            "only SPF vouches for the From field, so mail fails DMARC once somebody forwards it"
+        } else {
+            "nothing is known to vouch for the From field, so mail fails DMARC"
         };
         return Err(Verdict::Wrong.problem(format!("mail has no valid RSA signature: {cause}"), impact));
     }

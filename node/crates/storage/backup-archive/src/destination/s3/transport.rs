@@ -79,13 +79,14 @@ impl Transport {
             .await
             .map_err(|error| connection_error(&*error))?
             .to_bytes();
-        match head.status.is_success() {
-            true => Ok(HttpResponse::from_parts(head, body.into())),
-            false => Err(response_error(
+        if head.status.is_success() {
+            Ok(HttpResponse::from_parts(head, body.into()))
+        } else {
+            Err(response_error(
                 head.status,
                 &String::from_utf8_lossy(&body),
                 is_conditional,
-            )),
+            ))
         }
     }
 }
@@ -151,9 +152,10 @@ fn response_error(status: StatusCode, body: &str, is_conditional: bool) -> HttpE
         _ => "",
     };
     let error = kind.with_cause(format!("the server answers {status}{details}{advice}"));
-    match matches!(status.as_u16(), 408 | 409 | 429 | 500 | 502..=504) || code == "RequestTimeout" {
-        true => retryable_error(error),
-        false => permanent_error(error),
+    if matches!(status.as_u16(), 408 | 409 | 429 | 500 | 502..=504) || code == "RequestTimeout" {
+        retryable_error(error)
+    } else {
+        permanent_error(error)
     }
 }
 

@@ -104,12 +104,13 @@ pub(in crate::destination) async fn expect_greeting(reader: &mut (impl AsyncRead
     let mut greeting = [0; GREETING.len()];
     reader.read_exact(&mut greeting).await?;
     let [magic @ .., version] = &greeting;
-    match GREETING.starts_with(magic) && *version > 0 {
-        true => Ok(()),
-        false => Err(invalid(format!(
+    if GREETING.starts_with(magic) && *version > 0 {
+        Ok(())
+    } else {
+        Err(invalid(format!(
             "the other side says \"{}\" in place of the greeting of holdfast: does its shell print something at login?",
             greeting.escape_ascii()
-        ))),
+        )))
     }
 }
 

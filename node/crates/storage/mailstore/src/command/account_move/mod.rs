@@ -230,9 +230,10 @@ impl ChangeMove {
 /// Checks that a copy with this cursor has all rows of the account, and all changes to them.
 fn check_nothing_changed(rows: &impl Rows, account: AccountId, cursor: &MoveCursor) -> Result<(), Failure> {
     let changes = key::table_of_account(AccountTable::ChangedKey, account);
-    match cursor.0.starts_with(&changes.from) && rows.is_empty(&key::after(changes, Some(cursor.0.clone())))? {
-        true => Ok(()),
-        false => Err(Rejection::StateMismatch.into()),
+    if cursor.0.starts_with(&changes.from) && rows.is_empty(&key::after(changes, Some(cursor.0.clone())))? {
+        Ok(())
+    } else {
+        Err(Rejection::StateMismatch.into())
     }
 }
 

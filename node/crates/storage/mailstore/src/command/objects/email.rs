@@ -132,9 +132,10 @@ impl EmailUpdate {
         let mut places = Vec::from_iter(staying.iter().map(|(id, _)| (id.mailbox, id.uid)));
         for (id, hot) in staying {
             // The email must not lose a keyword together with the only copy that has it.
-            let flags = match leaving.is_empty() {
-                true => self.patched(flags_of(&txn, *id, hot)?),
-                false => merged.clone(),
+            let flags = if leaving.is_empty() {
+                self.patched(flags_of(&txn, *id, hot)?)
+            } else {
+                merged.clone()
             };
             is_changed |= set_flags(&mut txn, (id.mailbox, id.uid), hot, &flags)?;
         }
@@ -284,9 +285,10 @@ fn set_flags(
 }
 
 fn flags_of(txn: &AccountTxn<'_, '_, '_>, id: CopyId, hot: &HotRow) -> Result<FlagSet, Failure> {
-    Ok(match hot.keywords.is_empty() {
-        true => hot.flags.into(),
-        false => hot.flag_set(&keywords_row(txn.buffer, txn.account, id.mailbox)?.keywords),
+    Ok(if hot.keywords.is_empty() {
+        hot.flags.into()
+    } else {
+        hot.flag_set(&keywords_row(txn.buffer, txn.account, id.mailbox)?.keywords)
     })
 }
 

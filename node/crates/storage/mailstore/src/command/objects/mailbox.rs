@@ -96,13 +96,14 @@ impl MailboxSettings {
             return Ok(());
         };
         let holders = special_use_holders(&all_mailboxes(rows, account)?);
-        match uses
+        if uses
             .iter()
             .filter_map(|special| holders.get(special))
             .any(|holder| Some(*holder) != id)
         {
-            true => Err(Rejection::UseTaken.into()),
-            false => Ok(()),
+            Err(Rejection::UseTaken.into())
+        } else {
+            Ok(())
         }
     }
 
@@ -168,9 +169,10 @@ fn has_known_children(buffer: &WriteBuffer<'_, '_>, account: AccountId, id: Mail
 }
 
 fn check_exists(rows: &impl Rows, account: AccountId, id: MailboxId) -> Result<(), Failure> {
-    match is_visible_mailbox(rows, account, id)? {
-        true => Ok(()),
-        false => Err(Rejection::NoSuchObject.into()),
+    if is_visible_mailbox(rows, account, id)? {
+        Ok(())
+    } else {
+        Err(Rejection::NoSuchObject.into())
     }
 }
 

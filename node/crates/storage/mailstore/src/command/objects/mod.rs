@@ -204,9 +204,10 @@ impl ChangeObjects {
         row_budget: &mut usize,
     ) -> Result<Outcome, Failure> {
         let account = self.account;
-        let fate = match self.retains_deleted {
-            true => DeletedMailFate::Retained,
-            false => DeletedMailFate::Discarded,
+        let fate = if self.retains_deleted {
+            DeletedMailFate::Retained
+        } else {
+            DeletedMailFate::Discarded
         };
         let permitted = (buffer.actor())
             .map(|actor| {

@@ -104,9 +104,10 @@ impl NewSubmission {
             bytes,
             created_ms: now_ms,
             send_at_ms,
-            stage: match send_at_ms > now_ms {
-                true => SubmissionStage::Scheduled(hot.body),
-                false => SubmissionStage::Sending(hot.body),
+            stage: if send_at_ms > now_ms {
+                SubmissionStage::Scheduled(hot.body)
+            } else {
+                SubmissionStage::Sending(hot.body)
             },
             is_hidden: false,
             password_version: self.password_version,

@@ -91,9 +91,10 @@ impl Account {
         Retaining<C>: GroupCommand<Reply = C::Reply>,
     {
         let store = self.store();
-        match store.inner.retains_deleted.load(Ordering::Relaxed) && store.supports_undelete(self.group()) {
-            true => self.run(Retaining(command), None).await,
-            false => self.run(command, None).await,
+        if store.inner.retains_deleted.load(Ordering::Relaxed) && store.supports_undelete(self.group()) {
+            self.run(Retaining(command), None).await
+        } else {
+            self.run(command, None).await
         }
     }
 

@@ -74,18 +74,20 @@ impl Account {
             let sent = stream::iter(pieces).buffer_unordered(APPENDS_IN_FLIGHT).boxed();
             sent.try_collect::<()>().await.map_err(StoreError::into_upload_error)?;
         }
-        let source =
-            |((details, is_intact_locally), upload): ((&Details, bool), Option<UploadId>)| match is_intact_locally {
-                true => Some(BodySource::Stored {
+        let source = |((details, is_intact_locally), upload): ((&Details, bool), Option<UploadId>)| {
+            if is_intact_locally {
+                Some(BodySource::Stored {
                     body: details.summary.hot.body,
-                }),
-                false => Some(BodySource::Upload {
+                })
+            } else {
+                Some(BodySource::Upload {
                     upload: upload?,
                     pieces: u32::try_from(details.body.pieces.len()).ok()?,
                     facts: details.body.facts,
                     structure: details.summary.structure.clone()?,
-                }),
-            };
+                })
+            }
+        };
         Ok(located.iter().zip(is_intact_locally).zip(uploads).map(source).collect())
     }
 

@@ -227,9 +227,10 @@ impl Account {
                 .filter(|target_id| !target_id.no_select)
                 .map(|target_id| target_id.id);
             let mail = backup.instances(info.id, 1).await?;
-            let are_selected = match is_selected {
-                true => backup.match_mail(info.id, &mail, filter).await?,
-                false => vec![false; mail.len()],
+            let are_selected = if is_selected {
+                backup.match_mail(info.id, &mail, filter).await?
+            } else {
+                vec![false; mail.len()]
             };
             let (mut missing, mut present) = (Vec::new(), 0);
             for (message, is_selected) in mail.into_iter().zip(are_selected) {

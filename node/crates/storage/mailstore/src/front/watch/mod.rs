@@ -186,9 +186,10 @@ impl AccountWatch {
     /// See [`StoreError`]; the next call finds the same changes.
     pub async fn poll_changes(&mut self, freshness: Freshness) -> Result<Vec<Change>, StoreError> {
         self.drain_feed();
-        let min_modseq = match self.may_lack_events || freshness == Freshness::Latest {
-            true => self.account.quota(freshness).await?.modseq,
-            false => self.synced_modseq,
+        let min_modseq = if self.may_lack_events || freshness == Freshness::Latest {
+            self.account.quota(freshness).await?.modseq
+        } else {
+            self.synced_modseq
         };
         let actor = self.account.actor().await?;
         if min_modseq <= self.synced_modseq && self.latest_event.is_none() && actor == self.actor {

@@ -63,9 +63,10 @@ pub(super) struct Tracker {
 impl MailboxesSnapshot {
     async fn read(account: &Account, with_metadata: bool) -> Result<Self, StoreError> {
         // The entries are read first, so the list contains the mailbox of each entry unless that mailbox has been deleted.
-        let entries = match with_metadata {
-            true => Some(read_entries(account, None).await?),
-            false => None,
+        let entries = if with_metadata {
+            Some(read_entries(account, None).await?)
+        } else {
+            None
         };
         let list = account.list(Freshness::Seen).await?;
         let mailbox_indexes = list.mailboxes.iter().map(|info| info.id).zip(0..).collect();

@@ -42,9 +42,10 @@ impl StepLog<'_, '_, '_> {
             let place = key::mailbox_of(row_key).zip(key::uid_of(row_key));
             let (mailbox, uid) = place.ok_or_else(|| missing("uid of a hot row"))?;
             // Only a new message gets a cold row, and no UID is reused. This saves a delivery a read of the database.
-            let old_hot = match buffer.has_written(&key::cold(account, mailbox, uid)) {
-                true => None,
-                false => buffer.before().bytes(row_key)?,
+            let old_hot = if buffer.has_written(&key::cold(account, mailbox, uid)) {
+                None
+            } else {
+                buffer.before().bytes(row_key)?
             };
             let (id, before, after) = match (old_hot, hot) {
                 (None, None) => continue,

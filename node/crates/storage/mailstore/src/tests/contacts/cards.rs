@@ -68,15 +68,17 @@ fn conditions_follow_the_headers_of_http() {
                 condition: condition.clone(),
                 ..put(DEFAULT, name, "one")
             };
-            match holds {
-                true => drop(group.operate(conditional)),
-                false => group.assert_rejected(ConditionFailed, conditional),
+            if holds {
+                drop(group.operate(conditional))
+            } else {
+                group.assert_rejected(ConditionFailed, conditional)
             }
         }
         let deletion = DeleteItem(place(DEFAULT, "a"), condition);
-        match expected[0] {
-            true => drop(group.operate(deletion)),
-            false => group.assert_rejected(ConditionFailed, deletion),
+        if expected[0] {
+            drop(group.operate(deletion))
+        } else {
+            group.assert_rejected(ConditionFailed, deletion)
         }
     }
 }

@@ -90,9 +90,10 @@ fn recovery_and_restore_reuse_no_state_and_no_id() {
             group.replica.now_ms += 1;
         }
         let lost_id = add_card(&mut lost, "a");
-        match is_restore {
-            true => drop(group.run(reopen.clone())),
-            false => group.run(ResumeAfterRecovery),
+        if is_restore {
+            drop(group.run(reopen.clone()))
+        } else {
+            group.run(ResumeAfterRecovery)
         }
         assert_ne!(add_card(&mut group, "a"), lost_id);
         add_card(&mut group, "b");

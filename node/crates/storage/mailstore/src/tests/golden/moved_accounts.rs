@@ -218,9 +218,10 @@ fn move_during_logs(is_selected: impl Fn(&Log) -> bool) -> BTreeSet<u8> {
         let entries = log.steps.iter().flat_map(|step| &step.entries);
         let entries = Vec::from_iter(entries.take_while(|entry| !interferes(entry)).take(300));
         // Most logs delete at their end what they have added.
-        let lengths = match name.ends_with("/mail-submissions") {
-            true => Vec::from_iter(1..entries.len().min(20)),
-            false => vec![entries.len() / 2, entries.len()],
+        let lengths = if name.ends_with("/mail-submissions") {
+            Vec::from_iter(1..entries.len().min(20))
+        } else {
+            vec![entries.len() / 2, entries.len()]
         };
         for length in lengths {
             moved_tables.extend(move_during(name, &entries[..length]));

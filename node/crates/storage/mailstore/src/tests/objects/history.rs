@@ -42,9 +42,12 @@ impl Visible {
         );
         let mailboxes = BTreeMap::from_iter(states.mailboxes.unwrap().into_iter().map(|one| (one.id, one)));
         let mut shown = list.mailboxes.clone();
-        shown.retain(|info| match states.has_restored_to_show {
-            true => list.restored_top(&info.name).is_none(),
-            false => list.hidden_top(&info.name).is_none(),
+        shown.retain(|info| {
+            if states.has_restored_to_show {
+                list.restored_top(&info.name).is_none()
+            } else {
+                list.hidden_top(&info.name).is_none()
+            }
         });
         assert_eq!(mailboxes.len(), shown.len());
         let mut copies = BTreeMap::new();

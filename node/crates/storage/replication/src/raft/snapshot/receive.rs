@@ -54,9 +54,10 @@ impl Machine {
         lengths: &[(u32, u32)],
         mut body: Bytes,
     ) -> Result<(), SnapshotError> {
-        let staging = match is_continuation {
-            true => self.staging_for(last)?,
-            false => self.store().stage(&last.to_record())?,
+        let staging = if is_continuation {
+            self.staging_for(last)?
+        } else {
+            self.store().stage(&last.to_record())?
         };
         let mut rows = Vec::with_capacity(lengths.len());
         for (key_len, value_len) in lengths {
@@ -108,9 +109,10 @@ impl Machine {
         for index in live_indexes.into_iter().filter(|index| !staged.contains(index)) {
             // An intact local body need not be sent. An unapplied entry may be uncommitted, though, and may then be another
             // leader's entry with a different body.
-            let local_record = match index.0 <= applied {
-                true => intact_record(shelf, self.store().blob(index))?,
-                false => None,
+            let local_record = if index.0 <= applied {
+                intact_record(shelf, self.store().blob(index))?
+            } else {
+                None
             };
             match local_record {
                 Some(record) => read_bytes += self.stage_blobs(staging, vec![(index, record)], Source::Shelf)?,

@@ -192,9 +192,10 @@ impl<C: GroupTypes> Transfer<'_, C> {
         let ReplyRow::MissingBlobs { blobs, next, may_reuse } = self.call(&row, []).await? else {
             return Err(storage_error(UNEXPECTED_REPLY));
         };
-        let mut blobs = match may_reuse && !blobs.is_empty() {
-            true => self.request_reuse(blobs).await?,
-            false => blobs,
+        let mut blobs = if may_reuse && !blobs.is_empty() {
+            self.request_reuse(blobs).await?
+        } else {
+            blobs
         };
         for &source in &self.neighbours {
             blobs = self.request_fetch(source, blobs).await?;

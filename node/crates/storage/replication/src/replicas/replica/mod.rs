@@ -353,9 +353,10 @@ impl<C: GroupTypes> Replica<C> {
     /// a different blob. Blocks on the disk.
     pub(crate) fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
         self.machine.store().shelf().bulk().record_user_activity();
-        match self.has_applied(index) {
-            true => self.machine.store().blob(index),
-            false => Ok(None),
+        if self.has_applied(index) {
+            self.machine.store().blob(index)
+        } else {
+            Ok(None)
         }
     }
 
