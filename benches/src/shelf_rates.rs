@@ -3,13 +3,13 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use clap::builder::RangedU64ValueParser;
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
+use parking_lot::Mutex;
 use rand::Rng;
 use shelf::{LogEntry, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tokio::sync::oneshot;

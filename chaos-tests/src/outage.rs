@@ -8,9 +8,10 @@
 
 use std::fmt;
 use std::fs;
-use std::sync::{Condvar, Mutex, MutexGuard};
 use std::thread;
 use std::time::{Duration, Instant};
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use crate::fault_fs::{Calls, Fault, LinkError};
 use crate::process::client::{ClientError, Imap, Smtp, SmtpProtocol};
@@ -139,7 +140,7 @@ impl State {
 
 impl Meter {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("the lock is not poisoned")
+        self.state.lock()
     }
 
     /// Injects a fault, starts timing each client's next answer, and wakes the clients that are pausing.

@@ -10,11 +10,12 @@
 //! Must not know: files, connections, private keys.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 use mail_model::NodeId;
+use parking_lot::RwLock;
 use rustls::pki_types::CertificateDer;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -147,7 +148,7 @@ impl KnownKeys {
     /// Replaces the keys with those of an inventory.
     pub fn set(&self, keys: &[KeyEntry]) {
         let keys = keys.iter().map(|key| (key.node, *key)).collect();
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = keys;
+        *self.0.write() = keys;
     }
 
     /// Whether to accept a chain that TLS has verified. For a node without a registered key, the CA's signature is enough.
@@ -166,7 +167,7 @@ impl KnownKeys {
     }
 
     fn registered_key(&self, lineage: &Lineage<'_>) -> Option<KeyEntry> {
-        let keys = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let keys = self.0.read();
         keys.get(&lineage.node).copied()
     }
 }

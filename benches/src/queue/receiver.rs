@@ -1,10 +1,11 @@
 //! The mail server of all live domains. It accepts and discards every message, and records its arrival time.
 
 use std::collections::HashSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufStream};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinHandle;
@@ -81,7 +82,7 @@ impl Receiver {
 }
 
 fn lock(arrivals: &Mutex<Arrivals>) -> MutexGuard<'_, Arrivals> {
-    arrivals.lock().unwrap_or_else(PoisonError::into_inner)
+    arrivals.lock()
 }
 
 async fn session(stream: TcpStream, arrivals: Arc<Mutex<Arrivals>>) -> anyhow::Result<()> {

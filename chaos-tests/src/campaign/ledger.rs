@@ -15,7 +15,8 @@
 //! the message is left alone, since the operation may take effect late.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::Violation;
 use super::world::user;
@@ -126,7 +127,7 @@ impl Ledger {
     }
 
     fn account_ledger(&self, account: u32) -> MutexGuard<'_, AccountLedger> {
-        self.accounts[account as usize - 1].lock().expect("no client panics")
+        self.accounts[account as usize - 1].lock()
     }
 
     /// Takes the lock for changing an account's messages. Returns `None` if another client holds it.
@@ -159,7 +160,7 @@ impl Ledger {
     /// Records that all queues are empty.
     pub(super) fn record_all_delivered(&self) {
         for ledger in &self.accounts {
-            for state in ledger.lock().expect("no client panics").messages.values_mut() {
+            for state in ledger.lock().messages.values_mut() {
                 state.is_certain |= state.is_queued;
             }
         }

@@ -5,11 +5,11 @@
 
 use std::fmt;
 use std::ops::AddAssign;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -289,43 +289,36 @@ impl World {
 
     /// Signals all clients to stop.
     pub(super) fn stop(&self) {
-        *self.stopped_at.lock().expect("no client panics") = Some(Instant::now());
+        *self.stopped_at.lock() = Some(Instant::now());
     }
 
     /// Whether clients may begin something new.
     pub(super) fn is_running(&self) -> bool {
-        self.stopped_at.lock().expect("no client panics").is_none() && self.verdict().is_ok()
+        self.stopped_at.lock().is_none() && self.verdict().is_ok()
     }
 
     /// Whether clients that have to finish something still have time.
     pub(super) fn has_time(&self) -> bool {
-        let stopped_at = *self.stopped_at.lock().expect("no client panics");
+        let stopped_at = *self.stopped_at.lock();
         stopped_at.is_none_or(|at| at.elapsed() < DRAIN_TIMEOUT) && self.verdict().is_ok()
     }
 
     /// Records a violation. Only the first one is reported.
     pub(super) fn record_violation(&self, violation: Violation) {
-        self.violation
-            .lock()
-            .expect("no client panics")
-            .get_or_insert(violation);
+        self.violation.lock().get_or_insert(violation);
     }
 
     /// Returns the first violation that a client found.
     pub(crate) fn verdict(&self) -> Result<(), Violation> {
-        self.violation
-            .lock()
-            .expect("no client panics")
-            .clone()
-            .map_or(Ok(()), Err)
+        self.violation.lock().clone().map_or(Ok(()), Err)
     }
 
     pub(super) fn counts(&self) -> Counts {
-        self.counts.lock().expect("no client panics").clone()
+        self.counts.lock().clone()
     }
 
     pub(super) fn count(&self, count: impl FnOnce(&mut Counts)) {
-        count(&mut self.counts.lock().expect("no client panics"));
+        count(&mut self.counts.lock());
     }
 
     /// Returns a session at the preferred node if that is up, else at another node. Returns `None` when all nodes are down.

@@ -8,7 +8,7 @@ use std::fs;
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::thread;
 use std::time::{Instant, SystemTime};
 
@@ -18,6 +18,7 @@ use fuser::{
     TimeOrNow, WriteFlags,
 };
 use nix::errno::Errno;
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::call::{Call, CallInfo};
 use super::counts::Counts;
@@ -61,22 +62,22 @@ impl Shared {
     }
 
     pub(super) fn disk(&self) -> MutexGuard<'_, Disk> {
-        self.disk.lock().expect("the lock is not poisoned")
+        self.disk.lock()
     }
 
     pub(super) fn counts(&self) -> MutexGuard<'_, Counts> {
-        self.counts.lock().expect("the lock is not poisoned")
+        self.counts.lock()
     }
 
     /// Changes the gate and wakes the waiting calls.
     pub(super) fn update_gate<T>(&self, change: impl FnOnce(&mut Gate) -> T) -> T {
-        let changed = change(&mut self.gate.lock().expect("the lock is not poisoned"));
+        let changed = change(&mut self.gate.lock());
         self.changed.notify_all();
         changed
     }
 
     fn decide(&self, call_info: &CallInfo) -> Decision {
-        let mut gate = self.gate.lock().expect("the lock is not poisoned");
+        let mut gate = self.gate.lock();
         gate.faults.decide(call_info, Instant::now(), &[])
     }
 
@@ -89,7 +90,7 @@ impl Shared {
     }
 
     fn wait_loop(&self, call_info: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
-        let mut gate = self.gate.lock().expect("the lock is not poisoned");
+        let mut gate = self.gate.lock();
         let initial_generation = gate.fail_generation;
         let (mut waited, mut wait) = (Vec::new(), first);
         loop {

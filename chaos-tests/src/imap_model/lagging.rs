@@ -2,14 +2,15 @@
 //! state machine after a delay. It exercises everything that the contract of [`GroupClient`] allows: calls are delayed, replicas
 //! lag, and any replica may answer a proposal. With faults, calls fail and answers are lost.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::FutureExt;
 use mail_model::{BlobId, GroupId, Level};
 use mailstore::MailMachine;
+use parking_lot::Mutex;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use replication::testing::{MemoryGroups, MemoryReplica};

@@ -3,8 +3,8 @@
 //! That replica is not part of a simulated group. Every machine therefore reads the latest rows at once, and faults do not affect them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
 
 use cluster_directory::{
     AdvanceReplica, BootstrapCluster, ChangeError, DirectoryCommand, DirectoryMachine, DrainShelf, NewNode, NewReplica,
@@ -12,6 +12,7 @@ use cluster_directory::{
 };
 use futures::FutureExt;
 use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
+use parking_lot::Mutex;
 use placement::{
     Assignment, GroupPlan, Groups, Labels, ReplicaPlace, ShelfLocation, Stage, by_group, is_complete_group, vacancies,
     wanted_members,

@@ -7,12 +7,13 @@
 //! - A release that is too old for the cluster exits when it learns that, and a newer one is installed.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::FutureExt;
 use mail_model::{GroupId, Level, LevelMark, NodeId, RaiseLevelError, may_raise};
+use parking_lot::{Mutex, MutexGuard};
 use replication::Replicator;
 use replication::simulation::{self, SimTypes};
 use shelf::Crash;
@@ -49,7 +50,7 @@ impl Levels {
     }
 
     fn rows(&self) -> MutexGuard<'_, Rows> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// The level of the cluster.

@@ -12,11 +12,12 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex, ReplicaId};
+use parking_lot::{Mutex, MutexGuard};
 use replication::{GroupClient, simulation};
 
 use super::client;
@@ -220,7 +221,7 @@ pub struct Oracle {
 
 impl Oracle {
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// Records a violation. Only the first one is reported.

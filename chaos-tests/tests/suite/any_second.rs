@@ -5,13 +5,13 @@ use std::collections::{BTreeSet, VecDeque};
 use std::fs;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, RwLock, RwLockWriteGuard};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
+use parking_lot::{Mutex, MutexGuard, RwLock, RwLockWriteGuard};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::Value;
@@ -89,11 +89,11 @@ struct Load {
 
 impl Load {
     fn ledger(&self) -> MutexGuard<'_, Ledger> {
-        self.ledger.lock().expect("no client has panicked")
+        self.ledger.lock()
     }
 
     fn pause(&self) -> RwLockWriteGuard<'_, u32> {
-        let mut generation = self.generation.write().expect("no client has panicked");
+        let mut generation = self.generation.write();
         *generation += 1;
         generation
     }

@@ -2,9 +2,10 @@
 //! and only once.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_config::NodeConfig;
+use parking_lot::{Mutex, MutexGuard};
 
 /// One node of each site in turn, and the storage-only nodes last. Otherwise the order of `nodes` is kept.
 pub(super) fn sites_in_turn(nodes: &[NodeConfig]) -> Vec<&NodeConfig> {
@@ -42,7 +43,7 @@ impl NodeOrder {
     }
 
     fn silent_nodes(&self) -> MutexGuard<'_, BTreeSet<String>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

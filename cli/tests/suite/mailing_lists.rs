@@ -1,10 +1,11 @@
 //! Tests of `holdfast mailing-list` against mock nodes.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use admin_api::mailing_lists::{AddMembers, FindImported, GetList, ListRow};
 use admin_api::{Call, GetUpgrade, ListAccounts, ListDomains};
 use mailing_list::limits::MEMBERS_PER_CALL;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::daily::{run, site};
@@ -77,7 +78,7 @@ fn a_second_import_changes_nothing_and_goes_on_after_a_list_without_domain() {
         GetList::PATH => Some(lab()),
         FindImported::PATH => marks.pop(),
         _ => {
-            calls.lock().unwrap().push(path.to_owned());
+            calls.lock().push(path.to_owned());
             None
         }
     });
@@ -93,7 +94,7 @@ fn a_second_import_changes_nothing_and_goes_on_after_a_list_without_domain() {
         stdout.contains("settings kept") && stdout.contains("skipped: 4 members"),
         "{stdout}"
     );
-    assert_eq!(*unexpected.lock().unwrap(), Vec::<String>::new());
+    assert_eq!(*unexpected.lock(), Vec::<String>::new());
 }
 
 #[test]

@@ -50,8 +50,7 @@ impl Site {
         };
         bootstrap::prepare(&config, locations, None, SystemTime::now())
             .unwrap()
-            .write()
-            .unwrap();
+            .write();
         let ports = ports.into_iter().map(Some).collect();
         Self { dir, config, ports }
     }

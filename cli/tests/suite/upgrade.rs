@@ -2,12 +2,13 @@
 //! calls, and the outcome.
 
 use std::process::Output;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use admin_api::{
     Call, CompareGroup, CopiesRow, Done, FailureKind, GetNode, GetUpgrade, GroupLevelRow, LevelRow, MemberRow,
     NextLevelRow, NodeReport, NodeVersionRow, RaiseLevel, ReplicaRow, RestartNode, UpgradeReport,
 };
+use parking_lot::Mutex;
 use serde::Serialize;
 
 use super::site::Site;
@@ -43,7 +44,7 @@ impl MockCluster {
         let mut site = Site::new();
         for number in 0..2 {
             let mock = mock.clone();
-            site.mock_node(number, move |path| Some(mock.lock().unwrap().answer(number, path)));
+            site.mock_node(number, move |path| Some(mock.lock().answer(number, path)));
         }
         (site, mock)
     }
@@ -178,7 +179,7 @@ fn finish_compares_replicas_and_raises_to_highest_common_level() {
     let (site, mock) = MockCluster::start([2, 3]);
     let (stdout, stderr) = assert_exit_status(&site.output(&["upgrade", "finish"]), 0);
     assert_eq!(
-        mock.lock().unwrap().recorded_calls,
+        mock.lock().recorded_calls,
         ["compare", "raise to 1", "compare", "raise to 2"]
     );
     assert!(
@@ -189,16 +190,16 @@ fn finish_compares_replicas_and_raises_to_highest_common_level() {
         "bringing level 1. There is no way back to programs before 0.2.0 then. Level 1 brings more of the same";
     assert!(stderr.contains(expected_warning), "{stderr}");
     // No further level is supported by all nodes.
-    mock.lock().unwrap().recorded_calls.clear();
+    mock.lock().recorded_calls.clear();
     let second_finish = site.run(&["upgrade", "finish"]);
     second_finish.assert_result(1, &["not raised: n1 runs holdfast 0.3.0, which does not know level 3"]);
-    assert!(mock.lock().unwrap().recorded_calls.is_empty());
+    assert!(mock.lock().recorded_calls.is_empty());
 }
 
 #[test]
 fn finish_raises_nothing_while_copies_differ() {
     let (site, mock) = MockCluster::start([1, 1]);
-    mock.lock().unwrap().findings = vec!["its replica on n1/a differs from the others".to_owned()];
+    mock.lock().findings = vec!["its replica on n1/a differs from the others".to_owned()];
     let output = site.run(&["upgrade", "finish"]);
     output.assert_result(
         1,
@@ -207,14 +208,14 @@ fn finish_raises_nothing_while_copies_differ() {
             "not raised: the replicas of group 0 differ: holdfast check",
         ],
     );
-    assert_eq!(mock.lock().unwrap().recorded_calls, ["compare"]);
+    assert_eq!(mock.lock().recorded_calls, ["compare"]);
 }
 
 #[test]
 fn rolling_restart_is_sequential_and_reports_each_node() {
     let (site, mock) = MockCluster::start([1, 0]);
     let (stdout, _) = assert_exit_status(&site.output(&["node", "restart", "--all"]), 0);
-    assert_eq!(mock.lock().unwrap().recorded_calls, ["restart n1", "restart n2"]);
+    assert_eq!(mock.lock().recorded_calls, ["restart n1", "restart n2"]);
     let lines: Vec<&str> = stdout.lines().collect();
     assert!(
         lines[0].starts_with("n1 serves again after ") && lines[0].ends_with(" s, holdfast 0.2.0"),
@@ -229,13 +230,13 @@ fn rolling_restart_is_sequential_and_reports_each_node() {
 #[test]
 fn rolling_restart_stops_at_a_node_without_a_service_manager() {
     let (site, mock) = MockCluster::start([0, 0]);
-    mock.lock().unwrap().refusal = Some("was not started by systemd: restart it as it was started");
+    mock.lock().refusal = Some("was not started by systemd: restart it as it was started");
     let refused = site.run(&["node", "restart", "n2", "n1"]);
     refused.assert_result(
         1,
         &["n2 was not started by systemd: restart it as it was started; n1 was left as it was"],
     );
-    assert!(mock.lock().unwrap().recorded_calls.is_empty());
+    assert!(mock.lock().recorded_calls.is_empty());
     site.run(&["node", "restart", "n4"])
         .assert_result(1, &["has no node n4: it has n1, n2"]);
     site.run(&["node", "restart"]).assert_result(2, &["--all"]);

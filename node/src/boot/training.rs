@@ -1,13 +1,14 @@
 //! Passes the training of spam filters on to the other machines, by their admin ports.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_config::NodeConfig;
 use cluster_config::admin::TrainFilters;
 use futures::future::{BoxFuture, join_all};
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
+use parking_lot::{Mutex, MutexGuard};
 use screening::learning::OtherMachines;
 use screening::learning::limits::{TRAINING_FORWARD_PAUSE, TRAINING_FORWARD_TIMEOUT};
 use tokio::time::{Instant, timeout};
@@ -68,6 +69,6 @@ impl TrainingForwarder {
     }
 
     fn timeouts(&self) -> MutexGuard<'_, BTreeMap<String, Instant>> {
-        self.timeouts.lock().unwrap_or_else(PoisonError::into_inner)
+        self.timeouts.lock()
     }
 }

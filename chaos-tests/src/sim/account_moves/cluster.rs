@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use account_move::{MoveWorker, Mover};
 use cluster_directory::testing::{add_active_account, bootstrap_with_domain};
@@ -11,6 +11,7 @@ use mail_model::GroupId;
 use mailstore::{Account, MailMachine, Mailstore};
 use node_base::events::EventKind;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use tempfile::TempDir;
 use tokio::io::DuplexStream;
 use tokio::sync::{mpsc, watch};

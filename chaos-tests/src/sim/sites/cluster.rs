@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::io;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -15,6 +15,7 @@ use cluster_directory::{
 use futures::future::{AbortHandle, Either, join_all, select};
 use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId};
 use mailstore::MailMachine;
+use parking_lot::Mutex;
 use placement::{Labels, ShelfLocation, Site, place, replication_default};
 use replication::simulation::{self, SimTypes};
 use replication::{BoxFuture, GroupClient, Replicator, SiteGuardStore, SiteLayout};

@@ -4,14 +4,15 @@ use std::fmt;
 use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use chaos_tests::process::Cluster;
 use chaos_tests::process::limits::WAIT_TIMEOUT;
 use nix::unistd::Pid;
+use parking_lot::{Mutex, MutexGuard};
 
 /// Interval between memory samples.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
@@ -210,7 +211,7 @@ impl Drop for Watch {
 }
 
 fn lock_samples(samples: &Mutex<Samples>) -> MutexGuard<'_, Samples> {
-    samples.lock().expect("nobody panics with it")
+    samples.lock()
 }
 
 fn sample_loop(nodes: &[(Pid, u16)], samples: &Mutex<Samples>, stop: &AtomicBool) {

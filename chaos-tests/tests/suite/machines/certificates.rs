@@ -6,7 +6,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::{Child, Command};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::thread;
 
 use chaos_tests::machines::check_host_support;
@@ -16,6 +16,7 @@ use chaos_tests::process::{Cluster, PrivateNetwork, Shape};
 use cluster_config::tls;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
 
@@ -99,7 +100,7 @@ fn the_next_leader_finishes_a_renewal(
             .map(|node| fixture.connect(*node, IN_ZONE_NAME).expect("it is trusted")),
     );
     let issued_count = fixture.pebble.issued_count();
-    *fixture.door.lock().expect("it is whole") = ChallengeProxy {
+    *fixture.door.lock() = ChallengeProxy {
         ports: others.iter().map(|node| fixture.cluster.port(*node, 80)).collect(),
         blocked_name: None,
         victim: Some(fixture.cluster.pid(leader)),
@@ -305,7 +306,7 @@ impl ChallengeProxy {
                     .take_while(|line| !line.is_empty())
                     .map(|line| line + "\r\n")
                     .collect();
-                let body = shared.lock().expect("it is whole").answer(&head);
+                let body = shared.lock().answer(&head);
                 let _ = write!(stream, "HTTP/1.0 200 OK\r\n\r\n{body}");
             }
         });

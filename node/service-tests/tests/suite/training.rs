@@ -1,10 +1,11 @@
 //! Runs the trainer of the spam filters by hand, and records what it sends to other machines.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_config::admin::TrainFilters;
 use futures::future::BoxFuture;
 use node_testing::TestServices;
+use parking_lot::Mutex;
 use screening::learning::{FilterTrainer, OtherMachines, TrainingHistory};
 use tokio::time::Instant;
 
@@ -14,7 +15,7 @@ struct Forwarded(Mutex<Vec<TrainFilters>>);
 impl OtherMachines for Forwarded {
     fn forward<'a>(&'a self, call: &'a TrainFilters) -> BoxFuture<'a, ()> {
         Box::pin(async move {
-            self.0.lock().unwrap().push(call.clone());
+            self.0.lock().push(call.clone());
         })
     }
 }
@@ -46,6 +47,6 @@ impl Training {
     }
 
     pub(crate) fn take_forwarded(&self) -> Vec<TrainFilters> {
-        std::mem::take(&mut *self.forwarded.0.lock().unwrap())
+        std::mem::take(&mut *self.forwarded.0.lock())
     }
 }

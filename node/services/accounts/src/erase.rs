@@ -8,7 +8,6 @@
 //! - A held account is skipped until its hold has ended.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
 use std::time::Duration;
 
 use cluster_directory::{BeginErasure, ChangeError, Directory, EndErasure, Read, RemovedSummary, Unavailable};
@@ -19,6 +18,7 @@ use mailstore::{Mailstore, StoreError};
 use node_base::clock::now_ms;
 use node_base::lock;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 
 use crate::holds::blocks_erasure;
 

@@ -12,8 +12,8 @@ mod worker;
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use cluster_directory::{
@@ -23,6 +23,7 @@ use mail_model::{AccountId, Level};
 use net::budget::{Client, RateLimiter};
 use node_base::clock::now_ms;
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout};
 

@@ -1,10 +1,9 @@
 //! Checks the moved accounts after the recovery of a group, which may have lost its part of a move. Otherwise such an account
 //! would be unavailable until the periodic audit.
 
-use std::sync::Mutex;
-
 use account_move::Mover;
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::task::AbortHandle;
 use tokio::time::sleep;
 

@@ -3,7 +3,6 @@
 //! Invariant: the groups complete their erasures before any log is purged, so the files lose those rows too.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use account_move::Mover;
 use admin_api::{Done, GetPurge, PurgeReport, PurgeShelves, ShelfPurgeRow};
@@ -11,6 +10,7 @@ use futures::future::join_all;
 use mail_model::GroupId;
 use membership::shelves::{PurgeLeftover, PurgeObstacle};
 use node_base::lock;
+use parking_lot::Mutex;
 use replication::{LogPurgeError, ReplicaPlace};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;

@@ -3,7 +3,6 @@
 //! Invariant: the journal records which administrator reads or changes whose mail, once for a run of requests.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
 
 use admin_api::{Call, CallInfo, CallKind, ReadPersonalData, Subjects};
 use bytes::Bytes;
@@ -12,6 +11,7 @@ use mail_model::{AccountId, Level};
 use mail_transfer::protocol::{Request, decode_request, encode_reply};
 use mail_transfer::{Endpoint, Error};
 use migration::LocalEndpoint;
+use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::Instant;
 
@@ -29,7 +29,7 @@ pub struct TransferAudits(Mutex<HashMap<(String, AccountId, &'static str), Insta
 
 impl TransferAudits {
     fn is_due(&self, key: (String, AccountId, &'static str)) -> bool {
-        let mut recorded = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut recorded = self.0.lock();
         let is_recent = |time: &Instant| time.elapsed() < TRANSFER_AUDIT_INTERVAL;
         if recorded.get(&key).is_some_and(is_recent) {
             return false;

@@ -17,7 +17,7 @@ mod holders;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::ops::Range;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_directory::{AccessFeed, AccessUpdate, Account, Directory, Read, Stage};
 use futures::StreamExt;
@@ -25,6 +25,7 @@ use futures::future::BoxFuture;
 use mail_model::AccountId;
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
@@ -208,7 +209,7 @@ impl Access {
 impl Shared {
     fn registry(&self) -> MutexGuard<'_, Registry> {
         // A panic cannot leave the maps inconsistent: they are independent of each other.
-        self.registry.lock().unwrap_or_else(PoisonError::into_inner)
+        self.registry.lock()
     }
 }
 

@@ -10,8 +10,9 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::hash::Hash;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
 use super::limits::ATTEMPT_CONCURRENCY;
@@ -53,7 +54,7 @@ impl<K: Copy + Eq + Hash> AttemptQueues<K> {
 
     fn lock(&self) -> MutexGuard<'_, HashMap<K, Queue>> {
         // The map holds only counters, so a panic cannot leave it inconsistent.
-        self.queues.lock().unwrap_or_else(PoisonError::into_inner)
+        self.queues.lock()
     }
 
     /// Waits for a permit in the queue of `key`, first come, first served. Cancel safe: a dropped call leaves the queue.

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use cluster_config::OauthConfig;
@@ -16,6 +16,7 @@ use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
+use parking_lot::{Mutex, MutexGuard};
 
 use super::attempt_queue::{AttemptPermit, AttemptQueues};
 use super::error::{LoginError, PasskeyError};
@@ -698,7 +699,7 @@ fn missing_ms(record: &LoginRecord) -> Option<u64> {
 
 fn lock(state: &Mutex<LoginState>) -> MutexGuard<'_, LoginState> {
     // The state holds only caches and counters, so a panic cannot leave it inconsistent in a way that matters.
-    state.lock().unwrap_or_else(PoisonError::into_inner)
+    state.lock()
 }
 
 /// The current time on tokio's clock, which tests can pause.

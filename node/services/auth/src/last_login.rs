@@ -5,11 +5,11 @@
 //! - A node records an account at most once per [`LAST_LOGIN_PRECISION`], however often its mail clients poll.
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use cluster_directory::limits::LOGINS_BATCH_MAX;
 use cluster_directory::{Directory, Read, RecordLogins};
 use mail_model::{AccountId, Level};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::time::Instant;
 
 use super::limits::LAST_LOGIN_PRECISION;
@@ -33,7 +33,7 @@ impl LastLogins {
 
     fn state(&self) -> MutexGuard<'_, State> {
         // The two collections are independent, so a panic cannot leave them inconsistent.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// Notes a successful login.

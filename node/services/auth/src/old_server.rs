@@ -50,11 +50,12 @@ pub(super) fn decides_password(record: &LoginRecord) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::{Arc, Mutex};
+    use std::sync::Arc;
 
     use cluster_directory::testing::old_server;
     use cluster_directory::{ChangeTransfer, Read, SetCredentials, SetOldServer, TransferStep};
     use mail_model::Level;
+    use parking_lot::Mutex;
 
     use super::*;
     use crate::testing::Cluster;
@@ -71,7 +72,7 @@ mod tests {
         ) -> BoxFuture<'a, Result<bool, Unavailable>> {
             Box::pin(async move {
                 let reason = "down".to_owned();
-                Ok(self.0.lock().unwrap().ok_or(Unavailable { reason })? == password.expose())
+                Ok(self.0.lock().ok_or(Unavailable { reason })? == password.expose())
             })
         }
 
@@ -108,7 +109,7 @@ mod tests {
         assert_eq!(cluster.log_in("ann", "generated").await, Err(LoginError::Denied));
         assert_eq!(schemes_after_login(&cluster, "pencil").await.len(), 2);
 
-        *fake.0.lock().unwrap() = None;
+        *fake.0.lock() = None;
         assert_eq!(cluster.log_in("ann", "pen").await, Err(LoginError::Denied));
         assert!(cluster.log_in("ann", "pencil").await.is_ok());
     }
@@ -122,7 +123,7 @@ mod tests {
         cluster.change(SetOldServer { server }).await;
         cluster.change(ChangeTransfer { account, step }).await;
         assert_eq!(cluster.log_in("ann", "new").await, Err(LoginError::Denied));
-        *fake.0.lock().unwrap() = Some("new");
+        *fake.0.lock() = Some("new");
         tokio::time::advance(crate::limits::OLD_SERVER_DENIAL_TTL).await;
         assert!(cluster.log_in("ann", "new").await.is_ok());
     }

@@ -2,7 +2,7 @@
 //! were when it first asked for them. All are of one kind.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 use cluster_directory::Read;
 use dav_wire::caldav::Precondition;
@@ -13,6 +13,7 @@ use mailbox::Access;
 use mailstore::command::{CollectionOperation, CollectionOutcome, CollectionRejection};
 use mailstore::record::{DataKind, ItemPlace, LogState};
 use node_base::lock;
+use parking_lot::Mutex;
 use scheduling::Scheduling;
 
 use crate::account_collections::AccountCollections;

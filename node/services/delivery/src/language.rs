@@ -4,7 +4,7 @@
 //! Invariant: a lookup never fails, needs no quorum, and takes at most [`LANGUAGE_TIMEOUT`].
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_directory::{Directory, Read};
 use futures::future::BoxFuture;
@@ -12,6 +12,7 @@ use localization::Language;
 use mail_model::{AccountId, Address, GroupId};
 use mailstore::Mailstore;
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
 use crate::limits::{LANGUAGE_RETRY_DELAY, LANGUAGE_TIMEOUT};

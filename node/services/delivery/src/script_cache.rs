@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_config::SieveConfig;
 use cluster_directory::Unavailable;
@@ -12,6 +12,7 @@ use mail_model::{AccountId, Level};
 use mailstore::front::Freshness;
 use mailstore::query::ScriptList;
 use mailstore::{Account, StoreError};
+use parking_lot::{Mutex, MutexGuard};
 use screening::ContentWriter;
 use sieve::{Language, Program, Settings, SiteScripts};
 use tokio::task::spawn_blocking;
@@ -221,7 +222,7 @@ impl Filters {
     }
 
     fn cache(&self) -> MutexGuard<'_, Cache> {
-        self.0.cache.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.cache.lock()
     }
 }
 

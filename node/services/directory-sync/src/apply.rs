@@ -11,7 +11,6 @@
 //! A command that the directory rejects is reported, and the copy goes on. Any other error ends it.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use accounts::CreateError;
 use accounts::bulk::{Unfinished, activate_each, change_each, concurrently};
@@ -26,6 +25,7 @@ use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, TryStreamExt, stream};
 use mail_model::AccountId;
 use mailstore::Mailstore;
+use parking_lot::{Mutex, MutexGuard};
 use replication::ProposeError;
 
 use crate::limits::{SYNC_BATCH_PEOPLE, SYNC_CONCURRENCY};
@@ -288,7 +288,7 @@ impl Applier<'_> {
     }
 
     fn created(&self) -> MutexGuard<'_, HashMap<SourceId, AccountId>> {
-        self.created.lock().unwrap_or_else(PoisonError::into_inner)
+        self.created.lock()
     }
 }
 

@@ -4,7 +4,7 @@
 //! - Only the leader of the system group copies, and it runs one copy at a time.
 //! - The schedule begins after the first copy that an administrator has started, because adopted accounts lose their passwords.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::anyhow;
@@ -19,6 +19,7 @@ use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::clock::now_ms;
 use node_base::lock;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use replication::GroupClient;
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::sleep;

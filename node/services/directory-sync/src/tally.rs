@@ -1,8 +1,7 @@
 //! The outcome of a copy while it runs. All its lists and texts are bounded and printable.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
 use cluster_config::admin::{SyncChange, SyncOutcome};
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::limits::SYNC_LINES_MAX;
 use crate::plan::Plan;
@@ -14,7 +13,7 @@ pub(crate) struct Tally(Mutex<SyncOutcome>);
 
 impl Tally {
     pub(crate) fn outcome(&self) -> MutexGuard<'_, SyncOutcome> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     pub(crate) fn found(&self, snapshot: &Snapshot) {

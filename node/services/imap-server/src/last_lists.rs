@@ -12,13 +12,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
-use std::sync::Mutex;
 
 use mail_model::{AccountId, Grantee, Rights};
 use mailstore::front::Freshness;
 use mailstore::query::MailboxList;
 use mailstore::{Account, Rejection, StoreError};
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
 use super::limits::{LAST_LIST_TTL, LAST_LISTS_MAILBOXES_MAX, OWNER_LIST_TIMEOUT};

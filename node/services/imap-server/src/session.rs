@@ -5,7 +5,7 @@
 //! - The machine's state agrees with `account` and `selected`: it is Authenticated if there is an account, and Selected if there
 //!   is a mailbox.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use imap_wire::limits::{AUTOLOGOUT_TIMEOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
@@ -16,6 +16,7 @@ use mail_session::sasl::Exchange;
 use mailstore::Account;
 use net::budget::ReachedLimit;
 use net::connection::Connection;
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::decoder::Checkpoints;

@@ -1,10 +1,10 @@
 //! Gives the indexer a share of the time that shrinks as the node gets busier.
 
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 

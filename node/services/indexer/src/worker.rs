@@ -2,7 +2,7 @@
 //! the changes, watch the shelves, begin the passes, and run the jobs.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_config::admin::IndexReport;
@@ -18,6 +18,7 @@ use membership::shelves::DerivedSpace;
 use node_base::lock;
 use node_base::poll::next_poll;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
 use crate::jobs::Jobs;

@@ -1,12 +1,13 @@
 //! Limits what one account has running at this node.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use jmap_wire::{Meter, Problem};
 use mail_model::{AccountId, Footprint};
 use net::budget::{Client, Upload, Uploads};
 use node_base::lock;
+use parking_lot::Mutex;
 
 use crate::limits::{
     JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX, JMAP_CONCURRENT_REQUESTS_MAX,

@@ -6,7 +6,7 @@
 //! state from another node fetches the Session object.
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_directory::{Read, Standing};
 use futures::future::join_all;
@@ -14,6 +14,7 @@ use mail_model::{AccountId, Rights, SendRight};
 use mailstore::front::Freshness;
 use node_base::clock::now_ms;
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
 use crate::error::Result;

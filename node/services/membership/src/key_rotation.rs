@@ -3,7 +3,7 @@
 //! Invariant: each round derives its step from the key file and the directory, so it can be interrupted at any point.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_config::{Inventory, tls};
@@ -14,6 +14,7 @@ use node_base::clock::now_ms;
 use node_base::events::EventKind;
 use node_base::poll::next_poll_at;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 
@@ -264,7 +265,7 @@ impl KeyRotator {
     /// Decrypts a secret, unless the last result is for the same cipher text and the same keys.
     fn decrypt(&self, name: SecretName, sealed: &SealedSecret, decryption_keys: &[DecryptionKey]) -> Option<Vec<u8>> {
         let public_keys = Vec::from_iter(decryption_keys.iter().map(|key| key.public));
-        let mut decryptions = self.decryptions.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut decryptions = self.decryptions.lock();
         decryptions.retain(|last| last.name != name || (last.sealed == *sealed && last.public_keys == public_keys));
         if let Some(last) = decryptions.iter().find(|last| last.name == name) {
             return last.content.clone();

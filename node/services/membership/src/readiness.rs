@@ -9,11 +9,11 @@
 //! - The check of a node that has caught up calls no other node.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use futures::future::join_all;
 use mail_model::{GroupId, NodeId, ReplicaId, Votes, is_majority};
+use parking_lot::{Mutex, MutexGuard};
 use placement::{Assignment, Stage};
 use replication::{GroupClient, Health};
 
@@ -68,7 +68,7 @@ impl Readiness {
     }
 
     fn state(&self) -> MutexGuard<'_, CatchUp> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -4,11 +4,12 @@
 //! it again.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_config::admin::{Verification, VerificationState};
 use cluster_directory::Transfer;
 use mail_transfer::{Error, Progress};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::{sleep, timeout};
 
@@ -127,6 +128,6 @@ impl Verifications {
     }
 
     fn runs(&self) -> MutexGuard<'_, HashMap<u64, Arc<Run>>> {
-        self.0.runs.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.runs.lock()
     }
 }

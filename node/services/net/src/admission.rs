@@ -16,11 +16,12 @@
 mod tests;
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_config::{ClusterConfig, Networks};
 use mail_model::AccountId;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::abortable::{AbortableStream, StreamAborter};
 use crate::budget::{Client, LimitKey, RateLimiter};
@@ -121,7 +122,7 @@ struct Inner {
 
 impl Inner {
     fn counts(&self) -> MutexGuard<'_, Counts> {
-        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
+        self.counts.lock()
     }
 }
 

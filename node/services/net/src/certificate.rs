@@ -8,7 +8,7 @@
 //! Must not know: how certificates are ordered.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
@@ -16,6 +16,7 @@ use cluster_config::tls::{self, CertificateFiles};
 use cluster_config::{certificate_der_expiry, check_service_certificate};
 use mail_model::Domain;
 use node_base::clock::now_ms;
+use parking_lot::{RwLock, RwLockReadGuard, RwLockWriteGuard};
 use rustls::ServerConfig;
 use rustls::client::verify_server_name;
 use rustls::crypto::aws_lc_rs::default_provider;
@@ -167,11 +168,11 @@ impl ServiceCertificate {
     }
 
     fn certificates(&self) -> RwLockReadGuard<'_, CertificateSet> {
-        self.certificates.read().unwrap_or_else(PoisonError::into_inner)
+        self.certificates.read()
     }
 
     fn certificates_mut(&self) -> RwLockWriteGuard<'_, CertificateSet> {
-        self.certificates.write().unwrap_or_else(PoisonError::into_inner)
+        self.certificates.write()
     }
 }
 

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use cluster_config::{Listener, Networks};
@@ -27,6 +27,7 @@ use hyper::http::{request, response};
 use hyper::{Request, StatusCode, Uri};
 use hyper_util::rt::TokioIo;
 use node_base::lock;
+use parking_lot::Mutex;
 use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, RootCertStore};

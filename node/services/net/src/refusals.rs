@@ -5,7 +5,8 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Mutex, PoisonError};
+
+use parking_lot::Mutex;
 
 // Tests can pause this clock.
 use tokio::time::Instant;
@@ -58,7 +59,7 @@ impl Refusals {
             Instant::now(),
         );
         let is_recent = |entry: &LastLogged| now.saturating_duration_since(entry.at) < REFUSAL_LOG_INTERVAL;
-        let mut entries = self.last_logged.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut entries = self.last_logged.lock();
         if let Some(entry) = entries.get_mut(&key).filter(|entry| is_recent(entry)) {
             entry.suppressed += 1;
             return None;

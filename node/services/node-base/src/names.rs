@@ -2,11 +2,11 @@
 //! `former:NAME`, since another node may have taken the name.
 
 use std::collections::HashMap;
-use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 
 use cluster_config::Inventory;
 use cluster_directory::RemovedShelf;
 use mail_model::{NodeId, ShelfId};
+use parking_lot::{RwLock, RwLockReadGuard};
 
 /// Maps node and shelf ids to names.
 #[derive(Debug, Default)]
@@ -21,7 +21,7 @@ struct Tables {
 impl Names {
     /// Adds or replaces the names from the inventory and from the removed shelves.
     pub fn update(&self, inventory: &Inventory, removed: &[RemovedShelf]) {
-        let Tables { nodes, shelves } = &mut *self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let Tables { nodes, shelves } = &mut *self.0.write();
         for node in &inventory.nodes {
             nodes.insert(node.id, node.name.clone());
             shelves.extend(
@@ -40,7 +40,7 @@ impl Names {
     }
 
     fn read(&self) -> RwLockReadGuard<'_, Tables> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner)
+        self.0.read()
     }
 
     /// Returns the node's name, or its id if the name is unknown.

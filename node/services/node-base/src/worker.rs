@@ -8,13 +8,14 @@
 
 use std::any::Any;
 use std::panic::AssertUnwindSafe;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_config::admin::{WorkerRow, WorkerState};
 use cluster_directory::Subject;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_model::NodeId;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::task::AbortHandle;
 use tokio::time::{Instant, sleep};
 
@@ -117,7 +118,7 @@ impl Supervisor {
     }
 
     fn records(&self) -> MutexGuard<'_, Vec<WorkerRecord>> {
-        self.records.lock().unwrap_or_else(PoisonError::into_inner)
+        self.records.lock()
     }
 }
 

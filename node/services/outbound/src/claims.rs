@@ -4,10 +4,11 @@
 //! renewed the claim. Hence the holder stops before the group grants another claim (DESIGN D28).
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use mail_model::LogIndex;
 use mailstore::record::OutboundRowId;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::Instant;
 
@@ -72,7 +73,7 @@ impl Claims {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<ClaimId, watch::Sender<Instant>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

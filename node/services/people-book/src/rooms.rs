@@ -4,7 +4,7 @@
 //! due. An account whose group does not answer keeps its last answer.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_directory::{Directory, Read};
 use futures::future::join_all;
@@ -12,6 +12,7 @@ use mail_model::{AccountId, Grantee};
 use mailstore::Mailstore;
 use mailstore::front::Freshness;
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
 use crate::limits::{ROOM_CACHE_TTL, ROOM_READ_CONCURRENCY, ROOM_READ_TIMEOUT};

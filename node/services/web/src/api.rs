@@ -6,7 +6,7 @@
 //! - Every failure is JSON with a code, and its status follows from that code.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::{Arc, LazyLock};
 
 use admin::{Caller, Dispatcher, Nodes, Reply, rate_limit_key};
 use admin_api::openapi::{self, DOCUMENT_PATH, EACH_NODE_SUFFIX, PREFIX, SESSION_PATH};
@@ -21,6 +21,7 @@ use axum::{Json, Router};
 use cluster_config::Networks;
 use net::budget::{Client, RateLimiter};
 use node_base::lock;
+use parking_lot::Mutex;
 use serde::Deserialize;
 
 use crate::connection::ClientAddress;

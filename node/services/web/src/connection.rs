@@ -3,13 +3,13 @@
 //! Invariant: a connection counts as a stranger's until a mail client logs in on it. From then on it counts like one of IMAP.
 
 use std::net::IpAddr;
-use std::sync::Mutex;
 
 use auth::LoggedIn;
 use mail_model::AccountId;
 use net::admission::{Admission, Ticket};
 use net::peer::Peer;
 use node_base::lock;
+use parking_lot::Mutex;
 
 /// The address of the client, as an extension of its requests.
 #[derive(Clone, Copy)]

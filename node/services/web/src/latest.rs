@@ -3,10 +3,11 @@
 //! Invariant: at most one measurement starts per [`MEASUREMENT_INTERVAL`], however many visitors connect or disconnect. Without
 //! visitors, no measurement starts.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::limits::MEASUREMENT_INTERVAL;
@@ -26,7 +27,7 @@ impl<T: Send + Sync + 'static> MeasurementCache<T> {
     /// Returns the cached result, or runs `measure` if the cached result is stale. Yields `None` after a panic. The measurement
     /// continues if the caller is dropped.
     pub(super) fn get(&self, measure: impl Future<Output = T> + Send + 'static) -> Measurement<T> {
-        let mut latest = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut latest = self.0.lock();
         latest.take_if(|(started_at, _)| started_at.elapsed() >= MEASUREMENT_INTERVAL);
         let begin = || {
             let task = tokio::spawn(measure).map(|result| result.ok().map(Arc::new));

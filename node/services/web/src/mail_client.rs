@@ -6,13 +6,14 @@ mod credentials;
 mod request_body;
 
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use auth::{LoggedIn, LoginError, Purpose, report_denial};
 use axum::http::HeaderValue;
 use axum::http::request::Parts;
 use cluster_directory::{Read, Stage, Unavailable};
 use net::budget::{RateLimiter, ReachedLimit};
+use parking_lot::Mutex;
 
 use self::credentials::Credentials;
 pub(crate) use self::request_body::{RequestBody, in_memory};

@@ -4,7 +4,7 @@
 //! [`RequestLimits::admit`], once its handler knows the account.
 
 use std::fmt;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
@@ -16,6 +16,7 @@ use localization::Language;
 use mail_model::AccountId;
 use net::budget::{Client, RateLimiter};
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
 
 use crate::limits::{

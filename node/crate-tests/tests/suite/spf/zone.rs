@@ -2,9 +2,9 @@
 
 use std::net::IpAddr;
 use std::pin::pin;
-use std::sync::Mutex;
 use std::task::{Context, Poll, Waker};
 
+use parking_lot::Mutex;
 use spf::{Dns, Error, Qualifier, Sender};
 
 /// Lines of name, type and data. The name of a PTR record is its address. A lookup of a name with the type `FAIL` fails.
@@ -44,7 +44,7 @@ pub(crate) fn check(lines: &str, sender: Sender<'_>) -> (&'static str, Vec<Strin
 
 impl Zone<'_> {
     fn records(&self, name: &str, kind: &str) -> Result<Vec<String>, ()> {
-        self.asked.lock().unwrap().push(name.to_owned());
+        self.asked.lock().push(name.to_owned());
         let mut records = Vec::new();
         for line in self.lines.split('\n') {
             let mut fields = line.trim_start().splitn(3, ' ');

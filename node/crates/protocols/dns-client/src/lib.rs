@@ -16,13 +16,14 @@ mod usable;
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{BoxFuture, WeakShared};
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 use hickory_resolver::proto::op::{DnsRequest, DnsRequestOptions, DnsResponse, Query, ResponseCode};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::time::{Instant, timeout_at};
 
 use self::limits::{DNS_NEXT_SERVER_DELAY, DNS_SERVER_CONCURRENCY};
@@ -120,7 +121,7 @@ impl Client {
 
 impl Inner {
     fn in_flight(&self) -> MutexGuard<'_, HashMap<Question, WeakShared<BoxFuture<'static, Outcome>>>> {
-        self.in_flight.lock().unwrap_or_else(PoisonError::into_inner)
+        self.in_flight.lock()
     }
 }
 

@@ -5,11 +5,12 @@
 mod site_guard;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
+use parking_lot::Mutex;
 use placement::{FreeSpaceClass, GroupPlan, Members, Site, WantedVotes};
 use shelf::ReplicaStore;
 
@@ -322,7 +323,7 @@ impl<C: Runtime> Replicator<C> {
     /// Returns what the local replicas of changed groups have emitted since the last call. The install of a snapshot emits nothing.
     #[must_use]
     pub fn take_activity(&self) -> Vec<(GroupId, Activity)> {
-        let mut mark = self.node.activity_mark.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut mark = self.node.activity_mark.lock();
         let changed = self.node.replicas.changes.since(&mut mark).into_iter();
         let activity = changed
             .flat_map(|group| self.node.replicas.of_group(group))

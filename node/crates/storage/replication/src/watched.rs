@@ -3,8 +3,7 @@
 //!
 //! Invariant: a waiter never misses a change made after it started to check.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 
 /// A value with deterministic change notification.
@@ -24,7 +23,7 @@ impl<T> Watched<T> {
 
     /// Locks the current value. Hold the guard briefly, and never across an await.
     pub(crate) fn borrow(&self) -> MutexGuard<'_, T> {
-        self.value.lock().unwrap_or_else(PoisonError::into_inner)
+        self.value.lock()
     }
 
     pub(crate) fn replace(&self, value: T) {
@@ -68,14 +67,14 @@ mod tests {
             let (watched, woken) = (watched.clone(), woken.clone());
             tokio::spawn(async move {
                 watched.wait_for(|value| *value >= 2).await;
-                woken.lock().unwrap().push(number);
+                woken.lock().push(number);
             })
         });
         let waits: Vec<_> = waits.collect();
         tokio::task::yield_now().await;
         watched.replace(1);
         tokio::task::yield_now().await;
-        assert!(!watched.modify(|_| false) && woken.lock().unwrap().is_empty());
+        assert!(!watched.modify(|_| false) && woken.lock().is_empty());
         assert!(watched.modify(|value| {
             *value = 2;
             true
@@ -83,7 +82,7 @@ mod tests {
         for wait in waits {
             wait.await.unwrap();
         }
-        assert_eq!(*woken.lock().unwrap(), (0..20).collect::<Vec<_>>());
+        assert_eq!(*woken.lock(), (0..20).collect::<Vec<_>>());
         watched.wait_for(|value| *value == 2).await;
     }
 }

@@ -1,7 +1,7 @@
 //! A directory and two mail groups in memory, with one account.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use account_move::{MoveError, Mover, Outcome};
@@ -17,6 +17,7 @@ use mailstore::testing::{DATE, ONE, TWO, incompressible_bytes, message};
 use mailstore::{Account, MailMachine, Mailstore};
 use node_base::events::EventKind;
 use node_base::lock;
+use parking_lot::Mutex;
 use replication::testing::{Entry, FaultyGroups, MemoryGroups, MemoryReplica};
 use replication::{
     Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, PIECE_BYTES, ProposeError, QueryReply, ReadError,

@@ -58,9 +58,9 @@ async fn only_moves_and_keywords_that_contradict_the_mailbox_train_and_training_
             client.command(command).await;
         }
         training.run(start + TRAINING_DELAY / 2).await;
-        assert!(spamd.requests.lock().unwrap().is_empty());
+        assert!(spamd.requests.lock().is_empty());
         training.run(Instant::now() + TRAINING_DELAY).await;
-        let requests = std::mem::take(&mut *spamd.requests.lock().unwrap());
+        let requests = std::mem::take(&mut *spamd.requests.lock());
         assert!(
             requests.iter().all(|question| question.ends_with(&message)),
             "{requests:?}"
@@ -79,7 +79,7 @@ async fn only_moves_and_keywords_that_contradict_the_mailbox_train_and_training_
     client.command("MOVE 1:* Junk").await;
     training.run(Instant::now() + TRAINING_DELAY).await;
     assert_eq!(
-        spamd.requests.lock().unwrap().len(),
+        spamd.requests.lock().len(),
         1,
         "the account has taught enough for today"
     );
@@ -117,7 +117,7 @@ async fn training_goes_to_the_other_machines_once_even_if_the_own_filter_is_down
         screening.record_forwarded_training(&account, MailboxId(call.mailbox), call.is_spam, uids);
     }
     other.run(Instant::now()).await;
-    let requests = spamd.requests.lock().unwrap().clone();
+    let requests = spamd.requests.lock().clone();
     assert!(
         matches!(&requests[..], [request] if request.contains("Message-class: spam") && request.contains("offer")),
         "{requests:?}"

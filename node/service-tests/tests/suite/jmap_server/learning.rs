@@ -39,7 +39,7 @@ async fn keyword_teaches_like_a_move_and_both_together_teach_once() {
             .await;
         client.update("Email", &id, patch.clone()).await;
         training.run(Instant::now() + TRAINING_DELAY).await;
-        let requests = std::mem::take(&mut *spamd.requests.lock().unwrap());
+        let requests = std::mem::take(&mut *spamd.requests.lock());
         assert!(requests.iter().all(|request| request.contains("Message-class: spam")));
         assert_eq!(requests.len(), expected, "{patch}");
     }

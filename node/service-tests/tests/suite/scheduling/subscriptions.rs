@@ -2,7 +2,7 @@
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_config::Networks;
 use cluster_directory::LoginChange;
@@ -17,6 +17,7 @@ use net::public_https::{Connector, PublicClient, Stream};
 use node_base::lock;
 use node_base::testing::spawn;
 use node_testing::OtherNode;
+use parking_lot::Mutex;
 use scheduling::SubscriptionWorker;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 

@@ -47,7 +47,7 @@ async fn smtp_refuses_a_message_only_if_the_filters_of_all_recipients_do() {
         ]
     );
     assert!(!inbox(&node.services, BOTH[1]).await[0].contains("spamd"));
-    let request = &spamd.requests.lock().unwrap()[0];
+    let request = &spamd.requests.lock()[0];
     assert!(
         request.contains("<ann@example.org>\r\nReceived: from client.example"),
         "{request}"

@@ -128,9 +128,9 @@ pub(super) fn missing_kind(kind: &str, error: &dyn ToString) -> MissingKind {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Mutex;
 
     use admin_api::FailureKind;
+    use parking_lot::Mutex;
 
     use super::*;
 
@@ -141,13 +141,13 @@ mod tests {
     impl Log {
         fn change(&self, text: &'static str) -> Step<'_> {
             Step::change(text.to_owned(), async move {
-                self.0.lock().unwrap().push(text);
+                self.0.lock().push(text);
                 Ok(())
             })
         }
 
         fn changes(&self) -> Vec<&'static str> {
-            self.0.lock().unwrap().clone()
+            self.0.lock().clone()
         }
     }
 

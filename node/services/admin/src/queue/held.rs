@@ -5,7 +5,7 @@
 //! follows the `250` reply. A new leader emits the event again.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use admin_api::{HeldRow, QueueReason, QueueRow};
 use cluster_directory::Subject;
@@ -18,6 +18,7 @@ use node_base::clock::now_ms;
 use node_base::events::{EventKind, Journal};
 use node_base::poll::next_poll;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::scan::Scan;
@@ -30,7 +31,7 @@ pub struct HeldMail(Arc<Mutex<Vec<HeldRow>>>);
 impl HeldMail {
     /// Returns a copy of the rows that the monitor last published.
     pub fn rows(&self) -> Vec<HeldRow> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.lock().clone()
     }
 }
 
@@ -85,7 +86,7 @@ impl Worker for HeldMailMonitor {
                     }
                 }
                 let rows = counts.values().flat_map(HeldCounts::rows).collect();
-                *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
+                *self.held.0.lock() = rows;
                 next_poll(HELD_MAIL_CHECK_INTERVAL).await;
             }
         })

@@ -1,13 +1,12 @@
 //! Tokens against an issuer on loopback.
 
-use std::sync::Mutex;
-
 use axum::Router;
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::EncodingKey;
+use parking_lot::Mutex;
 use rustls::ServerConfig;
 use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::PrivatePkcs8KeyDer;
@@ -87,11 +86,11 @@ impl Rig {
     }
 
     fn publish(&self, keys: &[&Signer]) {
-        self.served.lock().unwrap().keys = Some(keys.iter().map(|signer| signer.jwk()).collect());
+        self.served.lock().keys = Some(keys.iter().map(|signer| signer.jwk()).collect());
     }
 
     fn fetches(&self) -> u32 {
-        self.served.lock().unwrap().fetches
+        self.served.lock().fetches
     }
 
     /// Makes the last fetch appear to have happened long ago.
@@ -125,13 +124,13 @@ fn routes(url: &str, issuer_state: Arc<Mutex<IssuerState>>) -> Router {
     });
     let (discovery, for_tokens, for_user) = (discovery.to_string(), issuer_state.clone(), issuer_state.clone());
     let tokens = move |form: String| {
-        let mut issuer_state = for_tokens.lock().unwrap();
+        let mut issuer_state = for_tokens.lock();
         issuer_state.token_request = form;
         std::future::ready(issuer_state.tokens.to_string())
     };
-    let user_info = move || std::future::ready(for_user.lock().unwrap().user_info.to_string());
+    let user_info = move || std::future::ready(for_user.lock().user_info.to_string());
     let keys = move || {
-        let mut issuer_state = issuer_state.lock().unwrap();
+        let mut issuer_state = issuer_state.lock();
         issuer_state.fetches += 1;
         let set = issuer_state
             .keys
@@ -232,7 +231,7 @@ async fn rfc_8725_3_1_only_the_issuers_signature_is_accepted() {
     let signer = Signer::new("one");
     let rig = Rig::new(&[]).await;
     let shared = json!({ "kty": "oct", "k": URL_SAFE_NO_PAD.encode("shared") });
-    rig.served.lock().unwrap().keys = Some(vec![json!({ "kty": "new" }), shared, signer.jwk()]);
+    rig.served.lock().keys = Some(vec![json!({ "kty": "new" }), shared, signer.jwk()]);
     let by_secret = jsonwebtoken::encode(
         &Header::default(),
         &rig.claims(),
@@ -273,7 +272,7 @@ async fn issuer_outage_keeps_cached_keys_and_fails_others_temporarily() {
     let (old, new) = (Signer::new("old"), Signer::new("new"));
     let rig = Rig::new(&[&old]).await;
     assert!(rig.check(&old).await.is_ok());
-    rig.served.lock().unwrap().keys = None;
+    rig.served.lock().keys = None;
     rig.age_last_fetch();
     assert_eq!(rig.check(&new).await, Err(LoginError::NoIssuerKeys));
     assert!(!LoginError::NoIssuerKeys.is_permanent() && rig.check(&old).await.is_ok());
@@ -317,7 +316,7 @@ async fn id_token_counts_only_for_the_flow_and_the_client_that_asked_for_it() {
         claims[claim] = value.clone();
         claims.as_object_mut().unwrap().retain(|_, value| !value.is_null());
         {
-            let mut served = rig.served.lock().unwrap();
+            let mut served = rig.served.lock();
             served.tokens = json!({ "id_token": signer.sign(&claims), "access_token": "t" });
             served.user_info = json!({ "sub": subject_of_user_info, "email": bob });
         }
@@ -330,7 +329,7 @@ async fn id_token_counts_only_for_the_flow_and_the_client_that_asked_for_it() {
     let verifier = flow.derive("verifier");
     let challenge = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, verifier.as_bytes());
     assert_eq!(query["code_challenge"], URL_SAFE_NO_PAD.encode(challenge));
-    let form = rig.served.lock().unwrap().token_request.clone();
+    let form = rig.served.lock().token_request.clone();
     assert!(form.contains(&format!("code_verifier={verifier}")), "{form}");
 }
 
@@ -342,7 +341,7 @@ async fn openid_login_has_the_time_of_the_login_at_the_issuer() {
     let flow = code_flow::CodeFlow::new("https://mail.a.org/back".to_owned());
     let yesterday = jsonwebtoken::get_current_timestamp() - 86_400;
     let claims = rig.id_claims(&flow, &json!({ "auth_time": yesterday }));
-    rig.served.lock().unwrap().tokens = json!({ "id_token": signer.sign(&claims) });
+    rig.served.lock().tokens = json!({ "id_token": signer.sign(&claims) });
     let login = cluster.authenticator.log_in_by_openid(&flow, "c", HOME_IP);
     let (user, login_ms) = login.await.unwrap();
     assert_eq!((user.account, login_ms), (cluster.ann, yesterday * 1_000));
@@ -369,7 +368,7 @@ async fn openid_core_3_1_3_7_id_token_needs_subject_times_and_trusted_audiences(
         (json!({ "auth_time": null }), [true, false]),
         (json!({ "auth_time": 0 }), [true, false]),
     ] {
-        rig.served.lock().unwrap().tokens = json!({ "id_token": signer.sign(&rig.id_claims(&flow, &changes)) });
+        rig.served.lock().tokens = json!({ "id_token": signer.sign(&rig.id_claims(&flow, &changes)) });
         for (is_strict, is_valid) in [false, true].into_iter().zip(expected) {
             rig.issuer.config.strict_id_tokens = is_strict;
             let outcome = rig.issuer.redeem_code(&flow, "c").await;
@@ -430,7 +429,7 @@ async fn openid_core_5_7_account_belongs_to_its_first_subject_on_every_way_in() 
     let flow = code_flow::CodeFlow::new("https://mail.a.org/back".to_owned());
     for (subject, is_admitted) in [("ann", true), ("eve", false), ("ann", true)] {
         let claims = rig.id_claims(&flow, &json!({ "sub": subject, "email_verified": true }));
-        rig.served.lock().unwrap().tokens = json!({ "id_token": signer.sign(&claims) });
+        rig.served.lock().tokens = json!({ "id_token": signer.sign(&claims) });
         let outcome = cluster.authenticator.log_in_by_openid(&flow, "c", HOME_IP).await;
         assert_eq!(outcome.is_ok(), is_admitted, "{subject}: {outcome:?}");
     }

@@ -1,10 +1,9 @@
 //! Logins of an account whose password a fake source checks.
 
-use std::sync::Mutex;
-
 use cluster_directory::testing::source_entry;
 use cluster_directory::{AddAppPassword, SourceEntry, SyncAccount};
 use mail_model::{GroupId, Secret};
+use parking_lot::Mutex;
 
 use super::*;
 use crate::LoggedIn;
@@ -28,7 +27,7 @@ impl PasswordSource for FakeSource {
     ) -> BoxFuture<'a, Result<SourceAnswer, Unavailable>> {
         Box::pin(async move {
             let reason = "down".to_owned();
-            self.answer.lock().unwrap().ok_or(Unavailable { reason })
+            self.answer.lock().ok_or(Unavailable { reason })
         })
     }
 
@@ -97,7 +96,7 @@ impl Site {
     }
 
     async fn log_in_at_once(&self, answer: Option<SourceAnswer>, password: &str) -> Result<LoggedIn, LoginError> {
-        *self.1.answer.lock().unwrap() = answer;
+        *self.1.answer.lock() = answer;
         let outcome = self.0.log_in("ann", password).await;
         self.0.authenticator.wait_for_post_login_writes().await;
         outcome

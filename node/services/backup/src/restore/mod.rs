@@ -23,11 +23,12 @@ mod space;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_config::admin::{FormerMember, GetRestore, RestoreReport, RestoredAccount};
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 use tokio::task::{AbortHandle, JoinHandle};
 use tokio::time::{Instant, sleep_until};
@@ -107,7 +108,7 @@ impl Restores {
     }
 
     fn jobs(&self) -> MutexGuard<'_, BTreeMap<u64, JobHandle>> {
-        self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
+        self.jobs.lock()
     }
 
     /// Starts a job and returns its number, or `None` if too many jobs are unfinished.
@@ -196,7 +197,7 @@ impl JobProgress {
     }
 
     fn lock(&self) -> MutexGuard<'_, ProgressState> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     fn set_activity(&self, activity: String) {

@@ -6,7 +6,7 @@
 //!   Otherwise a user could write in anybody's name, with our trace fields and our SPF record as proof.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_directory::Read;
 use futures::StreamExt;
@@ -15,6 +15,7 @@ use mail_model::{GroupId, Level, ListFacts};
 use mailstore::command::{EditedMessage, LocalRedirects, RemoteRedirects};
 use mailstore::derive_id;
 use mailstore::front::Body;
+use parking_lot::{Mutex, MutexGuard};
 use sieve::EditedHeader;
 
 use super::plan::Plan;
@@ -75,7 +76,7 @@ pub(super) struct Uploads(Mutex<BTreeMap<UploadKey, Arc<Body>>>);
 
 impl Uploads {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<UploadKey, Arc<Body>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -1,8 +1,7 @@
 //! Counts this node's recipients until they are reported to the directory.
 
-use std::sync::{Mutex, PoisonError};
-
 use cluster_directory::Traffic;
+use parking_lot::Mutex;
 use screening::Disposition;
 
 use super::{AttemptResult, LoggedOutcome};
@@ -41,12 +40,12 @@ impl TrafficCounter {
     }
 
     pub(crate) fn add(&self, traffic: Traffic) {
-        let mut total = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut total = self.0.lock();
         *total = total.plus(traffic);
     }
 
     /// Returns the counts, and resets them.
     pub(crate) fn take(&self) -> Traffic {
-        std::mem::take(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut self.0.lock())
     }
 }

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use anyhow::anyhow;
@@ -14,6 +14,7 @@ use hyper::{Request, Response};
 use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
 use jiff::fmt::rfc2822::DateTimeParser;
 use net::http::{HttpsClient, https_client};
+use parking_lot::Mutex;
 use tokio::time::timeout;
 
 use super::limits::{CA_REQUEST_TIMEOUT, CA_RESPONSE_BYTES_MAX};
@@ -36,7 +37,7 @@ impl Transport {
 
     /// The `Retry-After` of the last response, if that was an error.
     pub(super) fn retry_after(&self) -> Option<Duration> {
-        *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.retry_after.lock()
     }
 
     async fn exchange(&self, request: Request<BodyWrapper<Bytes>>) -> anyhow::Result<Response<Full<Bytes>>> {
@@ -44,7 +45,7 @@ impl Transport {
         let requested_delay = head.headers.get(RETRY_AFTER).filter(|_| !head.status.is_success());
         let requested_delay =
             requested_delay.and_then(|value| parse_retry_after(value.to_str().ok()?, SystemTime::now()));
-        *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner) = requested_delay;
+        *self.retry_after.lock() = requested_delay;
         let body = Limited::new(body, CA_RESPONSE_BYTES_MAX).collect().await;
         let body = body.map_err(|error| anyhow!(error))?.to_bytes();
         // The error page of a proxy or another web server would otherwise be reported as bad JSON.

@@ -22,7 +22,7 @@ mod updater;
 mod zone;
 
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use cluster_directory::{Directory, Part, Read, Unavailable};
 use futures::future::BoxFuture;
@@ -32,6 +32,7 @@ use membership::contact::Contact;
 use membership::context::NodeContext;
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -106,11 +107,7 @@ impl NameServer {
                 .as_ref()
                 .and_then(|(zone, _)| reply_from(Some(zone), without_rules))
             && let ([question], [_, ..]) = (&outdated.0.queries[..], &outdated.0.answers[..])
-            && self
-                .last_resort
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .admits(resolver, question, now)
+            && self.last_resort.lock().admits(resolver, question, now)
         {
             reply = outdated;
         }

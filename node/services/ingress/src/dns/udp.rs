@@ -7,7 +7,7 @@
 use std::io::{self, IoSlice, IoSliceMut};
 use std::net::{IpAddr, SocketAddr};
 use std::os::fd::AsRawFd;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_config::Networks;
@@ -19,6 +19,7 @@ use nix::sys::socket::{
     AddressFamily, ControlMessage, ControlMessageOwned, MsgFlags, SockFlag, SockType, SockaddrStorage, bind, recvmsg,
     sendmsg, setsockopt, socket, sockopt,
 };
+use parking_lot::Mutex;
 use tokio::io::Interest;
 use tokio::net::UdpSocket;
 use tokio::time::sleep;
@@ -136,7 +137,7 @@ impl ReplyRateLimit {
     ) -> Option<Vec<u8>> {
         // Ignore `trusted_from`: those addresses are as easy to spoof as any other.
         let client = Client::from_address(to, &Networks::default());
-        let mut limiter = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut limiter = self.0.lock();
         if !limiter.wait_time(client).is_zero() {
             metrics::counter!("holdfast_dns_limited_total").increment(1);
             return answer::encode(reply, query_bytes);

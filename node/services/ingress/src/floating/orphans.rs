@@ -6,7 +6,7 @@
 //!
 //! Invariant: such a segment does not harm a live connection, so the list may be stale.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use anyhow::Context;
 use cluster_config::admin::{FloatingConnection, ListFloatingConnections};
@@ -14,6 +14,7 @@ use mail_model::NodeId;
 use membership::contact::limits::CONTACT_TIMEOUT;
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
@@ -92,6 +93,6 @@ impl OrphanedConnections {
     }
 
     fn lock_connections(&self) -> MutexGuard<'_, Arc<[FloatingConnection]>> {
-        self.connections.lock().unwrap_or_else(PoisonError::into_inner)
+        self.connections.lock()
     }
 }

@@ -1,6 +1,6 @@
 //! What the methods and the senders of a node share: the client, the VAPID keys and the rate limits.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use mail_model::AccountId;
@@ -8,6 +8,7 @@ use net::budget::{Client, RateLimiter};
 use net::public_https::PublicClient;
 use net::web_push::VapidKey;
 use node_base::lock;
+use parking_lot::Mutex;
 
 use crate::limits::{
     JMAP_ACCOUNT_PUSH_BURST_MAX, JMAP_PUSH_RATE_PERIOD, JMAP_VERIFICATION_BURST_MAX, JMAP_VERIFICATION_TTL,

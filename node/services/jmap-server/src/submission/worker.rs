@@ -4,7 +4,7 @@
 //! leaves that was scheduled under an earlier password, whatever has changed that password.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_directory::Read;
 use delivery::DeliveryContext;
@@ -19,6 +19,7 @@ use node_base::clock::now_ms;
 use node_base::lock;
 use node_base::poll::next_poll;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use super::hold::WorkError;

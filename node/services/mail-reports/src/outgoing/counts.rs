@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::{fs, io};
 
 use cluster_config::ReportsConfig;
@@ -16,6 +16,7 @@ use mail_model::Address;
 use membership::keys::write_private;
 use node_base::clock::now_ms;
 use node_base::lock;
+use parking_lot::{Mutex, MutexGuard};
 use screening::senders::ReportedMessage;
 use tokio::sync::Notify;
 

@@ -6,7 +6,7 @@
 mod grants;
 mod notifications;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_directory::{Directory, Read, Standing, Unavailable};
 use futures::future::BoxFuture;
@@ -17,6 +17,7 @@ use mailstore::{Account, Actor, Mailstore, StoreError};
 use node_base::clock::now_ms;
 use node_base::lock;
 use node_base::share_reporter::ShareReporter;
+use parking_lot::Mutex;
 
 pub use self::grants::{Grant, GrantError, GrantShares};
 use crate::limits::ACTOR_CACHE_TTL_MS;

@@ -6,7 +6,7 @@
 //! - A reader gets only the catalog of exactly the mailboxes that they may read, and the store checks that right on each use.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use foldhash::HashMap;
 use mail_model::{AccountId, Keyword, MailboxId};
@@ -15,6 +15,7 @@ use mailstore::query::AccountStates;
 use mailstore::record::{CopyId, CopyRow, DataKind, LogEntry, LogState};
 use mailstore::{Account, Rejection, StoreError, derive_id};
 use node_base::lock;
+use parking_lot::Mutex;
 
 use super::Catalog;
 use super::header_threads::replace_threads;

@@ -15,9 +15,10 @@ mod reader;
 mod shelf;
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use node_base::lock;
+use parking_lot::Mutex;
 
 pub use mail_index::Column;
 

@@ -9,7 +9,7 @@ mod ranking;
 mod sent_mail;
 mod spelling;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use foldhash::HashMap;
 use futures::future::BoxFuture;
@@ -19,6 +19,7 @@ use mailstore::front::{Freshness, MailboxView, SelectMode};
 use mailstore::query::MailboxList;
 use node_base::clock::now_ms;
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::task::yield_now;
 
 pub use self::ranking::{Ranking, Recipient};

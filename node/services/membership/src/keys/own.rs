@@ -5,7 +5,7 @@
 
 use std::fmt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
@@ -13,6 +13,7 @@ use cluster_config::keys::Lineage;
 use cluster_config::tls::{self, CertificateFiles};
 use cluster_directory::NodeKey;
 use mail_model::NodeId;
+use parking_lot::RwLock;
 use rcgen::{CertificateParams, DistinguishedName, DnType, Issuer, KeyPair, PKCS_ECDSA_P256_SHA256, date_time_ymd};
 use rustls::SignatureScheme;
 use rustls::client::ResolvesClientCert;
@@ -139,7 +140,7 @@ impl OwnKey {
 
     /// Returns the keys in use now. A later replacement does not change the returned value.
     pub fn keys(&self) -> Arc<Keys> {
-        self.keys.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.keys.read().clone()
     }
 
     /// The directory that holds the key file.
@@ -150,17 +151,17 @@ impl OwnKey {
     /// Makes these keys durable, and then uses them. Blocks.
     pub fn replace(&self, keys: Keys) -> anyhow::Result<()> {
         file::write(&self.state_dir, &keys)?;
-        *self.keys.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(keys);
+        *self.keys.write() = Arc::new(keys);
         Ok(())
     }
 
     /// What is wrong with the key, and what to do about it.
     pub fn warning(&self) -> Option<String> {
-        self.warning.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.warning.read().clone()
     }
 
     pub(crate) fn set_warning(&self, warning: Option<String>) {
-        *self.warning.write().unwrap_or_else(PoisonError::into_inner) = warning;
+        *self.warning.write() = warning;
     }
 }
 

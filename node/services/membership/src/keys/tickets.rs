@@ -8,10 +8,11 @@
 //! - A node uses no secret that is older than two rotation periods. It then falls back to a local key.
 
 use std::fmt;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, NONCE_LEN, Nonce, RandomizedNonceKey};
 use node_base::clock::now_ms;
+use parking_lot::RwLock;
 use rustls::server::ProducesTickets;
 
 use super::plan::SealStatus;
@@ -63,12 +64,12 @@ impl Tickets {
     pub fn set(&self, secret: &[u8], created_ms: u64) {
         let keys = secret.chunks(KEY_LEN);
         let keys = keys.filter_map(|key| RandomizedNonceKey::new(&AES_256_GCM, key).ok());
-        *self.shared.write().unwrap_or_else(PoisonError::into_inner) = (keys.collect(), created_ms);
+        *self.shared.write() = (keys.collect(), created_ms);
     }
 
     /// Applies `operation` to each shared key, and returns the first success.
     fn with_shared(&self, operation: impl Fn(&RandomizedNonceKey) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
-        let (keys, created_ms) = &*self.shared.read().unwrap_or_else(PoisonError::into_inner);
+        let (keys, created_ms) = &*self.shared.read();
         keys.iter()
             .filter(|_| periods_since(*created_ms, now_ms()) < 2)
             .find_map(operation)

@@ -1,10 +1,10 @@
 //! Reports to the groups which shelves of this node should not lead, and which are low on space.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use mail_model::ShelfId;
 use node_base::replicator::NodeReplicator;
+use parking_lot::{Mutex, MutexGuard};
 use replication::FreeSpaceClass;
 
 use super::health::State;
@@ -57,7 +57,7 @@ impl ShelfConditions {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<ShelfId, ShelfCondition>> {
-        self.shelves.lock().unwrap_or_else(PoisonError::into_inner)
+        self.shelves.lock()
     }
 
     fn change(&self, shelf: ShelfId, change: impl FnOnce(&mut ShelfCondition)) {

@@ -1,9 +1,10 @@
 //! Runs the garbage collection of a shelf, and repairs the damaged pieces that the collector finds.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use node_base::lock;
 use node_base::replicator::NodeReplicator;
+use parking_lot::Mutex;
 use shelf::limits::GARBAGE_CHECK_INTERVAL;
 use shelf::{CollectStep, Collector, ErrorClass, Shelf, ShelfError};
 use tokio::sync::Notify;

@@ -7,12 +7,13 @@
 //! - A shelf that has lost acknowledged writes is used, but none of its existing replicas runs.
 
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use cluster_directory::DirectoryMachine;
 use mail_model::{GroupId, NodeId, ShelfId};
 use mailstore::MailMachine;
 use node_base::replicator::NodeReplicator;
+use parking_lot::Mutex;
 use replication::{FreeSpaceClass, ReplicaPlace, ReplicaSpec, StartError, StateMachine};
 use shelf::{
     ErrorClass, Judgement, NextAction, OpenOutcome, RecoveryEvent, ReplicaState, ReplicaStore, SharedPool, Shelf,
@@ -126,7 +127,7 @@ impl ShelfOpener {
         history: &Mutex<FaultHistory>,
         may_reinitialize: bool,
     ) -> Result<OpenedShelf, OpenFailure> {
-        let lock_history = || history.lock().unwrap_or_else(PoisonError::into_inner);
+        let lock_history = || history.lock();
         // This comes first, because the free space of a bare mount point is that of another disk.
         if let Err(error) = ensure_unlocked(config, locked_hint) {
             let failure = OpenFailure::new(Finding::Unreachable, &error);
@@ -268,7 +269,7 @@ fn open_if_intact(
     history: &Mutex<FaultHistory>,
 ) -> Result<Result<OpenedShelf, Judgement>, ShelfError> {
     // Never hold this lock during disk I/O: status requests must not wait for the disk.
-    let history = || history.lock().unwrap_or_else(PoisonError::into_inner);
+    let history = || history.lock();
     if history().has_recovery_events() && may_hold_own_shelf(config) {
         let examination = examine(config);
         let judgement = history().record(RecoveryEvent::Examined(examination));

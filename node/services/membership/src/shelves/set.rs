@@ -1,9 +1,10 @@
 //! The set of shelves that this node manages. Shelves are added and removed at run time.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use mail_model::ShelfId;
+use parking_lot::Mutex;
 use shelf::{ShelfConfig, ShelfIdentity, ShelfLabel};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::spawn_blocking;
@@ -65,10 +66,7 @@ impl Shelves {
     /// is added.
     pub(crate) async fn set_expected(&self, wanted: &BTreeSet<ShelfId>) {
         let replicator = &self.context.replicator;
-        let mut previous_ids = std::mem::replace(
-            &mut *self.expected_ids.lock().unwrap_or_else(PoisonError::into_inner),
-            wanted.clone(),
-        );
+        let mut previous_ids = std::mem::replace(&mut *self.expected_ids.lock(), wanted.clone());
         let present: BTreeSet<ShelfId> = self.iter().map(|shelf| shelf.id).collect();
         wanted
             .difference(&present)

@@ -7,7 +7,7 @@
 //! - Every status change is reported: to the groups at once, and to the journal with its reasons.
 
 use std::future::pending;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
 use cluster_directory::Subject;
@@ -15,6 +15,7 @@ use mail_model::ShelfId;
 use node_base::clock::now_ms;
 use node_base::events::Journal;
 use node_base::poll::next_poll_at;
+use parking_lot::{Mutex, MutexGuard};
 use replication::FreeSpaceClass;
 use shelf::limits::REPAIRS_PER_DAY_MAX;
 use shelf::{ErrorClass, Incident, RecoveryEvent, ScrubReport, Shelf, ShelfConfig, Verdict};
@@ -284,7 +285,7 @@ impl ShelfSupervisor {
     }
 
     fn lock_history(&self) -> MutexGuard<'_, FaultHistory> {
-        self.history.lock().unwrap_or_else(PoisonError::into_inner)
+        self.history.lock()
     }
 
     /// Returns the open shelf, if it is in use.

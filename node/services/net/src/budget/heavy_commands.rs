@@ -3,9 +3,10 @@
 //! Invariant: a command waits for its account's permit first, so one account has only a few entries in the node's queue.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 
 use mail_model::AccountId;
+use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::limits::{HEAVY_COMMANDS_PER_ACCOUNT_MAX, HEAVY_COMMANDS_PER_NODE_MAX};
@@ -41,7 +42,7 @@ impl HeavyCommandLimiter {
     }
 
     fn account_semaphore(&self, account: AccountId) -> Arc<Semaphore> {
-        let mut accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut accounts = self.accounts.lock();
         if let Some(semaphore) = accounts.get(&account).and_then(Weak::upgrade) {
             return semaphore;
         }

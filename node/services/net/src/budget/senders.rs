@@ -1,7 +1,8 @@
 //! Rate limits on the mail that one network or account sends, and on its attempts at addresses that do not exist.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::limits::{
     REFUSED_BURST_MAX, REFUSED_PAUSE_MAX, REFUSED_REFILL_PERIOD, SENT_BYTES_MAX, SENT_MESSAGES_MAX, SENT_REFILL_PERIOD,
@@ -58,7 +59,7 @@ impl SenderLimits {
     }
 
     fn rates(&self) -> MutexGuard<'_, Rates> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -7,10 +7,11 @@
 //!   exceeded by at most one message, and no message is so large that it can never be accepted.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use mail_model::Footprint;
+use parking_lot::{Mutex, MutexGuard};
 // Tests can pause this clock.
 use tokio::time::Instant;
 
@@ -93,7 +94,7 @@ impl Uploads {
     }
 
     fn pools(&self) -> MutexGuard<'_, Pools> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

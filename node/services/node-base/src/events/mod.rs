@@ -12,11 +12,12 @@ mod level;
 use std::collections::VecDeque;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_BATCH_MAX};
 use cluster_directory::{AppendEvents, ChangeError, Directory, Event, Rejection, Subject};
 use mail_model::NodeId;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{sleep, timeout};
@@ -109,7 +110,7 @@ impl Journal {
     }
 
     fn lock_series(&self) -> MutexGuard<'_, Option<Event>> {
-        self.inner.open_series.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.open_series.lock()
     }
 
     /// Builds an event, counts it, and logs it.
@@ -181,7 +182,7 @@ impl Journal {
     }
 
     fn queue(&self) -> MutexGuard<'_, VecDeque<Event>> {
-        self.inner.queue.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.queue.lock()
     }
 
     fn next_batch(&self) -> Option<AppendEvents> {

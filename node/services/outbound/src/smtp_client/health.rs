@@ -5,11 +5,12 @@
 //! - A dead domain is not our problem. Direct delivery fails only if several domains in a row were unreachable.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use cluster_config::Smarthost;
 use cluster_config::admin::RouteFailure;
 use mail_model::Host;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::time::Instant;
 
 use super::error::{Cause, ConnectionError};
@@ -120,7 +121,7 @@ impl RouteHealth {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -14,6 +14,7 @@ use hickory_proto::op::{Message, ResponseCode};
 use hickory_proto::rr::rdata::{CNAME, MX, TLSA, TXT};
 use hickory_proto::rr::{Name, RData, Record, RecordType};
 use mail_model::{Mailbox, MessageDsn, RecipientDsn, ReversePath};
+use parking_lot::Mutex;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use rustls::ServerConfig;
 use rustls::crypto::aws_lc_rs::default_provider;
@@ -102,7 +103,7 @@ impl Server {
     }
 
     async fn serve(self, tcp: TcpStream) -> io::Result<()> {
-        self.received.lock().unwrap().push(String::new());
+        self.received.lock().push(String::new());
         let mut stream = BufReader::new(match &self.tls {
             Some(tls) if self.is_implicit => Either::Right(tls.accept(tcp).await?),
             _ => Either::Left(tcp),
@@ -115,7 +116,6 @@ impl Server {
             let command = command.trim_end();
             self.received
                 .lock()
-                .unwrap()
                 .push(format!("{}{command}", if has_tls { "+ " } else { "" }));
             is_mute |= command.contains("<mute@");
             messages += u32::from(command == ".");
@@ -126,16 +126,7 @@ impl Server {
                 "EHLO" => "250-far.test\r\n250-AUTH PLAIN XOAUTH2\r\n250 DSN",
                 "STARTTLS" => "220 go ahead",
                 "AUTH" if command.ends_with(" AHNpdGUAc2VjcmV0") => "235 welcome",
-                "AUTH"
-                    if self
-                        .tokens
-                        .lock()
-                        .unwrap()
-                        .iter()
-                        .any(|token| command == oauth::command(token)) =>
-                {
-                    "235 welcome"
-                }
+                "AUTH" if self.tokens.lock().iter().any(|token| command == oauth::command(token)) => "235 welcome",
                 "AUTH" => "535 5.7.8 wrong password",
                 "MAIL" if self.accepts_one_message && messages > 0 => "421 enough",
                 "RCPT" if self.greylists => "450 4.2.0 greylisted",
@@ -161,7 +152,7 @@ impl Server {
 
     /// Counts the received lines that begin with `start`. The empty string counts connections.
     fn count_received(&self, start: &str) -> usize {
-        let lines = self.received.lock().unwrap();
+        let lines = self.received.lock();
         let is_match = |line: &&String| line.starts_with(start) && line.is_empty() == start.is_empty();
         lines.iter().filter(is_match).count()
     }

@@ -72,7 +72,7 @@ async fn only_refusals_of_an_accounts_own_mail_count_as_signs_of_theft() {
         world.call().await.reply(reply);
         world.queued().await;
     }
-    assert_eq!(*world.counted_refusals.lock().unwrap(), ["own@a.org"]);
+    assert_eq!(*world.counted_refusals.lock(), ["own@a.org"]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -106,7 +106,7 @@ async fn listener_learns_only_of_bounces() {
         world.queued().await;
     }
     world.advance_clocks(DSN_RETRY_DELAY_MS / 1_000 + 2).await;
-    assert_eq!(*world.bounces.0.lock().unwrap(), ["wrong@a.org"]);
+    assert_eq!(*world.bounces.0.lock(), ["wrong@a.org"]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -130,10 +130,7 @@ async fn only_a_report_of_the_cluster_ignores_tls_policies_and_has_its_bounce_re
         call.reply(reply);
         world.queued().await;
     }
-    assert_eq!(
-        *world.bounces.0.lock().unwrap(),
-        ["report to wrong@a.org: 550 no such user"]
-    );
+    assert_eq!(*world.bounces.0.lock(), ["report to wrong@a.org: 550 no such user"]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -177,7 +174,7 @@ async fn retries_stay_with_their_node_until_it_is_gone() {
         .advance_clocks((2 * OUTBOUND_RETRY_MS_MIN + TAKEOVER_DELAY_MS) / 1_000)
         .await;
     assert!(world.calls().await.is_empty(), "it seems well");
-    world.well.lock().unwrap().remove(&N1);
+    world.well.lock().remove(&N1);
     world.advance_clocks(2).await;
     assert_eq!(world.call().await.node, N2);
 }
@@ -380,7 +377,7 @@ async fn mail_waits_for_a_switch_and_then_goes_only_to_those_still_on_the_old_se
     let mut world = World::new().await;
     let _node = world.sender(N1);
     let rerouted = world.rerouted.clone();
-    let set_stage = |rerouting| rerouted.lock().unwrap().insert("ann".to_owned(), rerouting);
+    let set_stage = |rerouting| rerouted.lock().insert("ann".to_owned(), rerouting);
     set_stage(Rerouting::Undecided);
     world.send(outgoing(&["ann@a.org", "bob@a.org"])).await;
     world.advance_clocks(3).await;
@@ -429,7 +426,7 @@ async fn node_without_a_replica_does_not_follow_the_queue_but_finds_shared_mail(
 #[tokio::test(start_paused = true)]
 async fn only_a_responsible_node_takes_over() {
     let mut world = World::new().await;
-    world.well.lock().unwrap().remove(&N1);
+    world.well.lock().remove(&N1);
     let mut mail = outgoing(&["x@a.org", "x@b.org"]);
     mail.recipients[1].node = Some(N2);
     world.send(mail).await;
@@ -456,7 +453,7 @@ async fn mx_sender_without_a_replica_takes_shared_mail_at_once() {
 #[tokio::test(start_paused = true)]
 async fn mx_sender_without_a_replica_takes_over_from_a_dead_node() {
     let mut world = World::new().await;
-    world.well.lock().unwrap().remove(&N1);
+    world.well.lock().remove(&N1);
     let _node = world.mx_sender(N2);
     world.advance_clocks(10).await;
     world.send(mail()).await;

@@ -1,7 +1,7 @@
 //! Nodes with real workers over in-memory groups. The clock is paused, and the test acts as the SMTP client.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use auth::testing::bootstrap_command;
@@ -21,6 +21,7 @@ use mailstore::{Account, Mailstore};
 use node_base::settings::Settings;
 use node_base::testing::{settings, spawn};
 use node_base::time_zone::ClusterZone;
+use parking_lot::Mutex;
 use screening::senders::ReportedMessage;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 use tokio::task::JoinHandle;
@@ -121,14 +122,14 @@ impl OutboundEnv for ScriptedEnv {
 
     fn reroute<'r>(&'r self, _: &'r OutboundQueue, entry: &'r OutboundEntry) -> BoxFuture<'r, Vec<Rerouting>> {
         let results = entry.row.pending_recipients().map(|(_, to)| {
-            let rerouted = self.rerouted.lock().unwrap();
+            let rerouted = self.rerouted.lock();
             rerouted.get(to.mailbox.local()).cloned().unwrap_or(Rerouting::Remote)
         });
         Box::pin(std::future::ready(Vec::from_iter(results)))
     }
 
     fn count_refusals(&self, _: AccountId, refusals: Vec<(Mailbox, StatusCode)>) {
-        let mut counted = self.counted_refusals.lock().unwrap();
+        let mut counted = self.counted_refusals.lock();
         counted.extend(refusals.iter().map(|(to, _)| to.to_string()));
     }
 
@@ -143,7 +144,7 @@ impl OutboundEnv for ScriptedEnv {
     async fn sender_view(&self) -> Option<SenderView> {
         Some(SenderView {
             node: self.own,
-            healthy_nodes: self.well.lock().unwrap().clone(),
+            healthy_nodes: self.well.lock().clone(),
             non_serving_nodes: Default::default(),
             unserved_groups: Default::default(),
             can_reach_all_hosts: self.is_sender,
@@ -164,7 +165,7 @@ impl BounceListener for Bounces {
     fn bounced(&self, message: BouncedMessage) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let recipients = message.recipients.iter().map(ToString::to_string);
-            self.0.lock().unwrap().extend(recipients);
+            self.0.lock().extend(recipients);
         })
     }
 }
@@ -183,7 +184,7 @@ impl ReportCounter for Bounces {
     fn count_session(&self, _: PolicyDetails, _: Option<FailureDetails>) {}
 
     fn record_bounce(&self, address: &Address, reason: &str) {
-        self.0.lock().unwrap().push(format!("report to {address}: {reason}"));
+        self.0.lock().push(format!("report to {address}: {reason}"));
     }
 }
 

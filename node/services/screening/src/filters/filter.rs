@@ -5,7 +5,6 @@
 //! - A failing host is tried last, but it is still tried: no message passes unchecked merely because the request for an earlier
 //!   message failed.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::anyhow;
@@ -14,6 +13,7 @@ use futures::StreamExt;
 use futures::future::join_all;
 use futures::stream::FuturesUnordered;
 use mail_model::Address;
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -39,12 +39,12 @@ pub(super) struct Host {
 impl Host {
     /// Returns the error of the last request to this host, if that request failed.
     pub(super) fn last_error(&self) -> Option<String> {
-        self.last_error.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.last_error.lock().clone()
     }
 
     pub(super) fn record_result<T>(&self, answer: &anyhow::Result<T>) {
         let last_error = answer.as_ref().err().map(|error| format!("{error:#}"));
-        *self.last_error.lock().unwrap_or_else(PoisonError::into_inner) = last_error;
+        *self.last_error.lock() = last_error;
     }
 }
 

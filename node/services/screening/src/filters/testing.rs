@@ -2,9 +2,10 @@
 
 use std::fmt::Write;
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use cluster_config::{ClusterConfig, InboundConfig};
+use parking_lot::Mutex;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
@@ -58,8 +59,8 @@ impl FakeSpamd {
             .take(length.unwrap_or(0))
             .read_to_string(&mut request)
             .await?;
-        self.requests.lock().expect("locks").push(request.clone());
-        let behavior = *self.behavior.lock().expect("locks");
+        self.requests.lock().push(request.clone());
+        let behavior = *self.behavior.lock();
         let verdict = match behavior {
             Behavior::Dead => return Ok(()),
             Behavior::Hung => std::future::pending().await,

@@ -139,11 +139,11 @@ async fn failing_host_is_skipped_until_it_gives_a_verdict_again() {
         for _ in 0..2 {
             assert_eq!(actions_for(&filters, "SPAM").await, [Action::Junk]);
         }
-        assert_eq!(first.requests.lock().unwrap().len(), 1);
+        assert_eq!(first.requests.lock().len(), 1);
         let filter = &filters.0[0];
         watch::probe(filter, &filter.hosts[0]).await.unwrap_err();
         assert_eq!(failing_hosts(&filters), [true, false]);
-        *first.behavior.lock().unwrap() = Behavior::Healthy;
+        *first.behavior.lock() = Behavior::Healthy;
         watch::probe(filter, &filter.hosts[0]).await.unwrap();
         assert_eq!(failing_hosts(&filters), [false, false]);
     }
@@ -180,7 +180,7 @@ async fn training_reaches_every_learn_host_and_names_failures() {
         "{error}"
     );
     assert_eq!(
-        *healthy.requests.lock().unwrap(),
+        *healthy.requests.lock(),
         ["TELL SPAMC/1.5\r\nMessage-class: ham\r\nSet: local\r\nContent-length: 4\r\n\r\ntext"]
     );
 }
@@ -197,7 +197,7 @@ async fn request_of_another_machine_leaves_out_the_hosts_that_machines_share() {
     assert!(filters.has_learn_host_on_each_machine());
     let content = Content::from_bytes("text".into());
     let outcome = filters.learn(&content, true, &ann(), LearnHosts::OnThisMachine).await;
-    assert_eq!((outcome, local.requests.lock().unwrap().len()), (Ok(()), 1));
+    assert_eq!((outcome, local.requests.lock().len()), (Ok(()), 1));
 }
 
 /// Returns the request that a filter of this kind receives for an inbound message, up to the end of the message.

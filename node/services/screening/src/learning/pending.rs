@@ -1,10 +1,10 @@
 //! The bounded queue of what users have done, until the filters are trained with it.
 
 use std::collections::{HashMap, VecDeque};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use mail_model::{AccountId, MailboxId, Uid};
 use mailstore::Account;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::time::Instant;
 
 use super::limits::{ACCOUNT_MOVES_PENDING_MAX, MOVES_PENDING_MAX};
@@ -75,6 +75,6 @@ impl PendingActions {
     }
 
     fn lock(&self) -> MutexGuard<'_, Queue> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

@@ -1,7 +1,5 @@
 //! An account's list as its owner reads and changes it, on the account page and by JMAP.
 
-use std::sync::Mutex;
-
 use cluster_directory::{
     ChangeError, Directory, ListSelector, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable,
 };
@@ -9,6 +7,7 @@ use mail_model::{AccountId, Address};
 use net::budget::{Client, RateLimiter};
 use node_base::clock::now_ms;
 use node_base::lock;
+use parking_lot::Mutex;
 
 use super::limits::{OWNER_CHANGE_BURST_MAX, OWNER_CHANGE_REFILL_PERIOD};
 use super::{Lists, Pattern, SetRuleError, set_rule};

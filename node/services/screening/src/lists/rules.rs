@@ -6,7 +6,7 @@
 //! - A hit is counted at most once. Hits are lost if their report fails or their node crashes.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use cluster_directory::limits::LIST_HITS_BATCH_MAX;
 use cluster_directory::{CountListHits, Directory, ListRules, ListSelector, Part, Read, RuleName, Unavailable};
@@ -15,6 +15,7 @@ use mail_model::{AccountId, Level};
 use node_base::directory_follower::DirectoryFollower;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;
+use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -114,13 +115,13 @@ impl Rules {
     /// Counts a hit for a rule that decided a message.
     pub(super) fn record_hit(&self, owner: Option<AccountId>, pattern: &Pattern) {
         let pattern = pattern.to_string();
-        let mut hits = self.hits.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut hits = self.hits.lock();
         *hits.entry(RuleName { owner, pattern }).or_default() += 1;
     }
 
     /// Reports the hits since the last report to the directory.
     pub async fn report_hits(&self, directory: &Directory) {
-        let hits = Vec::from_iter(self.hits.lock().unwrap_or_else(PoisonError::into_inner).drain());
+        let hits = Vec::from_iter(self.hits.lock().drain());
         for hits in hits.chunks(LIST_HITS_BATCH_MAX).map(<[_]>::to_vec) {
             if let Err(error) = directory.change(CountListHits { hits }).await {
                 return tracing::debug!(%error, "failed to report rule hits, some may not be counted");

@@ -2,10 +2,10 @@
 
 use std::sync::atomic::AtomicU32;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Mutex, PoisonError};
 
 use cluster_config::BlockList;
 use metrics::{counter, gauge};
+use parking_lot::Mutex;
 
 use super::block_list::Listing;
 use super::evidence::Evidence;
@@ -71,7 +71,7 @@ impl Health {
     pub(super) fn record_probe(&self, index: usize, fault: Option<String>) {
         let list = &self.lists[index];
         gauge!("holdfast_block_list_failing", "list" => list.name.clone()).set(u8::from(fault.is_some()));
-        *list.fault.lock().unwrap_or_else(PoisonError::into_inner) = fault;
+        *list.fault.lock() = fault;
     }
 
     /// Returns one line for each block list that has failed its probe, and for each block list or resolver that has failed for
@@ -80,7 +80,7 @@ impl Health {
         let is_failing = |errors: &AtomicU32| errors.load(Relaxed) >= CONSECUTIVE_ERRORS_MAX;
         let resolver = is_failing(&self.resolver_errors).then(|| RESOLVER_FAILURE_TEXT.to_owned());
         let lists = self.lists.iter().filter_map(|list| {
-            let fault = list.fault.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            let fault = list.fault.lock().clone();
             let errors = || is_failing(&list.errors).then(|| "answers only with errors: it blocks nobody".to_owned());
             Some(format!("block list {} {}", list.name, fault.or_else(errors)?))
         });

@@ -7,7 +7,7 @@
 //! - An account with a second factor needs a code of it, too.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use anyhow::Context;
 use askama::Template;
@@ -25,6 +25,7 @@ use mail_model::{AccountId, Mailbox, SASL_TEXT_BYTES_MAX, Secret};
 use metrics::counter;
 use net::budget::Client;
 use node_base::clock::now_ms;
+use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::time::timeout;
 
@@ -165,7 +166,7 @@ pub(super) async fn request_link(state: AccountPageState, visitor: Visitor, fiel
 }
 
 fn admit_request(state: &AccountPageState, visitor: &Visitor) -> bool {
-    let mut limiter = state.reset_requests.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut limiter = state.reset_requests.lock();
     let client = Client::Unauthenticated(visitor.client);
     let is_admitted = limiter.wait_time(client).is_zero();
     if is_admitted {
@@ -183,7 +184,7 @@ struct PendingReset<'a> {
 
 impl<'a> PendingReset<'a> {
     fn begin(pending: &'a Mutex<BTreeSet<AccountId>>, account: AccountId) -> Option<Self> {
-        let is_first = pending.lock().unwrap_or_else(PoisonError::into_inner).insert(account);
+        let is_first = pending.lock().insert(account);
         if is_first {
             Some(Self { pending, account })
         } else {
@@ -194,7 +195,7 @@ impl<'a> PendingReset<'a> {
 
 impl Drop for PendingReset<'_> {
     fn drop(&mut self) {
-        let mut pending = self.pending.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut pending = self.pending.lock();
         pending.remove(&self.account);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use accounts::web_sessions::{Session, WebSessions};
 use admin::Dispatcher;
@@ -19,6 +19,7 @@ use cluster_directory::{Account, Read};
 use localization::Language;
 use mail_model::{AccountId, Domain, SASL_TEXT_BYTES_MAX, Secret};
 use net::budget::RateLimiter;
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 

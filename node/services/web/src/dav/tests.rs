@@ -144,7 +144,7 @@ async fn account_may_send_more_requests_than_its_network() {
 
 #[tokio::test(start_paused = true)]
 async fn request_over_the_rate_waits_for_its_turn_up_to_a_limit() {
-    let limiter = || std::sync::Mutex::new(RateLimiter::new(1, WEB_REQUEST_DELAY_MAX));
+    let limiter = || parking_lot::Mutex::new(RateLimiter::new(1, WEB_REQUEST_DELAY_MAX));
     let (networks, accounts) = (Arc::new(limiter()), limiter());
     let limits = RequestLimits::charge(&networks, Client::Trusted, &Deadline::after(WEB_REQUEST_DELAY_MAX)).unwrap();
     let admit = |over_rate| {

@@ -1,6 +1,6 @@
 //! What the handlers of the lists share, and how they learn which addresses a visitor has proved.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use accounts::web_sessions::{Duty, WebSessions};
 use axum::http::StatusCode;
@@ -11,6 +11,7 @@ use mail_model::{Address, Secret};
 use mailing_list::MemberKey;
 use net::budget::{Client, RateLimiter};
 use node_base::lock;
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use super::failure::{Failure, Notice, Result};

@@ -14,11 +14,12 @@ use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::UNIX_EPOCH;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
 use super::idle_timer::IdleTimer;
@@ -52,7 +53,7 @@ impl Dir {
     /// Creates a destination for an existing directory.
     #[must_use]
     pub fn new(path: PathBuf) -> Self {
-        let mut roots = ROOTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut roots = ROOTS.lock();
         roots.retain(|_, root| root.strong_count() > 0);
         let root = roots.get(&path).and_then(Weak::upgrade).unwrap_or_else(|| {
             Arc::new(Root {
@@ -106,7 +107,7 @@ impl Dir {
 
 impl Root {
     fn synced_folders(&self) -> MutexGuard<'_, BTreeSet<PathBuf>> {
-        self.synced_folders.lock().unwrap_or_else(PoisonError::into_inner)
+        self.synced_folders.lock()
     }
 
     /// Creates a folder and its parents. Always syncs them, since another writer may have created a folder and not synced it yet.

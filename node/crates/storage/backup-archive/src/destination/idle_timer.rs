@@ -1,8 +1,9 @@
 //! An idle timeout for slow I/O: it expires only when no byte has been transferred for a given time.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::limits::DESTINATION_CALL_TIMEOUT;
@@ -18,7 +19,7 @@ impl IdleTimer {
 
     /// Records progress.
     pub(super) fn record_progress(&self) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+        *self.0.lock() = Instant::now();
     }
 
     /// Returns after `idle_timeout` has passed without progress.
@@ -26,7 +27,7 @@ impl IdleTimer {
         let mut deadline = Instant::now() + idle_timeout;
         while Instant::now() < deadline {
             sleep_until(deadline).await;
-            deadline = *self.0.lock().unwrap_or_else(PoisonError::into_inner) + idle_timeout;
+            deadline = *self.0.lock() + idle_timeout;
         }
     }
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::{Mutex, MutexGuard};
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::destination::{Destination, DestinationError, DestinationErrorKind, FileMetadata, Listing};
 
@@ -20,7 +20,7 @@ pub(super) struct MemoryDestination {
 
 impl MemoryDestination {
     pub(super) fn files(&self) -> MutexGuard<'_, Files> {
-        self.files.lock().unwrap()
+        self.files.lock()
     }
 
     /// The names that contain `part`, ascending.
@@ -62,7 +62,7 @@ impl Destination for MemoryDestination {
             let bytes = self.files().get(name).cloned();
             let bytes = bytes.ok_or_else(|| error(DestinationErrorKind::NotFound, name))?;
             let Some(Range { start, end }) = range else {
-                self.reads.lock().unwrap().push(name.to_owned());
+                self.reads.lock().push(name.to_owned());
                 return Ok(bytes);
             };
             Ok(bytes.slice(start as usize..bytes.len().min(end as usize)))

@@ -33,9 +33,9 @@ async fn each_run_verifies_a_subset_and_a_full_rotation_covers_each_pack_once() 
     }
     let mut read = Vec::new();
     for index in 41..=40 + VERIFY_RUNS {
-        destination.reads.lock().unwrap().clear();
+        destination.reads.lock().clear();
         rig.run(index, &State::of(1..=40)).await.unwrap();
-        let mut reads = destination.reads.lock().unwrap().clone();
+        let mut reads = destination.reads.lock().clone();
         reads.retain(|name| name.contains("/packs/"));
         assert!(reads.len() < 40);
         read.extend(reads);

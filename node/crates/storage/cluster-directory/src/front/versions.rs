@@ -6,9 +6,10 @@
 //! - No keyring is cached under the version of a recovered directory. The version and the keyring are two replies, and a replica that
 //!   the recovery has retired may give the second one, with a higher index and from the lost history.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use mail_model::{GroupId, Level};
+use parking_lot::Mutex;
 
 use super::{Directory, Read, Unavailable, unexpected_reply};
 use crate::query::{Keyring, Reply, Request, Topology, TopologyUpdate};
@@ -51,11 +52,7 @@ impl Directory {
         if !self.has_versions() {
             return Ok(self.topology(read).await?.map(Arc::new));
         }
-        let cached = self
-            .topology_cache
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone();
+        let cached = self.topology_cache.lock().clone();
         let request = Request::TopologyUpdate(cached.as_ref().map(|(version, _)| *version));
         let (version, topology) = match (self.query(&request, read).await?, cached) {
             (Reply::TopologyUpdate(TopologyUpdate::Unchanged), Some((_, old))) => return Ok(Some(old)),
@@ -67,7 +64,7 @@ impl Directory {
             }
             (other, _) => return Err(unexpected_reply(&other)),
         };
-        *self.topology_cache.lock().unwrap_or_else(PoisonError::into_inner) = version.zip(topology.clone());
+        *self.topology_cache.lock() = version.zip(topology.clone());
         Ok(topology)
     }
 
@@ -87,7 +84,7 @@ impl Directory {
             other => return Err(unexpected_reply(&other)),
         };
         if let Some(version) = version.filter(|version| version.recovered_ms.is_none()) {
-            let mut cache = self.keyring_cache.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut cache = self.keyring_cache.lock();
             cache.retain(|entry| entry.0 != name);
             cache.push((name, version, keyring.clone()));
         }
@@ -95,7 +92,7 @@ impl Directory {
     }
 
     fn cached_keyring(&self, name: SecretName, version: Version) -> Option<Keyring> {
-        let cache = self.keyring_cache.lock().unwrap_or_else(PoisonError::into_inner);
+        let cache = self.keyring_cache.lock();
         let entry = cache.iter().find(|entry| entry.0 == name && entry.1 == version)?;
         Some(entry.2.clone())
     }

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use mail_model::{AccountId, FlagSet, GroupId, Level, MailboxId, MailboxName, SpecialUse, Uid};
+use parking_lot::{Mutex, MutexGuard};
 
 use super::acting::Reader;
 use super::routing::{AccountState, AnsweredBy};
@@ -99,7 +100,7 @@ impl Account {
     }
 
     pub(super) fn answered_by(&self) -> MutexGuard<'_, AnsweredBy> {
-        self.answered_by.lock().unwrap_or_else(PoisonError::into_inner)
+        self.answered_by.lock()
     }
 
     /// Creates the account in its group, with INBOX and the special-use mailboxes. Returns whether it is new. The quota of an

@@ -5,11 +5,12 @@
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, StreamExt};
 use mail_model::{AccountId, GroupId};
+use parking_lot::{Mutex, MutexGuard};
 
 use super::{Mailstore, StoreError};
 use crate::command::{CloseDeliveries, CloseScope, ClosedDelivery};
@@ -85,7 +86,7 @@ fn recipient_key(closed: &ClosedDelivery) -> RecipientKey {
 
 impl PendingCloses {
     fn lock(&self) -> MutexGuard<'_, PendingClosesState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     fn add(&self, group: GroupId, closed: ClosedDelivery) {

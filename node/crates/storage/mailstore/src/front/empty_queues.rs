@@ -3,9 +3,9 @@
 //! Invariant: an answer from memory is only given for a group that this node leads, and that has applied no entry since the read.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use mail_model::GroupId;
+use parking_lot::{Mutex, MutexGuard};
 use replication::Token;
 
 use super::{GroupVisits, Mailstore, StoreError};
@@ -34,7 +34,7 @@ pub(super) struct EmptyQueues {
 
 impl EmptyQueues {
     fn lock(&self) -> MutexGuard<'_, HashMap<(GroupId, QueueKind), Token>> {
-        self.empty_at.lock().unwrap_or_else(PoisonError::into_inner)
+        self.empty_at.lock()
     }
 }
 
@@ -56,12 +56,7 @@ impl Mailstore {
     }
 
     pub(super) fn led_groups_not_known_empty(&self, kind: QueueKind) -> Vec<GroupId> {
-        let mut candidates = self
-            .inner
-            .empty_queues
-            .candidates
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut candidates = self.inner.empty_queues.candidates.lock();
         let (visits, groups) = candidates.entry(kind).or_default();
         *groups = visits.next_round(self, groups.iter().copied()).visit;
         groups.retain(|group| !self.is_known_empty(*group, kind));

@@ -11,9 +11,10 @@
 //! Must not know: what a view shows its client.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 
 use mail_model::{AccountId, MailboxId};
+use parking_lot::{Mutex, MutexGuard};
 
 use super::shared_list::SharedList;
 use crate::limits::{LIST_CACHE_ENTRY_MESSAGES_MIN, LIST_CACHE_MESSAGES_MAX};
@@ -44,7 +45,7 @@ pub(super) struct ListCache {
 
 impl ListCache {
     fn lock(&self) -> MutexGuard<'_, ListCacheState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// Returns the list of a mailbox. A newly created list is not loaded yet.

@@ -77,11 +77,12 @@ mod web_sessions;
 use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
 use mail_model::{AccountId, GroupId, MailboxId};
+use parking_lot::Mutex;
 use replication::{GroupClient, Token};
 
 pub use account::Account;
@@ -222,7 +223,7 @@ impl Mailstore {
     /// Returns the handle of an account, without checking that it exists. The handle follows the account if it moves.
     #[must_use]
     pub fn account(&self, id: AccountId, group: GroupId) -> Account {
-        let mut accounts = self.inner.accounts.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut accounts = self.inner.accounts.lock();
         let existing = accounts.get(&id).and_then(Weak::upgrade);
         let shared = existing.unwrap_or_else(|| {
             if accounts.len() == accounts.capacity() {

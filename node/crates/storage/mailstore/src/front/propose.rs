@@ -2,11 +2,12 @@
 //! group, so that the worker need not follow every group.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::GroupId;
+use parking_lot::Mutex;
 use replication::{Applied, Command};
 use tokio::sync::Notify;
 
@@ -20,7 +21,7 @@ pub(super) struct QueueSignals(Mutex<HashMap<GroupId, Arc<Notify>>>);
 
 impl QueueSignals {
     pub(super) fn of(&self, group: GroupId) -> Arc<Notify> {
-        let mut signals = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut signals = self.0.lock();
         signals.entry(group).or_default().clone()
     }
 }

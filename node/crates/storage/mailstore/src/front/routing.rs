@@ -6,11 +6,11 @@
 //! - A request that names a log index, such as the id of a body, goes only to the one group that has answered this handle. In
 //!   another group the same number is another person's mail.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{AccountId, GroupId};
+use parking_lot::{Mutex, MutexGuard};
 use replication::Token;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -43,7 +43,7 @@ impl AccountState {
     }
 
     fn location(&self) -> MutexGuard<'_, (GroupId, Token)> {
-        self.location.lock().unwrap_or_else(PoisonError::into_inner)
+        self.location.lock()
     }
 
     pub(super) fn group(&self) -> GroupId {

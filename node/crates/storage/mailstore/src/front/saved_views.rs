@@ -14,10 +14,11 @@ use std::collections::HashMap;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use bytes::{Buf, BufMut};
 use mail_model::{AccountId, MailboxId, ModSeq, SystemFlags, Uid};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
@@ -53,7 +54,7 @@ impl SavedViews {
     }
 
     fn saved_positions(&self) -> MutexGuard<'_, HashMap<(AccountId, MailboxId), Position>> {
-        self.saved_positions.lock().unwrap_or_else(PoisonError::into_inner)
+        self.saved_positions.lock()
     }
 
     fn file(&self, account: AccountId, mailbox: MailboxId) -> PathBuf {

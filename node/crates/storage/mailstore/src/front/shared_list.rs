@@ -15,10 +15,10 @@
 //! Must not know: what a session has reported to its client.
 
 use std::borrow::Cow;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use futures::stream::{self, StreamExt, TryStreamExt};
 use mail_model::{MailboxId, ModSeq};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
 use super::message_list::{Difference, Edit, ListBuilder};
@@ -80,7 +80,7 @@ impl SharedList {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     pub(super) fn mailbox(&self) -> MailboxId {

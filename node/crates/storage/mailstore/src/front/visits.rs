@@ -71,12 +71,13 @@ impl GroupVisits {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::{Arc, Mutex};
+    use std::sync::Arc;
     use std::time::Duration;
 
     use bytes::Bytes;
     use futures::future::BoxFuture;
     use mail_model::BlobId;
+    use parking_lot::Mutex;
     use replication::{Applied, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError};
 
     use super::*;
@@ -109,7 +110,7 @@ mod tests {
             _: Bytes,
             _: Duration,
         ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-            self.0.lock().unwrap().queries.push(at_least);
+            self.0.lock().queries.push(at_least);
             let reason = String::new();
             Box::pin(std::future::ready(Err(ReadError::Unavailable { group, reason })))
         }
@@ -127,36 +128,36 @@ mod tests {
         }
 
         fn leads(&self, group: GroupId) -> bool {
-            let mut state = self.0.lock().unwrap();
+            let mut state = self.0.lock();
             state.lookups += 1;
             state.led.contains_key(&group)
         }
 
         fn local_applied_index(&self, group: GroupId) -> Option<Token> {
-            self.0.lock().unwrap().led.get(&group).copied()
+            self.0.lock().led.get(&group).copied()
         }
 
         fn changed_mail_groups(&self, _: &mut u64) -> Option<Vec<GroupId>> {
-            Some(std::mem::take(&mut self.0.lock().unwrap().changed))
+            Some(std::mem::take(&mut self.0.lock().changed))
         }
     }
 
     #[tokio::test]
     async fn workers_accept_no_answer_from_before_the_applied_index() {
         let (groups, group) = (Arc::new(Groups::default()), GroupId(1));
-        groups.0.lock().unwrap().led.insert(group, Token(7));
+        groups.0.lock().led.insert(group, Token(7));
         let store = Mailstore::new(groups.clone());
         assert!(store.list_schedules(group).await.is_err());
         assert!(store.due_submissions(group).await.is_err());
         assert!(store.pending_replies(group, None).await.is_err());
-        assert_eq!(groups.0.lock().unwrap().queries, [Token(7); 3]);
+        assert_eq!(groups.0.lock().queries, [Token(7); 3]);
     }
 
     #[tokio::test(start_paused = true)]
     async fn only_changed_and_pending_groups_are_looked_at() {
         let groups = Arc::new(Groups::default());
         let (store, mut visits) = (Mailstore::new(groups.clone()), GroupVisits::default());
-        let state = || groups.0.lock().unwrap();
+        let state = || groups.0.lock();
         let [one, two, last] = [1, 2, 100].map(GroupId);
         state().led = (1..100).map(|group| (GroupId(group), Token(1))).collect();
         assert_eq!(visits.next_round(&store, None).visit.len(), 99);

@@ -1,12 +1,13 @@
 //! Sessions share one list of a mailbox, and each client still gets exactly the updates that it lacks.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::{BoxFuture, join_all};
 use mail_model::{BlobId, GroupId, SystemFlags, Uid};
+use parking_lot::Mutex;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use replication::{Applied, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError, Token};
@@ -29,7 +30,7 @@ impl GroupClient for DelayedGroups {
         request: Bytes,
         within: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        let yield_count = 1 << self.1.lock().unwrap().random_range(0..5);
+        let yield_count = 1 << self.1.lock().random_range(0..5);
         Box::pin(async move {
             let reply = self.0.query(group, at_least, request, within).await;
             for _ in 0..yield_count {

@@ -17,10 +17,11 @@ mod steps;
 mod votes;
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use mail_model::GroupId;
 use openraft::type_config::TypeConfigExt;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::peers::Peers;
 use crate::replicas::Replicas;
@@ -52,7 +53,7 @@ impl<C: GroupTypes> Groups<C> {
     }
 
     fn changing_votes(&self) -> MutexGuard<'_, BTreeSet<GroupId>> {
-        self.changing_votes.lock().unwrap_or_else(PoisonError::into_inner)
+        self.changing_votes.lock()
     }
 
     /// Starts the failover and leader balancing tasks. They exit when this value is dropped.

@@ -30,12 +30,13 @@ mod timeline;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
+use parking_lot::{Mutex, MutexGuard};
 use placement::FreeSpaceClass;
 
 use self::others::OtherNodes;

@@ -3,11 +3,12 @@
 //! An unknown node is one that joined while this node was unavailable. It may be the only route to the directory.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use mail_model::{Level, NodeId};
+use parking_lot::MutexGuard;
 
 use super::Peers;
 use super::overload::Overload;
@@ -87,7 +88,7 @@ impl OtherNodes {
 
 impl<C: GroupTypes> Peers<C> {
     fn lock_other_nodes(&self) -> MutexGuard<'_, OtherNodes> {
-        self.other_nodes.lock().unwrap_or_else(PoisonError::into_inner)
+        self.other_nodes.lock()
     }
 
     /// Sets the cluster's nodes. A node added after [`Peers::watch_others`] counts as dead until it answers.

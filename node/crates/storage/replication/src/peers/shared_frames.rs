@@ -11,12 +11,13 @@
 //! - The task that completes a frame sends the requests queued meanwhile, so no request waits while no frame is in flight.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use super::{Outgoing, Peers};
@@ -52,7 +53,7 @@ impl AppendQueues {
     /// Queues `request` and returns the next frame to send. Returns `None` if the queue is empty or the in-flight limit is
     /// reached. At the limit, the task whose frame completes first sends the next frame.
     fn next(&self, to: Target, request: Option<Request>) -> Option<Frame> {
-        let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut queues = self.0.lock();
         let queue = queues.entry(to).or_default();
         queue.waiting.extend(request);
         if Arc::strong_count(&queue.in_flight) > to.1.map_or(HEARTBEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {

@@ -1,12 +1,13 @@
 //! This node's wall and monotonic clocks, and samples of the other nodes' clocks (DESIGN D5). `clock.rs` evaluates them.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use mail_model::NodeId;
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
+use parking_lot::{Mutex, MutexGuard};
 
 use super::clock::{Clock, ClockMonitor, ClockReading, ClockStatus};
 use crate::limits::CLOCK_ROUND_TRIP_MS;
@@ -40,7 +41,7 @@ impl<C: GroupTypes> Timeline<C> {
     }
 
     fn monitor(&self) -> MutexGuard<'_, ClockMonitor> {
-        self.monitor.lock().unwrap_or_else(PoisonError::into_inner)
+        self.monitor.lock()
     }
 
     fn read_clocks(&self) -> ClockReading {

@@ -23,13 +23,14 @@
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::FutureExt;
 use mail_model::NodeId;
+use parking_lot::{Mutex, MutexGuard};
 use quinn::{Connecting, Connection, Endpoint, ReadError, RecvStream, SendStream, WriteError};
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, SemaphorePermit, mpsc, watch};
@@ -82,7 +83,7 @@ impl Links {
 
     /// The link to `node`, if the peer table lists the node.
     pub(super) fn link_to(&self, node: NodeId, class: Class) -> Option<Arc<Link>> {
-        let mut links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut links = self.links.lock();
         let is_listed = self.peers.contains_node(node);
         if let Some(link) = links.get(&(node, class)).filter(|_| is_listed) {
             return Some(link.clone());
@@ -104,13 +105,13 @@ impl Links {
 
     /// Closes the connections to barred nodes.
     pub(super) fn close_barred(&self) {
-        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let links = self.links.lock();
         links.values().for_each(|link| link.close_if_barred(&self.peers));
     }
 
     /// Stops using the matching connections for new calls. Each closes after its last call.
     pub(super) fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
-        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let links = self.links.lock();
         for link in links.values() {
             link.retire(&predicate);
         }
@@ -118,13 +119,13 @@ impl Links {
 
     /// Closes the connections that have had no calls for a while. Call it at every `UNUSED_CHECK_INTERVAL`.
     pub(super) fn close_unused(&self) {
-        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let links = self.links.lock();
         links.values().for_each(|link| link.close_if_unused());
     }
 
     /// Clears the backoff for `node`, which is alive because it has just connected to this node.
     pub(super) fn clear_backoff(&self, node: NodeId) {
-        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let links = self.links.lock();
         for (_, link) in links.iter().filter(|((peer, _), _)| *peer == node) {
             let mut state = link.state();
             if matches!(*state, State::Down { .. }) {
@@ -200,11 +201,11 @@ impl Link {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     fn late_handshake(&self) -> MutexGuard<'_, Option<AbortHandle>> {
-        self.late_handshake.lock().unwrap_or_else(PoisonError::into_inner)
+        self.late_handshake.lock()
     }
 
     /// Gives up a new connection if its peer was barred, or its key revoked, during the handshake.
@@ -267,7 +268,7 @@ impl Link {
     fn close_if_silent(&self, began_at: Instant, silence_timeout: Duration) -> bool {
         self.retire(|connection| {
             let received = (connection.stable_id(), connection.stats().udp_rx.datagrams);
-            let mut silence = self.silence.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut silence = self.silence.lock();
             silence.record_timeout(received, began_at, Instant::now(), silence_timeout)
         })
     }

@@ -3,9 +3,10 @@
 use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use mail_model::NodeId;
+use parking_lot::RwLock;
 use quinn::Connection;
 use rustls::pki_types::CertificateDer;
 use tokio::sync::watch;
@@ -61,7 +62,7 @@ impl PeerTable {
     /// Sets the addresses of `node`. The first [`ADDRESSES_PER_PEER_MAX`] are stored and tried in order.
     pub fn set(&self, node: NodeId, mut addresses: Vec<SocketAddr>) {
         addresses.truncate(ADDRESSES_PER_PEER_MAX);
-        let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
+        let mut rows = self.rows.write();
         if !self.is_barred(node) {
             rows.insert(node, addresses.into());
         }
@@ -74,7 +75,7 @@ impl PeerTable {
         if !self.addresses(node).iter().any(is_source) {
             self.request_lookup(node);
         }
-        let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
+        let mut rows = self.rows.write();
         if rows.get(&node).is_none_or(|listed| listed.is_empty()) && !self.is_barred(node) {
             rows.insert(node, [address].into());
         }
@@ -139,28 +140,25 @@ impl PeerTable {
 
     /// Removes `node` from the table, so that it can no longer be called.
     pub fn remove(&self, node: NodeId) {
-        self.rows.write().unwrap_or_else(PoisonError::into_inner).remove(&node);
+        self.rows.write().remove(&node);
     }
 
     /// The addresses of `node`; none if it is not in the table.
     #[must_use]
     pub fn addresses(&self, node: NodeId) -> Arc<[SocketAddr]> {
-        let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
+        let rows = self.rows.read();
         rows.get(&node).cloned().unwrap_or_default()
     }
 
     /// Whether a node is listed at this address, with any port.
     pub(super) fn contains_address(&self, address: IpAddr) -> bool {
-        let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
+        let rows = self.rows.read();
         let mut listed = rows.values().flat_map(|addresses| addresses.iter());
         listed.any(|listed| listed.ip().to_canonical() == address.to_canonical())
     }
 
     pub(super) fn contains_node(&self, node: NodeId) -> bool {
-        self.rows
-            .read()
-            .unwrap_or_else(PoisonError::into_inner)
-            .contains_key(&node)
+        self.rows.read().contains_key(&node)
     }
 }
 

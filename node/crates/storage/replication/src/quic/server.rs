@@ -12,11 +12,12 @@
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::NodeId;
+use parking_lot::Mutex;
 use quinn::crypto::rustls::HandshakeData;
 use quinn::{Connection, ConnectionError, Endpoint, Incoming, RecvStream, SendStream, VarInt};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit, watch};
@@ -98,14 +99,11 @@ impl Server {
     fn close_barred(&self) {
         self.links.close_barred();
         let is_barred = |node: &NodeId| self.links.peers.is_barred(*node);
-        self.source_addresses
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .retain(|node, _| !is_barred(node));
-        let limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        self.source_addresses.lock().retain(|node, _| !is_barred(node));
+        let limiters = self.limiters.lock();
         let barred = limiters.iter().filter(|((node, _), _)| is_barred(node));
         for limiter in barred.filter_map(|(_, limiter)| limiter.upgrade()) {
-            let connections = limiter.connections.lock().unwrap_or_else(PoisonError::into_inner);
+            let connections = limiter.connections.lock();
             connections.iter().for_each(close_as_removed);
         }
     }
@@ -115,9 +113,9 @@ impl Server {
         let is_former = |connection: &Connection| !self.links.peers.accepts_key(connection);
         self.links.retire(is_former);
         let mut former_key_connections = Vec::new();
-        let limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        let limiters = self.limiters.lock();
         for limiter in limiters.values().filter_map(Weak::upgrade) {
-            let connections = limiter.connections.lock().unwrap_or_else(PoisonError::into_inner);
+            let connections = limiter.connections.lock();
             former_key_connections.extend(connections.iter().filter(|connection| is_former(connection)).cloned());
         }
         tokio::spawn(async move {
@@ -161,12 +159,12 @@ impl Server {
     }
 
     fn is_peer(&self, address: IpAddr) -> bool {
-        let sources = self.source_addresses.lock().unwrap_or_else(PoisonError::into_inner);
+        let sources = self.source_addresses.lock();
         sources.values().any(|source| *source == address) || self.links.peers.contains_address(address)
     }
 
     fn record_source(&self, node: NodeId, address: IpAddr) {
-        let mut sources = self.source_addresses.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sources = self.source_addresses.lock();
         sources.insert(node, address);
     }
 
@@ -288,7 +286,7 @@ impl Server {
     }
 
     fn limiter(&self, from: NodeId, class: Class) -> Arc<PeerLimiter> {
-        let mut limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut limiters = self.limiters.lock();
         if let Some(limiter) = limiters.get(&(from, class)).and_then(Weak::upgrade) {
             return limiter;
         }
@@ -351,7 +349,7 @@ impl PeerLimiter {
 
     /// Registers a connection. Closes the peer's oldest connection if there are too many.
     fn register(&self, connection: &Connection) {
-        let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut connections = self.connections.lock();
         connections.push_back(connection.clone());
         while connections.len() > CONNECTIONS_PER_PEER_AND_CLASS {
             if let Some(oldest) = connections.pop_front() {
@@ -361,7 +359,7 @@ impl PeerLimiter {
     }
 
     fn unregister(&self, connection: &Connection) {
-        let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut connections = self.connections.lock();
         connections.retain(|other| other.stable_id() != connection.stable_id());
     }
 

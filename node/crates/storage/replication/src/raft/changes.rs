@@ -5,9 +5,9 @@
 //! - Each group is listed once, under its last change.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use mail_model::GroupId;
+use parking_lot::{Mutex, MutexGuard};
 
 #[derive(Default)]
 struct Marks {
@@ -22,7 +22,7 @@ pub(crate) struct ChangedGroups(Mutex<Marks>);
 
 impl ChangedGroups {
     fn lock(&self) -> MutexGuard<'_, Marks> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     pub(crate) fn record(&self, group: GroupId) {

@@ -22,7 +22,7 @@
 //! - openraft receives a commit index only under the vote of the leader that announced it, or of a later leader.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::StreamExt;
@@ -30,6 +30,7 @@ use futures::stream::{self, BoxStream};
 use mail_model::GroupId;
 use openraft::raft::AppendEntriesRequest;
 use openraft::type_config::TypeConfigExt;
+use parking_lot::Mutex;
 
 use crate::limits::{COMMIT_NOTIFY_CHECK_INTERVAL_MS, COMMIT_NOTIFY_CHECKS};
 use crate::types::{GroupTypes, LogId, Vote};
@@ -42,14 +43,14 @@ impl Followers {
     /// Registers a follower until the result is dropped. The result holds the last index that the follower acknowledged.
     pub(crate) fn register(&self) -> Arc<AtomicU64> {
         let acked = Arc::new(AtomicU64::new(0));
-        let mut followers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut followers = self.0.lock();
         followers.retain(|acked| acked.strong_count() > 0);
         followers.push(Arc::downgrade(&acked));
         acked
     }
 
     fn all_acknowledged(&self, index: u64) -> bool {
-        let followers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let followers = self.0.lock();
         let has_entry = |acked: Arc<AtomicU64>| acked.load(Ordering::Relaxed) >= index;
         followers.iter().filter_map(Weak::upgrade).all(has_entry)
     }

@@ -7,9 +7,9 @@
 //! - When the source replica stops or its disk hangs, its subscribers move to another replica.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
+use parking_lot::{Mutex, MutexGuard};
 use shelf::StateEvent;
 use tokio::sync::mpsc::Sender;
 use tokio::sync::mpsc::error::TrySendError;
@@ -42,7 +42,7 @@ pub(crate) struct FeedHub {
 
 impl FeedHub {
     fn lock(&self) -> MutexGuard<'_, Subscriptions> {
-        self.subscriptions.lock().unwrap_or_else(PoisonError::into_inner)
+        self.subscriptions.lock()
     }
 
     /// Subscribes to `topic` until the feed is dropped. Returns the subscriber as an error if the hub is closed.

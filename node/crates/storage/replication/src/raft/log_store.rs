@@ -16,14 +16,15 @@
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, Range, RangeBounds};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use futures::{Stream, StreamExt, stream};
 use mail_model::{GroupId, LogIndex};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend};
+use parking_lot::Mutex;
 use shelf::{Completion, LogEntry, ReplicaStore, Shelf, ShelfError, piece};
 
 use super::{durably, io_error, pieces, state_rows};
@@ -44,11 +45,11 @@ pub(crate) struct SyncedLogId(Arc<Mutex<Option<LogId>>>);
 
 impl SyncedLogId {
     pub(crate) fn get(&self) -> Option<LogId> {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.0.lock()
     }
 
     fn update(&self, change: impl FnOnce(Option<LogId>) -> Option<LogId>) {
-        let mut synced = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut synced = self.0.lock();
         *synced = change(*synced);
     }
 }

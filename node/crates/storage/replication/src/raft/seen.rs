@@ -11,9 +11,9 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use mail_model::ReplicaId;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::rpc::SeenRow;
 use crate::types::{LeaderId, LogId};
@@ -84,7 +84,7 @@ pub(crate) struct SeenTable(Mutex<BTreeMap<ReplicaId, SeenPosition>>);
 
 impl SeenTable {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, SeenPosition>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// Records that `replica` has `vote` on its disk, and the log up to `last` under that vote.

@@ -7,10 +7,11 @@
 //! - A doubtful replica never counts towards a majority.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use mail_model::{GroupId, ReplicaId};
+use parking_lot::RwLock;
 use shelf::ShelfError;
 
 use super::ReplicaSpec;
@@ -32,27 +33,27 @@ pub(crate) struct DoubtfulReplicas(RwLock<BTreeMap<ReplicaId, ReplicaSpec>>);
 
 impl DoubtfulReplicas {
     pub(crate) fn get(&self, replica: ReplicaId) -> Option<ReplicaSpec> {
-        let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let replicas = self.0.read();
         replicas.get(&replica).cloned()
     }
 
     pub(crate) fn all(&self) -> Vec<ReplicaSpec> {
-        let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let replicas = self.0.read();
         replicas.values().cloned().collect()
     }
 
     pub(crate) fn of_group(&self, group: GroupId) -> Option<ReplicaSpec> {
-        let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let replicas = self.0.read();
         replicas.values().find(|spec| spec.store.group() == group).cloned()
     }
 
     pub(crate) fn insert(&self, replica: ReplicaSpec) {
-        let mut replicas = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut replicas = self.0.write();
         replicas.insert(replica.store.id(), replica);
     }
 
     pub(super) fn remove(&self, replica: ReplicaId) {
-        self.0.write().unwrap_or_else(PoisonError::into_inner).remove(&replica);
+        self.0.write().remove(&replica);
     }
 }
 

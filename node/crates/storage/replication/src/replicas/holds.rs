@@ -1,9 +1,10 @@
 //! Log retention holds for backups (DESIGN D31). They exist only in memory.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 
 use mail_model::{GroupId, LogIndex};
+use parking_lot::{Mutex, MutexGuard};
 use placement::FreeSpaceClass;
 
 /// The log positions that backups still need, per group.
@@ -56,7 +57,7 @@ impl LogHolds {
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

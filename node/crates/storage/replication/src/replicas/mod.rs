@@ -31,12 +31,13 @@ mod start;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
+use parking_lot::{Mutex, MutexGuard, RwLock};
 use shelf::ShelfError;
 use tokio::sync::mpsc::Sender;
 
@@ -127,22 +128,22 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     fn failed_to_start(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, ReplicaSpec>> {
-        self.failed_to_start.lock().unwrap_or_else(PoisonError::into_inner)
+        self.failed_to_start.lock()
     }
 
     /// The replica with this id, if it runs on this node.
     pub(crate) fn get(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
-        self.running.read().unwrap_or_else(PoisonError::into_inner).get(id)
+        self.running.read().get(id)
     }
 
     /// All running local replicas.
     pub(crate) fn all(&self) -> Vec<Arc<Replica<C>>> {
-        self.running.read().unwrap_or_else(PoisonError::into_inner).all()
+        self.running.read().all()
     }
 
     /// A group's running local replicas.
     pub(crate) fn of_group(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
-        let running = self.running.read().unwrap_or_else(PoisonError::into_inner);
+        let running = self.running.read();
         running.of_group(group)
     }
 
@@ -244,11 +245,7 @@ impl<C: GroupTypes> Replicas<C> {
 
     /// Unregisters a replica, so that it receives no more requests.
     fn unregister(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
-        let replica = self
-            .running
-            .write()
-            .unwrap_or_else(PoisonError::into_inner)
-            .remove(id)?;
+        let replica = self.running.write().remove(id)?;
         self.changes.record(replica.group());
         Some(replica)
     }
@@ -295,7 +292,7 @@ impl<C: GroupTypes> Replicas<C> {
         };
         // A leader that is alone in its group, or has no majority, cannot transfer leadership.
         let _ = C::timeout(Duration::from_millis(HAND_OVER_TIMEOUT_MS), transfers_done).await;
-        let running_replicas = std::mem::take(&mut *self.running.write().unwrap_or_else(PoisonError::into_inner));
+        let running_replicas = std::mem::take(&mut *self.running.write());
         for replica in running_replicas.all() {
             replica.stop().await;
         }

@@ -2,9 +2,9 @@
 //! precedence wherever it is known.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 
 use mail_model::{GroupId, Level, NodeId, ReplicaId, Votes};
+use parking_lot::{RwLock, RwLockReadGuard};
 use placement::GroupPlan;
 
 use super::MemberList;
@@ -23,13 +23,13 @@ impl Plans {
     }
 
     fn read(&self) -> RwLockReadGuard<'_, BTreeMap<GroupId, GroupPlan>> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner)
+        self.0.read()
     }
 
     /// Replaces all plans. Returns the groups that are new or have another level.
     pub(crate) fn replace(&self, groups: Vec<GroupPlan>) -> Vec<GroupId> {
         let new = by_group(groups);
-        let mut plans = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut plans = self.0.write();
         let changed = new
             .values()
             .filter(|plan| plans.get(&plan.group).is_none_or(|old| old.level != plan.level));

@@ -10,12 +10,12 @@
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
-use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
 use futures::future::join_all;
 use mail_model::{ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
+use parking_lot::{RwLock, RwLockReadGuard};
 
 use super::{Replica, ReplicaSpec, Replicas};
 use crate::api::DirectoryRetiredReplicas;
@@ -39,7 +39,7 @@ impl RetiredReplicas {
     }
 
     fn read(&self) -> RwLockReadGuard<'_, DirectoryRetiredReplicas> {
-        self.retired.read().unwrap_or_else(PoisonError::into_inner)
+        self.retired.read()
     }
 
     pub(crate) fn contains(&self, replica: ReplicaId) -> bool {
@@ -48,7 +48,7 @@ impl RetiredReplicas {
 
     /// Merges the retired replicas from one copy of the directory.
     pub(crate) fn merge(&self, incoming: DirectoryRetiredReplicas) {
-        let mut current = self.retired.write().unwrap_or_else(PoisonError::into_inner);
+        let mut current = self.retired.write();
         match incoming.recovered_ms.cmp(&current.recovered_ms) {
             Ordering::Less => {}
             Ordering::Equal => {

@@ -10,7 +10,7 @@
 //!   together.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -274,10 +274,7 @@ impl<C: GroupTypes> Replicas<C> {
         let shelf = spec.store.shelf().clone();
         let replica = Arc::new(Replica::start(spec, context).await?);
         let id = replica.id();
-        self.running
-            .write()
-            .unwrap_or_else(PoisonError::into_inner)
-            .insert(id, replica.group(), replica.clone());
+        self.running.write().insert(id, replica.group(), replica.clone());
         replica.machine().report_changes_to(self.changes.clone());
         let replicas = Arc::downgrade(self);
         let watch_shelf = async move {

@@ -26,11 +26,12 @@ mod sessions;
 mod shared_reads;
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::sync::mpsc::Sender;
 

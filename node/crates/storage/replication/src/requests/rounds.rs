@@ -3,7 +3,8 @@
 //! Invariant: a caller's round begins after the caller arrives.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+
+use parking_lot::Mutex;
 
 /// The waiters for the next round, by key. A key is present while its rounds run.
 pub(super) struct Rounds<K, W>(Mutex<BTreeMap<K, Vec<W>>>);
@@ -17,7 +18,7 @@ impl<K, W> Default for Rounds<K, W> {
 impl<K: Ord, W> Rounds<K, W> {
     /// Joins a round that has not begun. Returns whether the caller has to start the rounds.
     pub(super) fn join(&self, key: K, waiter: W) -> bool {
-        let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut rounds = self.0.lock();
         let is_running = rounds.contains_key(&key);
         rounds.entry(key).or_default().push(waiter);
         !is_running
@@ -25,7 +26,7 @@ impl<K: Ord, W> Rounds<K, W> {
 
     /// Begins a round for the first `limit` waiters. If there are no waiters, the rounds end.
     pub(super) fn begin(&self, key: K, limit: usize) -> Vec<W> {
-        let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut rounds = self.0.lock();
         match rounds.get_mut(&key).filter(|waiting| !waiting.is_empty()) {
             Some(waiting) => waiting.drain(..limit.min(waiting.len())).collect(),
             None => rounds.remove(&key).unwrap_or_default(),

@@ -1,6 +1,5 @@
 //! Routes a request to a group's likely leader, and classifies the result.
 
-use std::sync::PoisonError;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -26,12 +25,7 @@ impl<C: GroupTypes> Requests<C> {
     /// The node to try: the last leader hint, else the leader known to local replicas, else each member in rotation.
     pub(super) fn likely_leader(&self, group: GroupId, attempt: usize) -> Option<ReplicaPlace> {
         let health = self.peers.health().clone();
-        let hint = self
-            .leader_hints
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .get(&group)
-            .copied();
+        let hint = self.leader_hints.lock().get(&group).copied();
         let known_leader = hint
             .or_else(|| self.replicas.known_leader(group))
             .filter(|place| !health.is_bad(*place));
@@ -61,7 +55,7 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     pub(super) fn set_hint(&self, group: GroupId, leader: Option<ReplicaPlace>) {
-        let mut hints = self.leader_hints.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut hints = self.leader_hints.lock();
         match leader {
             Some(place) => hints.insert(group, place),
             None => hints.remove(&group),

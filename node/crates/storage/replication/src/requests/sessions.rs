@@ -7,9 +7,10 @@
 //! - `acked_below` is the lowest counter in flight. A request that may still be retried never has a lower counter.
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use mail_model::{GroupId, NodeId};
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::types::{Incarnation, RequestId};
 
@@ -44,7 +45,7 @@ impl ClientSession {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     pub(crate) fn is_open(&self) -> bool {
@@ -140,7 +141,7 @@ impl ClientSessions {
     }
 
     pub(crate) fn for_group(&self, group: GroupId) -> Arc<ClientSession> {
-        let mut sessions = self.sessions.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sessions = self.sessions.lock();
         let new_session = || Arc::new(ClientSession::new(self.node, self.incarnation));
         sessions.entry(group).or_insert_with(new_session).clone()
     }

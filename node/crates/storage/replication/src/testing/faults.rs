@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::future::{pending, ready};
-use std::sync::Mutex;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex};
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use super::lock;

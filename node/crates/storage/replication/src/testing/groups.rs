@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 use std::future::ready;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex};
+use parking_lot::{Mutex, MutexGuard};
 use shelf::StateView;
 use tokio::sync::mpsc::Sender;
 

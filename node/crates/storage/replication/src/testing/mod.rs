@@ -10,7 +10,7 @@ mod faults;
 mod groups;
 mod replica;
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use parking_lot::{Mutex, MutexGuard};
 
 pub use faults::{Counts, Fault, FaultyGroups};
 pub use groups::MemoryGroups;
@@ -18,5 +18,5 @@ pub use replica::{Effects, Entry, MemoryReplica};
 
 /// Ignores poison, so that a failed assertion causes no second panic.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }

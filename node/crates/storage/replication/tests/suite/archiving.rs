@@ -91,7 +91,7 @@ async fn piece_is_lost_only_if_every_replica_reports_it_lost() {
     let pieces = [rig.write(12).await[0]];
     let state = reader.snapshot().await.expect("read").expect("founded");
     (0..2).for_each(|replica| rig.damage(replica, pieces[0]));
-    let partitioned_nodes = || rig.wires.partitioned.lock().expect("not poisoned");
+    let partitioned_nodes = || rig.wires.partitioned.lock();
     partitioned_nodes().insert(rig.homes[2].place.node);
     let (base_result, log_result) = tokio::join!(
         reader.blobs(&state, &pieces),

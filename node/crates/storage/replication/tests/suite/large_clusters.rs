@@ -1,11 +1,12 @@
 //! Tests of a node in a cluster with thousands of groups.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use parking_lot::Mutex;
 use replication::limits::{GROUPS_PER_FRAME_MAX, LONG_POLLS_MAX};
 use replication::{
     BoxFuture, Class, GROUP_TOPIC, GroupClient, GroupPlan, Incarnation, ReplicaPlace, ReplicaSpec, Replicator,
@@ -21,7 +22,7 @@ struct SilentPeer(Mutex<Vec<Class>>);
 
 impl SilentPeer {
     fn calls(&self, class: Class) -> usize {
-        let calls = self.0.lock().expect("not poisoned");
+        let calls = self.0.lock();
         calls.iter().filter(|other| **other == class).count()
     }
 }
@@ -34,7 +35,7 @@ impl Transport for SilentPeer {
         _: Bytes,
         within: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
-        self.0.lock().expect("not poisoned").push(class);
+        self.0.lock().push(class);
         Box::pin(async move {
             tokio::time::sleep(within).await;
             Err(TransportError::Unreachable(to))

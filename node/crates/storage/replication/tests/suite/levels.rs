@@ -100,7 +100,7 @@ async fn check_older_version_gets_no_data(has_log: bool) {
     rig.write(1).await;
     let (node, (others, old)) = (NodeId([REPLICAS; 16]), rig.homes.split_at(2));
     let old = &old[0];
-    rig.wires.partitioned.lock().expect("not poisoned").insert(node);
+    rig.wires.partitioned.lock().insert(node);
     assert_eq!(raise_level(others, 1).await, Ok(Level(1)));
     if !has_log {
         for number in 0..PIECES {
@@ -111,7 +111,7 @@ async fn check_older_version_gets_no_data(has_log: bool) {
             |(id, home): (u64, &ReplicaHost)| home.count_keys(ReplicaId(id), shelf::Column::Log) < PIECES.into();
         eventually(|| (1..).zip(others).all(is_purged)).await;
     }
-    rig.wires.partitioned.lock().expect("not poisoned").clear();
+    rig.wires.partitioned.lock().clear();
     assert_eq!(old.replicator.wait_for_unsupported_level().await.level, Level(1));
     assert_eq!(applied_level(&others[0], command_requiring_level(1)).await, Level(1));
     assert_eq!(old.replicator.level(GROUP), Level(0));

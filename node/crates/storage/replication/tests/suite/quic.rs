@@ -478,7 +478,7 @@ async fn request_reported_as_unreachable_is_never_handled() {
             b.node.transport.close(Duration::from_millis(20)).await;
         }
         b.kill().await;
-        handled_numbers.extend(round_numbers.lock().expect("no panic").drain());
+        handled_numbers.extend(round_numbers.lock().drain());
         b = KillableNode::start(&ca, 2, address);
     }
     b.node.wait_for_requests(50).await;
@@ -489,7 +489,7 @@ async fn request_reported_as_unreachable_is_never_handled() {
     for caller in callers {
         outcomes.extend(caller.await.expect("no panic"));
     }
-    handled_numbers.extend(b.node.handled_numbers().lock().expect("no panic").drain());
+    handled_numbers.extend(b.node.handled_numbers().lock().drain());
     for (number, outcome) in outcomes {
         match outcome {
             Ok(_) => {

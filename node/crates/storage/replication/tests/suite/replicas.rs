@@ -461,7 +461,7 @@ async fn entries_for_a_remote_replica_or_from_a_retired_one_are_refused() {
     rig.write(1).await;
     let (leader, home) = rig.leader();
     let from = home.place.node;
-    let frame = rig.wires.last_frames.lock().expect("not poisoned")[&from].clone();
+    let frame = rig.wires.last_frames.lock()[&from].clone();
     // The frame was addressed to another replica.
     let answer = home.replicator.handle(from, frame.clone()).await;
     assert!(reply_contains(&answer, "does not run here"), "{answer:?}");

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
+use parking_lot::Mutex;
 use replication::piece::{self, PiecePosition};
 use replication::{
     AppliedAt, BoxFuture, Class, Command, DirectoryRetiredReplicas, GroupClient, GroupPlan, Handler, Incarnation,
@@ -91,7 +92,7 @@ impl Transport for TestTransport {
         within: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
-            let partitioned = self.1.partitioned.lock().expect("not poisoned").clone();
+            let partitioned = self.1.partitioned.lock().clone();
             if partitioned.contains(&self.0) || partitioned.contains(&to) {
                 return Err(TransportError::Unreachable(to));
             }
@@ -109,7 +110,7 @@ impl Transport for TestTransport {
             let node = self.1.nodes.get().and_then(|nodes| nodes.get(&to));
             let node = node.ok_or(TransportError::Unreachable(to))?;
             if class == Class::Log {
-                let mut frames = self.1.last_frames.lock().expect("not poisoned");
+                let mut frames = self.1.last_frames.lock();
                 frames.insert(self.0, request.clone());
             }
             let request_bytes = request.len();
@@ -117,7 +118,7 @@ impl Transport for TestTransport {
             let reply = reply.map_err(|_| TransportError::NoReply(to, "it takes too long".to_owned()))?;
             self.1.bytes.fetch_add(request_bytes + reply.len(), Ordering::Relaxed);
             if class == Class::Bulk {
-                let mut bulk_bytes = self.1.bulk_bytes.lock().expect("not poisoned");
+                let mut bulk_bytes = self.1.bulk_bytes.lock();
                 *bulk_bytes.entry([self.0.min(to), self.0.max(to)]).or_default() += request_bytes + reply.len();
             }
             Ok(reply)

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use parking_lot::Mutex;
 use placement::{SiteRole, SiteRoles};
 use replication::{
     BoxFuture, Class, GroupClient, GroupPlan, Handler, Incarnation, MemberProgress, RecoveryError, ReplicaPlace,
@@ -31,7 +32,7 @@ struct Link(NodeId, Network);
 
 impl Transport for Link {
     fn call(&self, to: NodeId, _: Class, request: Bytes, _: Duration) -> BoxFuture<'_, Result<Bytes, TransportError>> {
-        let nodes = self.1.lock().expect("not poisoned");
+        let nodes = self.1.lock();
         let node = nodes.get(&to).filter(|_| nodes.contains_key(&self.0)).cloned();
         Box::pin(async move {
             let node = node.ok_or(TransportError::Unreachable(to))?;
@@ -46,7 +47,7 @@ struct MemoryStore(Mutex<Option<Vec<u8>>>);
 
 impl SiteGuardStore for MemoryStore {
     fn save(&self, record: Vec<u8>) -> BoxFuture<'_, io::Result<()>> {
-        *self.0.lock().expect("not poisoned") = Some(record);
+        *self.0.lock() = Some(record);
         Box::pin(std::future::ready(Ok(())))
     }
 }
@@ -113,7 +114,7 @@ impl Machine {
             clock: Arc::new(SystemClock),
             max_level: Level::MAX_SUPPORTED,
         });
-        let saved = self.store.0.lock().expect("not poisoned").clone();
+        let saved = self.store.0.lock().clone();
         let restored = node.restore_site_guard(self.store.clone(), saved, SiteLayout::default());
         restored.expect("readable");
         node.connect(Arc::new(Link(place.node, self.network.clone())));
@@ -126,12 +127,12 @@ impl Machine {
     }
 
     fn connect(&self, node: &Node) {
-        let mut nodes = self.network.lock().expect("not poisoned");
+        let mut nodes = self.network.lock();
         nodes.insert(place(self.number).node, node.clone());
     }
 
     fn disconnect(&self) {
-        let mut nodes = self.network.lock().expect("not poisoned");
+        let mut nodes = self.network.lock();
         nodes.remove(&place(self.number).node);
     }
 

@@ -53,11 +53,7 @@ async fn recovery_point_of_an_idle_group_advances_only_while_the_primary_answers
     assert!(rig.replicator().standby_has(GROUP, Token(index.0), WAIT_TIMEOUT).await);
     assert!(!rig.replicator().standby_has(GROUP, Token(u64::MAX), WAIT_TIMEOUT).await);
 
-    rig.wires
-        .partitioned
-        .lock()
-        .expect("not poisoned")
-        .insert(standby.place.node);
+    rig.wires.partitioned.lock().insert(standby.place.node);
     tokio::time::sleep(Duration::from_millis(10)).await;
     let cut_ms = SystemClock.now_ms();
     tokio::time::sleep(Duration::from_millis(1_100)).await;
@@ -111,7 +107,7 @@ async fn new_replica_takes_the_bodies_from_its_own_site() {
     let far = site("b", SiteRole::Active, false);
     set_sites(&rig, [site("a", SiteRole::Active, false), far.clone(), far]);
     rig.replace_replica(ReplicaId(3), ReplicaId(4)).await;
-    let bytes = rig.wires.bulk_bytes.lock().expect("not poisoned").clone();
+    let bytes = rig.wires.bulk_bytes.lock().clone();
     let between_sites = bytes.get(&[rig.homes[0].place.node, rig.homes[2].place.node]);
     assert!(between_sites.is_none_or(|bytes| *bytes < PIECE_SIZE), "{bytes:?}");
     stop(&rig).await;

@@ -1,10 +1,11 @@
 //! Tests of the committer and the I/O threads, on an engine that can block, count and record calls.
 
-use std::sync::{Arc, Condvar, Mutex, mpsc};
+use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LevelMark, LogIndex, ReplicaId};
+use parking_lot::{Condvar, Mutex};
 use shelf::{
     Batch, BatchOp, Column, Completion, Engine, EngineSnapshot, ErrorClass, LogEntry, MemDisk, MemEngine, ReplicaStore,
     Shelf, ShelfError, ShelfLabel, StateTxn,
@@ -29,12 +30,12 @@ struct GatedEngine {
 
 impl GatedEngine {
     fn change(&self, change: impl FnOnce(&mut GateState)) {
-        change(&mut self.seen.lock().expect("not poisoned"));
+        change(&mut self.seen.lock());
         self.changed.notify_all();
     }
 
     fn wait(&self, condition: impl Fn(&GateState) -> bool) {
-        let state = self.seen.lock().expect("not poisoned");
+        let state = self.seen.lock();
         drop(
             self.changed
                 .wait_while(state, |state| !condition(state))
@@ -44,7 +45,7 @@ impl GatedEngine {
 
     /// Counts only blocked calls: other calls return before a test could observe them.
     fn pass_gate(&self, is_held: impl Fn(&GateState) -> bool) {
-        if !is_held(&self.seen.lock().expect("not poisoned")) {
+        if !is_held(&self.seen.lock()) {
             return;
         }
         self.change(|seen| seen.blocked_calls += 1);

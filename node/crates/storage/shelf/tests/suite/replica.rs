@@ -1,10 +1,11 @@
 //! Tests of a replica's log, vote, state and blobs, on a simulated shelf where the test controls syncs.
 
 use std::ops::ControlFlow;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
+use parking_lot::Mutex;
 use shelf::{
     Batch, Completion, Crash, ErrorClass, KeyRange, LogEntry, MemDisk, MemFaults, ReplicaStore, Shelf, ShelfError,
     StateTxn,
@@ -19,20 +20,15 @@ struct CallbackResults(Arc<Mutex<Vec<NamedResult>>>);
 impl CallbackResults {
     fn done(&self, name: &'static str) -> Completion {
         let results = self.0.clone();
-        Box::new(move |result| results.lock().expect("not poisoned").push((name, result)))
+        Box::new(move |result| results.lock().push((name, result)))
     }
 
     fn names(&self) -> Vec<&'static str> {
-        self.0
-            .lock()
-            .expect("not poisoned")
-            .iter()
-            .map(|(name, _)| *name)
-            .collect()
+        self.0.lock().iter().map(|(name, _)| *name).collect()
     }
 
     fn classes(&self) -> Vec<Option<ErrorClass>> {
-        let results = self.0.lock().expect("not poisoned");
+        let results = self.0.lock();
         results
             .iter()
             .map(|(_, result)| result.as_ref().err().map(ShelfError::class))

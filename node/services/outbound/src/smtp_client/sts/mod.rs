@@ -9,7 +9,6 @@ mod policy;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::{fs, io};
 
 use anyhow::Context;
@@ -19,6 +18,7 @@ use mail_model::Domain;
 use membership::keys::write_private;
 use net::resolver::{LookupError, Resolver};
 use node_base::clock::now_ms;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
@@ -190,7 +190,7 @@ impl Policies {
     }
 
     fn cache(&self) -> MutexGuard<'_, PolicyMap> {
-        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
+        self.cache.lock()
     }
 }
 

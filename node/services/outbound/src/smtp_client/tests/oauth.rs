@@ -40,8 +40,8 @@ impl Provider {
             received_forms.clone(),
         );
         let answer = move |form: String| {
-            forms.lock().unwrap().push(form);
-            let answer = answers.lock().unwrap().pop_front().unwrap();
+            forms.lock().push(form);
+            let answer = answers.lock().pop_front().unwrap();
             let status = if answer.contains("error") {
                 StatusCode::BAD_REQUEST
             } else {
@@ -70,12 +70,12 @@ impl Provider {
 
     /// Sends a message while the smarthost accepts only this token.
     async fn send_with(&self, token: &str) -> String {
-        *self.server.tokens.lock().unwrap() = vec![token.to_owned()];
+        *self.server.tokens.lock() = vec![token.to_owned()];
         send_one(&self.client).await
     }
 
     fn token_requests(&self) -> Vec<String> {
-        self.received_forms.lock().unwrap().clone()
+        self.received_forms.lock().clone()
     }
 }
 

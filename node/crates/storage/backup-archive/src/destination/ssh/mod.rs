@@ -9,10 +9,10 @@ pub(super) mod wire;
 
 use std::io;
 use std::ops::Range;
-use std::sync::{Mutex, PoisonError};
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use tokio::time::timeout;
 
 pub(super) use self::connection::Link;
@@ -52,7 +52,7 @@ impl Ssh {
     }
 
     fn connection(&self) -> SshConnection {
-        let mut cached = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut cached = self.connection.lock();
         let connection = cached.take().filter(|connection| !connection.should_reconnect());
         let connection = connection.unwrap_or_else(|| SshConnection::start((self.dial)(), self.address.dir.clone()));
         cached.insert(connection).clone()

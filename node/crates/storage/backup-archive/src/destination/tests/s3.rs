@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
-use std::sync::Mutex;
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
@@ -15,6 +14,7 @@ use hyper::service::service_fn;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
 use object_store::signer::Url;
+use parking_lot::Mutex;
 use tokio::net::TcpListener;
 
 use super::*;
@@ -129,7 +129,7 @@ async fn server() -> (Credential, Arc<Mutex<Bucket>>) {
         let (bucket, (head, body)) = (served.clone(), request.into_parts());
         async move {
             let body = body.collect().await.unwrap().to_bytes();
-            Ok::<_, Infallible>(bucket.lock().unwrap().respond(&head, body))
+            Ok::<_, Infallible>(bucket.lock().respond(&head, body))
         }
     });
     tokio::spawn(async move {
@@ -149,30 +149,30 @@ async fn bucket_conforms_with_and_without_a_prefix() {
     let (credential, bucket) = server().await;
     assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
     let others = ["site/mail/", "site/mailx"].map(|key| (key.to_owned(), Bytes::new()));
-    bucket.lock().unwrap().files.extend(others);
+    bucket.lock().files.extend(others);
     assert_conforms(&*connect_to("s3://bucket/site/mail", &credential).unwrap()).await;
 }
 
 #[tokio::test]
 async fn bucket_with_object_lock_accepts_every_write() {
     let (credential, bucket) = server().await;
-    bucket.lock().unwrap().has_lock = true;
+    bucket.lock().has_lock = true;
     assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
 }
 
 #[tokio::test]
 async fn checksums_are_omitted_if_the_server_rejects_them() {
     let (credential, bucket) = server().await;
-    bucket.lock().unwrap().refused_checksums = Some(0);
+    bucket.lock().refused_checksums = Some(0);
     assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
-    assert_eq!(bucket.lock().unwrap().refused_checksums, Some(1));
+    assert_eq!(bucket.lock().refused_checksums, Some(1));
 }
 
 #[tokio::test]
 async fn missing_support_for_conditional_writes_is_detected() {
     let replaces_files = async |conditions| {
         let (credential, bucket) = server().await;
-        bucket.lock().unwrap().conditions = conditions;
+        bucket.lock().conditions = conditions;
         let label = Label {
             cluster: mail_model::ClusterId([1; 16]),
             key: KeyId(1),
@@ -200,11 +200,11 @@ async fn missing_support_for_conditional_writes_is_detected() {
 async fn error_responses_are_classified_and_temporary_ones_retried() {
     let (credential, bucket) = server().await;
     let destination = connect_to("s3://bucket", &credential).unwrap();
-    let refuse = |status, code| bucket.lock().unwrap().refusals.push_back((status, code));
+    let refuse = |status, code| bucket.lock().refusals.push_back((status, code));
     refuse(409, "ConditionalRequestConflict");
     refuse(503, "SlowDown");
     write_label(&*destination).await;
-    assert_eq!(bucket.lock().unwrap().files.len(), 1);
+    assert_eq!(bucket.lock().files.len(), 1);
     for (status, code, expected_kind) in [
         (404, "NoSuchBucket", DestinationErrorKind::Other),
         (403, "AccessDenied", DestinationErrorKind::Denied),

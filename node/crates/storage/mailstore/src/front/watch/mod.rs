@@ -11,9 +11,10 @@
 mod differences;
 mod tracker;
 
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 
 use mail_model::{EntryName, MailboxId, MailboxName, ModSeq};
+use parking_lot::Mutex;
 use tokio::sync::{Mutex as AsyncMutex, MutexGuard};
 use tokio::time::timeout;
 
@@ -65,7 +66,7 @@ pub(super) struct Trackers(Mutex<[Weak<SharedTracker>; 2]>);
 
 impl Trackers {
     fn get(&self, with_metadata: bool) -> Arc<SharedTracker> {
-        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slots = self.0.lock();
         let slot = &mut slots[usize::from(with_metadata)];
         let tracker = slot.upgrade().unwrap_or_default();
         *slot = Arc::downgrade(&tracker);

@@ -8,10 +8,11 @@ pub(super) mod table;
 mod transfers;
 mod views;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use mail_model::{FlagSet, Grantee, MailboxId, Rights, SystemFlags, Uid};
+use parking_lot::Mutex;
 
 use crate::actor::Actor;
 use crate::codec;
@@ -53,7 +54,7 @@ struct Share(Mutex<Actor>);
 
 impl ActorSource for Share {
     fn actor(&self) -> BoxFuture<'_, Result<Actor, StoreError>> {
-        let actor = self.0.lock().unwrap().clone();
+        let actor = self.0.lock().clone();
         Box::pin(std::future::ready(Ok(actor)))
     }
 }
@@ -86,7 +87,7 @@ impl Scene {
     }
 
     fn set_actor(&self, actor: Actor) {
-        *self.share.0.lock().unwrap() = actor;
+        *self.share.0.lock() = actor;
     }
 
     async fn grant(&self, collection: impl Into<Collection>, letters: &str) {

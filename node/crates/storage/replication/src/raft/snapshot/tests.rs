@@ -1,12 +1,13 @@
 //! Complete transfers between two in-memory disks, and helpers shared with the single-step tests.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
 use openraft::network::{RPCOption, RaftNetworkFactory};
+use parking_lot::Mutex;
 use shelf::{Column, Crash, LogEntry, MemDisk, ReplicaStore, Shelf, ShelfError, StateTxn, StateView, piece};
 
 use super::send;
@@ -113,13 +114,13 @@ impl Receiver {
     }
 
     fn store(&self) -> ReplicaStore {
-        self.machine.lock().unwrap().store().clone()
+        self.machine.lock().store().clone()
     }
 
     fn cut_power(&self, crash: Crash) {
         self.disk.crash(crash);
         let shelf = Shelf::simulated(self.disk.open()).unwrap();
-        *self.machine.lock().unwrap() = machine(shelf.replica(REPLICA).unwrap(), BODIES);
+        *self.machine.lock() = machine(shelf.replica(REPLICA).unwrap(), BODIES);
     }
 
     fn is_installed(&self) -> bool {
@@ -128,7 +129,7 @@ impl Receiver {
 
     fn answer(&self, row: RequestRow, frame_data: Bytes) -> Result<ReplyRow, super::SnapshotError> {
         (self.before)(self, self.steps.fetch_add(1, Ordering::Relaxed));
-        let machine = self.machine.lock().unwrap();
+        let machine = self.machine.lock();
         let RequestRow::SnapshotInstall { vote, last, .. } = row else {
             return Ok(machine.handle_snapshot_step(row, frame_data)?.0);
         };
@@ -223,11 +224,10 @@ async fn sender_pins_its_log_but_holds_no_view_while_sending_blobs() {
     let to = Receiver::new(move |_, _| {
         shared_observations
             .lock()
-            .unwrap()
             .push((disk.snapshot_count(), sending.transfers().is_sending()))
     });
     assert!(to.receive_from(&from).await && !from.transfers().is_sending());
-    let observations = observations.lock().unwrap();
+    let observations = observations.lock();
     assert_eq!(
         observations[..],
         [(1, false), (0, true), (0, true), (0, true), (0, true)]

@@ -1,6 +1,6 @@
 //! A follower's view of its leader. `raft/commit_index.rs` has the rules for accepting a commit index.
 
-use std::sync::{Arc, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
@@ -8,6 +8,7 @@ use mail_model::LogIndex;
 use openraft::Instant;
 use openraft::raft::AppendEntriesRequest;
 use openraft::type_config::TypeConfigExt;
+use parking_lot::MutexGuard;
 
 use super::Replica;
 use crate::api::Token;
@@ -18,11 +19,11 @@ use crate::types::{GroupTypes, InstantOf, LogId, Vote};
 
 impl<C: GroupTypes> Replica<C> {
     pub(super) fn last_leader_contact(&self) -> MutexGuard<'_, Option<InstantOf<C>>> {
-        self.last_leader_contact.lock().unwrap_or_else(PoisonError::into_inner)
+        self.last_leader_contact.lock()
     }
 
     pub(super) fn commit_tracker(&self) -> MutexGuard<'_, CommitTracker> {
-        self.commit_tracker.lock().unwrap_or_else(PoisonError::into_inner)
+        self.commit_tracker.lock()
     }
 
     /// Whether this replica has recently received a message from a leader.

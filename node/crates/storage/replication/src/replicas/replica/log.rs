@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 use std::sync::atomic::Ordering;
-use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
 
 use mail_model::LogIndex;
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
+use parking_lot::MutexGuard;
 use shelf::{ErrorClass, ShelfError};
 
 use super::{Replica, index_of};
@@ -95,7 +95,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     fn last_free_check(&self) -> MutexGuard<'_, FreeCheck<C>> {
-        self.last_free_check.lock().unwrap_or_else(PoisonError::into_inner)
+        self.last_free_check.lock()
     }
 
     /// Purges the log up to `upto`, which must be applied.

@@ -24,8 +24,8 @@ mod quiescence;
 mod reads;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId, Votes};
@@ -33,6 +33,7 @@ use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{ClientWriteError, Fatal, InitializeError, RaftError};
 use openraft::raft::{Precondition, Raft};
 use openraft::{ChangeMembers, Config, RaftMetrics, RaftState, ServerState, SnapshotPolicy};
+use parking_lot::{Mutex, MutexGuard};
 use shelf::ShelfError;
 use tokio::sync::oneshot;
 
@@ -198,7 +199,7 @@ impl<C: GroupTypes> Replica<C> {
 
     /// The running comparison of the group's members, if this replica has started one as leader.
     pub(crate) fn running_comparison(&self) -> MutexGuard<'_, Option<(LogIndex, MemberList)>> {
-        self.running_comparison.lock().unwrap_or_else(PoisonError::into_inner)
+        self.running_comparison.lock()
     }
 
     pub(crate) fn feeds(&self) -> &FeedHub {
@@ -311,7 +312,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     fn proofs(&self) -> MutexGuard<'_, Proofs> {
-        self.proofs.lock().unwrap_or_else(PoisonError::into_inner)
+        self.proofs.lock()
     }
 
     /// Records where a voter's log ended, in answer to a question sent at `asked_ms`.

@@ -14,13 +14,13 @@
 //! - A failed learner at the standby does not count as a member. Some groups with voters at several sites stay awake.
 //! - openraft refuses writes when no majority has answered for two seconds, so every write wakes the group first.
 
-use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
 
 use mail_model::{Level, ReplicaId};
 use openraft::async_runtime::WatchReceiver;
 use openraft::type_config::TypeConfigExt;
 use openraft::{Instant, ReadPolicy};
+use parking_lot::MutexGuard;
 
 use super::Replica;
 use crate::limits::{
@@ -64,7 +64,7 @@ impl Quiescence {
 
 impl<C: GroupTypes> Replica<C> {
     pub(super) fn quiescence(&self) -> MutexGuard<'_, Quiescence> {
-        self.quiescence.lock().unwrap_or_else(PoisonError::into_inner)
+        self.quiescence.lock()
     }
 
     /// Counts a heartbeat tick of this leader. Returns its last entry if the group is quiescent, whatever the members `absent` have.

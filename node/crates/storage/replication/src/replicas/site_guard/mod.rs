@@ -12,7 +12,7 @@ mod state;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -20,6 +20,7 @@ use futures::future::join_all;
 use mail_model::{LogIndex, NodeId, ReplicaId};
 use openraft::EntryPayload;
 use openraft::type_config::TypeConfigExt;
+use parking_lot::{Mutex, MutexGuard};
 use placement::SiteRole;
 use shelf::ShelfError;
 
@@ -77,7 +78,7 @@ pub(crate) struct SiteGuard {
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }
 
 impl SiteGuard {

@@ -2,12 +2,13 @@
 
 use std::collections::HashSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use mail_model::NodeId;
+use parking_lot::Mutex;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{Connection, Endpoint};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, date_time_ymd};
@@ -170,7 +171,7 @@ impl Handler for ScriptedHandler {
                 // Record the number that follows.
                 Some(b'n') => {
                     let number: [u8; 4] = request[1..5].try_into().expect("a number");
-                    self.seen.lock().expect("no panic").insert(u32::from_be_bytes(number));
+                    self.seen.lock().insert(u32::from_be_bytes(number));
                     request
                 }
                 // Hang.
