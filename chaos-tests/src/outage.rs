@@ -170,10 +170,7 @@ impl Meter {
     fn wait_for_recovery(&self) -> Result<Duration, String> {
         let state = self.state();
         let is_pending = |state: &mut State| state.client_error.is_none() && state.waits.contains(&None);
-        let (mut state, _) = self
-            .changed
-            .wait_timeout_while(state, WAIT_TIMEOUT, is_pending)
-            .expect("the lock is not poisoned");
+        self.changed.wait_while_for(&mut state, is_pending, WAIT_TIMEOUT);
         state.injection = None;
         match (
             &state.client_error,

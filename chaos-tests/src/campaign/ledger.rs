@@ -132,7 +132,7 @@ impl Ledger {
 
     /// Takes the lock for changing an account's messages. Returns `None` if another client holds it.
     pub(super) fn try_lock_account(&self, account: u32) -> Option<MutexGuard<'_, ()>> {
-        self.account_locks[account as usize - 1].try_lock().ok()
+        self.account_locks[account as usize - 1].try_lock()
     }
 
     /// Records that a message is about to be sent to an account.

@@ -100,15 +100,12 @@ impl Shared {
                 return Err(Errno::EIO);
             }
             if !is_over {
-                gate = match remaining {
+                match remaining {
                     Some(remaining) => {
-                        self.changed
-                            .wait_timeout(gate, remaining)
-                            .expect("the lock is not poisoned")
-                            .0
+                        self.changed.wait_for(&mut gate, remaining);
                     }
-                    None => self.changed.wait(gate).expect("the lock is not poisoned"),
-                };
+                    None => self.changed.wait(&mut gate),
+                }
                 continue;
             }
             waited.push(wait.fault);

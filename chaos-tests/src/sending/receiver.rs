@@ -105,8 +105,8 @@ impl Shared {
     fn wait_until(&self, holds: impl Fn(&State) -> bool) -> bool {
         let waited = self
             .changed
-            .wait_timeout_while(self.lock(), WAIT_TIMEOUT, |state| !holds(state));
-        !waited.expect("the lock is not poisoned").1.timed_out()
+            .wait_while_for(&mut self.lock(), |state| !holds(state), WAIT_TIMEOUT);
+        !waited.timed_out()
     }
 
     fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {

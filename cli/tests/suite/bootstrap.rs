@@ -44,7 +44,7 @@ impl Fixture {
 
     fn bootstrapped() -> (Self, BootstrapPlan) {
         let site = Self::new();
-        let plan = site.prepare(&[]).unwrap().write();
+        let plan = site.prepare(&[]).unwrap().write().unwrap();
         (site, plan)
     }
 
@@ -363,7 +363,7 @@ fn i15_a_certificate_that_lacks_the_name_of_a_role_fails_the_check() {
 
     let mut after = Fixture::new();
     with_imap_name(&mut after);
-    after.prepare(&[]).unwrap().write();
+    after.prepare(&[]).unwrap().write().unwrap();
     check_as_own(&mut after).unwrap();
 }
 
@@ -372,7 +372,7 @@ fn only_the_recovery_key_decrypts_the_ca_key() {
     let site = Fixture::new();
     let planned_cluster = site.prepare(&[]).unwrap();
     let key_text = planned_cluster.recovery_key().to_string();
-    let plan = planned_cluster.write();
+    let plan = planned_cluster.write().unwrap();
     let key: bootstrap::RecoveryKey = key_text.parse().unwrap();
     let ca_key_der = key.open(plan.cluster, &plan.sealed_authority_key).unwrap();
     let signer = rcgen::KeyPair::try_from(ca_key_der.as_slice()).unwrap();
@@ -489,7 +489,7 @@ fn shared_state_dir_is_refused_and_an_empty_one_is_restricted() {
         "{error}"
     );
     fs::remove_file(site.path("n1/note")).unwrap();
-    site.prepare(&[]).unwrap().write();
+    site.prepare(&[]).unwrap().write().unwrap();
     assert_eq!(mode(&site.path("n1")), 0o700);
 }
 
@@ -515,7 +515,7 @@ fn files_of_remote_nodes_are_bundled() {
         .map(|(name, _)| name.to_string())
         .collect();
     assert_eq!(bundled, ["n2", "n3"]);
-    let plan = planned_cluster.write();
+    let plan = planned_cluster.write().unwrap();
     assert!(site.path("n1/founding.toml").is_file() && !site.path("n2").exists());
     assert_eq!(BootstrapPlan::load(&site.path("bundles/n2")).unwrap(), plan);
     assert_eq!(mode(&site.path("bundles/n2")), 0o700);
@@ -716,7 +716,7 @@ fn bare_directory_name_is_relative_to_the_current_directory() {
     let site = Fixture::new();
     let planned_cluster = site.prepare(&[]).unwrap();
     let key = planned_cluster.recovery_key().to_string();
-    planned_cluster.write();
+    planned_cluster.write().unwrap();
     issue(&site, &key, &["--admin", "ann", "--out", "new-admin"]).unwrap();
     assert!(site.dir.path().join("new-admin/admin.pem").is_file());
 }
@@ -726,7 +726,7 @@ fn i04_restored_node_keeps_its_identity() {
     let site = Fixture::new();
     let planned_cluster = site.prepare(&[]).unwrap();
     let key = planned_cluster.recovery_key().to_string();
-    let plan = planned_cluster.write();
+    let plan = planned_cluster.write().unwrap();
     let node = site.config.node("n2").unwrap();
     // The test has not reserved the ports in this cluster file, so the tool must not connect to them.
     let restore = ["node", "restore", "n2", "--new-shelf", "shelf2", "--accept-risk"];
@@ -771,7 +771,7 @@ fn reissued_certificates_identify_the_same_members() {
     let site = Fixture::new();
     let planned_cluster = site.prepare(&[]).unwrap();
     let recovery_key = planned_cluster.recovery_key().to_string();
-    let plan = planned_cluster.write();
+    let plan = planned_cluster.write().unwrap();
     for (args, name) in [
         (&["--node", "n2"][..], "node"),
         (&["--admin", "ann"], "admin"),

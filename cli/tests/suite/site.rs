@@ -50,7 +50,8 @@ impl Site {
         };
         bootstrap::prepare(&config, locations, None, SystemTime::now())
             .unwrap()
-            .write();
+            .write()
+            .unwrap();
         let ports = ports.into_iter().map(Some).collect();
         Self { dir, config, ports }
     }

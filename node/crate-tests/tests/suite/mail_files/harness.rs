@@ -77,7 +77,7 @@ pub(crate) struct Contents {
 
 impl Contents {
     pub(crate) fn of(folder: &Folder) -> Self {
-        let mut reader = folder.read();
+        let mut reader = folder.read().unwrap();
         let (mut messages, mut problems) = (Vec::new(), Vec::new());
         for item in reader.by_ref() {
             match item {

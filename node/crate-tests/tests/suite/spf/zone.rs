@@ -39,7 +39,7 @@ pub(crate) fn check(lines: &str, sender: Sender<'_>) -> (&'static str, Vec<Strin
         Err(Error::Temporary(())) => "temperror",
         Err(Error::Permanent { .. }) => "permerror",
     };
-    (name, zone.asked.into_inner().unwrap())
+    (name, zone.asked.into_inner())
 }
 
 impl Zone<'_> {

@@ -142,7 +142,7 @@ mod tests {
             openssl(&format!(
                 "req -x509 -nodes -subj /CN=a -out a.pem -keyout a.key -newkey {kind}"
             ));
-            let (chain, key) = CertificateFiles::named(dir.path(), "a").read();
+            let (chain, key) = CertificateFiles::named(dir.path(), "a").read().unwrap();
             let key = CertifiedKey::from_der(chain, key, &default_provider()).unwrap();
             let mut signed = sign(b"document", &key).unwrap();
             assert_eq!(verified(&signed).as_deref(), Some(b"document".as_slice()), "{kind}");

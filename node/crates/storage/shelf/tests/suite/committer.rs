@@ -35,12 +35,8 @@ impl GatedEngine {
     }
 
     fn wait(&self, condition: impl Fn(&GateState) -> bool) {
-        let state = self.seen.lock();
-        drop(
-            self.changed
-                .wait_while(state, |state| !condition(state))
-                .expect("not poisoned"),
-        );
+        self.changed
+            .wait_while(&mut self.seen.lock(), |state| !condition(state));
     }
 
     /// Counts only blocked calls: other calls return before a test could observe them.
