@@ -189,6 +189,7 @@ test-long: deps-test webmail
 DEBUG = $(CARGO_TARGET_DIR)/debug
 CHAOS = $(DEBUG)/chaos
 CLIENTS = chaos-tests/clients
+SCRIPTS = chaos-tests/scenarios
 # With FROM=COMMIT, $(BUILD_OLDER) builds the programs of that commit, and sets the shell variable `older` to their directory.
 BUILD_OLDER = $(if $(FROM),older=$$(.ci/older $(FROM)) && )
 
@@ -264,8 +265,8 @@ define routes.run
 $(CHAOS) routes
 python3 -m venv $(PARSEDMARC)
 $(PARSEDMARC)/bin/pip install --quiet parsedmarc==11.1.0
-/usr/bin/python3 -B $(CLIENTS)/reports_outgoing.py $(DEBUG) $(PARSEDMARC)/bin/parsedmarc
-/usr/bin/python3 -B $(CLIENTS)/features.py $(DEBUG) reports-incoming opendmarc
+/usr/bin/python3 -B $(SCRIPTS)/reports_outgoing.py $(DEBUG) $(PARSEDMARC)/bin/parsedmarc
+/usr/bin/python3 -B $(SCRIPTS)/features.py $(DEBUG) reports-incoming opendmarc
 endef
 
 SCENARIOS += beside-postfix
@@ -280,7 +281,7 @@ sign-in-test.help = sign in with Chromium, by a second factor, a passkey and Ope
 sign-in-test.build = build
 sign-in-test.packages = browser
 sign-in-test.root = yes
-sign-in-test.run = /usr/bin/python3 -B $(CLIENTS)/sign_in_browser.py $(DEBUG)
+sign-in-test.run = /usr/bin/python3 -B $(SCRIPTS)/sign_in_browser.py $(DEBUG)
 
 SCENARIOS += lists-test
 lists-test.help = post to a mailing list with members behind Postfix while nodes are killed, and verify DMARC for each kind of copy
@@ -289,9 +290,9 @@ lists-test.build = build
 lists-test.packages = lists
 lists-test.root = yes
 define lists-test.run
-python3 -B $(CLIENTS)/lists.py $(DEBUG) kills $(ROUNDS) $(SEED)
-/usr/bin/python3 -B $(CLIENTS)/lists_dmarc.py $(DEBUG)
-python3 -B $(CLIENTS)/lists.py $(DEBUG) dnsbl
+python3 -B $(SCRIPTS)/lists.py $(DEBUG) kills $(ROUNDS) $(SEED)
+/usr/bin/python3 -B $(SCRIPTS)/lists_dmarc.py $(DEBUG)
+python3 -B $(SCRIPTS)/lists.py $(DEBUG) dnsbl
 endef
 
 JMAP_LIBRARIES = $(CARGO_TARGET_DIR)/jmap-clients
@@ -305,8 +306,8 @@ python3 -m pip install --quiet --upgrade --target $(JMAP_LIBRARIES)/python jmapc
 npm install --silent --prefix $(JMAP_LIBRARIES) jmap-jam@0.13.1 eventsource@3
 cp $(CLIENTS)/jmap/with_jam.mjs $(JMAP_LIBRARIES)
 cargo build --locked --manifest-path $(CLIENTS)/jmap/with-crate/Cargo.toml --target-dir $(JMAP_LIBRARIES)
-$(if $(CORPUS),python3 -B $(CLIENTS)/cyrus.py)
-python3 -B $(CLIENTS)/jmap_clients.py $(DEBUG) $(JMAP_LIBRARIES) $(CORPUS)
+$(if $(CORPUS),env -C $(SCRIPTS) python3 -B -m peers.cyrus)
+python3 -B $(SCRIPTS)/jmap_clients.py $(DEBUG) $(JMAP_LIBRARIES) $(CORPUS)
 endef
 
 CALDAV_TESTER = $(CARGO_TARGET_DIR)/caldav-tester
@@ -317,10 +318,10 @@ carddav-clients.build = build
 carddav-clients.packages = carddav
 carddav-clients.root = yes
 define carddav-clients.run
-python3 -B $(CLIENTS)/carddav_clients.py $(DEBUG) $(SEED)
+python3 -B $(SCRIPTS)/carddav_clients.py $(DEBUG) $(SEED)
 python3 -m venv $(CALDAV_TESTER)
 $(CALDAV_TESTER)/bin/pip install --quiet caldav-server-tester==1.7.0 caldav==3.7.0 vobject==0.9.13
-$(CALDAV_TESTER)/bin/python -B $(CLIENTS)/caldav_cyrus.py $(DEBUG)
+$(CALDAV_TESTER)/bin/python -B $(SCRIPTS)/caldav_cyrus.py $(DEBUG)
 endef
 
 SCENARIOS += sharing-clients
@@ -329,7 +330,7 @@ sharing-clients.defaults = SEED=1
 sharing-clients.build = build
 sharing-clients.packages = sharing
 sharing-clients.root = yes
-sharing-clients.run = /usr/bin/python3 -B $(CLIENTS)/sharing_clients.py $(DEBUG) $(SEED)
+sharing-clients.run = /usr/bin/python3 -B $(SCRIPTS)/sharing_clients.py $(DEBUG) $(SEED)
 
 API_TOOLS = $(CARGO_TARGET_DIR)/api-tools
 SCENARIOS += api-test
@@ -340,7 +341,7 @@ api-test.root = yes
 define api-test.run
 python3 -m venv $(API_TOOLS)
 $(API_TOOLS)/bin/pip install --quiet 'schemathesis==4.32.*' 'openapi-spec-validator==0.9.*' 'openapi-python-client==0.29.*'
-python3 -B $(CLIENTS)/api.py $(DEBUG) $(API_TOOLS)/bin/python
+python3 -B $(SCRIPTS)/api.py $(DEBUG) $(API_TOOLS)/bin/python
 endef
 
 SCENARIOS += migration-campaign
@@ -348,35 +349,35 @@ migration-campaign.help = migrate from Dovecot while owners work and either side
 migration-campaign.defaults = SEED=1 RUNS=200
 migration-campaign.build = deps-test build
 migration-campaign.root = yes
-migration-campaign.run = python3 -B $(CLIENTS)/migration_campaign.py $(DEBUG) $(SEED) $(RUNS)
+migration-campaign.run = python3 -B $(SCRIPTS)/migration_campaign.py $(DEBUG) $(SEED) $(RUNS)
 
 SCENARIOS += import-rights
 import-rights.help = import random access control lists from Dovecot, and compare everybody's rights
 import-rights.defaults = SEED=1 FOLDERS=60
 import-rights.build = deps-test build
 import-rights.root = yes
-import-rights.run = python3 -B $(CLIENTS)/import_rights.py $(DEBUG) $(SEED) $(FOLDERS)
+import-rights.run = python3 -B $(SCRIPTS)/import_rights.py $(DEBUG) $(SEED) $(FOLDERS)
 
 SCENARIOS += mailman-test
 mailman-test.help = import a list from Mailman 3 and use it in Chromium; SCREENSHOTS=DIR saves pictures
 mailman-test.build = build
 mailman-test.packages = lists browser
 mailman-test.root = yes
-mailman-test.run = /usr/bin/python3 -B $(CLIENTS)/lists_browser.py $(DEBUG) $(SCREENSHOTS)
+mailman-test.run = /usr/bin/python3 -B $(SCRIPTS)/lists_browser.py $(DEBUG) $(SCREENSHOTS)
 
 SCENARIOS += active-directory
 active-directory.help = copy accounts from a Samba domain controller, through resets, locks and an outage
 active-directory.build = build
 active-directory.packages = samba
 active-directory.root = yes
-active-directory.run = python3 -B $(CLIENTS)/ldap_source.py $(DEBUG) samba
+active-directory.run = python3 -B $(SCRIPTS)/ldap_source.py $(DEBUG) samba
 
 SCENARIOS += unix-logins
 unix-logins.help = log in through PAM with sssd and with nslcd while a node is killed
 unix-logins.build = build
 unix-logins.packages = unix-logins
 unix-logins.root = yes
-unix-logins.run = python3 -B $(CLIENTS)/unix_logins.py $(DEBUG)
+unix-logins.run = python3 -B $(SCRIPTS)/unix_logins.py $(DEBUG)
 
 SCENARIOS += simulate
 simulate.help = simulate clusters under faults; ARGS=--moves moves accounts, ARGS="--scale 3,30,300" counts messages
@@ -389,7 +390,7 @@ restores.help = restore a cluster from copies of its archive with one bad file, 
 restores.defaults = SEED=1 RUNS=40
 restores.build = build
 restores.root = yes
-restores.run = python3 -B $(CLIENTS)/restore_campaign.py $(DEBUG) $(SEED) $(RUNS)
+restores.run = python3 -B $(SCRIPTS)/restore_campaign.py $(DEBUG) $(SEED) $(RUNS)
 
 SCENARIOS += imap-model
 imap-model.help = check IMAP sessions against a model, in the simulator; ARGS=--real kills real nodes instead
@@ -411,7 +412,7 @@ outages.packages = sites
 outages.root = yes
 define outages.run
 $(CHAOS) outages --harm $(HARM) --times $(TIMES)
-python3 -B $(CLIENTS)/sites_apart.py $(DEBUG) $(ARGS)
+python3 -B $(SCRIPTS)/sites_apart.py $(DEBUG) $(ARGS)
 endef
 
 SCENARIOS += balance
@@ -437,7 +438,7 @@ quickstart-test.packages = filters containers
 quickstart-test.root = yes
 define quickstart-test.run
 $(CHAOS) quickstart
-/usr/bin/python3 -B $(CLIENTS)/containers.py $(DEBUG)
+/usr/bin/python3 -B $(SCRIPTS)/containers.py $(DEBUG)
 endef
 
 SCENARIOS += accidents

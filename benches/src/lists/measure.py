@@ -22,13 +22,13 @@ import statistics
 import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "chaos-tests/clients"))
-from list_site import LIST, POSTFIX_PORT, Sink, Site
-from mailman3 import Mailman
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "chaos-tests/scenarios"))
+from peers.mailman3 import Mailman
 from rig.demo import ANN, BOB
 from rig.host import workplace
 from rig.mail import letter, subject_of
 from rig.wait import PATIENCE_S, until
+from support.list_site import LIST, POSTFIX_PORT, Sink, Site
 
 FRIEND = "friend@example.net"
 TEXT = "\r\n".join(["The samples have arrived, and the first results are in the usual place."] * 50)

@@ -4,7 +4,7 @@ import json
 import pathlib
 import sys
 
-import cyrus
+from peers import cyrus
 
 directory = pathlib.Path(sys.argv[1])
 cyrus.IMAP, cyrus.HTTP = int(sys.argv[2]), int(sys.argv[3])

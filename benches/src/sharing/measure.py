@@ -14,7 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "chaos-tests/clients"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "chaos-tests/scenarios"))
 from rig.demo import ANN, BASE_PORT, BOB, CID, PASSWORD, Demo
 from rig.imap_lines import LineClient, append_command
 from rig.mail import message

@@ -1,0 +1,1 @@
+"""Modules that configure and run other people's servers and mail clients."""
