@@ -160,15 +160,13 @@ impl Meter {
     /// A client's pause between two messages.
     fn pause(&self, client: usize) {
         let keeps_pausing = |state: &mut State| !state.is_awaiting_reply(client);
-        drop(
-            self.changed
-                .wait_timeout_while(self.state(), MESSAGE_INTERVAL, keeps_pausing),
-        );
+        self.changed
+            .wait_while_for(&mut self.state(), keeps_pausing, MESSAGE_INTERVAL);
     }
 
     /// Waits until all clients are answered, and returns the longest wait.
     fn wait_for_recovery(&self) -> Result<Duration, String> {
-        let state = self.state();
+        let mut state = self.state();
         let is_pending = |state: &mut State| state.client_error.is_none() && state.waits.contains(&None);
         self.changed.wait_while_for(&mut state, is_pending, WAIT_TIMEOUT);
         state.injection = None;

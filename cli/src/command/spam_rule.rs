@@ -141,9 +141,10 @@ fn show(global: &Global, client: &AdminClient, call: &ListRules) -> anyhow::Resu
             rule.pattern.into(),
             rule.hits.to_string().into(),
             time(rule.last_hit_ms).into(),
-            match rule.is_expired {
-                true => Tone::Faint.cell("expired"),
-                false => time(rule.expires_ms).into(),
+            if rule.is_expired {
+                Tone::Faint.cell("expired")
+            } else {
+                time(rule.expires_ms).into()
             },
             rule.author.into(),
             rule.comment.into(),

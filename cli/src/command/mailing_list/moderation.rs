@@ -58,9 +58,10 @@ pub(super) fn held(global: &Global, client: &AdminClient, list: &str) -> anyhow:
         vec![
             post.number.to_string().into(),
             output::time(post.held_ms).into(),
-            match post.is_proven {
-                true => author.into(),
-                false => Tone::Warning.cell(format!("{author} (unproven)")),
+            if post.is_proven {
+                author.into()
+            } else {
+                Tone::Warning.cell(format!("{author} (unproven)"))
             },
             output::bytes(post.bytes).into(),
             post.subject.as_str().into(),
