@@ -1,5 +1,5 @@
 //! The runtimes that groups run on. Generic code is compiled in every crate that calls it, and openraft is slow to compile. The
-//! code that starts openraft and answers other nodes is therefore called through non-generic functions, and compiled here once
+//! code that starts openraft and answers other nodes is therefore called through non-generic functions, and compiled once
 //! per runtime.
 
 use std::sync::Arc;
@@ -41,15 +41,14 @@ pub trait Runtime: GroupTypes {
 }
 
 macro_rules! compile_for {
-    ($types:ty) => {
-        // Inlining these into other crates would compile their generic code there.
+    ($types:ty, $inline:meta) => {
         impl Runtime for $types {
-            #[inline(never)]
+            #[$inline]
             fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes> {
                 Box::pin(node.handle_frame(from, frame))
             }
 
-            #[inline(never)]
+            #[$inline]
             fn start_replicas(
                 node: &Node<Self>,
                 starting: Vec<ReplicaSpec>,
@@ -57,17 +56,17 @@ macro_rules! compile_for {
                 Box::pin(node.replicas.start(starting))
             }
 
-            #[inline(never)]
+            #[$inline]
             fn restart_stopped(node: &Node<Self>, shelf: ShelfId) -> BoxFuture<'_, ()> {
                 Box::pin(node.replicas.restart_stopped(shelf))
             }
 
-            #[inline(never)]
+            #[$inline]
             fn watch_site_guard(node: &Node<Self>) -> BoxFuture<'static, ()> {
                 Box::pin(watch_site_guard(Arc::downgrade(&node.replicas)))
             }
 
-            #[inline(never)]
+            #[$inline]
             fn promote_replica<'n>(
                 node: &'n Node<Self>,
                 candidate: &'n Candidate,
@@ -76,7 +75,7 @@ macro_rules! compile_for {
                 Box::pin(node.groups.promote_replica(candidate, first_command))
             }
 
-            #[inline(never)]
+            #[$inline]
             fn recover_alone<'n>(
                 node: &'n Node<Self>,
                 survivor: &'n Survivor,
@@ -87,6 +86,8 @@ macro_rules! compile_for {
     };
 }
 
-compile_for!(TokioTypes);
+// Inlining these into other crates would compile their generic code there.
+compile_for!(TokioTypes, inline(never));
+// An inline function is compiled only where it is called, so only the simulator pays for this second copy of openraft.
 #[cfg(feature = "simulation")]
-compile_for!(SimTypes);
+compile_for!(SimTypes, inline);
