@@ -68,7 +68,7 @@ impl Policy {
     #[must_use]
     pub fn id(&self) -> String {
         let hash = digest(&SHA256, self.text().as_bytes());
-        Vec::from_iter(hash.as_ref()[..8].iter().map(|byte| format!("{byte:02x}"))).concat()
+        hex::encode(&hash.as_ref()[..8])
     }
 
     /// The TXT record at [`RECORD_LABEL`] (section 3.1).

@@ -1,6 +1,7 @@
 //! The table `[reports]`: DMARC aggregate reports (RFC 9990) and TLS reports (RFC 8460), from and to other sites.
 
 use mail_model::{Address, Domain};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::dns::is_within_zone;
 
@@ -25,12 +26,8 @@ pub struct ReportsConfig {
 /// The value of the tag `rua` that sends reports to `address`.
 #[must_use]
 pub fn report_uri(address: &Address) -> String {
-    let encode = |byte: u8| match byte {
-        b'.' | b'-' | b'_' | b'+' => char::from(byte).to_string(),
-        _ if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
-        _ => format!("%{byte:02X}"),
-    };
-    let local: String = address.local().bytes().map(encode).collect();
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'.').remove(b'-').remove(b'_').remove(b'+');
+    let local = utf8_percent_encode(address.local(), ESCAPED);
     format!("mailto:{local}@{}", address.domain())
 }
 

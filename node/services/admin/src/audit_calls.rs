@@ -13,7 +13,7 @@ use mail_model::{AccountId, Level};
 use serde_json::Value;
 
 use crate::CallContext;
-use crate::audit_log::{api_kind, hex};
+use crate::audit_log::api_kind;
 use crate::failure::{ApiError, address};
 use crate::limits::{
     AUDIT_ACCOUNTS_SHOWN_MAX, AUDIT_REPLY_BYTES_MAX, AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX,
@@ -164,7 +164,7 @@ async fn row(
         outcome: record
             .outcome
             .unwrap_or_else(|| FailureCode::OutcomeUnknown.name().to_owned()),
-        hash: hex(&summary.hash),
+        hash: hex::encode(*summary.hash),
     })
 }
 
@@ -173,7 +173,7 @@ pub(super) async fn status(node: CallContext, _: GetAuditStatus) -> Result<Audit
     Ok(AuditStatus {
         first: head.deleted + 1,
         last: head.last,
-        hash: hex(&head.hash),
+        hash: hex::encode(*head.hash),
         oldest_ms: head.oldest_ms,
         bytes: head.bytes,
         bytes_max: head.bytes_max,
@@ -186,9 +186,9 @@ pub(super) async fn verify(node: CallContext, call: VerifyAudit) -> Result<Audit
     let check = node.directory.verify_audit(call.after).await?;
     Ok(AuditVerification {
         first: check.after + 1,
-        previous_hash: hex(&check.previous_hash),
+        previous_hash: hex::encode(*check.previous_hash),
         last: check.last,
-        hash: hex(&check.hash),
+        hash: hex::encode(*check.hash),
         faults: check.faults,
         gaps: check.gaps,
         more: check.has_more,

@@ -16,9 +16,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use cluster_directory::{
-    AppendAudit, AuditBody, AuditHash, AuditHead, AuditItem, AuditKind, AuditRecord, Directory, Read,
-};
+use cluster_directory::{AppendAudit, AuditBody, AuditHead, AuditItem, AuditKind, AuditRecord, Directory, Read};
 use mail_model::{AccountId, Level};
 use net::budget::{Client, RateLimiter};
 use node_base::clock::now_ms;
@@ -240,10 +238,6 @@ impl AuditLog {
 pub fn rate_limit_key(name: &str) -> AccountId {
     let bytes = blake3::hash(name.as_bytes());
     AccountId(bytes.as_bytes().first_chunk().copied().map_or(0, u64::from_be_bytes))
-}
-
-pub(crate) fn hex(hash: &AuditHash) -> String {
-    blake3::Hash::from_bytes(**hash).to_hex().to_string()
 }
 
 pub(crate) fn api_kind(kind: AuditKind) -> admin_api::AuditKind {

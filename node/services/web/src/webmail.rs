@@ -25,6 +25,7 @@ use axum::http::{StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::get;
 use inspect::selftest::MISSING_FILE_HEADER;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use self::files::{Files, ICONS, JAVASCRIPT, SERVICE_WORKER};
 use self::manifest::{MANIFEST, manifest};
@@ -120,14 +121,14 @@ async fn page(State(client): State<Arc<Client>>, visitor: Visitor, request: Part
 
 fn sign_in_url(uri: &Uri) -> String {
     // The sign-in leads back only to a plain path, but a `mailto:` link or a search can have any text. The client decodes it.
-    let encode = |byte: u8| {
-        if byte.is_ascii_alphanumeric() || b"-_~%/=".contains(&byte) {
-            char::from(byte).to_string()
-        } else {
-            format!("%{byte:02X}")
-        }
-    };
-    match String::from_iter(uri.path().bytes().map(encode)).as_str() {
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC
+        .remove(b'-')
+        .remove(b'_')
+        .remove(b'~')
+        .remove(b'%')
+        .remove(b'/')
+        .remove(b'=');
+    match utf8_percent_encode(uri.path(), ESCAPED).to_string().as_str() {
         "/" => "/account/sign-in".to_owned(),
         path => format!("/account/sign-in?next={}", mailing_list::path_segment(path)),
     }

@@ -42,8 +42,7 @@ pub(super) fn proxy_addresses(cell: &str) -> Vec<(&str, bool)> {
 /// `csvde` writes a value that is not ASCII as `X'c3a4'`.
 pub(super) fn csvde_bytes(cell: &str) -> Option<Vec<u8>> {
     let digits = cell.strip_prefix("X'")?.strip_suffix('\'')?;
-    let pairs = (0..digits.len()).step_by(2).map(|start| digits.get(start..start + 2));
-    pairs.map(|pair| u8::from_str_radix(pair?, 16).ok()).collect()
+    hex::decode(digits).ok()
 }
 
 pub(super) fn csvde_text(cell: &str) -> String {

@@ -251,7 +251,7 @@ fn addresses(record: &Record) -> Result<Vec<String>, String> {
 
 fn uuid(record: &Record) -> Result<Option<String>, String> {
     match ldap_person::guid(record) {
-        Some(guid) => Ok(Some(guid.map(|byte| format!("{byte:02x}")).concat())),
+        Some(guid) => Ok(Some(hex::encode(guid))),
         None => record.text(&["entryuuid", "objectguid"]),
     }
 }

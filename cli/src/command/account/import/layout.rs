@@ -154,7 +154,7 @@ impl Layout {
                 cell.clear();
             } else if *column == Some(Column::Uuid) {
                 let guid = csvde_bytes(cell).and_then(|bytes| ldap_person::guid_in_text_order(&bytes));
-                *cell = guid.map_or(cell.clone(), |guid| guid.map(|byte| format!("{byte:02x}")).concat());
+                *cell = guid.map_or(cell.clone(), hex::encode);
             } else if *column == Some(Column::Teams) {
                 *cell = Vec::from_iter(cell.split(';').map(|group| group_name(csvde_text(group)))).join(";");
             } else {

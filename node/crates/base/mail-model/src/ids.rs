@@ -4,6 +4,7 @@
 //! usual dashed form in lower case, and parses back to the same id.
 
 use std::fmt;
+use std::ops::Range;
 use std::str::FromStr;
 
 use minicbor::{Decode, Encode};
@@ -122,43 +123,20 @@ impl fmt::Display for BlobId {
     }
 }
 
-/// Byte positions before which the text form has a dash.
-const DASHES: [usize; 4] = [4, 6, 8, 10];
+/// The bytes of each group of digits in the text form. Dashes separate the groups.
+const DIGIT_GROUPS: [Range<usize>; 5] = [0..4, 4..6, 6..8, 8..10, 10..16];
 
 fn write_dashed(bytes: &[u8; 16], f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    for (index, byte) in bytes.iter().enumerate() {
-        if DASHES.contains(&index) {
-            f.write_str("-")?;
-        }
-        write!(f, "{byte:02x}")?;
-    }
-    Ok(())
+    f.write_str(&DIGIT_GROUPS.map(|group| hex::encode(&bytes[group])).join("-"))
 }
 
 fn read_dashed(text: &str) -> Option<[u8; 16]> {
-    let text = text.as_bytes();
-    if text.len() != 36 {
-        return None;
-    }
     let mut bytes = [0; 16];
-    let mut text_offset = 0;
-    for (position, byte) in bytes.iter_mut().enumerate() {
-        if DASHES.contains(&position) {
-            if text[text_offset] != b'-' {
-                return None;
-            }
-            text_offset += 1;
-        }
-        *byte = hex_digit(text[text_offset])? << 4 | hex_digit(text[text_offset + 1])?;
-        text_offset += 2;
+    let mut digits = text.splitn(DIGIT_GROUPS.len(), '-');
+    for group in DIGIT_GROUPS {
+        hex::decode_to_slice(digits.next()?, &mut bytes[group]).ok()?;
     }
     Some(bytes)
-}
-
-fn hex_digit(digit: u8) -> Option<u8> {
-    char::from(digit)
-        .to_digit(16)
-        .and_then(|value| u8::try_from(value).ok())
 }
 
 #[cfg(test)]

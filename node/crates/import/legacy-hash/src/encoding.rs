@@ -17,13 +17,7 @@ pub(crate) fn count(digits: &str) -> Result<u32, InvalidHash> {
 }
 
 pub(crate) fn hex(text: &str) -> Result<Vec<u8>, InvalidHash> {
-    let digit = |byte: u8| char::from(byte).to_digit(16);
-    let byte = |pair: &[u8]| u8::try_from(digit(pair[0])? << 4 | digit(*pair.get(1)?)?).ok();
-    text.as_bytes()
-        .chunks(2)
-        .map(byte)
-        .collect::<Option<_>>()
-        .ok_or(Malformed)
+    hex::decode(text).map_err(|_| Malformed)
 }
 
 /// Decodes standard base64, with or without padding. passlib and OpenLDAP write `.` for `+`.

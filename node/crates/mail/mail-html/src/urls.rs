@@ -1,5 +1,6 @@
 //! Decides which URLs of links and images stay, and in which form.
 
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use url::Url;
 
 const ID_PREFIX: &str = "mail-";
@@ -38,15 +39,16 @@ pub(crate) fn image(text: &str) -> Option<String> {
 
 /// The source of an image, as a `url()` of CSS.
 pub(crate) fn css_image(text: &str) -> Option<String> {
-    let mut css = String::from("url(\"");
-    for byte in image(text)?.bytes() {
-        if byte.is_ascii_graphic() && !b"\"'\\()<>".contains(&byte) {
-            css.push(byte.into())
-        } else {
-            css.push_str(&format!("%{byte:02X}"))
-        }
-    }
-    Some(css + "\")")
+    const ESCAPED: &AsciiSet = &CONTROLS
+        .add(b' ')
+        .add(b'"')
+        .add(b'\'')
+        .add(b'\\')
+        .add(b'(')
+        .add(b')')
+        .add(b'<')
+        .add(b'>');
+    Some(format!("url(\"{}\")", utf8_percent_encode(&image(text)?, ESCAPED)))
 }
 
 fn absolute(text: &str) -> Option<Url> {

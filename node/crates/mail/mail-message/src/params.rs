@@ -5,6 +5,7 @@
 //! forbids them there.
 
 use minicbor::{Decode, Encode};
+use percent_encoding::percent_decode;
 
 use crate::budget::Budget;
 use crate::charset::decode_charset;
@@ -326,7 +327,7 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
             }
         }
         if is_encoded {
-            percent_decode(value, &mut bytes)
+            bytes.extend(percent_decode(value))
         } else {
             bytes.extend_from_slice(value)
         }
@@ -380,27 +381,6 @@ fn extended_name(param_name: &[u8], base: &str) -> Option<(u32, bool)> {
         .ok()
         .filter(|text| text.bytes().all(|byte| byte.is_ascii_digit()))?;
     Some((digits.parse().ok()?, is_encoded))
-}
-
-fn percent_decode(value: &[u8], out: &mut Vec<u8>) {
-    let mut rest = value;
-    while let Some((byte, after)) = rest.split_first() {
-        rest = after;
-        let high = after.first().copied().and_then(hex_digit);
-        let low = after.get(1).copied().and_then(hex_digit);
-        match (byte, high, low) {
-            (b'%', Some(high), Some(low)) => {
-                out.push(high << 4 | low);
-                rest = after.get(2..).unwrap_or_default();
-            }
-            _ => out.push(*byte),
-        }
-    }
-}
-
-/// Value of a hexadecimal digit.
-pub(crate) fn hex_digit(byte: u8) -> Option<u8> {
-    char::from(byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok())
 }
 
 #[cfg(test)]

@@ -2,7 +2,6 @@
 //! bytes outside its alphabet, and quoted-printable keeps an equals sign that starts no valid escape.
 
 use crate::limits::TRAILING_WHITESPACE_BYTES_MAX;
-use crate::params::hex_digit;
 
 /// The transfer encoding of a body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -141,6 +140,11 @@ impl TransferReader {
             }
         }
     }
+}
+
+/// Value of a hexadecimal digit.
+fn hex_digit(byte: u8) -> Option<u8> {
+    char::from(byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok())
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The addresses and URLs of a list, and the `List-*` fields that name them (RFC 2369, RFC 2919, RFC 5064, RFC 8058).
 
 use mail_model::{Address, ListAddress, ListRole, is_atom_byte};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::field::phrase;
 use crate::{ArchiveAccess, JoinPolicy, Settings, WhoMayPost};
@@ -91,14 +92,14 @@ impl Links {
 /// Percent-encodes text for the path of a URL.
 #[must_use]
 pub fn path_segment(text: &str) -> String {
-    let encode = |byte: u8| {
-        if byte.is_ascii_alphanumeric() || b"-._~@+".contains(&byte) {
-            char::from(byte).to_string()
-        } else {
-            format!("%{byte:02X}")
-        }
-    };
-    text.bytes().map(encode).collect()
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC
+        .remove(b'-')
+        .remove(b'.')
+        .remove(b'_')
+        .remove(b'~')
+        .remove(b'@')
+        .remove(b'+');
+    utf8_percent_encode(text, ESCAPED).to_string()
 }
 
 /// The id of a list, as Mailman forms it, so that people's filters keep working.

@@ -1,6 +1,7 @@
 //! Parses the mailto URI of a notification (RFC 6068), and encodes text for it.
 
 use mail_model::{Mailbox, TypedAddress};
+use percent_encoding::{percent_decode_str, percent_encode_byte};
 
 use crate::error::quoted;
 use crate::extension::Extension;
@@ -137,17 +138,11 @@ fn is_unreserved(letter: char) -> bool {
 }
 
 fn decode(text: &str) -> Result<String, String> {
-    let mut parts = text.split('%');
-    let mut bytes = Vec::from(parts.next().unwrap_or_default());
-    for part in parts {
-        let digits = part
-            .get(..2)
-            .filter(|digits| digits.bytes().all(|byte| byte.is_ascii_hexdigit()));
-        let byte = digits.and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        bytes.push(byte.ok_or("in a mailto URI, two hexadecimal digits must follow '%'; write %25 for '%' itself")?);
-        bytes.extend_from_slice(&part.as_bytes()[2..]);
+    let starts_with_digits = |rest: &str| rest.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
+    if !text.split('%').skip(1).all(starts_with_digits) {
+        return Err("in a mailto URI, two hexadecimal digits must follow '%'; write %25 for '%' itself".to_owned());
     }
-    Ok(octets::into_text(bytes))
+    Ok(octets::into_text(Vec::from_iter(percent_decode_str(text))))
 }
 
 /// `:encodeurl` (RFC 5435 6). A result over `bytes_max` is truncated, but not within an escape.
@@ -158,7 +153,7 @@ pub(crate) fn encode(bytes: &[u8], bytes_max: usize) -> String {
         if is_unreserved(letter) {
             encoded.push(letter);
         } else {
-            encoded += &format!("%{byte:02X}");
+            encoded += percent_encode_byte(*byte);
         }
         if encoded.len() > bytes_max {
             encoded.truncate(len_before);

@@ -1,9 +1,9 @@
 //! Parses and expands macros (RFC 7208 section 7).
 
-use std::fmt::Write;
 use std::net::IpAddr;
 
 use mail_model::DOMAIN_BYTES_MAX;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::Sender;
 
@@ -180,14 +180,6 @@ impl Values<'_> {
 
 /// Escapes all but the unreserved characters of RFC 3986.
 fn url_escaped(text: &str) -> String {
-    let mut escaped = String::new();
-    for byte in text.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
-            escaped.push(byte.into());
-        } else {
-            // Writing to a string cannot fail.
-            let _ = write!(escaped, "%{byte:02X}");
-        }
-    }
-    escaped
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+    utf8_percent_encode(text, ESCAPED).to_string()
 }

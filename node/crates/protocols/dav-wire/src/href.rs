@@ -1,6 +1,6 @@
 //! The paths in URLs (RFC 4918 8.3), and their percent-encoding (RFC 3986 2.1).
 
-use std::fmt::Write;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
 use crate::limits::DAV_HREF_BYTES_MAX;
 
@@ -24,33 +24,17 @@ pub fn path_segments(base: &str, href: &str) -> Option<Vec<String>> {
 /// The inverse of [`encode_segment`]. A `%` without two digits stands for itself.
 #[must_use]
 pub fn decode_segment(segment: &str) -> Option<String> {
-    let digit = |byte: u8| char::from(byte).to_digit(16).map(|value| value as u8);
-    let (mut bytes, mut rest) = (Vec::with_capacity(segment.len()), segment.as_bytes());
-    loop {
-        rest = match rest {
-            [] => return String::from_utf8(bytes).ok(),
-            [b'%', high, low, after @ ..] if let (Some(high), Some(low)) = (digit(*high), digit(*low)) => {
-                bytes.push(high << 4 | low);
-                after
-            }
-            [byte, after @ ..] => {
-                bytes.push(*byte);
-                after
-            }
-        };
-    }
+    percent_decode_str(segment).decode_utf8().ok().map(String::from)
 }
 
 /// Encodes one segment of a path. It keeps `@`, as vdirsyncer does: some clients encode a `%40` again.
 #[must_use]
 pub fn encode_segment(segment: &str) -> String {
-    let mut encoded = String::with_capacity(segment.len());
-    for byte in segment.bytes() {
-        if byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~' | b'@') {
-            encoded.push(byte.into());
-        } else {
-            write!(encoded, "%{byte:02X}").expect("a string takes any text");
-        }
-    }
-    encoded
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC
+        .remove(b'-')
+        .remove(b'.')
+        .remove(b'_')
+        .remove(b'~')
+        .remove(b'@');
+    utf8_percent_encode(segment, ESCAPED).to_string()
 }

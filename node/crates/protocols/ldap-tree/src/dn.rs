@@ -171,7 +171,7 @@ fn parse_string<'a>(text: &'a str, ends: &[u8], forbidden: &[u8]) -> Option<(Vec
     while let Some(&first) = rest.first().filter(|byte| !ends.contains(byte)) {
         let (byte, length) = match *rest {
             [b'\\', special, ..] if b" \"#+,;<=>\\".contains(&special) => (special, 2),
-            [b'\\', ..] => (fold::hex_byte(rest.get(1..3)?)?, 3),
+            [b'\\', ..] => (hex::decode(rest.get(1..3)?).ok()?[0], 3),
             _ if forbidden.contains(&first) => return None,
             _ => (first, 1),
         };
@@ -188,7 +188,7 @@ fn parse_string<'a>(text: &'a str, ends: &[u8], forbidden: &[u8]) -> Option<(Vec
 /// Decodes the hex form of a short OCTET STRING, UTF8String, PrintableString or IA5String.
 fn parse_ber(text: &str) -> Option<(Vec<u8>, &str)> {
     let (digits, rest) = text.split_at(text.bytes().take_while(u8::is_ascii_hexdigit).count());
-    let bytes: Vec<u8> = digits.as_bytes().chunks(2).map(fold::hex_byte).collect::<Option<_>>()?;
+    let bytes = hex::decode(digits).ok()?;
     match &bytes[..] {
         [0x04 | 0x0c | 0x13 | 0x16, length @ 0..0x80, value @ ..] if value.len() == usize::from(*length) => {
             Some((value.to_vec(), rest))

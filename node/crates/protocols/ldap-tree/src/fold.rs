@@ -72,11 +72,6 @@ pub(crate) fn rough_words(folded: &[u8]) -> Vec<String> {
     words.filter(|word| !word.is_empty()).map(String::from_iter).collect()
 }
 
-pub(crate) fn hex_byte(digits: &[u8]) -> Option<u8> {
-    let &[high, low] = digits else { return None };
-    u8::try_from(char::from(high).to_digit(16)? * 16 + char::from(low).to_digit(16)?).ok()
-}
-
 /// Folds an Integer (RFC 4517 section 3.3.16), which has neither a plus sign nor leading zeros.
 pub(crate) fn integer(text: &str) -> Option<String> {
     let number = text.parse::<i64>().ok().filter(|number| number.to_string() == text)?;

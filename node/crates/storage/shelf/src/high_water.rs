@@ -41,8 +41,7 @@ const MARKS_DIR: &str = "marks";
 
 /// The path of a shelf's mark file in one location.
 fn mark_path(location: &Path, shelf: ShelfId) -> PathBuf {
-    let name: String = shelf.0.iter().map(|byte| format!("{byte:02x}")).collect();
-    location.join(MARKS_DIR).join(name)
+    location.join(MARKS_DIR).join(hex::encode(shelf.0))
 }
 
 fn encode_slot(shelf: ShelfId, counter: u64, sequence: u64) -> Vec<u8> {

@@ -9,7 +9,7 @@ use node_base::worker::Worker;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use super::{AuditLog, api_kind, hex};
+use super::{AuditLog, api_kind};
 use crate::failure::ApiError;
 use crate::limits::{AUDIT_LOGGED_AT_START_MAX, AUDIT_POLL_INTERVAL, AUDIT_TRIM_INTERVAL};
 
@@ -115,6 +115,6 @@ fn log_line(entry: AuditEntry) -> Value {
         }),
     };
     line["number"] = entry.number.into();
-    line["hash"] = hex(&entry.hash).into();
+    line["hash"] = hex::encode(*entry.hash).into();
     line
 }

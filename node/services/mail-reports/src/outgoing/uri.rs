@@ -1,6 +1,7 @@
 //! Reads one URI of a tag `rua` (RFC 9989 4.6, RFC 8460 3, RFC 6068).
 
 use mail_model::Mailbox;
+use percent_encoding::percent_decode_str;
 
 /// A destination of reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,10 +22,15 @@ impl ReportUri {
             .rsplit_once('!')
             .and_then(|(rest, size)| Some((rest, Some(parse_size(size)?))));
         let (rest, bytes_max) = limited.unwrap_or((rest, None));
-        let address = percent_decoded(rest.split_once('?').map_or(rest, |(address, _)| address))?;
+        let encoded = rest.split_once('?').map_or(rest, |(address, _)| address);
+        let address = percent_decode_str(encoded).decode_utf8().ok()?;
+        if !address.bytes().all(|byte| byte.is_ascii_graphic()) {
+            return None;
+        }
         let (local, domain) = address.split_once('@')?;
         // A second `@`, `%` or `!` would ask the destination to pass the report on, to somebody who has not agreed.
-        if local.contains(['%', '!']) || domain.contains('@') || !domain.contains('.') {
+        // A malformed escape leaves a `%` too.
+        if local.contains(['%', '!']) || domain.contains(['%', '@']) || !domain.contains('.') {
             return None;
         }
         let mailbox = Mailbox::parse(&address)?;
@@ -41,20 +47,4 @@ fn parse_size(text: &str) -> Option<u64> {
         .find_map(|(unit, shift): (char, u32)| Some((text.strip_suffix(unit)?, shift)));
     let (digits, shift) = with_unit.unwrap_or((text.as_str(), 0));
     Some(digits.parse::<u64>().ok()?.saturating_mul(1_u64 << shift))
-}
-
-/// `None` unless the result is printable ASCII.
-fn percent_decoded(text: &str) -> Option<String> {
-    let (mut decoded, mut characters) = (String::new(), text.chars());
-    while let Some(mut character) = characters.next() {
-        if character == '%' {
-            let (high, low) = (characters.next()?.to_digit(16)?, characters.next()?.to_digit(16)?);
-            character = char::from_u32(16 * high + low)?;
-        }
-        if !character.is_ascii_graphic() {
-            return None;
-        }
-        decoded.push(character);
-    }
-    Some(decoded)
 }

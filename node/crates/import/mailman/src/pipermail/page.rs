@@ -2,8 +2,9 @@
 
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
+use percent_encoding::percent_decode_str;
 
-use crate::text::{code, decode, unescape};
+use crate::text::{decode, unescape};
 
 const MONTHS: [&str; 12] = [
     "January",
@@ -52,12 +53,11 @@ impl Page {
             Some(head[start..start + lower[start..].find(close)?].trim())
         };
         let address = between("</h1>", "mailto:", "</a>").and_then(|link| link.split_once('>'));
+        let link = between("mailto:", "in-reply-to=", "\"")
+            .and_then(|id| id.split('&').next())
+            .unwrap_or_default();
         Self {
-            link: percent_decoded(
-                between("mailto:", "in-reply-to=", "\"")
-                    .and_then(|id| id.split('&').next())
-                    .unwrap_or_default(),
-            ),
+            link: percent_decode_str(link).decode_utf8_lossy().into_owned(),
             subject: unescape(between("", "<h1>", "</h1>").unwrap_or_default()),
             address: unescape(address.unwrap_or_default().1),
             local_times: between("</h1>", "<i>", "</i>")
@@ -117,16 +117,4 @@ fn attachment(link: &str) -> Option<(String, String)> {
             format!("attachments/{path}"),
         )
     })
-}
-
-fn percent_decoded(text: &str) -> String {
-    let mut pieces = text.as_bytes().split(|&byte| byte == b'%');
-    let mut bytes = pieces.next().unwrap_or_default().to_vec();
-    for piece in pieces {
-        match piece.get(..2).and_then(|digits| code(digits, 16)) {
-            Some(byte) => bytes.extend([byte as u8].iter().chain(&piece[2..])),
-            None => bytes.extend(b"%".iter().chain(piece)),
-        }
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
 }

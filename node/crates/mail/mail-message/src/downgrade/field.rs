@@ -10,6 +10,7 @@
 //! | anything else, such as a message id | `%` and two digits for each byte |
 
 use mail_model::{Domain, Host, Mailbox};
+use percent_encoding::{AsciiSet, percent_encode};
 
 use crate::address_list::address_list;
 use crate::budget::Budget;
@@ -198,16 +199,9 @@ fn pieces(text: &str, escape_char: char, unescaped_chars: &str) -> Vec<String> {
     pieces
 }
 
+/// Percent-encodes only the bytes that are not ASCII.
 fn escaped(bytes: &[u8]) -> String {
-    let mut out = String::with_capacity(bytes.len());
-    for byte in bytes {
-        if byte.is_ascii() {
-            out.push(char::from(*byte));
-        } else {
-            out += &format!("%{byte:02X}");
-        }
-    }
-    out
+    percent_encode(bytes, &AsciiSet::EMPTY).to_string()
 }
 
 #[cfg(test)]
