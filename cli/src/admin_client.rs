@@ -632,7 +632,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("cluster.toml");
         std::fs::write(&file, demo::cluster_file(&shape).unwrap()).unwrap();
-        let config = ClusterConfig::load(&file, crate::config_syntax::SYNTAX).unwrap();
+        let config = ClusterConfig::load(&file, config_syntax::SYNTAX).unwrap();
         let denied = certificate_advice(&config, Some(io::ErrorKind::PermissionDenied));
         assert!(denied.contains("sudo") && !denied.contains("copy"), "{denied}");
         let missing = certificate_advice(&config, Some(io::ErrorKind::NotFound));

@@ -5,7 +5,6 @@
 pub mod admin_client;
 pub mod bootstrap;
 pub mod command;
-mod config_syntax;
 mod demo;
 pub mod exit;
 mod input_file;

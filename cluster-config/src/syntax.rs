@@ -1,7 +1,6 @@
 //! Checks the values of the cluster file that are written in other languages.
 //!
-//! The programs pass these checks in. Nearly every crate depends on this one, and would otherwise be recompiled with each change to the
-//! Sieve interpreter, the LDAP parser or a translation.
+//! The programs pass these checks in. The crate `config-syntax` has them, and says why they are not here.
 
 /// Each function returns why a text is invalid.
 #[derive(Clone, Copy, Debug)]

@@ -8,13 +8,13 @@ use cluster_config::admin::ConfigState;
 use cluster_config::compare::table_digests;
 use cluster_config::text::read_file;
 use cluster_config::{ClusterConfig, ConfigError};
+use config_syntax::SYNTAX;
 use futures::future::BoxFuture;
 use node_base::poll::next_poll;
 use node_base::worker::Worker;
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 
-use crate::config_syntax::SYNTAX;
 use crate::limits::CONFIG_CHECK_INTERVAL;
 
 /// The worker that rereads the file, and the handle to its result. Cheap to clone.

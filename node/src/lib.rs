@@ -5,7 +5,6 @@
 //! Must not know: openraft, RocksDB, the grammar of a protocol.
 
 pub mod boot;
-mod config_syntax;
 mod config_watch;
 mod disk_watch;
 mod every_limit;

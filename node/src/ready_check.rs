@@ -5,9 +5,9 @@ use std::path::Path;
 
 use anyhow::{Context, ensure};
 use cluster_config::{ClusterConfig, Listener, ListenerBinding};
+use config_syntax::SYNTAX;
 use tokio::time::timeout;
 
-use crate::config_syntax::SYNTAX;
 use crate::limits::{READY_CHECK_BYTES_MAX, READY_CHECK_TIMEOUT};
 
 /// Checks that node `name` runs on this machine and is ready.

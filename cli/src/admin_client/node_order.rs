@@ -54,7 +54,7 @@ mod tests {
     use cluster_config::{ClusterConfig, demo};
 
     use super::*;
-    use crate::config_syntax::SYNTAX;
+    use config_syntax::SYNTAX;
 
     const SHAPE: demo::DemoShape = demo::DemoShape {
         nodes: 5,

@@ -11,6 +11,7 @@ use anyhow::{Context, anyhow, ensure};
 use cluster_config::demo::{self, DemoShape};
 use cluster_config::limits::REPLY_BYTES_MAX;
 use cluster_config::{ClusterConfig, NodeConfig, ShelfDir};
+use config_syntax::SYNTAX;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Bytes;
 use hyper::client::conn::http1;
@@ -29,7 +30,6 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use super::{CallError, tls_error};
-use crate::config_syntax::SYNTAX;
 use crate::limits::{CONNECT_TIMEOUT, REPLY_TIMEOUT};
 
 /// The API of a cluster, and a token for it.

@@ -80,10 +80,10 @@ use std::process::ExitCode;
 use anyhow::bail;
 use clap::{ColorChoice, FromArgMatches, Parser, Subcommand, ValueEnum};
 use cluster_config::ClusterConfig;
+use config_syntax::SYNTAX;
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
-use crate::config_syntax::SYNTAX;
 use crate::limits::PROGRESS_DELAY;
 use crate::output;
 use crate::progress::Progress;

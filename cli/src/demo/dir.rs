@@ -15,11 +15,11 @@ use cluster_config::demo::{
     with_screening, with_sites,
 };
 use cluster_config::{ClusterConfig, Listener, PLAN_FILE, Transport};
+use config_syntax::SYNTAX;
 use nix::fcntl::{Flock, FlockArg};
 
 use super::resolver;
 use crate::bootstrap::{NodeLocations, PlannedCluster};
-use crate::config_syntax::SYNTAX;
 
 const CLUSTER_FILE: &str = "cluster.toml";
 const LOCK_FILE: &str = "demo.lock";

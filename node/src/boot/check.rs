@@ -7,13 +7,13 @@ use std::net::{SocketAddr, UdpSocket};
 use anyhow::Context;
 use cluster_config::admin::{StartupCheck, StartupFindings};
 use cluster_config::{ClusterConfig, Listener, NodeConfig, Transport};
+use config_syntax::SYNTAX;
 use ingress::floating::Kernel;
 use mail_model::Level;
 use net::unix::BoundUnix;
 
 use super::levels;
 use super::setup::{Setup, node_socket};
-use crate::config_syntax::SYNTAX;
 use crate::listener::Listeners;
 
 /// Performs the steps of [`run`](super::run) that can fail because of the cluster file or the files that it names.

@@ -10,6 +10,7 @@ use cluster_config::{
     BootstrapPlan, ClusterConfig, Inventory, ListenerBinding, NodeConfig, NodeEntry, PLAN_FILE, Role, ShelfDir,
     ShelfEntry, tls,
 };
+use config_syntax::SYNTAX;
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use membership::keys::OwnKey;
 use membership::machines::Machines;
@@ -20,7 +21,6 @@ use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
 use super::RemovedError;
-use crate::config_syntax::SYNTAX;
 
 /// The configuration and identity that a node starts with.
 pub(crate) struct Setup {

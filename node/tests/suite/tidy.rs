@@ -67,6 +67,10 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
         "inspect",
         &["cluster-config", "dns-client", "mail-model", "placement", "spf"],
     ),
+    (
+        "config-syntax",
+        &["cluster-config", "ldap-tree", "localization", "sieve"],
+    ),
     ("admin-api", &["cluster-config", "mail-model", "placement"]),
     ("backup-archive", &["mail-model"]),
     (
@@ -76,6 +80,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "backup-archive",
             "calendar",
             "cluster-config",
+            "config-syntax",
             "inspect",
             "ldap-tree",
             "localization",

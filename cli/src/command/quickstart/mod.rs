@@ -31,6 +31,7 @@ use std::process::ExitCode;
 use admin_api::Password;
 use anyhow::{Context, bail, ensure};
 use cluster_config::{ClusterConfig, text};
+use config_syntax::SYNTAX;
 
 use self::facts::Facts;
 pub(super) use self::options::Quickstart;
@@ -38,7 +39,6 @@ use self::options::{Backup, Host};
 use self::programs::Programs;
 use super::backup::rebuild::IncompleteBackup;
 use super::{Global, SYSTEM_FILE, note};
-use crate::config_syntax::SYNTAX;
 use crate::exit::NEEDS_ATTENTION;
 use crate::machine::Machine;
 use crate::{output, prompt};

@@ -6,6 +6,7 @@
 
 mod bounce_reader;
 mod calendar;
+mod config_syntax;
 mod dav_wire;
 mod imap_wire;
 mod itip;

@@ -16,13 +16,13 @@ use std::time::Duration;
 
 use anyhow::Context;
 use cluster_config::ClusterConfig;
+use config_syntax::SYNTAX;
 
 use self::plan::Plan;
 use self::rollout::{Rollout, RolloutError};
 use super::{browser_certificate_warning, missing_sender_warning};
 use crate::admin_client::AdminClient;
 use crate::command::{Global, block_on, note};
-use crate::config_syntax::SYNTAX;
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::RESTART_TIMEOUT;
 use crate::{output, prompt};

@@ -7,10 +7,10 @@ use admin_api::{CheckConfig, ConfigCheck, GetInventory};
 use anyhow::bail;
 use cluster_config::compare::{self, Change};
 use cluster_config::{ClusterConfig, NodeConfig, NodeEntry, Setting};
+use config_syntax::SYNTAX;
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
-use crate::config_syntax::SYNTAX;
 use crate::limits::REPLY_TIMEOUT;
 use crate::output;
 

@@ -1,10 +1,14 @@
 //! The checks of the Sieve scripts, distinguished names and language tags in the cluster file.
+//!
+//! The node and the tool pass these checks to `cluster-config`. They are a crate of their own because nearly every crate depends on
+//! `cluster-config`, and would otherwise be recompiled with each change to the Sieve interpreter, the LDAP parser or a translation.
 
 use cluster_config::SyntaxChecks;
 use ldap_tree::Dn;
 use sieve::{Language, Script};
 
-pub(crate) const SYNTAX: SyntaxChecks = SyntaxChecks {
+/// The checks with which both programs load the cluster file.
+pub const SYNTAX: SyntaxChecks = SyntaxChecks {
     script: |text| {
         // What depends on the level or on other keys does not keep a node from starting. `holdfast config` reports it.
         Script::compile_stored(text.as_bytes(), Language::LATEST)
@@ -17,20 +21,3 @@ pub(crate) const SYNTAX: SyntaxChecks = SyntaxChecks {
         None => Err(localization::Language::ALL.map(localization::Language::tag).join(", ")),
     },
 };
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn invalid_scripts_and_names_are_refused() {
-        assert!((SYNTAX.script)("keep;").is_ok() && (SYNTAX.script)("keep").is_err());
-        assert!((SYNTAX.dn)("dc=example,dc=org").is_ok() && (SYNTAX.dn)("example.org").is_err());
-    }
-
-    #[test]
-    fn unknown_language_is_refused_with_the_known_ones() {
-        assert_eq!((SYNTAX.language)("pt-BR"), Ok(()));
-        assert!((SYNTAX.language)("German").unwrap_err().starts_with("en, de, "));
-    }
-}
