@@ -8,9 +8,12 @@
 //! - A change fails over to another node only if the previous node cannot have applied it. An unknown outcome is reported as
 //!   such.
 //!
+//! The generic methods only convert types. Their work is in the `send` methods, which are compiled once.
+//!
 //! Must not know: what calls mean.
 
 mod failover;
+mod json_call;
 mod node_order;
 mod token;
 
@@ -24,7 +27,7 @@ use cluster_config::keys::KnownKeys;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, Listener, NodeConfig, tls};
 use futures::future::join_all;
 use hyper::body::Bytes;
-use inspect::call::{RawCall, UnknownCall, post, post_raw};
+use inspect::call::{RawCall, UnknownCall, post_raw};
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use tokio::net::TcpStream;
@@ -32,6 +35,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
+use self::json_call::{AnyReply, JsonCall, typed};
 use self::node_order::NodeOrder;
 pub(crate) use self::token::TokenEndpoint;
 use crate::bootstrap;
@@ -198,11 +202,13 @@ impl AdminClient {
     /// # Errors
     /// See [`CallError`].
     pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> Result<C::Reply, CallError> {
-        if let Some(endpoint) = &self.token {
-            return Box::pin(endpoint.call_json(node, call)).await;
-        }
-        self.exchange(node, C::IS_CHANGE, |stream| post(&node.host, stream, C::PATH, call))
-            .await
+        typed(self.send(node, &JsonCall::new(call)).await)
+    }
+
+    async fn send(&self, node: &NodeConfig, call: &JsonCall) -> Result<AnyReply, CallError> {
+        let request = call.request(node.name.as_str())?;
+        let body = self.call_raw(node, request, call.is_change).await?;
+        call.reply(node.name.as_str(), &body)
     }
 
     /// Like [`Self::call`], for a call that is not JSON.
@@ -210,16 +216,10 @@ impl AdminClient {
         if let Some(endpoint) = &self.token {
             return Box::pin(endpoint.call(node, call, is_change)).await;
         }
-        self.exchange(node, is_change, |stream| post_raw(&node.host, stream, call))
-            .await
+        Box::pin(self.exchange(node, call, is_change)).await
     }
 
-    async fn exchange<T, F: Future<Output = anyhow::Result<Result<T, Failure>>>>(
-        &self,
-        node: &NodeConfig,
-        is_change: bool,
-        send: impl FnOnce(TlsStream<TcpStream>) -> F,
-    ) -> Result<T, CallError> {
+    async fn exchange(&self, node: &NodeConfig, call: RawCall, is_change: bool) -> Result<Bytes, CallError> {
         let name = node.name.to_string();
         let unreachable = |error: &anyhow::Error| CallError::Unreachable {
             is_certificate_rejected: tls_error(error).is_some(),
@@ -240,7 +240,7 @@ impl AdminClient {
                 )));
             }
         };
-        let answer = match timeout(REPLY_TIMEOUT, send(stream)).await {
+        let answer = match timeout(REPLY_TIMEOUT, post_raw(&node.host, stream, call)).await {
             Ok(Ok(answer)) => return answer.map_err(|failure| CallError::Failed { failure }),
             // A node that rejects the certificate has not read the request.
             Ok(Err(error)) if tls_alert(&error).is_some() => return Err(unreachable(&error)),
@@ -266,7 +266,7 @@ impl AdminClient {
     /// # Errors
     /// See [`CallError`].
     pub async fn call_any<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
-        self.call_in_order(self.nodes_in_order(), call).await
+        typed(self.send_in_order(self.nodes_in_order(), &JsonCall::new(call)).await)
     }
 
     /// Like [`Self::call_any`], for a call that older releases lack. `None` means that only such nodes were available and that
@@ -284,29 +284,37 @@ impl AdminClient {
         nodes: impl IntoIterator<Item = &'n NodeConfig>,
         call: &C,
     ) -> Result<C::Reply, CallError> {
+        typed(self.send_in_order(Vec::from_iter(nodes), &JsonCall::new(call)).await)
+    }
+
+    async fn send_in_order(&self, nodes: Vec<&NodeConfig>, call: &JsonCall) -> Result<AnyReply, CallError> {
         let mut calls = Vec::new();
-        for node in self.order.silent_last(Vec::from_iter(nodes)) {
+        for node in self.order.silent_last(nodes) {
             // The same node of the API would get it again.
-            if self.has_token() && C::INFO.place == Place::AnyNode {
-                return self.call(node, call).await;
+            if self.has_token() && call.place == Place::AnyNode {
+                return self.send(node, call).await;
             }
-            calls.push(self.call(node, call));
+            calls.push(self.send(node, call));
         }
-        failover::first_reply(calls, failover::sequential_time::<C>()).await
+        failover::first_reply(calls, call.sequential_time).await
     }
 
     /// Like [`Self::call_any`], for a call that can be repeated. Waits for a failover.
     pub(crate) async fn call_with_retries<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
+        typed(self.send_with_retries(&JsonCall::new(call)).await)
+    }
+
+    async fn send_with_retries(&self, call: &JsonCall) -> Result<AnyReply, CallError> {
         for attempt in 0..CALL_ATTEMPTS_MAX - 1 {
             let mut nodes = self.nodes_in_order();
             let first = attempt % nodes.len().max(1);
             nodes.rotate_left(first);
-            match self.call_in_order(nodes, call).await {
+            match self.send_in_order(nodes, call).await {
                 Err(error) if !error.is_refusal() => tokio::time::sleep(CALL_RETRY_DELAY).await,
                 outcome => return outcome,
             }
         }
-        self.call_any(call).await
+        self.send_in_order(self.nodes_in_order(), call).await
     }
 
     /// Fetches all rows of a list, each page by [`Self::call_any`]. `page_after` builds the call for the page after a row, or for
@@ -333,13 +341,21 @@ impl AdminClient {
         call: &C,
         call_timeout: Duration,
     ) -> Vec<(&NodeConfig, Result<C::Reply, CallError>)> {
+        let mut answers = Vec::new();
+        for (node, answer) in self.send_to_all(&JsonCall::new(call), call_timeout).await {
+            answers.push((node, typed(answer)));
+        }
+        answers
+    }
+
+    async fn send_to_all(
+        &self,
+        call: &JsonCall,
+        call_timeout: Duration,
+    ) -> Vec<(&NodeConfig, Result<AnyReply, CallError>)> {
         let calls = self.config.nodes.iter().map(|node| async move {
-            let answer = timeout(call_timeout, self.call(node, call)).await;
-            let timed_out = |_| CallError::NoAnswer {
-                node: node.name.to_string(),
-                is_change: C::IS_CHANGE,
-                detail: format!("not within {} s", call_timeout.as_secs()),
-            };
+            let answer = timeout(call_timeout, self.send(node, call)).await;
+            let timed_out = |_| call.no_answer(node.name.as_str(), format!("not within {} s", call_timeout.as_secs()));
             (node, answer.map_err(timed_out).and_then(|answer| answer))
         });
         join_all(calls).await

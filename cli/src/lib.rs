@@ -14,4 +14,5 @@ mod machine;
 mod output;
 mod progress;
 mod prompt;
+mod runtime;
 mod shell;

@@ -253,13 +253,17 @@ pub(crate) fn gap() -> io::Result<()> {
 /// # Errors
 /// When writing to standard output fails.
 pub(crate) fn json<T: Serialize + ?Sized>(value: &T) -> anyhow::Result<()> {
-    // The characters that need escaping occur only inside JSON strings, where the escape is equivalent.
-    let text = serde_json::to_string_pretty(value)?;
+    json_text(&serde_json::to_string_pretty(value)?)
+}
+
+/// The part of [`json`] that need not be compiled for each type.
+fn json_text(text: &str) -> anyhow::Result<()> {
     // JSON has escaped all other control characters of ASCII.
     if text.is_ascii() && !text.contains('\u{7f}') {
-        return Ok(line(&text)?);
+        return Ok(line(text)?);
     }
-    line(&escape_with(&text, |character| {
+    // The characters that need escaping occur only inside JSON strings, where the escape is equivalent.
+    line(&escape_with(text, |character| {
         format!("\\u{:04x}", u32::from(character))
     }))?;
     Ok(())

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use admin_api::openapi::{PREFIX, SESSION_PATH};
-use admin_api::{Call, Failure, SessionNode, TokenSession};
+use admin_api::{Failure, SessionNode, TokenSession};
 use anyhow::{Context, anyhow, ensure};
 use cluster_config::demo::{self, DemoShape};
 use cluster_config::limits::REPLY_BYTES_MAX;
@@ -83,22 +83,6 @@ impl TokenEndpoint {
     }
 
     /// Makes a call, on `node` if it matters.
-    pub(super) async fn call_json<C: Call>(&self, node: &NodeConfig, call: &C) -> Result<C::Reply, CallError> {
-        let unreadable = |error: serde_json::Error| CallError::NoAnswer {
-            node: node.name.to_string(),
-            is_change: C::IS_CHANGE,
-            detail: error.to_string(),
-        };
-        let request = RawCall {
-            path: C::PATH,
-            content_type: "application/json",
-            body: serde_json::to_vec(call).map_err(unreadable)?.into(),
-            reply_bytes_max: REPLY_BYTES_MAX,
-        };
-        serde_json::from_slice(&self.call(node, request, C::IS_CHANGE).await?).map_err(unreadable)
-    }
-
-    /// Like [`Self::call_json`], for an encoded call.
     pub(super) async fn call(&self, node: &NodeConfig, call: RawCall, is_change: bool) -> Result<Bytes, CallError> {
         let request = Request::post(format!("{PREFIX}{}?node={}", call.path, node.name));
         let request = request.header(header::CONTENT_TYPE, call.content_type);

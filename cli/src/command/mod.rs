@@ -84,9 +84,9 @@ use config_syntax::SYNTAX;
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
-use crate::limits::PROGRESS_DELAY;
 use crate::output;
 use crate::progress::Progress;
+use crate::runtime::{block_on, run_until_interrupted};
 
 /// The administration tool of a Holdfast mail cluster.
 ///
@@ -356,51 +356,6 @@ impl Global {
     /// Runs a future that calls nodes, and blocks until the future completes.
     fn block_on<F: Future>(&self, future: F) -> anyhow::Result<F::Output> {
         block_on(&self.progress(), future)
-    }
-}
-
-/// Runs a future that continues until it is interrupted, without a progress indicator.
-fn run_until_interrupted<F: Future>(future: F) -> anyhow::Result<F::Output> {
-    Ok(runtime()?.block_on(future))
-}
-
-/// Runs a future that calls nodes, blocks until the future completes, and shows progress if it takes long.
-fn block_on<F: Future>(progress: &Progress, future: F) -> anyhow::Result<F::Output> {
-    Ok(runtime()?.block_on(show_progress(progress, future)))
-}
-
-/// Awaits a future, and reveals its progress when it takes long.
-async fn show_progress<F: Future>(progress: &Progress, future: F) -> F::Output {
-    tokio::pin!(future);
-    tokio::select! {
-        output = &mut future => return output,
-        () = tokio::time::sleep(PROGRESS_DELAY) => progress.reveal(),
-    }
-    future.await
-}
-
-fn runtime() -> std::io::Result<Runtime> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    Ok(Runtime(Some(runtime)))
-}
-
-/// A runtime that does not wait for its threads on drop: a thread may hang on a mount, or on a read of standard input.
-struct Runtime(Option<tokio::runtime::Runtime>);
-
-impl Runtime {
-    fn block_on<F: Future>(&self, future: F) -> F::Output {
-        self.0
-            .as_ref()
-            .expect("the runtime is only taken on drop")
-            .block_on(future)
-    }
-}
-
-impl Drop for Runtime {
-    fn drop(&mut self) {
-        if let Some(runtime) = self.0.take() {
-            runtime.shutdown_background();
-        }
     }
 }
 

@@ -14,9 +14,10 @@ use super::archived::ArchivedPositions;
 use super::list::{GapRow, show_gaps};
 use super::replay;
 use crate::command::config::counted;
-use crate::command::{Global, note, runtime, show_progress};
+use crate::command::{Global, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
+use crate::runtime::Runtime;
 
 /// The advice for each fault needs a running cluster. Without one, a damaged file may still have the only copy of some mail.
 const ADVICE_WITHOUT_CLUSTER: &str = "if the cluster is gone, delete nothing: holdfast backup restore PLACE --cluster --dry-run shows \
@@ -75,26 +76,26 @@ struct FaultRow {
 
 pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     // Both steps share one runtime, which owns the connection to the archive.
-    let runtime = runtime()?;
+    let runtime = Runtime::new()?;
     let start_progress = || {
         let progress = global.progress();
         progress.set_message("reading the archive");
         progress
     };
-    let archive = runtime.block_on(show_progress(&start_progress(), check.options.open(&check.place)))?;
+    let archive = runtime.block_on(Some(&start_progress()), check.options.open(&check.place))?;
     let key = check.key.is_specified().then(|| check.key.key(global, archive.label()));
     let key = key.transpose()?;
 
-    let archived_positions = runtime.block_on(ArchivedPositions::fetch(global, &check.place));
+    let archived_positions = runtime.block_on(None, ArchivedPositions::fetch(global, &check.place));
     let (progress, bytes_read) = (start_progress(), AtomicU64::new(0));
     let on_bytes_read = |bytes: u64| {
         let bytes_read = bytes_read.fetch_add(bytes, Ordering::Relaxed) + bytes;
         progress.set_message(format!("checking: {} read", output::bytes(bytes_read)));
     };
-    let mut check_report = runtime.block_on(show_progress(
-        &progress,
+    let mut check_report = runtime.block_on(
+        Some(&progress),
         backup_archive::check(&archive, key.as_ref(), &on_bytes_read),
-    ))?;
+    )?;
     archived_positions.compare(&mut check_report);
     let mut report = Report::new(&check_report, key.is_some());
     if let Some(key) = &key {

@@ -6,8 +6,9 @@ use clap::{ArgMatches, CommandFactory, FromArgMatches};
 use tokio::time::timeout;
 
 use crate::admin_client::AdminClient;
-use crate::command::{Cli, Global, account, alias, domain, mailing_list, runtime};
+use crate::command::{Cli, Global, account, alias, domain, mailing_list};
 use crate::limits::STATUS_TIMEOUT;
+use crate::runtime::Runtime;
 
 /// A placeholder for the next word, used to find the argument that clap assigns that word to. No real argument contains a NUL.
 const NEXT_WORD: &str = "\0";
@@ -31,7 +32,9 @@ pub(super) fn candidates(words: &[String]) -> anyhow::Result<Vec<String>> {
         return Ok(Vec::new());
     };
     let global = Global::from_arg_matches(&matches)?;
-    runtime()?.block_on(async { timeout(STATUS_TIMEOUT, Box::pin(names(&global, kind))).await })?
+    Runtime::new()?.block_on(None, async {
+        timeout(STATUS_TIMEOUT, Box::pin(names(&global, kind))).await
+    })?
 }
 
 fn kind(mut matches: &ArgMatches) -> Option<NameKind> {
