@@ -287,6 +287,6 @@ fn read_bytes(source: &impl Source, offset: u64, len: usize) -> Result<Vec<u8>, 
 
 fn verify(bytes: Vec<u8>, checksum: u32) -> Result<Vec<u8>, Error> {
     // A fuzzer cannot guess checksums.
-    let is_intact = cfg!(feature = "fuzzing") || crc32c::crc32c(&bytes) == checksum;
+    let is_intact = cfg!(fuzzing) || crc32c::crc32c(&bytes) == checksum;
     if is_intact { Ok(bytes) } else { Err(Error::Damaged) }
 }

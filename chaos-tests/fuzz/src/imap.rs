@@ -1,13 +1,11 @@
 //! Fuzzes the input of an IMAP server. Checks for no panic, bounded input, and events that do not depend on packet boundaries.
-#![no_main]
 
 use imap_wire::limits::{AppendLimit, INPUT_BYTES_MAX};
 use imap_wire::{Command, Event, ImapServer, SessionState};
-use libfuzzer_sys::fuzz_target;
 
 const APPEND_MAX: u64 = 1_000;
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let [state, cut, octets @ ..] = input else { return };
     let state = match state % 4 {
         0 => SessionState::NotAuthenticated,
@@ -21,7 +19,7 @@ fuzz_target!(|input: &[u8]| {
         let single = events_of(state, octets.chunks(1));
         assert_eq!(packets, single);
     }
-});
+}
 
 fn events_of<'o>(state: SessionState, packets: impl Iterator<Item = &'o [u8]>) -> Vec<Event> {
     let mut machine = ImapServer::new(AppendLimit(APPEND_MAX));

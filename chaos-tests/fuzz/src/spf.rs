@@ -1,8 +1,6 @@
 //! Fuzzes a domain's SPF record and further lines of its zone. Checks for no panic and a bounded number of DNS queries, and that
 //! an invalid term makes any record a permanent error.
-#![no_main]
 
-use libfuzzer_sys::fuzz_target;
 use spf::Sender;
 use spf::limits::{SPF_HOSTS_MAX, SPF_TERMS_MAX};
 
@@ -10,7 +8,7 @@ use spf::limits::{SPF_HOSTS_MAX, SPF_TERMS_MAX};
 #[path = "../../../node/crate-tests/tests/suite/spf/zone.rs"]
 mod zone;
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let [kind, bytes @ ..] = input else { return };
     let text = String::from_utf8_lossy(bytes);
     let (terms, others) = text.split_once('\n').unwrap_or((&text, ""));
@@ -26,4 +24,4 @@ fuzz_target!(|input: &[u8]| {
     if (result, asked.len()) != ("temperror", 1) {
         assert_eq!(check(" ip4:192.0.2.1/").0, "permerror");
     }
-});
+}

@@ -1,8 +1,6 @@
 //! Fuzzes the input of a POP3 server, and a message that the client retrieves. Checks for no panic, and that replies and
 //! deletions do not depend on packet boundaries.
-#![no_main]
 
-use libfuzzer_sys::fuzz_target;
 use pop3_wire::{AuthPolicy, Config, Machine, Tls};
 
 // The state machine and maildrop of the crate's own transcript tests.
@@ -12,7 +10,7 @@ mod harness;
 
 use harness::{Session, config};
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let [kind, cut, split, bytes @ ..] = input else { return };
     let (message, bytes) = bytes.split_at(usize::from(*split).min(bytes.len()));
     let config = Config {
@@ -31,12 +29,17 @@ fuzz_target!(|input: &[u8]| {
         b""
     };
     let bytes = [logged_in, bytes].concat();
-    let packets = run(&config, message, &bytes, usize::from(*cut).max(1));
-    assert_eq!(packets, run(&config, message, &bytes, 1));
-});
+    let packets = run_session(&config, message, &bytes, usize::from(*cut).max(1));
+    assert_eq!(packets, run_session(&config, message, &bytes, 1));
+}
 
 /// Returns everything that is externally observable about one connection.
-fn run(config: &Config, message: &[u8], bytes: &[u8], packet_bytes: usize) -> impl PartialEq + std::fmt::Debug + use<> {
+fn run_session(
+    config: &Config,
+    message: &[u8],
+    bytes: &[u8],
+    packet_bytes: usize,
+) -> impl PartialEq + std::fmt::Debug + use<> {
     let mut session = Session::new(config.clone(), &[message, b"Subject: b\r\n\r\n.\r\n"]);
     let mut output = Vec::new();
     for packet in bytes.chunks(packet_bytes) {

@@ -1,6 +1,5 @@
 //! Fuzzes what an LDAP client sends: the decoder, DNs, and searches of a small tree. Checks for no panic, that messages do not
 //! depend on packet boundaries, that a DN survives being written, and that no answer depends on a hidden person.
-#![no_main]
 
 use std::sync::LazyLock;
 
@@ -8,12 +7,11 @@ use bytes::BytesMut;
 use ldap_tree::{Contents, Dn, Effort, EntryEncoder, Layout, Person, Team, Tree, Viewer};
 use ldap_wire::limits::MESSAGE_BYTES_MAX;
 use ldap_wire::{Decoder, Message, Operation, Request, response};
-use libfuzzer_sys::fuzz_target;
 
 /// The same site without and with a hidden person.
 static TREES: LazyLock<[Tree; 2]> = LazyLock::new(|| [3, 4].map(tree));
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     if let Ok(dn) = Dn::parse(&String::from_utf8_lossy(input))
         && dn.to_string().len() <= ldap_tree::limits::DN_BYTES_MAX
     {
@@ -24,7 +22,7 @@ fuzz_target!(|input: &[u8]| {
     for message in &messages {
         assert_eq!(answer(&TREES[0], message), answer(&TREES[1], message));
     }
-});
+}
 
 fn decode(input: &[u8], packet_bytes: usize) -> Vec<Message> {
     let (mut decoder, mut messages) = (Decoder::default(), Vec::new());

@@ -1,12 +1,10 @@
 //! Fuzzes the SMTP client with arbitrary server replies and message contents. Checks for no panic, one outcome for each
 //! recipient, no bare CR or LF, and no plaintext where TLS is required.
-#![no_main]
 
-use libfuzzer_sys::fuzz_target;
 use mail_model::{Domain, Host, Mailbox, MessageDsn, RecipientDsn, ReversePath, Secret};
 use smtp_wire::client::{Client, Config, Envelope, Failure, Login, Outcome, Step, Tls};
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let [kind, bytes @ ..] = input else { return };
     let tls = [Tls::Never, Tls::IfOffered, Tls::Required, Tls::Active][usize::from(kind % 4)];
     let domain = Domain::new("far.test").unwrap();
@@ -65,4 +63,4 @@ fuzz_target!(|input: &[u8]| {
         }
     }
     assert!(wire.windows(2).all(|pair| (pair[0] == b'\r') == (pair[1] == b'\n')));
-});
+}

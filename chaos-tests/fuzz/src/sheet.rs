@@ -1,38 +1,14 @@
 //! Fuzzes the readers of CSV, TSV, LDIF, member files, SSH keys, fstab, crypttab and mountinfo. Checks for no panic, that rows
 //! come in the order of their lines, that a key survives being stored, and that a path survives being escaped.
-#![no_main]
 
 use std::os::unix::ffi::OsStrExt;
 
-use libfuzzer_sys::fuzz_target;
-use sheet::{Sheet, decode, unescape_formula};
+use user_files::sheet::{Sheet, decode, unescape_formula};
+use user_files::{ldif, members, ssh_key};
 
-// The source files are included, because their crates would bring in TLS, DNS and HTTP.
-extern crate self as cluster_config;
-#[allow(dead_code)]
-#[path = "../../../node/crates/import/user-files/src/heading/mod.rs"]
-mod heading;
-#[allow(dead_code)]
-#[path = "../../../node/crates/import/user-files/src/ldif.rs"]
-mod ldif;
-#[allow(dead_code, unused_imports)]
-#[path = "../../../node/crates/import/user-files/src/members/mod.rs"]
-mod members;
+// The source file is included, because its crate would bring in RocksDB.
 #[path = "../../../node/services/membership/src/shelves/mount_tables.rs"]
 mod mount_tables;
-#[allow(dead_code)]
-#[path = "../../../node/crates/import/user-files/src/sheet.rs"]
-mod sheet;
-#[allow(dead_code)]
-#[path = "../../../node/crates/import/user-files/src/ssh_key.rs"]
-mod ssh_key;
-#[allow(dead_code)]
-#[path = "../../../cluster-config/src/text.rs"]
-mod text;
-mod limits {
-    pub const FILE_BYTES_MAX: u64 = 1 << 20;
-    pub const SHEET_TITLE_ROWS_MAX: usize = 10;
-}
 
 fn check_mount_tables(input: &[u8]) {
     for row in mount_tables::table_rows(input) {
@@ -54,7 +30,7 @@ fn check_mount_tables(input: &[u8]) {
     assert_eq!(mount_tables::unescape(&escaped).as_os_str().as_bytes(), input);
 }
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     check_mount_tables(input);
     let Ok(text) = decode(input, None) else { return };
     for key in ssh_key::parse_all(&text).into_iter().flatten() {
@@ -76,4 +52,4 @@ fuzz_target!(|input: &[u8]| {
         assert!(row.line <= text.lines().count());
         assert!(row.cells.iter().all(|cell| unescape_formula(cell).len() <= cell.len()));
     }
-});
+}

@@ -1,13 +1,11 @@
 //! Fuzzes the sanitiser of HTML mail. Checks for no panic, and that the output has only safe elements, attributes and URLs.
-#![no_main]
-
-use libfuzzer_sys::fuzz_target;
 
 #[path = "../../../node/crates/mail/mail-html/src/check.rs"]
 mod check;
 
-fuzz_target!(|html: &str| {
+pub(crate) fn run(input: &[u8]) {
+    let html = &String::from_utf8_lossy(input);
     if let Ok(output) = mail_html::sanitize(html) {
         check::assert_safe(&output);
     }
-});
+}

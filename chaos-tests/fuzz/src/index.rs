@@ -1,12 +1,10 @@
 //! Fuzzes index segments. The input is a search string, texts, and changes to the segment of those texts. Checks that a lookup
 //! never contradicts the scan, and that a changed segment causes no panic.
-#![no_main]
 
-use libfuzzer_sys::fuzz_target;
 use mail_index::{Builder, Column, Query, Scope, Segment};
 use mail_message::{Accents, TextMatch};
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let mut parts = input.splitn(3, |byte| *byte == 0xff);
     let [key, texts] = [(); 2].map(|()| String::from_utf8_lossy(parts.next().unwrap_or_default()));
     let (texts, mut builder) = (Vec::from_iter(texts.split('|').take(100)), Builder::default());
@@ -38,4 +36,4 @@ fuzz_target!(|input: &[u8]| {
         let _ = segment.records(Column::Header, segment.uids());
         let _ = Builder::default().copy(&segment, segment.uids());
     }
-});
+}

@@ -1,8 +1,5 @@
 //! Fuzzes the unpacking of an incoming report, and the rewriting of its XML. Checks for no panic, that the budget holds, and that
 //! the rewritten XML is complete.
-#![no_main]
-
-use libfuzzer_sys::fuzz_target;
 
 // The source files are included, because their crate would bring in the whole node.
 #[path = "../../../node/services/mail-reports/src/incoming/unpack.rs"]
@@ -12,13 +9,13 @@ mod xml;
 
 /// The limits that `xml` reads. Values are cut early, so that short inputs reach that code.
 mod limits {
-    pub const REPORT_UNPACKED_BYTES_MAX: usize = usize::MAX / 2;
-    pub const REPORT_VALUE_BYTES_MAX: usize = 32;
+    pub(crate) const REPORT_UNPACKED_BYTES_MAX: usize = usize::MAX / 2;
+    pub(crate) const REPORT_VALUE_BYTES_MAX: usize = 32;
 }
 
 const BUDGET: usize = 1 << 16;
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let mut budget = BUDGET;
     let files = unpack::unpack(input.to_vec(), 8, &mut budget).unwrap_or_default();
     assert!(files.iter().map(Vec::len).sum::<usize>() <= BUDGET.max(input.len()));
@@ -29,4 +26,4 @@ fuzz_target!(|input: &[u8]| {
             assert!(xml::normalize(&output, 100, 1_000).is_ok());
         }
     }
-});
+}

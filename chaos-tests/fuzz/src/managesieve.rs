@@ -1,12 +1,10 @@
 //! Fuzzes what a ManageSieve client sends. Checks for no panic, and that results do not depend on packet boundaries.
-#![no_main]
 
 use std::time::Instant;
 
-use libfuzzer_sys::fuzz_target;
 use managesieve_wire::{AuthPolicy, Config, Event, Machine, Request, SaslStep, Server, Tls};
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let [kind, cut, bytes @ ..] = input else { return };
     // TLS is never on offer: what STARTTLS does with the bytes after it depends on when they arrive.
     let config = Config {
@@ -18,11 +16,14 @@ fuzz_target!(|input: &[u8]| {
     };
     let login = ["AUTHENTICATE \"PLAIN\" \"AGEAYg==\"\r\n", ""][usize::from(kind >> 2 & 1)];
     let bytes = [login.as_bytes(), bytes].concat();
-    assert_eq!(run(&config, &bytes, usize::from(*cut).max(1)), run(&config, &bytes, 1));
-});
+    assert_eq!(
+        run_session(&config, &bytes, usize::from(*cut).max(1)),
+        run_session(&config, &bytes, 1)
+    );
+}
 
 /// Returns everything that is externally observable about one connection.
-fn run(config: &Config, mut bytes: &[u8], packet_bytes: usize) -> (Vec<Event>, Vec<u8>) {
+fn run_session(config: &Config, mut bytes: &[u8], packet_bytes: usize) -> (Vec<Event>, Vec<u8>) {
     let (now, mut events, mut output) = (Instant::now(), Vec::new(), Vec::new());
     let mut server = Server::new(config.clone(), now);
     server.offer_mechanisms(&["PLAIN"]);

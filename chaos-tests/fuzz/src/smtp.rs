@@ -1,8 +1,6 @@
 //! Fuzzes the input of an SMTP, submission or LMTP server. Checks for no panic, and that replies, deliveries and rejections do
 //! not depend on packet boundaries.
-#![no_main]
 
-use libfuzzer_sys::fuzz_target;
 use smtp_wire::{AuthPolicy, Config, Machine, Profile, Tls};
 
 // The state machine and session of the crate's own transcript tests.
@@ -12,7 +10,7 @@ mod harness;
 
 use harness::Session;
 
-fuzz_target!(|input: &[u8]| {
+pub(crate) fn run(input: &[u8]) {
     let [kind, cut, bytes @ ..] = input else { return };
     let config = Config {
         profile: [Profile::Smtp, Profile::Submission, Profile::Lmtp][usize::from(kind % 3)],
@@ -26,12 +24,12 @@ fuzz_target!(|input: &[u8]| {
             AuthPolicy::Hidden
         },
     };
-    let packets = run(&config, bytes, usize::from(*cut).max(1));
-    assert_eq!(packets, run(&config, bytes, 1));
-});
+    let packets = run_session(&config, bytes, usize::from(*cut).max(1));
+    assert_eq!(packets, run_session(&config, bytes, 1));
+}
 
 /// Returns everything that is externally observable about one connection.
-fn run(config: &Config, bytes: &[u8], packet_bytes: usize) -> impl PartialEq + std::fmt::Debug + use<> {
+fn run_session(config: &Config, bytes: &[u8], packet_bytes: usize) -> impl PartialEq + std::fmt::Debug + use<> {
     let mut session = Session::new(config.clone());
     let mut output = String::new();
     for packet in bytes.chunks(packet_bytes) {

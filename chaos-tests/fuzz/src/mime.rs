@@ -1,8 +1,6 @@
 //! Fuzzes message parsing. Checks that the structure does not depend on chunk boundaries, ranges lie inside the message, sections
 //! are consistent, output follows IMAP's grammar, and memory is bounded. libFuzzer's own timeout bounds the time.
-#![no_main]
 
-use libfuzzer_sys::fuzz_target;
 use mail_message::{
     Accents, BodyText, FieldReader, HeaderCharset, MessageRewriter, MimeFields, SearchScope, SentDate, StructureRow,
     TextMatch, TextSearch, decode_text, fold, unfold,
@@ -13,19 +11,19 @@ use mail_message::{
 #[expect(dead_code, reason = "those tests need more of it")]
 mod support;
 
-// The source files are included, because their crate would bring in TLS.
+// The source files are included, so that they run with limits that short inputs reach.
 #[path = "../../../node/crates/mail/mailing-list/src/own_text.rs"]
-mod own_text;
+pub(crate) mod own_text;
 #[path = "../../../node/crates/mail/mailing-list/src/request/mod.rs"]
 mod request;
-mod limits {
-    pub const LINE_BYTES_MAX: usize = 200;
-    pub const REQUEST_SOURCE_BYTES_MAX: usize = 1 << 10;
-    pub const REQUEST_LINES_MAX: usize = 10;
-    pub const REQUEST_WORDS_MAX: usize = 20;
+pub(crate) mod limits {
+    pub(crate) const LINE_BYTES_MAX: usize = 200;
+    pub(crate) const REQUEST_SOURCE_BYTES_MAX: usize = 1 << 10;
+    pub(crate) const REQUEST_LINES_MAX: usize = 10;
+    pub(crate) const REQUEST_WORDS_MAX: usize = 20;
 }
 
-fuzz_target!(|message: &[u8]| {
+pub(crate) fn run(message: &[u8]) {
     let structure = support::check(message);
     // Decoded as a stored record, the input is either rejected or valid.
     if let Ok(row) = StructureRow::decode(message) {
@@ -88,4 +86,4 @@ fuzz_target!(|message: &[u8]| {
     let _ = (text.is_administrivia(), text.command(&list));
     let _ = mail_message::authors(&[b"From:", message].concat());
     let _ = (fold(&decode_text(message)), unfold(message), SentDate::parse(message));
-});
+}

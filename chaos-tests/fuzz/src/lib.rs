@@ -1,0 +1,67 @@
+//! The fuzz targets, one module each. They are a library, so that every build of the tests compiles them without libFuzzer.
+#![allow(unreachable_pub, reason = "some targets include source files of other crates")]
+
+mod bounce;
+mod calendar;
+mod dav;
+mod frames;
+mod imap;
+mod index;
+mod jmap;
+mod jscontact;
+mod ldap;
+mod legacy_hash;
+mod mail_client;
+mod mail_files;
+mod mail_html;
+mod mail_report;
+mod managesieve;
+mod mdn;
+mod mime;
+mod pickle;
+mod pop3;
+mod records;
+mod report_uri;
+mod sheet;
+mod sieve;
+mod smtp;
+mod smtp_client;
+mod spf;
+mod vcard;
+
+// The files that `mime` includes look for these at the root of the crate.
+use mime::{limits, own_text};
+
+/// Returns the target with this name. A target panics if its input shows a fault.
+pub const fn target(name: &str) -> Option<fn(&[u8])> {
+    Some(match name.as_bytes() {
+        b"bounce" => bounce::run,
+        b"calendar" => calendar::run,
+        b"dav" => dav::run,
+        b"frames" => frames::run,
+        b"imap" => imap::run,
+        b"index" => index::run,
+        b"jmap" => jmap::run,
+        b"jscontact" => jscontact::run,
+        b"ldap" => ldap::run,
+        b"legacy_hash" => legacy_hash::run,
+        b"mail_client" => mail_client::run,
+        b"mail_files" => mail_files::run,
+        b"mail_html" => mail_html::run,
+        b"mail_report" => mail_report::run,
+        b"managesieve" => managesieve::run,
+        b"mdn" => mdn::run,
+        b"mime" => mime::run,
+        b"pickle" => pickle::run,
+        b"pop3" => pop3::run,
+        b"records" => records::run,
+        b"report_uri" => report_uri::run,
+        b"sheet" => sheet::run,
+        b"sieve" => sieve::run,
+        b"smtp" => smtp::run,
+        b"smtp_client" => smtp_client::run,
+        b"spf" => spf::run,
+        b"vcard" => vcard::run,
+        _ => return None,
+    })
+}
