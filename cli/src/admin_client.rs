@@ -15,13 +15,14 @@
 mod failover;
 mod json_call;
 mod node_order;
+mod paging;
 mod token;
 
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use admin_api::{Call, Failure, FailureCode, FailureKind, Page, Place};
+use admin_api::{Call, Failure, FailureCode, FailureKind, Place};
 use anyhow::{Context, anyhow};
 use cluster_config::keys::KnownKeys;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, Listener, NodeConfig, tls};
@@ -317,24 +318,6 @@ impl AdminClient {
         self.send_in_order(self.nodes_in_order(), call).await
     }
 
-    /// Fetches all rows of a list, each page by [`Self::call_any`]. `page_after` builds the call for the page after a row, or for
-    /// the first page.
-    pub(crate) async fn call_pages<R, C: Call<Reply = Page<R>>>(
-        &self,
-        page_after: impl Fn(Option<&R>) -> C,
-    ) -> Result<Vec<R>, CallError> {
-        all_pages(page_after, |call| async move { self.call_any(&call).await }).await
-    }
-
-    /// Like [`Self::call_pages`], for a list that only `node` has.
-    pub(crate) async fn call_pages_on<R, C: Call<Reply = Page<R>>>(
-        &self,
-        node: &NodeConfig,
-        page_after: impl Fn(Option<&R>) -> C,
-    ) -> Result<Vec<R>, CallError> {
-        all_pages(page_after, |call| async move { self.call(node, &call).await }).await
-    }
-
     /// Calls all nodes concurrently, each with `call_timeout`. Returns the results in the order of the cluster file.
     pub async fn call_all<C: Call>(
         &self,
@@ -430,23 +413,6 @@ pub(crate) fn ensure_not_refused<N, T>(answers: &mut Vec<(N, Result<T, CallError
         .iter()
         .position(|(_, answer)| answer.as_ref().is_err_and(CallError::is_refusal));
     refusal.map_or(Ok(()), |index| answers.swap_remove(index).1.map(drop))
-}
-
-/// Fetches pages until the last one. An empty page also ends the list, because the same call would follow it.
-async fn all_pages<R, C, F: Future<Output = Result<Page<R>, CallError>>>(
-    page_after: impl Fn(Option<&R>) -> C,
-    send: impl Fn(C) -> F,
-) -> Result<Vec<R>, CallError> {
-    let mut rows = Vec::new();
-    loop {
-        let call = page_after(rows.last());
-        let page = send(call).await?;
-        let is_last = !page.more || page.rows.is_empty();
-        rows.extend(page.rows);
-        if is_last {
-            return Ok(rows);
-        }
-    }
 }
 
 /// Loads the administrator's certificate and key, and builds the TLS configuration from them.
@@ -615,26 +581,6 @@ mod tests {
         assert_eq!(outcome(&[down, forbidden, forbidden]).as_deref(), Some("Forbidden"));
         assert_eq!(outcome(&[forbidden, None]), None);
         assert_eq!(outcome(&[down, down]), None);
-    }
-
-    /// Lists the numbers from 1 to `count`, two in a page. `more` tells from a page's last number whether more follow.
-    async fn numbers(count: u32, more: fn(u32) -> bool) -> Vec<u32> {
-        let send = |after: u32| async move {
-            let rows = Vec::from_iter((after + 1..=count).take(2));
-            Ok(Page {
-                rows,
-                more: more(after + 2),
-            })
-        };
-        all_pages(|last: Option<&u32>| last.copied().unwrap_or(0), send)
-            .await
-            .unwrap()
-    }
-
-    #[tokio::test]
-    async fn paging_ends_at_the_last_page_or_at_an_empty_one() {
-        assert_eq!(numbers(9, |last| last < 6).await, [1, 2, 3, 4, 5, 6]);
-        assert_eq!(numbers(3, |_| true).await, [1, 2, 3]);
     }
 
     #[test]

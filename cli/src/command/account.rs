@@ -365,8 +365,8 @@ fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bo
 }
 
 /// Fetches the accounts of people, sorted by domain and address.
-pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
-    let mut accounts = fetch_all_with_lists(client).await?;
+pub(crate) async fn fetch_people(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
+    let mut accounts = fetch_accounts(client).await?;
     accounts.retain(|account| !account.details.is_list && !account.details.is_shared);
     Ok(accounts)
 }
@@ -386,10 +386,10 @@ pub(crate) async fn fetch_numbered(client: &AdminClient, numbers: &BTreeSet<u64>
     Ok(accounts)
 }
 
-/// Like [`fetch_all`], with shared accounts and the accounts that are mailing lists.
-pub(crate) async fn fetch_all_with_lists(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
+/// Like [`fetch_people`], with shared accounts and the accounts that are mailing lists.
+pub(crate) async fn fetch_accounts(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
     let fetch = |after: Option<u64>| async move { client.call_any(&ListAccounts { after }).await };
-    let mut accounts = pages::fetch_all(fetch, |row: &AccountRow| row.account).await?;
+    let mut accounts = pages::fetch_in_parallel(fetch, |row: &AccountRow| row.account).await?;
     // Rows are large, and this moves each only once. NUL sorts before every character of a domain.
     accounts.sort_by_cached_key(|row: &AccountRow| sort_key(row).map(|(domain, local)| format!("{domain}\0{local}")));
     Ok(accounts)
@@ -407,7 +407,7 @@ pub(super) fn address_order(address: &str) -> Option<(&str, &str)> {
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let mut all = global.block_on(fetch_all_with_lists(client))??;
+    let mut all = global.block_on(fetch_accounts(client))??;
     all.retain(|account| !account.details.is_list);
     print_accounts(global, &all, NO_ACCOUNTS)
 }

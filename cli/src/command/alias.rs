@@ -1,11 +1,11 @@
 //! `holdfast alias`: aliases and catch-alls. `@domain` receives the mail for all otherwise unknown addresses of the domain.
 
-use admin_api::{AddAlias, AliasRow, FindAlias, ListAliases, RemoveAlias, SetCatchAll};
+use admin_api::{AddAlias, AliasRow, FindAlias, ListAliases, ListDomains, RemoveAlias, SetCatchAll};
 use anyhow::bail;
 use clap::Subcommand;
 use mail_model::{Address, Domain};
 
-use super::{Changed, Global, domain};
+use super::{Changed, Global};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Rows};
 
@@ -126,7 +126,7 @@ async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow
 pub(super) async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<Vec<String>>> {
     if let Some(text) = alias.strip_prefix('@') {
         let name = Domain::new(text)?;
-        let mut domains = domain::fetch_all(client).await?.into_iter();
+        let mut domains = client.fetch_all(ListDomains { after: None }).await?.into_iter();
         let found = domains.find(|row| row.domain == name.as_str());
         return Ok(found.and_then(|row| row.catch_all).map(|target| vec![target]));
     }
@@ -135,7 +135,7 @@ pub(super) async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Res
     };
     let found = match client.call_if_known(&call).await? {
         Some(found) => found,
-        None => fetch_all(client)
+        None => fetch_with_catch_alls(client)
             .await?
             .into_iter()
             .find(|row| row.address == call.address),
@@ -144,12 +144,9 @@ pub(super) async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Res
 }
 
 /// Fetches all pages of aliases, and all catch-alls.
-pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
-    let page = |last: Option<&AliasRow>| ListAliases {
-        after: last.map(|row| row.address.clone()),
-    };
-    let mut aliases = client.call_pages(page).await?;
-    let domains = domain::fetch_all(client).await?;
+pub(super) async fn fetch_with_catch_alls(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
+    let mut aliases = client.fetch_all(ListAliases { after: None }).await?;
+    let domains = client.fetch_all(ListDomains { after: None }).await?;
     let catch_alls = domains.into_iter().filter_map(|row| {
         Some(AliasRow {
             address: format!("@{}", row.domain),
@@ -161,7 +158,7 @@ pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AliasR
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(fetch_all(client))??;
+    let all = global.block_on(fetch_with_catch_alls(client))??;
     if global.json {
         return output::json(&all);
     }

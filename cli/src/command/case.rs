@@ -248,13 +248,12 @@ async fn read(client: &AdminClient, name: &str, waits: bool) -> Result<Report, C
         wait_for_search(client, name).await?;
     }
     let case = client.call_any(&GetCase { name: name.to_owned() }).await?;
-    let (mut unread_accounts, mut has_more) = (Vec::<UnreadAccountRow>::new(), case.unread > 0);
-    while has_more {
-        let (name, after) = (name.to_owned(), unread_accounts.last().map(|row| row.account));
-        let page = client.call_any(&ListUnreadAccounts { name, after }).await?;
-        unread_accounts.extend(page.rows);
-        has_more = page.more;
-    }
+    let unread_accounts = if case.unread > 0 {
+        let name = name.to_owned();
+        client.fetch_all(ListUnreadAccounts { name, after: None }).await?
+    } else {
+        Vec::new()
+    };
     Ok(Report { case, unread_accounts })
 }
 

@@ -134,7 +134,7 @@ async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> 
     let (addresses, groups) = match &arguments.account {
         Some(address) => (vec![address.clone()], BTreeSet::new()),
         None => {
-            let accounts = account::fetch_all_with_lists(client).await?.into_iter();
+            let accounts = account::fetch_accounts(client).await?.into_iter();
             // An account that is being created has no mailboxes yet.
             let created = accounts.filter(|account| account.state != "creating");
             let addresses = created.filter_map(|account| account.addresses.into_iter().next());

@@ -3,7 +3,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::process::ExitCode;
 
-use admin_api::{GetDkim, GetPublicAddresses};
+use admin_api::{GetDkim, GetPublicAddresses, ListDomains};
 use anyhow::ensure;
 use clap::{Args, Subcommand};
 use cluster_config::Listener;
@@ -13,7 +13,7 @@ use inspect::dns::{NO_KEYS, OutboundSetup, Site, records};
 use mail_model::Domain;
 use serde::Serialize;
 
-use super::{Global, domain, note};
+use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
@@ -97,7 +97,7 @@ pub(super) fn run(global: &Global, dns: &Dns) -> anyhow::Result<ExitCode> {
 /// Fetches the description of the site, and the node that holds the floating addresses.
 async fn fetch_site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
     let public_addresses = client.call_any(&GetPublicAddresses {}).await?;
-    let rows = domain::fetch_all(client).await?;
+    let rows = client.fetch_all(ListDomains { after: None }).await?;
     let mut domains: Vec<Domain> = rows
         .iter()
         .map(|row| Domain::new(&row.domain))

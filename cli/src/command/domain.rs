@@ -105,7 +105,7 @@ pub(super) async fn check_new_address(client: &AdminClient, address: &str) -> an
     }
     let address = cluster_config::new_address(address)?;
     let domain = address.domain().as_str();
-    let mut domains = fetch_all(client).await?.into_iter();
+    let mut domains = client.fetch_all(ListDomains { after: None }).await?.into_iter();
     ensure!(
         domains.any(|row| row.domain.eq_ignore_ascii_case(domain)),
         "the domain {domain} is not one of this cluster: holdfast domain add {domain} adds it, {LIST_DOMAINS_HINT}"
@@ -113,16 +113,8 @@ pub(super) async fn check_new_address(client: &AdminClient, address: &str) -> an
     Ok(())
 }
 
-/// Fetches all pages of domains.
-pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> {
-    let page = |last: Option<&DomainRow>| ListDomains {
-        after: last.map(|row| row.domain.clone()),
-    };
-    Ok(client.call_pages(page).await?)
-}
-
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(fetch_all(client))??;
+    let all = global.block_on(client.fetch_all(ListDomains { after: None }))??;
     if global.json {
         return output::json(&all);
     }

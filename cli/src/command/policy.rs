@@ -267,7 +267,7 @@ async fn apply_default_quota(client: &AdminClient) -> anyhow::Result<Vec<String>
 
 /// Does the work of [`ApplyDefaultQuota`] for nodes that lack that call.
 async fn set_each_quota(client: &AdminClient) -> anyhow::Result<Vec<String>> {
-    let accounts = account::fetch_all_with_lists(client).await?.into_iter();
+    let accounts = account::fetch_accounts(client).await?.into_iter();
     let updates = accounts
         .filter(|account| account.quota_bytes.is_none() && account.state != "creating")
         .map(|account| async move {

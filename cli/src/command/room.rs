@@ -152,10 +152,7 @@ fn set(global: &Global, client: &AdminClient, set: &Set) -> anyhow::Result<()> {
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let page = |last: Option<&RoomRow>| ListRooms {
-        after: last.map(|row| row.account),
-    };
-    let mut rooms = global.block_on(client.call_pages(page))??;
+    let mut rooms = global.block_on(client.fetch_all(ListRooms { after: None }))??;
     rooms.sort_by(|one, other| account::address_order(&one.address).cmp(&account::address_order(&other.address)));
     if global.json {
         return output::json(&rooms);

@@ -91,11 +91,8 @@ async fn fetch_node_sessions<'n>(
     node: &'n NodeConfig,
     account: Option<u64>,
 ) -> Result<Vec<NodeSession<'n>>, CallError> {
-    let page = |last: Option<&SessionRow>| ListSessions {
-        account,
-        after: last.map(|row| (row.account, row.number)),
-    };
-    let rows = client.call_pages_on(node, page).await?;
+    let first_page = ListSessions { account, after: None };
+    let rows = client.fetch_all_on(node, first_page).await?;
     let node = node.name.as_str();
     Ok(rows.into_iter().map(|row| NodeSession { node, row }).collect())
 }

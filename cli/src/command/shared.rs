@@ -267,10 +267,7 @@ pub(super) fn joined(members: &[GranteeName]) -> String {
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let page = |last: Option<&SharedAccountRow>| ListSharedAccounts {
-        after: last.map(|row| row.account),
-    };
-    let mut accounts = global.block_on(client.call_pages(page))??;
+    let mut accounts = global.block_on(client.fetch_all(ListSharedAccounts { after: None }))??;
     accounts.sort_by(|one, other| account::address_order(&one.address).cmp(&account::address_order(&other.address)));
     if global.json {
         return output::json(&accounts);

@@ -104,8 +104,8 @@ struct Shown<'a> {
 pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
     let client = global.client()?;
     let (what, done) = match command {
-        Team::List => return list(global, &client, &global.block_on(fetch_all(&client))??),
-        Team::Show { name } => return show(global, &client, find(&global.block_on(fetch_all(&client))??, name)?),
+        Team::List => return list(global, &client, &global.block_on(fetch_teams(&client))??),
+        Team::Show { name } => return show(global, &client, find(&global.block_on(fetch_teams(&client))??, name)?),
         Team::Add(settings) => {
             let call = AddTeam {
                 name: settings.name.clone(),
@@ -180,13 +180,10 @@ impl Members {
     }
 }
 
-/// Fetches all pages of teams.
-pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<TeamRow>> {
+/// Fetches all teams. Fails if the cluster has not reached the level that has teams.
+pub(super) async fn fetch_teams(client: &AdminClient) -> anyhow::Result<Vec<TeamRow>> {
     level::ensure_reached(client, Level::LDAP).await?;
-    let page = |last: Option<&TeamRow>| ListTeams {
-        after: last.map(|row| row.name.clone()),
-    };
-    Ok(client.call_pages(page).await?)
+    Ok(client.fetch_all(ListTeams { after: None }).await?)
 }
 
 /// Nodes up to 0.22.0 ignore only the case of ASCII letters, so any other name is looked up first.
@@ -194,7 +191,7 @@ async fn name_for_any_release(client: &AdminClient, name: &str) -> anyhow::Resul
     if name.is_ascii() {
         return Ok(name.to_owned());
     }
-    Ok(find(&fetch_all(client).await?, name)?.name.clone())
+    Ok(find(&fetch_teams(client).await?, name)?.name.clone())
 }
 
 /// The form in which LDAP compares the names of teams.

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use admin_api::mailing_lists::{AddMembers, CreateList, NewMember};
 use admin_api::{
-    AccountRow, AccountSettings, AddAccount, AddDomain, AssignRole, ChangeAccount, ChangeTeam, ListRoles, Password,
-    PosixFields, PosixNumber, Role, RoleHolder, Scope, SetPosixSettings, TeamMembers,
+    AccountRow, AccountSettings, AddAccount, AddDomain, AssignRole, ChangeAccount, ChangeTeam, ListDomains, ListRoles,
+    Password, PosixFields, PosixNumber, Role, RoleHolder, Scope, SetPosixSettings, TeamMembers,
 };
 use anyhow::bail;
 use futures::stream::{self, StreamExt};
@@ -13,7 +13,7 @@ use mail_model::Level;
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::{AdminClient, CallError};
-use crate::command::{account, domain, level, policy};
+use crate::command::{account, level, policy};
 use crate::limits::{DEMO_ACCOUNT_CONCURRENCY, DEMO_POLL_INTERVAL, DEMO_READY_TIMEOUT};
 use crate::progress::Progress;
 
@@ -46,7 +46,7 @@ pub(crate) enum DemoAccounts {
 
 impl DemoAccounts {
     pub(crate) async fn restored(client: &AdminClient) -> anyhow::Result<Self> {
-        let rows = account::fetch_all(client).await?.into_iter();
+        let rows = account::fetch_people(client).await?.into_iter();
         Ok(Self::Restored(
             rows.filter_map(|row| row.addresses.into_iter().next()).collect(),
         ))
@@ -99,11 +99,12 @@ pub(crate) async fn provision(client: &AdminClient, count: u32, progress: &Progr
 }
 
 async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
-    if domain::fetch_all(client).await?.iter().all(|row| row.domain != DOMAIN) {
+    let domains = client.fetch_all(ListDomains { after: None }).await?;
+    if domains.iter().all(|row| row.domain != DOMAIN) {
         let domain = DOMAIN.to_owned();
         client.call_any(&AddDomain { domain, alias_of: None }).await?;
     }
-    let existing = account::fetch_all(client)
+    let existing = account::fetch_people(client)
         .await?
         .into_iter()
         .filter(|row| row.state != "creating");
@@ -182,7 +183,7 @@ async fn add_mailing_list(client: &AdminClient, count: u32) -> Result<(), CallEr
 /// Gives the accounts of a new demo names for the address book and POSIX numbers, and puts the first two into a team.
 async fn add_names_and_team(client: &AdminClient) -> anyhow::Result<()> {
     let has_posix = level::has_reached(client, Level::POSIX_ACCOUNTS).await?;
-    let accounts = account::fetch_all(client).await?;
+    let accounts = account::fetch_people(client).await?;
     let number_of = |row: &AccountRow| {
         row.addresses
             .first()?

@@ -65,7 +65,7 @@ pub(in crate::command) struct Export {
 }
 
 pub(super) fn run(global: &Global, client: &AdminClient, export: &Export) -> anyhow::Result<ExitCode> {
-    let accounts = global.block_on(super::fetch_all(client))??;
+    let accounts = global.block_on(super::fetch_people(client))??;
     let outbound = global.block_on(client.call_any(&ListOutboundSettings {}))??;
     let outbound: HashMap<_, _> = outbound.iter().map(|settings| (&settings.address, settings)).collect();
     let (own_forwarding, status) = global.block_on(fetch_own_forwarding(client, &accounts))?;

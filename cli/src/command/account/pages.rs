@@ -9,7 +9,7 @@ use crate::admin_client::CallError;
 use crate::limits::ACCOUNT_PAGE_CONCURRENCY;
 
 /// `fetch` gets the page after an id, or the first page.
-pub(super) async fn fetch_all<R, F: Future<Output = Result<Page<R>, CallError>>>(
+pub(super) async fn fetch_in_parallel<R, F: Future<Output = Result<Page<R>, CallError>>>(
     fetch: impl Fn(Option<u64>) -> F,
     id_of: fn(&R) -> u64,
 ) -> Result<Vec<R>, CallError> {
@@ -58,7 +58,7 @@ mod tests {
                 rows.truncate(length);
                 Ok::<_, CallError>(Page { rows, more })
             };
-            assert_eq!(&fetch_all(fetch, |id: &u64| *id).await.unwrap(), ids);
+            assert_eq!(&fetch_in_parallel(fetch, |id: &u64| *id).await.unwrap(), ids);
         }
     }
 }

@@ -58,10 +58,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &Referral) -> 
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let page = |last: Option<&MovedRow>| ListMoved {
-        after: last.map(|row| row.address.clone()),
-    };
-    let all = global.block_on(client.call_pages(page))??;
+    let all = global.block_on(client.fetch_all(ListMoved { after: None }))??;
     if global.json {
         return output::json(&all);
     }

@@ -53,15 +53,8 @@ pub(in crate::command) fn print_removal(
     Ok(())
 }
 
-pub(in crate::command) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
-    let page = |last: Option<&RemovedRow>| ListRemoved {
-        after: last.map(|row| row.account),
-    };
-    Ok(client.call_pages(page).await?)
-}
-
 pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(fetch_all(client))??;
+    let all = global.block_on(client.fetch_all(ListRemoved { after: None }))??;
     if global.json {
         return output::json(&all);
     }
@@ -182,6 +175,8 @@ async fn find(client: &AdminClient, account: &str) -> anyhow::Result<RemovedRow>
     };
     match client.call_if_known(&call).await? {
         Some(removed) => Ok(removed),
-        None => call.select(fetch_all(client).await?).map_err(anyhow::Error::msg),
+        None => call
+            .select(client.fetch_all(ListRemoved { after: None }).await?)
+            .map_err(anyhow::Error::msg),
     }
 }

@@ -8,7 +8,7 @@ use mail_model::Level;
 use user_files::date;
 
 use super::bulk::{Selection, Wording};
-use super::{fetch_all, state_cell};
+use super::{fetch_people, state_cell};
 use crate::admin_client::AdminClient;
 use crate::command::{Global, level, posix};
 use crate::output::{self, Cell, Rows};
@@ -250,7 +250,7 @@ pub(super) fn fields(account: &AccountRow) -> Vec<(&'static str, Cell)> {
 }
 
 pub(super) fn list_by_last_login(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let mut accounts = global.block_on(fetch_all(client))??;
+    let mut accounts = global.block_on(fetch_people(client))??;
     accounts.sort_by_key(|account| account.details.last_login_ms);
     if global.json {
         return output::json(&accounts);

@@ -137,7 +137,7 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<Exit
 }
 
 async fn fetch_usage_largest_first(client: &AdminClient) -> anyhow::Result<(Vec<AccountUsage>, Option<ExitCode>)> {
-    let rows = super::fetch_all_with_lists(client).await?;
+    let rows = super::fetch_accounts(client).await?;
     let mut groups: BTreeMap<u32, Vec<u64>> = BTreeMap::new();
     for row in &rows {
         groups.entry(row.group).or_default().push(row.account);

@@ -94,7 +94,7 @@ async fn add_and_compare(
             refusals.extend(refusal(&row.member.address, outcome).map(|text| (&row.member.address, text)));
         }
     }
-    let present = member_table::fetch_all(client, list).await?;
+    let present = member_table::fetch_sorted(client, list).await?;
     let present = BTreeSet::from_iter(present.iter().map(|row| row.member.address.to_lowercase()));
     let addresses = rows.iter().map(|row| &row.member.address);
     let absent = addresses.filter(|address| !present.contains(&address.to_lowercase()));

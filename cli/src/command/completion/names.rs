@@ -2,11 +2,13 @@
 //!
 //! Invariant: the line is only parsed, never run.
 
+use admin_api::mailing_lists::ListLists;
+use admin_api::{ListDomains, ListRemoved};
 use clap::{ArgMatches, CommandFactory, FromArgMatches};
 use tokio::time::timeout;
 
 use crate::admin_client::AdminClient;
-use crate::command::{Cli, Global, account, alias, domain, mailing_list};
+use crate::command::{Cli, Global, account, alias};
 use crate::limits::STATUS_TIMEOUT;
 use crate::runtime::Runtime;
 
@@ -73,33 +75,40 @@ async fn names(global: &Global, kind: NameKind) -> anyhow::Result<Vec<String>> {
     let client = || AdminClient::new(config.clone());
     let accounts = async || {
         anyhow::Ok(
-            account::fetch_all(&client()?)
+            account::fetch_people(&client()?)
                 .await?
                 .into_iter()
                 .flat_map(|row| row.addresses),
         )
     };
-    let aliases = async || anyhow::Ok(alias::fetch_all(&client()?).await?.into_iter().map(|row| row.address));
+    let aliases = async || {
+        anyhow::Ok(
+            alias::fetch_with_catch_alls(&client()?)
+                .await?
+                .into_iter()
+                .map(|row| row.address),
+        )
+    };
     Ok(match kind {
         NameKind::Node => config.nodes.iter().map(|node| node.name.to_string()).collect(),
         NameKind::Shelf => config.shelf_names().collect(),
         NameKind::Domain => {
-            let rows = domain::fetch_all(&client()?).await?;
+            let rows = client()?.fetch_all(ListDomains { after: None }).await?;
             rows.into_iter().map(|row| row.domain).collect()
         }
         NameKind::Account => accounts().await?.collect(),
         NameKind::Removed => {
-            let rows = account::removed::fetch_all(&client()?).await?;
+            let rows = client()?.fetch_all(ListRemoved { after: None }).await?;
             rows.into_iter().flat_map(|row| row.addresses).collect()
         }
         NameKind::Alias => aliases().await?.collect(),
         NameKind::Recipient => {
             let aliases = aliases().await?.filter(|alias| !alias.starts_with('@'));
-            let rows = account::fetch_all_with_lists(&client()?).await?;
+            let rows = account::fetch_accounts(&client()?).await?;
             rows.into_iter().flat_map(|row| row.addresses).chain(aliases).collect()
         }
         NameKind::MailingList => {
-            let rows = mailing_list::fetch_all(&client()?).await?;
+            let rows = client()?.call_any(&ListLists::default()).await?;
             rows.into_iter().map(|row| row.address).collect()
         }
     })

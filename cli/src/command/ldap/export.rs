@@ -12,8 +12,8 @@ use crate::admin_client::AdminClient;
 use crate::command::{Global, account, team};
 
 pub(super) fn run(global: &Global, client: &AdminClient, config: &LdapConfig) -> anyhow::Result<()> {
-    let teams = global.block_on(team::fetch_all(client))??;
-    let accounts = global.block_on(account::fetch_all(client))??;
+    let teams = global.block_on(team::fetch_teams(client))??;
+    let accounts = global.block_on(account::fetch_people(client))??;
     let (mut output, mut dns) = (BufWriter::new(stdout().lock()), HashMap::new());
     output.write_all(b"version: 1\n\n")?;
     // LDIF cannot say that an account is disabled, so an import would enable it.

@@ -137,10 +137,7 @@ fn set_password(
 }
 
 fn list(global: &Global, client: &AdminClient, config: &LdapConfig) -> anyhow::Result<()> {
-    let page = |last: Option<&ApplicationRow>| ListApplications {
-        after: last.map(|row| row.name.clone()),
-    };
-    let applications = global.block_on(client.call_pages(page))??;
+    let applications = global.block_on(client.fetch_all(ListApplications { after: None }))??;
     if global.json {
         return output::json(&applications);
     }

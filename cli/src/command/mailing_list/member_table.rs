@@ -21,12 +21,12 @@ const CSV_HEADINGS: [&str; 9] = [
 ];
 
 /// Fetches all pages of members, sorted by address.
-pub(in crate::command) async fn fetch_all(client: &AdminClient, list: &str) -> Result<Vec<MemberRow>, CallError> {
-    let page = |last: Option<&MemberRow>| ListMembers {
+pub(in crate::command) async fn fetch_sorted(client: &AdminClient, list: &str) -> Result<Vec<MemberRow>, CallError> {
+    let first_page = ListMembers {
         list: list.to_owned(),
-        after: last.map(|row| row.member.address.clone()),
+        after: None,
     };
-    let mut members = client.call_pages(page).await?;
+    let mut members = client.fetch_all(first_page).await?;
     members.sort_by_cached_key(|row| row.member.address.to_lowercase());
     Ok(members)
 }

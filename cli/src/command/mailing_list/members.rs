@@ -209,7 +209,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &Member) -> an
             client.call_any(&call).await
         }),
         Member::List { list, csv } => {
-            let members = global.block_on(member_table::fetch_all(client, list))??;
+            let members = global.block_on(member_table::fetch_sorted(client, list))??;
             match (global.json, *csv) {
                 (true, _) => output::json(&members)?,
                 (false, true) => member_table::write_csv(stdout().lock(), &members)?,

@@ -15,7 +15,7 @@ use anyhow::{Context, ensure};
 use clap::Subcommand;
 
 use super::{Changed, Global, note};
-use crate::admin_client::{AdminClient, CallError};
+use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -133,10 +133,6 @@ pub(super) fn run(global: &Global, command: &MailingList) -> anyhow::Result<Exit
     result.map(|()| ExitCode::SUCCESS)
 }
 
-pub(super) async fn fetch_all(client: &AdminClient) -> Result<Vec<ListSummary>, CallError> {
-    client.call_any(&ListLists::default()).await
-}
-
 fn find(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<ListRow> {
     let list = address.to_owned();
     let found = global.block_on(client.call_any(&GetList { list }))??;
@@ -153,7 +149,7 @@ fn counted(count: usize, noun: &str) -> String {
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
-    let lists = global.block_on(fetch_all(client))??;
+    let lists = global.block_on(client.call_any(&ListLists::default()))??;
     let row = |list: &ListSummary| -> Vec<Cell> {
         vec![
             list.address.as_str().into(),

@@ -10,17 +10,14 @@ use crate::command::{Global, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 
-pub(super) fn fetch_all(global: &Global, client: &AdminClient) -> anyhow::Result<Vec<MigrationRow>> {
-    let page = |last: Option<&MigrationRow>| ListMigrations {
-        after: last.map(|row| row.account),
-    };
-    let mut all = global.block_on(client.call_pages(page))??;
+pub(super) fn fetch_migrations(global: &Global, client: &AdminClient) -> anyhow::Result<Vec<MigrationRow>> {
+    let mut all = global.block_on(client.fetch_all(ListMigrations { after: None }))??;
     all.sort_by(|one, other| one.address.cmp(&other.address));
     Ok(all)
 }
 
 pub(super) fn show(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
-    let all = fetch_all(global, client)?;
+    let all = fetch_migrations(global, client)?;
     if global.json {
         output::json(&all)?;
     } else {

@@ -11,7 +11,7 @@ use futures::{StreamExt, stream};
 use mail_transfer::MISSING_RIGHTS;
 use serde::Serialize;
 
-use super::status::fetch_all;
+use super::status::fetch_migrations;
 use crate::admin_client::AdminClient;
 use crate::command::transfer::accounts::{self, Person, ensure_distinct};
 use crate::command::{Global, block_on, note, transfer};
@@ -72,7 +72,7 @@ pub(super) fn advance(
     step: &MigrationStep,
 ) -> anyhow::Result<ExitCode> {
     let people = accounts::select(arguments, |_| {
-        let rows = fetch_all(global, client)?.into_iter();
+        let rows = fetch_migrations(global, client)?.into_iter();
         let fitting = rows.filter(|row| *step == MigrationStep::Stop || row.stage != "importing");
         Ok(fitting.map(|row| row.address).collect())
     })?;

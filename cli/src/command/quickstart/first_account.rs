@@ -2,14 +2,15 @@
 //! Also switches passkeys on.
 
 use admin_api::{
-    AddAccount, AddAlias, AddDomain, AssignRole, FindAccount, GetDkim, ListRoles, Password, Role, RoleHolder, Scope,
+    AddAccount, AddAlias, AddDomain, AssignRole, FindAccount, GetDkim, ListDomains, ListRoles, Password, Role,
+    RoleHolder, Scope,
 };
 use anyhow::{anyhow, ensure};
 use mail_model::{Address, Level};
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::AdminClient;
-use crate::command::{alias, domain, level, note, policy, status};
+use crate::command::{alias, level, note, policy, status};
 use crate::limits::{NEW_CLUSTER_TIMEOUT, POLL_INTERVAL};
 
 pub(super) async fn create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
@@ -44,7 +45,8 @@ pub(super) async fn when_healthy<T>(
 async fn try_create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
     let domain = address.domain().to_string();
     let (address, postmaster) = (address.to_string(), format!("postmaster@{domain}"));
-    if domain::fetch_all(client).await?.iter().all(|row| row.domain != domain) {
+    let domains = client.fetch_all(ListDomains { after: None }).await?;
+    if domains.iter().all(|row| row.domain != domain) {
         client.call_any(&AddDomain { domain, alias_of: None }).await?;
     }
     if !has_account(client, &address).await? {

@@ -92,15 +92,7 @@ pub(super) fn unsuppress(global: &Global, target: &str) -> anyhow::Result<()> {
 
 pub(super) fn suppressed(global: &Global) -> anyhow::Result<()> {
     let client = global.strict_client()?;
-    let (mut call, mut entries) = (ListSuppressions::default(), Vec::<SuppressionRow>::new());
-    loop {
-        let page = global.block_on(client.call_any(&call))??;
-        call.after = page.rows.last().filter(|_| page.more).map(|last| last.target.clone());
-        entries.extend(page.rows);
-        if call.after.is_none() {
-            break;
-        }
-    }
+    let entries = global.block_on(client.fetch_all(ListSuppressions::default()))??;
     if global.json {
         return output::json(&entries);
     }

@@ -11,7 +11,7 @@ pub(super) mod source;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use admin_api::{MatchAccounts, MatchRow};
+use admin_api::MatchAccounts;
 use futures::{StreamExt, stream};
 use mail_transfer::{Error, Progress, Report};
 
@@ -113,13 +113,13 @@ pub(super) fn select_accounts_and_lists(
 
 /// The primary addresses that match `pattern`, sorted by domain and local part. From older nodes, all primary addresses.
 async fn candidates(client: &AdminClient, pattern: &str, includes_lists: bool) -> anyhow::Result<Vec<String>> {
-    let page = |last: Option<&MatchRow>| MatchAccounts {
+    let first_page = MatchAccounts {
         pattern: pattern.to_owned(),
         includes_lists,
-        after: last.map(|row| row.account),
+        after: None,
     };
-    let Some(rows) = if_known(client.call_pages(page).await)? else {
-        let mut rows = account::fetch_all_with_lists(client).await?;
+    let Some(rows) = if_known(client.fetch_all(first_page).await)? else {
+        let mut rows = account::fetch_accounts(client).await?;
         rows.retain(|row| includes_lists || !row.details.is_list);
         return Ok(rows
             .into_iter()

@@ -101,7 +101,7 @@ async fn import(mut source: SampleSource, endpoint: &dyn Endpoint) -> anyhow::Re
 
 /// Shares the account with the first two persons. Leaves the address alone if a person or a list has it.
 async fn add_office(client: &AdminClient, endpoint: &dyn Endpoint, start: &ZonedDateTime) -> anyhow::Result<()> {
-    let accounts = account::fetch_all_with_lists(client).await?;
+    let accounts = account::fetch_accounts(client).await?;
     let find = |wanted: &str| {
         accounts
             .iter()
@@ -153,7 +153,7 @@ fn write_state(dir: &Path, state: &str) -> anyhow::Result<()> {
 
 /// Gives the account the name that the messages use, so that replies have it too. A name that the user has chosen stays.
 async fn name_the_owner(client: &AdminClient) -> anyhow::Result<()> {
-    let (address, accounts) = (address(1), account::fetch_all(client).await?);
+    let (address, accounts) = (address(1), account::fetch_people(client).await?);
     let row = accounts.into_iter().find(|row| row.addresses.contains(&address));
     if row
         .and_then(|row| row.details.name)

@@ -41,7 +41,7 @@ pub(super) async fn add(client: &AdminClient, start: &ZonedDateTime) -> anyhow::
 
 /// Leaves the address alone if an account has it.
 async fn add_room(client: &AdminClient) -> anyhow::Result<()> {
-    let accounts = account::fetch_all_with_lists(client).await?;
+    let accounts = account::fetch_accounts(client).await?;
     let mut finished = accounts.iter().filter(|row| row.state != "creating");
     if !finished.any(|row| row.addresses.iter().any(|own| own == ROOM)) {
         let call = AddRoom {

@@ -4,13 +4,13 @@ use std::process::ExitCode;
 
 use admin_api::{AccountMoveRow, AccountMoveState as State, ListAccountMoves};
 
-use crate::admin_client::{AdminClient, CallError};
+use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 
 pub(super) fn run(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
-    let mut moves = global.block_on(fetch_all(client))??;
+    let mut moves = global.block_on(client.fetch_all(ListAccountMoves { after: None }))??;
     moves.sort_by(|one, other| one.address.cmp(&other.address));
     if global.json {
         output::json(&moves)?;
@@ -27,13 +27,6 @@ pub(super) fn run(global: &Global, client: &AdminClient) -> anyhow::Result<ExitC
     } else {
         ExitCode::SUCCESS
     })
-}
-
-async fn fetch_all(client: &AdminClient) -> Result<Vec<AccountMoveRow>, CallError> {
-    let page = |last: Option<&AccountMoveRow>| ListAccountMoves {
-        after: last.map(|row| row.account),
-    };
-    client.call_pages(page).await
 }
 
 fn needs_attention(row: &AccountMoveRow) -> bool {

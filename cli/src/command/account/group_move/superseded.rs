@@ -10,7 +10,7 @@ use crate::command::{Global, note};
 use crate::output::{self, Cell, Rows};
 
 pub(super) fn run(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
-    let copies = global.block_on(fetch_all(client))??;
+    let copies = global.block_on(fetch_from_all_groups(client))??;
     if global.json {
         output::json(&copies)?;
         return Ok(ExitCode::SUCCESS);
@@ -27,7 +27,7 @@ pub(super) fn run(global: &Global, client: &AdminClient) -> anyhow::Result<ExitC
     Ok(ExitCode::SUCCESS)
 }
 
-async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<SupersededCopyRow>> {
+async fn fetch_from_all_groups(client: &AdminClient) -> anyhow::Result<Vec<SupersededCopyRow>> {
     let mut copies = Vec::new();
     for group in mail_groups(client).await? {
         copies.extend(client.call_any(&ListSupersededCopies { group }).await?);

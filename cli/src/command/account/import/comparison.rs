@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use admin_api::{CheckImport, ImportRow};
+use admin_api::{CheckImport, ImportRow, ListDomains};
 use mail_model::Address;
 
 use super::batches::{self, RowResult};
 use super::table::Entry;
 use super::{LineError, counted_note};
 use crate::admin_client::AdminClient;
-use crate::command::{domain, note};
+use crate::command::note;
 use crate::progress::Progress;
 
 /// Returns an error for each row that another import would change, or whose mailboxes are missing. Prints what it cannot compare.
@@ -23,7 +23,7 @@ pub(super) async fn differences(
     let results = batches::send(client, (progress, "comparing"), &rows, |rows| CheckImport { rows }).await?;
     let mut domain_aliases = BTreeSet::<String>::new();
     if rows.iter().any(|row| row.forwarding.is_some()) {
-        let domains = domain::fetch_all(client).await?.into_iter();
+        let domains = client.fetch_all(ListDomains { after: None }).await?.into_iter();
         domain_aliases.extend(domains.filter(|row| row.alias_of.is_some()).map(|row| row.domain));
     }
     let (mut errors, mut mailbox_lines, mut forwarding_lines) = (Vec::new(), Vec::new(), Vec::new());

@@ -23,7 +23,9 @@ mod unusable_passwords;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use admin_api::{AccountDetails, AccountRow, CheckImport, ImportAccounts, ImportPlan, ImportRow, PosixNumber};
+use admin_api::{
+    AccountDetails, AccountRow, CheckImport, ImportAccounts, ImportPlan, ImportRow, ListDomains, PosixNumber,
+};
 use anyhow::{Context, ensure};
 use cluster_config::password_weakness;
 use encoding_rs::Encoding;
@@ -36,7 +38,7 @@ use self::table::{Entry, ReadOptions, Table};
 use self::unusable_passwords::{UnusablePassword, drop_refused_passwords};
 use crate::admin_client::AdminClient;
 use crate::command::date_order::DateOrderOption;
-use crate::command::{Global, block_on, domain, level, note, team};
+use crate::command::{Global, block_on, level, note, team};
 use crate::exit::{self, NEEDS_ATTENTION, NOT_DONE};
 use crate::input_file;
 use crate::limits::IMPORT_ERRORS_SHOWN_MAX;
@@ -160,7 +162,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
     }
     if !team_entries.is_empty() {
         // A token that is limited to some domains fails here, before any account has changed.
-        let readable = global.block_on(team::fetch_all(client))?;
+        let readable = global.block_on(team::fetch_teams(client))?;
         readable.context("nothing was imported, because the file has teams")?;
     }
     note_copied_people(&planned);
@@ -252,7 +254,9 @@ fn planned_accounts(planned: &[Planned]) -> Vec<AccountRow> {
 fn read_table(global: &Global, client: &AdminClient, import: &Import) -> anyhow::Result<Table> {
     let reading = || format!("read {}", import.file.display());
     let text = input_file::read_text(&import.file, import.encoding).with_context(reading)?;
-    let domains = global.block_on(domain::fetch_all(client))??.into_iter();
+    let domains = global
+        .block_on(client.fetch_all(ListDomains { after: None }))??
+        .into_iter();
     let domains = Vec::from_iter(domains.filter(|row| row.alias_of.is_none()).map(|row| row.domain));
     let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
     let options = ReadOptions {

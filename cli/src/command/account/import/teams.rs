@@ -55,10 +55,14 @@ pub(super) fn import(
     if entries.is_empty() {
         return Ok(outcome);
     }
-    let mut accounts = global.block_on(account::fetch_all(client))??;
+    let mut accounts = global.block_on(account::fetch_people(client))??;
     accounts.extend(new_accounts.unwrap_or_default());
     let entries = Vec::from_iter(merge(entries).into_values());
-    let (calls, skipped) = plan(entries.clone(), &accounts, &global.block_on(team::fetch_all(client))??);
+    let (calls, skipped) = plan(
+        entries.clone(),
+        &accounts,
+        &global.block_on(team::fetch_teams(client))??,
+    );
     if let Some(line) = skipped.first() {
         let count = skipped.len();
         note(&format!(
@@ -88,7 +92,7 @@ pub(super) fn import(
         }
     }
     if !is_dry_run && !calls.is_empty() {
-        let (remaining, _) = plan(entries, &accounts, &global.block_on(team::fetch_all(client))??);
+        let (remaining, _) = plan(entries, &accounts, &global.block_on(team::fetch_teams(client))??);
         for (line, call) in remaining {
             if !reported.contains(&name_key(&call.name)) {
                 let error = difference(&call);

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use admin_api::{
-    AccountRow, AuditRow, EventRow, FailureCode, ListAudit, ListEvents, ListPendingEvents, Trace, TraceFilter, TraceRow,
+    AccountRow, AuditRow, FailureCode, ListAudit, ListEvents, ListPendingEvents, Trace, TraceFilter, TraceRow,
 };
 use anyhow::ensure;
 use cluster_config::NodeConfig;
@@ -126,12 +126,12 @@ pub(super) async fn write_events(
             Err(error) => missing.push(format!("the newest events of {}: {error}", node.name)),
         }
     }
-    let page = |last: Option<&EventRow>| ListEvents {
-        after: Some(last.and_then(|event| event.number).unwrap_or(0)),
+    let first_page = ListEvents {
+        after: Some(0),
         limit: EVENTS_PER_CALL,
     };
     let mut events = BTreeMap::new();
-    for mut event in pending.into_iter().chain(client.call_pages(page).await?) {
+    for mut event in pending.into_iter().chain(client.fetch_all(first_page).await?) {
         if event.time_ms + REPORT_EVENTS_LEAD_MS < account.created_ms {
             continue;
         }
