@@ -1,5 +1,5 @@
 //! `bench lists`: a post to a large mailing list, compared with Mailman 3 and Postfix, and the pages of a large archive.
-//! `measure.py` does the work, with the servers of the scenarios in `chaos-tests/clients`.
+//! `measure.py` does the work, with the servers of the scenarios in `chaos-tests/scenarios`.
 
 use std::path::Path;
 use std::process::Command;

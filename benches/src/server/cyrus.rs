@@ -1,4 +1,4 @@
-//! Runs Debian's Cyrus with IMAP and JMAP, unpacked and configured as in `chaos-tests/clients/cyrus.py`. It needs root.
+//! Runs Debian's Cyrus with IMAP and JMAP, unpacked and configured as in `chaos-tests/scenarios/peers/cyrus.py`. It needs root.
 
 use std::fs::File;
 use std::net::SocketAddr;
@@ -18,7 +18,7 @@ pub(crate) const USER: &str = "ann";
 pub(crate) const PASSWORD: &str = "demo";
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/server/configure_cyrus.py");
-const MODULES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../chaos-tests/clients");
+const MODULES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../chaos-tests/scenarios");
 
 pub(super) fn start(dir: &Path, base_port: u16) -> anyhow::Result<Server> {
     let (imap, http) = (loopback(base_port + 143), loopback(base_port + 80));

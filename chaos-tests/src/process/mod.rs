@@ -21,7 +21,7 @@ pub use cluster::{Cluster, Shape};
 pub use private_network::PrivateNetwork;
 pub use programs::{Programs, directory};
 
-/// Runs a script of `chaos-tests/clients` in a network namespace of its own. Its first argument is the [`directory`].
+/// Runs a script of `chaos-tests/scenarios` in a network namespace of its own. Its first argument is the [`directory`].
 ///
 /// # Panics
 /// When the script fails, and as [`PrivateNetwork::enter_or_skip`] does.
@@ -29,7 +29,7 @@ pub fn run_python_scenario(script: &str, arguments: &[&str]) {
     let Some(_network) = PrivateNetwork::enter_or_skip() else {
         return;
     };
-    let script = format!("{}/clients/{script}", env!("CARGO_MANIFEST_DIR"));
+    let script = format!("{}/scenarios/{script}", env!("CARGO_MANIFEST_DIR"));
     let mut python = std::process::Command::new("python3");
     let status = python.args(["-B", &script]).arg(directory()).args(arguments).status();
     assert!(status.expect("python3 runs").success());

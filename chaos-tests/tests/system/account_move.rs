@@ -1,4 +1,4 @@
-//! Accounts that move between groups, on real processes and in the simulator. `chaos-tests/clients/account_move.py`,
+//! Accounts that move between groups, on real processes and in the simulator. `chaos-tests/scenarios/account_move.py`,
 //! `account_move_restores.py` and `restore_campaign.py` have the scenarios on real processes.
 
 use chaos_tests::process;

@@ -1,4 +1,4 @@
-//! Short scenarios with other people's clients on real processes. `chaos-tests/clients/features.py` runs several as steps on
+//! Short scenarios with other people's clients on real processes. `chaos-tests/scenarios/features.py` runs several as steps on
 //! one cluster, and names the step that fails.
 
 use chaos_tests::process::run_python_scenario;

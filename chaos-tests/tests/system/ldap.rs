@@ -1,4 +1,4 @@
-//! Real processes copy accounts from OpenLDAP's server. `chaos-tests/clients/ldap_source.py` has the scenario.
+//! Real processes copy accounts from OpenLDAP's server. `chaos-tests/scenarios/ldap_source.py` has the scenario.
 
 use chaos_tests::process;
 

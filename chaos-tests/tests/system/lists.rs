@@ -1,4 +1,4 @@
-//! A mailing list is imported into a real process. `chaos-tests/clients/lists.py` has the scenario.
+//! A mailing list is imported into a real process. `chaos-tests/scenarios/lists.py` has the scenario.
 
 use chaos_tests::process;
 

@@ -1,4 +1,4 @@
-//! Mail moves in from files and from Dovecot, is merged, and moves out again. `chaos-tests/clients/migration.py` has the scenarios.
+//! Mail moves in from files and from Dovecot, is merged, and moves out again. `chaos-tests/scenarios/migration.py` has the scenarios.
 
 use chaos_tests::process::run_python_scenario;
 

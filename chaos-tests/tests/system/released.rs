@@ -1,6 +1,6 @@
 //! Checks that this release fully reads the data that earlier releases stored, and continues to work with it, both at the earlier
 //! release's level and at the highest level. `chaos-tests/released` has archives of some releases, and next to each archive a
-//! record of what users and the administrator could see (`chaos-tests/clients/record.py`).
+//! record of what users and the administrator could see (`chaos-tests/scenarios/record.py`).
 
 mod backups;
 mod described;

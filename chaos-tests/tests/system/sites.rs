@@ -1,4 +1,4 @@
-//! Sites are lost on real processes. `chaos-tests/clients/sites.py` has the scenarios.
+//! Sites are lost on real processes. `chaos-tests/scenarios/sites.py` has the scenarios.
 
 use chaos_tests::process::run_python_scenario;
 

@@ -1,6 +1,6 @@
 //! Checks that this release reads the backups that earlier releases wrote. Each file in `chaos-tests/released/backups` has an
 //! archive with base snapshots and log, the archive's key, and the output of that release's `holdfast backup check`.
-//! `chaos-tests/clients/record_backup.py` records one.
+//! `chaos-tests/scenarios/record_backup.py` records one.
 
 use std::fmt::Write as _;
 use std::fs;
