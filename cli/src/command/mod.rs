@@ -256,6 +256,10 @@ impl Cli {
         // Help and usage errors need the color setting before the command line is parsed.
         let color = color_choice_from_args(&arguments);
         output::set_colors(color);
+        // The complete help needs the schemas of the API, so it is built only when help or a usage error is to be shown.
+        if let Ok(cli) = Self::try_parse_from(&arguments) {
+            return cli;
+        }
         let mut command = help::command().color(color);
         let matches = command.clone().get_matches_from(arguments);
         Self::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit())

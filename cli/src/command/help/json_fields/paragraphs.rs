@@ -1,4 +1,7 @@
-//! The text that describes each command's `--json` output.
+//! Describes the `--json` outputs that the tool composes itself.
+//!
+//! A few types of the API are here too, because their schemas would explain them less well: the schemas refer to Rust items or to
+//! levels, lack the possible values of a field, or use other terms than the help.
 
 /// Paragraphs of help, each with the commands that show it. An option after a command selects another output of that command.
 pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
@@ -37,11 +40,17 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
             "alias add",
             "alias remove",
             "announce",
+            "case close",
+            "case disable",
+            "case enable",
+            "case reject",
             "class set",
             "class unset",
             "domain add",
             "domain detail",
             "domain remove",
+            "expiry remove",
+            "expiry set",
             "index rebuild",
             "ldap application remove",
             "ldap source unlink",
@@ -133,12 +142,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `missing` `pieces` of bodies, `added_bytes`, `errors`.",
     ),
     (
-        &["backup status"],
-        "`place` (null: none), `schedule` as `backup schedule` has it (`at_minute`, `time_zone`, `every_days`, \
-         `log_every_s`), `next_run_ms`, `troubles`, and `groups`: `archived_ms`, `behind_s`, and the latest `base` \
-         (with its `missing_pieces` of bodies, unless it `is_unverified`), `gap`, `running` base and `error` or null.",
-    ),
-    (
         &["selftest"],
         "`verdict` (`ok`, `impaired` or `down`), `findings` (sentences), nodes that are `away`, and `checks`: `node`, \
          `service` (`imap`, `pop3`, `submission`, `smtp`, `jmap`, `push`, `webmail`, `carddav`, `caldav`, `sharing`, `managesieve`, \
@@ -146,7 +149,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `state` (see service-page.md), `reason`.",
     ),
     (&["announce"], "It adds the announcement's `number`."),
-    (&["announce --list"], "array of `number`, `time_ms`, `text`."),
     (&["sign-in"], "The `link`, valid `until_ms`."),
     (
         &["account list", "account show"],
@@ -189,11 +191,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "It adds the items that are `remaining`, if there are any: `kind`, `name`, `detail`.",
     ),
     (
-        &["account identity clear"],
-        "It adds the changed `identities` as they were: `sender`, `name`, `reply_to`, `bcc`, `text_signature`, \
-         `html_signature`.",
-    ),
-    (
         &["account report"],
         "`address`, `directory`, `dry_run`, `is_complete`; the `parts`: `path`, `description`, `count` (null unless it is a \
          list), `notes`, what is `missing`; and what is `not_included` in any report.",
@@ -232,11 +229,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `address`, `error`, `file` (null: none was written), the number of `cards`, `notes`.",
     ),
     (
-        &["contacts deleted"],
-        "`undelete_days` of the policy, the number of selected `cards`, and the `latest`: `deleted_ms`, `book`, \
-         `name`, `addresses` as one text, and `deleted_by` unless the owner deleted it.",
-    ),
-    (
         &["contacts undelete", "contacts forget"],
         "`what`, `done`, the number of `cards`, and how many are `left`.",
     ),
@@ -245,12 +237,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "`dry_run`, its ID `import_ms` (null: nothing changed), `notes`; `accounts`: `address`, `error`, sentences on \
          `failures`, `notes`, `kept_titles`, `deleted_titles`, `is_compared`, and `files`: `file`, `calendar`, `entries`, \
          of which were `created`, `updated`, `skipped`, left out for a version that is `kept`, or as `deleted` by the owner.",
-    ),
-    (
-        &["calendar list"],
-        "Array of `address`, `error`, and `calendars`: `id`, `name`, `title`, `description`, `color`, `time_zone`, the \
-         number of `events`, `is_restored`, the `source` of a subscription (`host`, `fetched_ms`, `error`), and `links`: \
-         `id`, `shows_details`, `created_ms`, `used_ms`.",
     ),
     (
         &["calendar list --events"],
@@ -262,26 +248,10 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `address`, `error`, `file` (null: none was written), the number of `events`, and `left_out`: a sentence \
          for each omitted calendar.",
     ),
-    (&["calendar publish"], "The link's `id` and `url`."),
     (&["calendar unpublish"], "`what`, `done`, the number of `links`."),
-    (
-        &["calendar deleted"],
-        "`undelete_days` of the policy, the number of selected `events`, and the `latest`: `deleted_ms`, `calendar`, \
-         `title`, its first `day`, and `deleted_by` unless the owner deleted it.",
-    ),
     (
         &["calendar undelete", "calendar forget"],
         "`what`, `done`, the number of `events`, how many are `left`, and any `left_out` because a room is booked.",
-    ),
-    (
-        &["room list"],
-        "Array of `account` (its id), `address`, `name`, `state`, `rules` (`needs_approval`, `minutes_max`, \
-         `days_ahead_max`), and `managers`: each an `account`, a `team`, or `everyone`.",
-    ),
-    (
-        &["migrate status"],
-        "Array of `account`, `address`, `stage` (`importing`, `on-old-server`, `switching`, `switched`), `login`, \
-         `is_pending`, `messages`, `missing`, `copied_ms`, `paused_ms`, `has_password`, `error`, `notes`.",
     ),
     (
         &["migrate start", "migrate switch", "migrate finish", "migrate stop"],
@@ -293,29 +263,9 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `address`, `error`, `messages`, `deleted`, `missing_count`, `missing`, `notes`.",
     ),
     (
-        &["migrate server"],
-        "Without arguments: `host`, `imap_port`, `pop3_port`, `sieve_port` (absent for 4190, 0 for none), `tls_name`, \
-         `certificates`, `master`.",
-    ),
-    (
         &["account move"],
         "Array of `address`, `from_group`, `to_group` (null: no move), and the `error` or what was `done`: `moved`, \
          `requested`, `stopped` or `unchanged`.",
-    ),
-    (
-        &["account move --status"],
-        "array of `account`, `address` (null: removed), `from_group`, `to_group`, `state` (`waiting`, `copying`, \
-         `switching`, `waiting-for-backup`, `deleting-old-copy`, `stopping`, `stopped`, `failed`), `error`, \
-         `unanswered_group`, and the `progress` of a copy: `copied_bytes` of about `bytes`, `copied_messages` of \
-         about `messages`.",
-    ),
-    (
-        &["account move --superseded"],
-        "array of `account`, `address` (null: removed), and the `group` that keeps the copy.",
-    ),
-    (
-        &["account referral"],
-        "Without arguments: array of `address`, `moved_to`.",
     ),
     (
         &[
@@ -332,28 +282,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "With only an address: `kinds`, `items` and `missing_kinds` as in `account show`, for forwarding and scripts.",
     ),
     (
-        &["account list --removed"],
-        "array of `account`, `is_shared` if it was, `addresses` that it had, `removed_ms`, `kept_until_ms` (until when it can be restored; \
-         null while its mail is being erased).",
-    ),
-    (
         &["account trust"],
         "It adds whether the account `was_suspected`, and for how many recipients mail was `released`.",
-    ),
-    (
-        &["account forward", "account allowance"],
-        "Without arguments: array of `address`, `forwarded_to`, `keeps_copy`, `allowance` (`per_hour`, `per_day`; \
-         null: that of the cluster file).",
-    ),
-    (
-        &["account vacation"],
-        "`is_on`, `subject`, `text`, `first_day` and `last_day` (empty: no limit), also after a change.",
-    ),
-    (
-        &["sieve list"],
-        "`scripts`: `name`, `bytes`, `is_active`, `is_legacy` (saved before the language changed), `warnings`; of the \
-         account page: `vacation` as in `account vacation`, `vacation_state` in words, `forward_to`, \
-         `forward_error` if that is no address, and the generated `settings_script`.",
     ),
     (
         &["sieve get"],
@@ -362,11 +292,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["sieve test"],
         "`steps`, `actions`, and the `failure` or null, each with `script`, `line`, `text`.",
-    ),
-    (
-        &["mailbox list"],
-        "Array of `mailbox` (its id), `name`, `special_uses`, `special_use` (the first of them), `bytes`, `messages`, \
-         how many are `unseen` and marked as `deleted`, `is_subscribed`; for a restored folder `expires_ms`.",
     ),
     (
         &["mailbox deleted"],
@@ -430,24 +355,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          (null: no limit), `junk_days` and `trash_days` (null: never), `second_factor` (`optional`, `web` or \
          `required`), `password_reset`, `passkeys`, `passkey_domain` (null: never on), `names_without_passkeys`.",
     ),
-    (
-        &["account passkey list"],
-        "Array of `name`, `domain`, `created_ms`, `used_ms` (null: never).",
-    ),
-    (
-        &["account app-password list"],
-        "Array of `name`, `made_ms`, `used_ms` (the first login on the last day of its use, in UTC; null: never), \
-         `scopes`, `end_date`.",
-    ),
-    (
-        &["account send-as missing"],
-        "Array of the account's `address`, `from`, `peer`, `seen_ms`.",
-    ),
     (&["account send-as list"], "Array of the account's `address`, `from`."),
-    (
-        &["domain list"],
-        "Array of `domain`, `alias_of`, `catch_all`, `detail` (whether ann+anything reaches ann).",
-    ),
     (
         &["dns show"],
         "`records`: `name`, `ttl` in seconds, `type`, `data`; the `floating_holder`.",
@@ -456,10 +364,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         &["spam-rule show"],
         "Array of `account` (null for the site), `effect`, `pattern`, `comment`, `author`, `made_ms`, `expires_ms`, \
          `is_expired`, `hits`, `last_hit_ms`.",
-    ),
-    (
-        &["spam-rule subscriptions"],
-        "Array of `node`, `name`, `effect`, `entries`, `age_s`, `hits`, `skipped`, `warning`.",
     ),
     (
         &["filter test"],
@@ -473,14 +377,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `tls-reports`), `name`, `verdict` (`ok`, `note`, `unknown`, `wrong`), what was `found`, and `why` it matters.",
     ),
     (
-        &["role list"],
-        "Array of `holder` (`account` or `team`), `role`, and `scope` (`cluster`, or its `domains`).",
-    ),
-    (
-        &["role limits"],
-        "Array of `domain`, the number of its `accounts`, `accounts_max` and `quota_bytes_max`.",
-    ),
-    (
         &[
             "room add",
             "room set",
@@ -491,17 +387,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "It adds `warnings`, one sentence each.",
     ),
     (
-        &["shared list"],
-        "Array of `account` (its id), `address`, `name`, `state`, and `members`: each an `account`, a `team`, or \
-         `everyone`.",
-    ),
-    (
-        &["shared show"],
-        "`address`, `is_shared`; the access that it has `given` and `received`: `owner`, `grantee` (an `account`, a \
-         `team`, or `everyone`), `collection` (a `folder`, `book` or `calendar`; null for the whole account), `rights` (letters of \
-         RFC 4314), `send` (`none`, `on_behalf` or `as`), `end_date`, `is_expired`; the owners that are `unavailable`.",
-    ),
-    (
         &["team list", "team show"],
         "Array of `name`, `uuid`, `description`, `addresses`, `members` (their addresses), nested `teams`, and \
          `gid_number` if it has one. `team show` has the same for one team.",
@@ -509,12 +394,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["ldap application add", "ldap application password"],
         "`name`, `dn`, `password`.",
-    ),
-    (&["ldap application list"], "Array of `name`, `created_ms`."),
-    (
-        &["posix show", "posix set"],
-        "`range` (the first and the last number, or null), `next_number`, `lowest_number`, `home_base`, `shell`, \
-         `gid_number` (null: private).",
     ),
     (
         &["posix assign"],
@@ -525,33 +404,10 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `fingerprint`, `algorithm`, `comment`, `line`.",
     ),
     (
-        &["ldap sync"],
-        "`dry_run`, `error`; the `people` and `teams` found, and the people `ignored` for their domain; how many \
-         accounts and teams are `planned` and `changed`, and the first 10,000 `changes`: `action` (`add`, `adopt`, \
-         `change` or `remove`), `kind` (`account` or `team`), `name`, `details`; the number of `held_removals`, and \
-         the first that are `held`, in the same form; the number `skipped`, and the first `skip_reasons`; the \
-         people `without_password_time`.",
-    ),
-    (
         &["ldap source status"],
         "`servers`: `node`, `url`, `error`; `problems` as in `status`; `last_sync`: `ended_ms`, `is_stale`, `error`, \
          and of the last complete copy `succeeded_ms`, `people`, `teams`, `held_removals`, `skipped`, `skip_reasons`, \
          `without_password_time`; `warnings`.",
-    ),
-    (
-        &["mailing-list list"],
-        "Array of `address`, `members`, `description`, `archive`, `is_paused`; all but the first are null if its \
-         group does not answer.",
-    ),
-    (
-        &["mailing-list show"],
-        "`address`, all `addresses`, `url`, `members`, `settings`, and how many wait: `incoming`, `held`, `requests`, \
-         `outgoing`, `digest`, `restored`.",
-    ),
-    (
-        &["mailing-list member list"],
-        "Array of `address`, `name`, `state` (`active`, `paused`, `disabled`), `is_digest`, `is_moderated`, \
-         `is_from_team`, `joined_ms`, `bounce_days`, `last_bounce_ms`, `bounce_reason`.",
     ),
     (
         &["mailing-list member add", "mailing-list member remove"],
@@ -559,19 +415,10 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `line`, `error`.",
     ),
     (
-        &["mailing-list held"],
-        "`posts`: `number`, `held_ms`, `reason`, `author`, `is_proven`, `subject`, `bytes`, `is_for_owners`; \
-         `requests` to join, as in `member list`.",
-    ),
-    (
         &["mailing-list import"],
         "`dry_run`; `lists`: `address`, `settings` (`created`, `replaced`, `kept`), `kept_settings`, `members_added`, \
          `members_skipped`, `posts_added`, `posts_skipped`, `old_urls`, `missing`, `notes`, `error`, and `dropped`: \
          `setting`, `value`, `remark`, `needs_check`.",
-    ),
-    (
-        &["alias list"],
-        "Array of `address` (`@` and a domain for a catch-all), `targets`.",
     ),
     (
         &["trace"],
@@ -605,25 +452,10 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          last reply.",
     ),
     (
-        &["audit"],
-        "Array of `number`, `time_ms`, `logged_ms` (when it was committed), `node`, `kind`, `actor`, `via` (`certificate`, \
-         `console`, `token`, `cluster`), `client`, `call`, the first `accounts` of `account_count`, `arguments` (JSON text; \
-         null after an erasure), `outcome` (`done`, or the code of the failure), `hash`.",
-    ),
-    (
         &["audit verify"],
         "Array of `node`, the `first` and the `last` entry, the `hash` of the last, the numbers of `gaps`, and `faults`.",
     ),
-    (
-        &["audit retention"],
-        "The `first` and the `last` entry, the `hash` of the last, `oldest_ms`, `bytes`, `bytes_max`, `days`.",
-    ),
     (&["token create"], "`name`, `token`, `end_date`."),
-    (
-        &["token list"],
-        "Array of `name`, `account` (null: a program), `permissions`, `domains` (null: all), `networks`, `end_date`, \
-         `is_expired`, `created_ms`, `created_by`, `used_ms`, `used_from`.",
-    ),
     (
         &["events"],
         "Array of `number` (null until the event is in the journal), `time_ms`, `node` that reports it, `kind` (see \
@@ -631,20 +463,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          (lines).",
     ),
     (
-        &["shelf show", "shelf explain"],
-        "`node`, `name`, `state`, `reason`, `free_bytes`, `total_bytes`, `used_percent`, `is_filling_up`, \
-         `encrypted`, `scrubbed_ms`, `since_ms`, what the state `means`, what happens `next` by itself, `advice`, \
-         `evidence` (lines), and `replicas`: `replica`, `group`, `leads`, `term`, `committed_index`, `applied_index`, \
-         `stopped` (why it does not run), and `members` of its group: `replica`, `node`, `shelf`, `votes`, `voted` \
-         (before the change of members that is under way), `given_up`.",
-    ),
-    (
         &["shelf purge"],
         "The `purged` shelves; `not_purged`: `node`, `shelf` (null: all of that node), `reason`.",
-    ),
-    (
-        &["shelf probe"],
-        "`steps`: `step` that was tried, and its `trouble` or null.",
     ),
     (
         &["check"],
@@ -681,16 +501,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          cluster is bootstrapped, the fields of `init` are absent.",
     ),
     (&["backup key"], "The `file`, and the id of the `key`."),
-    (
-        &["site standby", "site switch"],
-        "`primary`, `standby`, `has_standby_nodes`, the numbers of `groups`, `groups_switching` and `groups_without_copy`, \
-         the voters of a mail group (`replicas`), `directory_voters`, `is_growing`, \
-         and the nodes that are `unconfirmed` or `down`.",
-    ),
-    (
-        &["group resize"],
-        "The goal: `replicas`, `directory` and `groups`, as far as they were ever set.",
-    ),
     (
         &["site promote"],
         "`site`, `old_site`, `is_promoted`, `lost_after_ms` (later writes may be lost), `last_contact_ms`, \
@@ -735,17 +545,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `carry` to other machines: `node`, `from`, `to`.",
     ),
     (
-        &["dkim show"],
-        "`keys`: `selector`, `algorithm`, its TXT `record`, `is_newest`, `made_ms`, the count of `domains` that sign \
-         with it, `end_ms`; `domains`: `domain`, the `selectors` that sign, and what they `lack`; whether a rotation \
-         `is_asked` for.",
-    ),
-    (
-        &["certificate list", "certificate renew"],
-        "Array of `name`, `state` (`valid`, `waiting`, `ordering` or `failing`), `end_ms` of its certificate, \
-         `next_ms` (its next order), `failure` of its last order.",
-    ),
-    (
         &["ca issue"],
         "`certificate` and `key` (the files), and what to do `next`.",
     ),
@@ -760,15 +559,6 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          after the moves, `proposed_bytes` after the proposals; whether the cluster `counts_bytes`; with `--dry-run`, \
          the proposed `account_moves`: `address`, `bytes`, `from_group`, `to_group`; and what is `unmeasured`.",
     ),
-    (
-        &["capacity"],
-        "`shelves` and `classes`: `shelf`, `class`, `size_bytes`, `used_bytes`, `mail_bytes`, `growth_bytes` a day, \
-         `days_until_full`; `domains`: `domain`, `mail_bytes`, `growth_bytes`; `accounts`: `address`, `group`, \
-         `mail_bytes`; `nodes`: `node`, and its `loss` (`absorbed`, `no-spare-node`, `no-space` or `no-other-copy`); \
-         `warnings` by `kind`: `full-soon` (`shelf`, `days`), `no-space-for-loss` (`nodes`), `class-unmet` (`class`, \
-         `groups`); what is `unmeasured`.",
-    ),
-    (&["class list"], "Array of `class`, `shelves`, `groups`, `domains`."),
     (
         &["upgrade status", "upgrade finish"],
         "`level` that the cluster may use, the oldest `program` that can run there (null: any), `nodes`: `name`, \
@@ -785,5 +575,18 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "`node`, its `id`, the `state_dir` that was made, and what to do `next`.",
     ),
     (&["node restore"], "`node`, its new `state_dir`, and what to do `next`."),
+    (
+        &["reports outgoing"],
+        "Array of `node`, `is_on`, the number of `unsent` reports, its `problem` or null, and `reports`: `kind` (`dmarc`, `tls`), \
+         `domain`, `begin_ms`, the `count` of messages or sessions, `state` (`counting`, `waiting`, `queued`, `skipped`), `detail`.",
+    ),
+    (
+        &["reports send"],
+        "`what` (`reports`), `done` (`due`), and the number of `reports`.",
+    ),
+    (
+        &["reports suppress", "reports unsuppress"],
+        "The address or domain as `what`, and what was `done` to it.",
+    ),
     (&["man"], "`dir` that has the pages."),
 ];
