@@ -123,6 +123,9 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
         site_name,
     )?;
     output::line(&format!("demo in {}", demo_dir.dir().display()))?;
+    if env!("HOLDFAST_BUILD_PROFILE") != "release" {
+        output::line("this is not the optimised build; make release builds that one")?;
+    }
     // Repeating the same command resumes a restored demo.
     let is_not_restored =
         |node: &NodeConfig| BootstrapPlan::load(&node.state_dir).is_ok_and(|plan| plan.restored.is_none());
