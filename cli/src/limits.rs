@@ -22,7 +22,7 @@ pub const WRAPPED_COLUMN_WIDTH_MIN: u16 = 20;
 pub const TRACE_RECORDS_DEFAULT: usize = 100;
 /// Maximum number of delivery log records to request.
 pub const TRACE_RECORDS_MAX: usize = 1_000;
-/// Default number of journal events to show.
+/// Default number of events to show.
 pub const EVENT_ROWS_DEFAULT: u32 = 50;
 /// Records that `holdfast audit` shows without `--limit`.
 pub const AUDIT_ROWS_SHOWN_DEFAULT: u32 = 50;
@@ -32,7 +32,7 @@ pub const AUDIT_ARGUMENT_CHARS_SHOWN_MAX: usize = 400;
 pub const PLANNED_MOVE_ROWS_MAX: usize = 10;
 /// Events requested per call.
 pub const EVENTS_PER_CALL: u32 = 500;
-/// Shown events that are remembered to avoid duplicates. This is more than nodes buffer for the journal.
+/// Shown events that are remembered to avoid duplicates. This is more than nodes buffer for the event log.
 pub const SEEN_EVENTS_MAX: usize = 4_000;
 /// Interval between polls for new events.
 pub const EVENT_POLL_INTERVAL: Duration = Duration::from_secs(1);

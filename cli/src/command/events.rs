@@ -1,5 +1,5 @@
-//! `holdfast events`: shows the cluster journal, which every node has, and events that nodes have not yet written to the journal.
-//! The journal accepts no events while the system group has no quorum, which is when events matter most.
+//! `holdfast events`: shows the cluster's event log, which every node has, and events that nodes have not yet written to it.
+//! The event log accepts no events while the system group has no quorum, which is when events matter most.
 
 use std::collections::VecDeque;
 
@@ -17,7 +17,7 @@ use crate::output::{self, Cell, Rows};
     after_help = "Examples:\n  holdfast events\n  holdfast events --shelf n1/shelf2\n  holdfast events --follow\n  \
     holdfast events --after 1200 --json\n\n\
     The newest are shown last. The page docs/admin/events.md says what each kind of event means and what to do. \
-    An event without a number is not yet in the journal, which accepts events only while most nodes are up; its node keeps it \
+    An event without a number is not yet in the event log, which accepts events only while most nodes are up; its node keeps it \
     until then. With --follow and --json each event is a line of its own."
 )]
 pub(super) struct Events {
@@ -82,15 +82,15 @@ pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Recently shown events, so that a node's pending event is not repeated when it reaches the journal.
+/// Recently shown events, so that a node's pending event is not repeated when it reaches the event log.
 #[derive(Default)]
 struct SeenEvents(VecDeque<EventRow>);
 
 impl SeenEvents {
-    /// Returns the journal events and pending node events that have not been shown yet.
-    fn filter_new(&mut self, journaled: Vec<EventRow>, mut pending: Vec<EventRow>) -> Vec<EventRow> {
+    /// Returns the logged events and pending node events that have not been shown yet.
+    fn filter_new(&mut self, logged: Vec<EventRow>, mut pending: Vec<EventRow>) -> Vec<EventRow> {
         pending.sort_by_key(|event| event.time_ms);
-        let mut events = journaled;
+        let mut events = logged;
         events.append(&mut pending);
         events.retain(|event| {
             let is_new = !self.0.iter().any(|seen_event| is_same_event(seen_event, event));
@@ -115,15 +115,15 @@ async fn fetch_new_events(
     call: ListEvents,
     seen_events: &mut SeenEvents,
 ) -> anyhow::Result<(Vec<EventRow>, u64)> {
-    // The pending events come first, so that none moves into the journal unseen. An unreachable node reports its events later.
+    // The pending events come first, so that none moves into the event log unseen. An unreachable node reports its events later.
     let pending = client.call_all(&ListPendingEvents {}, STATUS_TIMEOUT).await.into_iter();
     let pending = Vec::from_iter(pending.filter_map(|(_, answer)| answer.ok()).flatten());
-    let (journaled, last_number) = fetch_journal(client, call).await?;
-    Ok((seen_events.filter_new(journaled, pending), last_number))
+    let (logged, last_number) = fetch_event_log(client, call).await?;
+    Ok((seen_events.filter_new(logged, pending), last_number))
 }
 
-/// Returns all journal events from the position in `call` on, and the number to resume after.
-async fn fetch_journal(client: &AdminClient, mut call: ListEvents) -> anyhow::Result<(Vec<EventRow>, u64)> {
+/// Returns all logged events from the position in `call` on, and the number to resume after.
+async fn fetch_event_log(client: &AdminClient, mut call: ListEvents) -> anyhow::Result<(Vec<EventRow>, u64)> {
     let mut events: Vec<EventRow> = Vec::new();
     loop {
         let page = client.call_any(&call).await?;
@@ -202,17 +202,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pending_event_is_not_repeated_when_it_reaches_the_journal() {
+    fn pending_event_is_not_repeated_when_it_reaches_the_event_log() {
         let event_at = |time_ms, number| EventRow {
             number,
             time_ms,
             ..event("node", "n1")
         };
         let mut seen_events = SeenEvents::default();
-        let mut new_events = |journaled: &[u64], pending: &[u64]| {
-            let journaled = journaled.iter().map(|ms| event_at(*ms, Some(*ms))).collect();
+        let mut new_events = |logged: &[u64], pending: &[u64]| {
+            let logged = logged.iter().map(|ms| event_at(*ms, Some(*ms))).collect();
             let pending = pending.iter().map(|ms| event_at(*ms, None)).collect();
-            let new_events = seen_events.filter_new(journaled, pending).into_iter();
+            let new_events = seen_events.filter_new(logged, pending).into_iter();
             new_events
                 .map(|event| (event.time_ms, event.number.is_some()))
                 .collect::<Vec<_>>()

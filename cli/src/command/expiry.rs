@@ -9,7 +9,7 @@ use crate::prompt;
 
 /// Delete the old mail of a team or a domain, in all folders
 ///
-/// Age counts from the date of arrival. Of several rules for an account, the longest applies. Undelete and holds still keep the
+/// Age counts from the date of arrival. Of several rules for an account, the longest applies. Undelete and legal holds still keep the
 /// deleted mail. For Junk and Trash alone, see holdfast policy.
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast expiry set 730 --domain example.org\n  holdfast expiry list")]

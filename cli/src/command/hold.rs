@@ -13,46 +13,46 @@ use crate::prompt;
 
 /// Keep what accounts delete or send, by a legal hold or for a retention period
 ///
-/// A held account keeps deleted mail, contacts and events, and a copy of what it sends. It cannot be erased. Its owner and the
-/// help desk do not see that. For outgoing mail that waits for an administrator, see holdfast queue.
+/// An account under either of them keeps deleted mail, contacts and events, and a copy of what it sends. It cannot be erased.
+/// Its owner and the help desk do not see that. For outgoing mail that waits for an administrator, see holdfast queue.
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast hold add smith-2027 --reason 'Smith v. Example' --account ann@example.org\n  \
     holdfast hold list"
 )]
 pub(super) enum Hold {
-    /// Add a hold, or add accounts, teams and domains to one
+    /// Add a legal hold or a retention period, or add accounts, teams and domains to one
     ///
-    /// Whoever leaves such a team or domain stays held. It cancels a waiting release of the whole hold; with the name alone, also
+    /// Whoever leaves such a team or domain stays held. It cancels a waiting release of the whole legal hold; with the name alone, also
     /// those of single accounts.
     #[command(after_help = "\
 Examples:
   holdfast hold add smith-2027 --reason 'Smith v. Example' --account ann@example.org --team sales
   holdfast hold add tax --reason 'tax law' --domain example.org --days 3653
 
-Exit status: 0 the hold is in force; 3 some groups could not be reached, and get it later.")]
+Exit status: 0 the legal hold is in force; 3 some groups could not be reached, and get it later.")]
     Add(Add),
-    /// List the holds
+    /// List the legal holds and retention periods
     #[command(after_help = "Examples:\n  holdfast hold list\n  holdfast hold list ann@example.org")]
     List {
-        /// Only the holds of the account with this address or number
+        /// Only those of the account with this address or number
         account: Option<String>,
     },
-    /// Show a hold with its accounts, and check that it is in force
+    /// Show a legal hold or a retention period with its accounts, and check that it is in force
     ///
     /// The size of held data includes all mail that undelete still has, even mail that is too old for a retention period.
     #[command(after_help = "\
 Example:
   holdfast hold show smith-2027
 
-Exit status: 0 the hold is in force; 3 some groups lack it, or did not answer.")]
+Exit status: 0 the legal hold is in force; 3 some groups lack it, or did not answer.")]
     Show {
-        /// The name of the hold
+        /// The name of the legal hold or retention period
         name: String,
     },
-    /// End a hold after 30 days; what only it keeps is then deleted
+    /// End a legal hold or a retention period after 30 days; what only it keeps is then deleted
     ///
-    /// Until then the hold stays in force, and holdfast hold add with its name cancels the release.
+    /// Until then the legal hold stays in force, and holdfast hold add with its name cancels the release.
     #[command(after_help = "\
 Examples:
   holdfast hold release smith-2027
@@ -60,9 +60,9 @@ Examples:
 
 Exit status: 0 done; 3 some groups could not be reached, and get the release later.")]
     Release {
-        /// The name of the hold
+        /// The name of the legal hold or retention period
         name: String,
-        /// Release only this account, which must be in no team or domain of the hold; may be repeated
+        /// Release only this account, which must be in no team or domain of the legal hold; may be repeated
         #[arg(long = "account", value_name = "ADDRESS")]
         accounts: Vec<String>,
         /// End it without the 30 days; this cannot be undone
@@ -76,21 +76,21 @@ Exit status: 0 done; 3 some groups could not be reached, and get the release lat
 
 #[derive(Args)]
 pub(super) struct Add {
-    /// The name of the hold
+    /// The name of the legal hold or retention period
     name: String,
-    /// Why the data is kept; a new hold needs it, and an existing one keeps its own
+    /// Why the data is kept; a new legal hold needs it, and an existing one keeps its own
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
-    /// Hold this account, by address or number, even a removed one; may be repeated
+    /// Keep the data of this account, by address or number, even a removed one; may be repeated
     #[arg(long = "account", value_name = "ADDRESS")]
     accounts: Vec<String>,
-    /// Hold the members of this team, also nested and later ones; may be repeated
+    /// Keep the data of the members of this team, also nested and later ones; may be repeated
     #[arg(long = "team", value_name = "NAME")]
     teams: Vec<String>,
-    /// Hold the accounts with an address in this domain, also later ones; may be repeated
+    /// Keep the data of the accounts with an address in this domain, also later ones; may be repeated
     #[arg(long = "domain", value_name = "DOMAIN")]
     domains: Vec<String>,
-    /// Keep data only until it is so many days old; repeat it when you add to such a hold [default: until the release]
+    /// Keep data only until it is so many days old; repeat it when you add to such a retention period [default: until the release]
     #[arg(long, value_name = "N")]
     days: Option<u32>,
 }

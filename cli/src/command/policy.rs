@@ -70,7 +70,7 @@ pub(super) struct Set {
     /// LDAP also take only app passwords from now on
     #[arg(long, value_name = "RULE", value_parser = ["optional", "web", "required"])]
     second_factor: Option<String>,
-    /// Whether people can set a recovery address at another site, and reset a forgotten password by a link to it
+    /// Whether people can set a recovery address in an external domain, and reset a forgotten password by a link to it
     #[arg(long, value_name = "SWITCH", value_parser = ["on", "off"])]
     password_reset: Option<String>,
     /// Let people sign in with passkeys at the host names in this domain, such as example.org; or off. A passkey works only for

@@ -1,4 +1,4 @@
-//! `holdfast queue`: mail that was accepted but not yet delivered, locally or to another site, and mail that users have scheduled.
+//! `holdfast queue`: mail that was accepted but not yet delivered, locally or to an external domain, and mail that users have scheduled.
 
 mod change;
 mod groups;
@@ -16,7 +16,7 @@ use mail_model::Domain;
 use self::scheduled::Scope;
 use super::Global;
 
-/// Show mail queued for another site, a full mailbox, an unreachable group or a later time; retry, hold, release, bounce or remove it
+/// Show mail queued for an external domain, a full mailbox, an unreachable group or a later time; retry, hold, release, bounce or remove it
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast queue\n  holdfast queue summary\n  holdfast queue retry --domain example.net\n\n\
@@ -54,7 +54,7 @@ enum Command {
         #[arg(long)]
         by_sender: bool,
     },
-    /// Show the details of a queued message, with the last replies of the other sites
+    /// Show the details of a queued message, with the last replies of the remote servers
     #[command(after_help = "Example:\n  holdfast queue show 5c1f0e7a9b3d4c62a8e1f07d2b946c35")]
     Show {
         /// The id of the message, or its Message-ID
@@ -64,11 +64,11 @@ enum Command {
     #[command(
         after_help = "Examples:\n  holdfast queue retry\n  holdfast queue retry --to ann@example.org\n\n\
         Mail for an account here that cannot be delivered keeps its schedule. The command then exits with status 3.\n\
-        Mail for other sites becomes due, and the command does not wait for it: holdfast trace shows the outcome.\n\
+        Mail for external domains becomes due, and the command does not wait for it: holdfast trace shows the outcome.\n\
         Scheduled mail is never sent early."
     )]
     Retry(FilterArgs),
-    /// Put mail for other sites, or scheduled mail, on hold
+    /// Put mail for external domains, or scheduled mail, on hold
     #[command(
         group(filter_required_group()),
         after_help = "Example:\n  holdfast queue hold --from ann@example.org\n\n\
@@ -99,7 +99,7 @@ enum Command {
         Mail for an account here stays if its bounce cannot be delivered. The command then exits with status 3."
     )]
     Bounce(FilterArgs),
-    /// Delete queued mail; mail for other sites is not bounced
+    /// Delete queued mail; mail for external domains is not bounced
     #[command(
         group(filter_required_group()),
         after_help = "Examples:\n  holdfast queue remove 5c1f0e7a9b3d4c62a8e1f07d2b946c35\n  \
@@ -119,7 +119,7 @@ struct FilterArgs {
     #[arg(long, value_name = "ADDRESS")]
     to: Option<String>,
     /// Only mail from this sender. The first address of an account, or the IP address of a host, also matches all mail that the
-    /// account or host sent to other sites; via:ADDRESS matches the mail that this address forwards, and journal the
+    /// account or host sent to external domains; via:ADDRESS matches the mail that this address forwards, and journal the
     /// journal reports
     #[arg(long, value_name = "SENDER")]
     from: Option<String>,

@@ -9,7 +9,7 @@ use clap::Subcommand;
 
 use super::Global;
 
-/// Show what other sites report about DMARC and TLS, and control your reports to them
+/// Show what external domains report about DMARC and TLS, and control your reports to them
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast reports dmarc\n  holdfast reports tls example.org")]
 pub(super) enum Reports {
@@ -19,7 +19,7 @@ pub(super) enum Reports {
     /// passes. An unknown source is a forger, or a sender of yours that SPF and DKIM do not cover yet.
     #[command(after_help = "Examples:\n  holdfast reports dmarc\n  holdfast reports dmarc example.org --days 7")]
     Dmarc(incoming::Selection),
-    /// Show whether TLS fails when other sites deliver mail to your domains
+    /// Show whether TLS fails when external domains deliver mail to your domains
     #[command(after_help = "Examples:\n  holdfast reports tls\n  holdfast reports tls example.org --days 7")]
     Tls(incoming::Selection),
     /// Show the reports that each node has yet to send, and what has become of the latest

@@ -16,7 +16,7 @@ use crate::output::{self, Cell, Rows, Tone};
 
 /// Allow or deny mail by its sender, its network or its header
 ///
-/// An account's rules take precedence over the site's, and the site's over subscribed lists. Within each of these, the order
+/// An account's rules take precedence over the cluster's, and the cluster's over subscribed lists. Within each of these, the order
 /// of precedence is address, domain, network, header field. A rule that matches everybody is refused.
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast spam-rule deny spam.example\n  holdfast spam-rule show")]
@@ -35,7 +35,7 @@ pub(super) enum SpamRule {
     /// Remove a rule
     #[command(after_help = "Example:\n  holdfast spam-rule remove 192.0.2.0/24")]
     Remove(RuleSelector),
-    /// Show the rules of the site, with their hit counts
+    /// Show the rules of the whole cluster, with their hit counts
     #[command(after_help = "Examples:\n  holdfast spam-rule show\n  holdfast spam-rule show --for ann@example.org")]
     Show {
         /// Show the rules of this account instead
@@ -55,7 +55,7 @@ pub(super) enum SpamRule {
 pub(super) struct RuleSelector {
     /// An address, a domain with its subdomains, a network, or 'Field: text' for a header field that contains the text
     pattern: String,
-    /// Use the rules of this account [default: the rules of the site]
+    /// Use the rules of this account [default: the rules of the whole cluster]
     #[arg(long = "for", value_name = "ACCOUNT")]
     account: Option<String>,
 }

@@ -17,7 +17,7 @@ use crate::output::{self, Cell, Rows, Tone};
 /// Show what happened to a message, or to the mail from or to an address
 ///
 /// The full address of an account also finds the account's mail that came through aliases and through its other addresses.
-/// All conditions must hold. The logs have no subjects, and name the folder of the delivery: holdfast message find searches
+/// All conditions must be met. The logs have no subjects, and name the folder of the delivery: holdfast message find searches
 /// subjects, and shows where a message is now.
 #[derive(clap::Args)]
 #[command(
@@ -43,7 +43,7 @@ pub(super) struct Trace {
     /// Only before this time
     #[arg(long, visible_alias = "until", value_name = "TIME", value_parser = moment::parse)]
     before: Option<u64>,
-    /// Only these outcomes; sent, failed and expired are those of mail to other sites
+    /// Only these outcomes; sent, failed and expired are those of mail to external domains
     #[arg(long, value_delimiter = ',', value_parser = ["accepted", "refused", "deferred", "sent", "failed", "expired"])]
     outcome: Vec<String>,
     /// How many of the newest lines to show

@@ -47,7 +47,7 @@ pub(in crate::command) struct Forward {
 pub(in crate::command) struct AllowanceArgs {
     /// An address of the account
     address: Option<String>,
-    /// Recipients per hour; 0 holds all the account's mail to other sites
+    /// Recipients per hour; 0 puts all the account's mail to external domains on hold in the queue
     #[arg(requires = "per_day")]
     per_hour: Option<u32>,
     /// Recipients per day

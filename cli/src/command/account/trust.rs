@@ -14,7 +14,7 @@ use crate::command::{Changed, Global};
     Ask the owner first, and look at holdfast queue list --from ann@example.org. If the mail is not the owner's, run\n\
     holdfast account secure instead.\n\n\
     An account is suspected if, within 24 hours,\n  \
-    - it writes or redirects to over 200 addresses at other sites that it has never written to, or\n  \
+    - it writes or redirects to over 200 addresses in external domains that it has never written to, or\n  \
     - it writes to at least 30 such addresses, and a third of them do not exist, or\n  \
     - a filter finds spam in 3 of its messages, which have at least 10 recipients together.\n\n\
     A trusted account is not suspected for a day, so this command can also precede a large mailing. Its rate limit still\n\

@@ -23,7 +23,7 @@ use crate::progress::Progress;
 It needs no node and no backup key, but a credential that may write and delete. The cluster may write meanwhile. The latest complete backup of \
 each group stays, however old it is. Erased mail leaves the archive with the last backup that has it. The age of a backup is that of its \
 file, so preserve file times when you copy an archive. Legal holds do not stop pruning: held data is in each new backup, but what was \
-deleted before a hold began is only in older ones.
+deleted before a legal hold began is only in older ones.
 
 Examples:
   holdfast backup prune /mnt/backup --keep-days 30 --dry-run

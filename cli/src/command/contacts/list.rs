@@ -17,7 +17,7 @@ use crate::output::{self, Cell, Rows};
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast contacts list ann@example.org\n  holdfast contacts list '*' --json\n\n\
-    The journal records that you have read these cards.\n\n\
+    The event log records that you have read these cards.\n\n\
     Exit status: 0 done; 1 no account could be read; 3 some accounts could not be read"
 )]
 pub(in crate::command) struct List {

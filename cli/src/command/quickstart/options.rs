@@ -82,7 +82,7 @@ pub(in crate::command) struct Quickstart {
     /// The private key with which the nodes log in to an SSH backup location
     #[arg(long, value_name = "FILE", requires = "backup")]
     backup_ssh_key: Option<PathBuf>,
-    /// Also send the test message to this address at another site
+    /// Also send the test message to this address in an external domain
     #[arg(long, value_name = "ADDRESS", value_parser = new_address)]
     pub(super) test_recipient: Option<Address>,
     #[command(flatten)]

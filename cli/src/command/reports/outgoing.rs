@@ -1,4 +1,4 @@
-//! `holdfast reports outgoing`, `send`, `suppress`, `unsuppress` and `suppressed`: the reports that nodes send to other sites.
+//! `holdfast reports outgoing`, `send`, `suppress`, `unsuppress` and `suppressed`: the reports that nodes send to external domains.
 
 use std::process::ExitCode;
 

@@ -22,8 +22,8 @@ use crate::output;
 
 /// Show what a script would do with a message, line by line. Needs no cluster, and delivers nothing
 ///
-/// An included script is read from NAME.sieve next to the script. The scripts of the site do not run, no message is a duplicate, and
-/// only the usual folders exist. Whether the site allows an address of `redirect` or `notify` shows only at delivery.
+/// An included script is read from NAME.sieve next to the script. The cluster's own scripts do not run, no message is a duplicate, and
+/// only the usual folders exist. Whether the cluster allows an address of `redirect` or `notify` shows only at delivery.
 #[derive(clap::Args)]
 #[command(
     after_help = "Example:\n  holdfast sieve test rules.sieve message.eml --to ann+lists@example.org\n\n\

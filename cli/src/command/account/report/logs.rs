@@ -1,4 +1,4 @@
-//! The rows of the delivery logs, the events of the journal and the audit records that concern a person.
+//! The rows of the delivery logs, the entries of the event log and the audit records that concern a person.
 //!
 //! Invariants
 //! - A row about somebody else is left out, even if that address contains the person's, as `joann@` contains `ann@`.
@@ -118,7 +118,7 @@ pub(super) async fn write_events(
     dir: &ReportDir,
     path: &str,
 ) -> anyhow::Result<Written> {
-    // The pending events come first, so that none moves into the journal unseen.
+    // The pending events come first, so that none moves into the event log unseen.
     let (mut pending, mut missing) = (Vec::new(), Vec::new());
     for (node, answer) in client.call_all(&ListPendingEvents {}, REPLY_TIMEOUT).await {
         match answer {

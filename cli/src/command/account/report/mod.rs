@@ -48,7 +48,7 @@ const NOT_INCLUDED: [&str; 13] = [
 ///
 /// It has the account's data and settings, its mail, scripts, cards and calendars, what is deleted but still retained, its rows of
 /// the delivery logs, the events and audit records that name it, and where its posts to mailing lists are. index.txt says what each
-/// file is, and what is not included. The journal records the access.
+/// file is, and what is not included. The event log records the access.
 #[derive(clap::Args)]
 #[command(
     after_help = "Example:\n  holdfast account report ann@example.org --out ann-report\n\n\

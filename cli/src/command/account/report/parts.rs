@@ -32,7 +32,7 @@ pub(super) enum Part {
     Audit,
 }
 
-/// Each part with its path and its description. The call for the first one records the report in the journal.
+/// Each part with its path and its description. The call for the first one records the report in the event log.
 pub(super) const PARTS: [(Part, &str, &str); 13] = [
     (
         Part::ClientData,

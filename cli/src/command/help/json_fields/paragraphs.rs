@@ -362,7 +362,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (
         &["spam-rule show"],
-        "Array of `account` (null for the site), `effect`, `pattern`, `comment`, `author`, `made_ms`, `expires_ms`, \
+        "Array of `account` (null for the whole cluster), `effect`, `pattern`, `comment`, `author`, `made_ms`, `expires_ms`, \
          `is_expired`, `hits`, `last_hit_ms`.",
     ),
     (
@@ -423,7 +423,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["trace"],
         "Array of `time_ms`, `id`, `node`, `protocol`, `peer`, `sender`, `recipient`, `message_id`, `bytes`, \
-         `outcome` (`accepted`, `refused` or `deferred`; of an attempt at another site `sent`, `deferred`, `failed` \
+         `outcome` (`accepted`, `refused` or `deferred`; of an attempt at an external domain `sent`, `deferred`, `failed` \
          or `expired`), `detail`, and `detail_by_name` with names for the numbers of account and mailbox; `screened`, \
          the verdict and its reasons; `filtered`, what the Sieve scripts did; `sent_by`, who sent it for a shared account.",
     ),
@@ -439,7 +439,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
             "queue remove",
         ],
         "Array of `id`, `sender`, `recipient`, `message_id`, `group` (that holds it), `target` (the group it is for; \
-         0: another site), `queued_ms`, `attempts`, `next_ms` (0: held), `reason` (see sending.md), `is_full` (it \
+         0: an external domain), `queued_ms`, `attempts`, `next_ms` (0: held), `reason` (see sending.md), `is_full` (it \
          waits for space in a mailbox), whose allowance it is `charged_to`, the `last` reply, the \
          `original_recipient` of forwarded mail, `expires_ms` of undeliverable mail, `send_at_ms` of scheduled mail \
          (whose `target` is 0). A change counts what is `scheduled` again, \
@@ -458,7 +458,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (&["token create"], "`name`, `token`, `end_date`."),
     (
         &["events"],
-        "Array of `number` (null until the event is in the journal), `time_ms`, `node` that reports it, `kind` (see \
+        "Array of `number` (null until the event is in the event log), `time_ms`, `node` that reports it, `kind` (see \
          events.md), `about` (`node`, `shelf`, `group` or `replica`), `subject` (which one), `text`, `evidence` \
          (lines).",
     ),
