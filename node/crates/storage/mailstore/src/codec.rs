@@ -7,7 +7,7 @@
 use minicbor::{Decode, Decoder, Encode};
 
 /// The only encoding version that this release reads and writes.
-pub(crate) const VERSION: u8 = 1;
+pub const VERSION: u8 = 1;
 
 /// A decoding failure.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -27,7 +27,7 @@ impl CodecError {
 }
 
 /// Writes the version byte and `value`.
-pub(crate) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
+pub fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(128);
     bytes.push(VERSION);
     minicbor::encode(value, &mut bytes).expect("writing to a vector cannot fail, and our encoders are infallible");
@@ -35,30 +35,12 @@ pub(crate) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
 }
 
 /// Decodes the output of [`encode`].
-pub(crate) fn decode<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) -> Result<T, CodecError> {
+pub fn decode<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) -> Result<T, CodecError> {
     match bytes.split_first() {
         Some((&VERSION, body)) => Decoder::new(body)
             .decode()
             .map_err(|error| CodecError::new(what, error)),
         Some((version, _)) => Err(CodecError::new(what, format_args!("version {version} is unknown"))),
         None => Err(CodecError::new(what, "the input is empty")),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_unknown_version_is_an_error() {
-        assert_eq!(decode::<u32>("a number", &encode(&7_u32)), Ok(7));
-        assert!(
-            decode::<u32>("a number", &[2, 7])
-                .unwrap_err()
-                .cause
-                .contains("version 2")
-        );
-        assert!(decode::<u32>("a number", &[]).is_err());
-        assert!(decode::<u32>("a number", &[VERSION]).is_err());
     }
 }

@@ -8,19 +8,19 @@ use minicbor::{Decode, Encode};
 use crate::codec::{self, CodecError};
 
 /// The topic under which `apply` announces each new summary of the outbound queue. No account has this id.
-pub(crate) const OUTBOUND_TOPIC: u64 = replication::GROUP_TOPIC;
+pub const OUTBOUND_TOPIC: u64 = replication::GROUP_TOPIC;
 
 /// The topic under which `apply` names each push subscription that its sender has to read again. No account has this id.
-pub(crate) const PUSH_TOPIC: u64 = OUTBOUND_TOPIC - 1;
+pub const PUSH_TOPIC: u64 = OUTBOUND_TOPIC - 1;
 
 /// The topic under which `apply` names each account that has new outbox rows or incoming rows. No account has this id.
-pub(crate) const SCHEDULE_TOPIC: u64 = OUTBOUND_TOPIC - 2;
+pub const SCHEDULE_TOPIC: u64 = OUTBOUND_TOPIC - 2;
 
 /// The topic under which `apply` names each calendar whose fetch state has changed. No account has this id, or a higher one.
-pub(crate) const FETCH_TOPIC: u64 = OUTBOUND_TOPIC - 3;
+pub const FETCH_TOPIC: u64 = OUTBOUND_TOPIC - 3;
 
 /// The event of an account that leaves or enters a group. It is no [`AccountEvent`], so subscribers read everything again.
-pub(crate) const RELOCATED_EVENT: &[u8] = &[];
+pub const RELOCATED_EVENT: &[u8] = &[];
 
 /// The modseq of an account that was created and has not changed since. It has no mail.
 const CREATION_MODSEQ: ModSeq = ModSeq(1);
@@ -50,34 +50,13 @@ pub struct AccountEvent {
 }
 
 impl AccountEvent {
-    pub(crate) fn to_bytes(&self) -> Vec<u8> {
+    /// Encodes the event for the group's feed.
+    pub fn to_bytes(&self) -> Vec<u8> {
         codec::encode(self)
     }
 
-    pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Self, CodecError> {
+    /// Decodes an event from the group's feed.
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, CodecError> {
         codec::decode("account event", bytes)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn creation_is_no_change_of_mail() {
-        let account = AccountId(7);
-        for (modseq, expected) in [(1, None), (2, Some(account))] {
-            let event = AccountEvent {
-                account,
-                modseq: ModSeq(modseq),
-                mailboxes: Vec::new(),
-                metadata: None,
-            };
-            assert_eq!(changed_account(account.0, &event.to_bytes()), expected);
-        }
-        assert_eq!(changed_account(account.0, RELOCATED_EVENT), Some(account));
-        for topic in [OUTBOUND_TOPIC, PUSH_TOPIC, SCHEDULE_TOPIC, FETCH_TOPIC] {
-            assert_eq!(changed_account(topic, &[]), None);
-        }
     }
 }

@@ -5,10 +5,10 @@
 //! - No key starts with `0xFF`, because replication reserves those keys.
 //! - A key lists the row's owners in order: account, mailbox, message.
 
-pub(crate) mod calendars;
-pub(crate) mod collections;
-pub(crate) mod held;
-pub(crate) mod moves;
+pub mod calendars;
+pub mod collections;
+pub mod held;
+pub mod moves;
 pub(crate) mod push;
 pub(crate) mod sending;
 pub(crate) mod sharing;
@@ -82,7 +82,7 @@ impl Key {
 }
 
 /// The account itself.
-pub(crate) fn account(account: AccountId) -> Vec<u8> {
+pub fn account(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::Account, account).0
 }
 
@@ -92,22 +92,23 @@ pub(crate) fn accounts() -> KeyRange {
 }
 
 /// All rows of an account, table by table, in the order of their keys.
-pub(crate) fn account_ranges(account: AccountId) -> impl Iterator<Item = KeyRange> {
+pub fn account_ranges(account: AccountId) -> impl Iterator<Item = KeyRange> {
     let range = move |table| Key::account(table, account).range();
     AccountTable::ALL.iter().copied().map(range)
 }
 
 /// The marker row of an erased account.
-pub(crate) fn erased(account: AccountId) -> Vec<u8> {
+pub fn erased(account: AccountId) -> Vec<u8> {
     Key::table(tables::ERASED).number(account.0).0
 }
 
 /// The account in a key that begins with one.
-pub(crate) fn account_of(key: &[u8]) -> Option<AccountId> {
+pub fn account_of(key: &[u8]) -> Option<AccountId> {
     number_at(key, 1).map(AccountId)
 }
 
-pub(crate) fn mailbox(account: AccountId, mailbox: MailboxId) -> Vec<u8> {
+/// The key of a mailbox.
+pub fn mailbox(account: AccountId, mailbox: MailboxId) -> Vec<u8> {
     Key::mailbox(AccountTable::Mailbox, account, mailbox).0
 }
 
@@ -116,7 +117,7 @@ pub(crate) fn mailboxes(account: AccountId) -> KeyRange {
 }
 
 /// The mailbox in a key that begins with account and mailbox.
-pub(crate) fn mailbox_of(key: &[u8]) -> Option<MailboxId> {
+pub fn mailbox_of(key: &[u8]) -> Option<MailboxId> {
     number_at(key, 9).map(MailboxId)
 }
 
@@ -135,7 +136,8 @@ pub(crate) fn names(account: AccountId) -> KeyRange {
     Key::account(AccountTable::Name, account).range()
 }
 
-pub(crate) fn subscription(account: AccountId, name: &str) -> Vec<u8> {
+/// The key of a subscribed mailbox name.
+pub fn subscription(account: AccountId, name: &str) -> Vec<u8> {
     Key::account(AccountTable::Subscription, account)
         .bytes(name.as_bytes())
         .0
@@ -146,11 +148,12 @@ pub(crate) fn subscriptions(account: AccountId) -> KeyRange {
 }
 
 /// What follows table and account in a key.
-pub(crate) fn after_account(key: &[u8]) -> &[u8] {
+pub fn after_account(key: &[u8]) -> &[u8] {
     key.get(9..).unwrap_or_default()
 }
 
-pub(crate) fn hot(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
+/// The key of a message's flags, size and date.
+pub fn hot(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
     Key::mailbox(AccountTable::Hot, account, mailbox).uid(uid.get()).0
 }
 
@@ -169,7 +172,7 @@ pub(crate) fn hot_rows_from(account: AccountId, mailbox: MailboxId, from: u32) -
 }
 
 /// Hot rows of the UIDs `from` to `to`, both included.
-pub(crate) fn hot_rows_between(account: AccountId, mailbox: MailboxId, from: u32, to: u32) -> KeyRange {
+pub fn hot_rows_between(account: AccountId, mailbox: MailboxId, from: u32, to: u32) -> KeyRange {
     let mut range = hot_rows_from(account, mailbox, from);
     if let Some(end_uid) = to.checked_add(1) {
         range.to = Some(Key::mailbox(AccountTable::Hot, account, mailbox).uid(end_uid).0);
@@ -177,7 +180,8 @@ pub(crate) fn hot_rows_between(account: AccountId, mailbox: MailboxId, from: u32
     range
 }
 
-pub(crate) fn cold(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
+/// The key of a message's ids and trace fields.
+pub fn cold(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
     Key::mailbox(AccountTable::Cold, account, mailbox).uid(uid.get()).0
 }
 
@@ -186,12 +190,13 @@ pub(crate) fn cold_rows(account: AccountId, mailbox: MailboxId) -> KeyRange {
 }
 
 /// The UID of a hot, cold or tombstone row, or of a deleted message.
-pub(crate) fn uid_of(key: &[u8]) -> Option<Uid> {
+pub fn uid_of(key: &[u8]) -> Option<Uid> {
     let bytes = key.get(17..21)?.try_into().ok()?;
     Uid::new(u32::from_be_bytes(bytes))
 }
 
-pub(crate) fn change(account: AccountId, mailbox: MailboxId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
+/// The key of a message in the index by modseq.
+pub fn change(account: AccountId, mailbox: MailboxId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
     Key::mailbox(AccountTable::Change, account, mailbox)
         .number(modseq.0)
         .uid(uid.get())
@@ -206,7 +211,7 @@ pub(crate) fn changes(account: AccountId, mailbox: MailboxId, modseq: ModSeq, ui
 }
 
 /// Modseq and UID of a change.
-pub(crate) fn change_of(key: &[u8]) -> Option<(ModSeq, Uid)> {
+pub fn change_of(key: &[u8]) -> Option<(ModSeq, Uid)> {
     let uid = key.get(25..29)?.try_into().ok()?;
     Some((ModSeq(number_at(key, 17)?), Uid::new(u32::from_be_bytes(uid))?))
 }
@@ -251,7 +256,8 @@ pub(crate) fn retained_of(key: &[u8]) -> Option<(ModSeq, MailboxId, Uid)> {
     Some((ModSeq(number_at(key, 9)?), MailboxId(number_at(key, 17)?), uid))
 }
 
-pub(crate) fn deletion_counters(account: AccountId) -> Vec<u8> {
+/// The key of an account's counters for tombstones and deleted mailboxes.
+pub fn deletion_counters(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::TombstoneTotal, account).0
 }
 
@@ -272,23 +278,25 @@ pub(crate) fn bare_tombstone_of(key: &[u8]) -> Option<u64> {
 }
 
 /// A task that is due once log time has passed `due_ms`. `task` is an encoded [`crate::record::Due`].
-pub(crate) fn due(due_ms: u64, task: &[u8]) -> Vec<u8> {
+pub fn due(due_ms: u64, task: &[u8]) -> Vec<u8> {
     Key::table(tables::DUE).number(due_ms).bytes(task).0
 }
 
 /// What is due by `now_ms`.
-pub(crate) fn due_by(now_ms: u64) -> KeyRange {
+pub fn due_by(now_ms: u64) -> KeyRange {
     KeyRange::new(
         Key::table(tables::DUE).0,
         Key::table(tables::DUE).number(now_ms.saturating_add(1)).0,
     )
 }
 
-pub(crate) fn due_of(key: &[u8]) -> &[u8] {
+/// The encoded task in a key of the table of due tasks.
+pub fn due_of(key: &[u8]) -> &[u8] {
     key.get(9..).unwrap_or_default()
 }
 
-pub(crate) fn body(body: LogIndex) -> Vec<u8> {
+/// The key of a body.
+pub fn body(body: LogIndex) -> Vec<u8> {
     Key::table(tables::BODY).number(body.0).0
 }
 
@@ -304,7 +312,7 @@ pub(crate) fn structure(body: LogIndex) -> Vec<u8> {
 }
 
 /// A piece that is not the first one of a stored body.
-pub(crate) fn piece(piece: LogIndex) -> Vec<u8> {
+pub fn piece(piece: LogIndex) -> Vec<u8> {
     Key::table(tables::PIECE).number(piece.0).0
 }
 
@@ -316,7 +324,7 @@ pub(crate) fn pieces_from(piece: LogIndex) -> KeyRange {
 }
 
 /// The log index in the key of a body or piece.
-pub(crate) fn index_of(key: &[u8]) -> Option<LogIndex> {
+pub fn index_of(key: &[u8]) -> Option<LogIndex> {
     number_at(key, 1).map(LogIndex)
 }
 
@@ -349,7 +357,8 @@ pub(crate) fn reply(account: AccountId, slot: u32) -> Vec<u8> {
     Key::account(AccountTable::Reply, account).bytes(&slot.to_be_bytes()).0
 }
 
-pub(crate) fn uidl(account: AccountId, mailbox: MailboxId, uidl: &str) -> Vec<u8> {
+/// The key by which an imported POP3 UIDL finds its message.
+pub fn uidl(account: AccountId, mailbox: MailboxId, uidl: &str) -> Vec<u8> {
     Key::mailbox(AccountTable::Uidl, account, mailbox)
         .bytes(uidl.as_bytes())
         .0
@@ -505,7 +514,7 @@ pub(crate) fn allowance(originator: &[u8]) -> Vec<u8> {
 }
 
 /// A metadata entry. Mailbox 0 stands for the server.
-pub(crate) fn entry(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
+pub fn entry(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
     Key::mailbox(AccountTable::Entry, account, mailbox)
         .bytes(name.as_str().as_bytes())
         .0
@@ -523,7 +532,8 @@ pub(crate) fn entry_of(key: &[u8]) -> Option<(MailboxId, EntryName)> {
     Some((mailbox_of(key)?, EntryName::new(key.get(17..)?).ok()?))
 }
 
-pub(crate) fn entry_value(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
+/// The key of the value of a metadata entry.
+pub fn entry_value(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
     Key::mailbox(AccountTable::EntryValue, account, mailbox)
         .bytes(name.as_str().as_bytes())
         .0
@@ -604,15 +614,18 @@ pub(crate) fn email_copy_of(key: &[u8]) -> Option<CopyId> {
     })
 }
 
-pub(crate) fn log_entry(account: AccountId, position: u64) -> Vec<u8> {
+/// The key of an entry in an account's change log.
+pub fn log_entry(account: AccountId, position: u64) -> Vec<u8> {
     Key::account(AccountTable::ChangeLog, account).number(position).0
 }
 
-pub(crate) fn blob(account: AccountId, blob: UploadedBlobId) -> Vec<u8> {
+/// The key of an uploaded file.
+pub fn blob(account: AccountId, blob: UploadedBlobId) -> Vec<u8> {
     Key::account(AccountTable::Blob, account).bytes(&blob.0).0
 }
 
-pub(crate) fn submission(account: AccountId, id: SubmissionId) -> Vec<u8> {
+/// The key of a submission.
+pub fn submission(account: AccountId, id: SubmissionId) -> Vec<u8> {
     Key::account(AccountTable::Submission, account).bytes(&id.0).0
 }
 
@@ -631,11 +644,12 @@ pub(crate) fn id_of(key: &[u8]) -> Option<[u8; 16]> {
 }
 
 /// The table of a key, if it is one of an account.
-pub(crate) fn account_table_of(key: &[u8]) -> Option<AccountTable> {
+pub fn account_table_of(key: &[u8]) -> Option<AccountTable> {
     AccountTable::from_prefix(*key.first()?)
 }
 
-pub(crate) fn is_in(table: AccountTable, key: &[u8]) -> bool {
+/// Whether a key belongs to a table.
+pub fn is_in(table: AccountTable, key: &[u8]) -> bool {
     key.first() == Some(&table.prefix())
 }
 
@@ -655,7 +669,8 @@ pub(crate) fn entry_values(account: AccountId) -> KeyRange {
     Key::account(AccountTable::EntryValue, account).range()
 }
 
-pub(crate) fn metadata(account: AccountId) -> Vec<u8> {
+/// The key of an account's metadata totals.
+pub fn metadata(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::Metadata, account).0
 }
 
@@ -675,44 +690,4 @@ fn mailbox_range_from(table: AccountTable, account: AccountId, mailbox: MailboxI
 fn number_at(key: &[u8], offset: usize) -> Option<u64> {
     let bytes = key.get(offset..offset + 8)?.try_into().ok()?;
     Some(u64::from_be_bytes(bytes))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const ANN: AccountId = AccountId(7);
-    const MAILBOX: MailboxId = MailboxId(3);
-
-    #[test]
-    fn key_parts_round_trip() {
-        let uid = Uid::new(9).unwrap();
-        assert_eq!(uid_of(&hot(ANN, MAILBOX, uid)), Some(uid));
-        assert_eq!(change_of(&change(ANN, MAILBOX, ModSeq(5), uid)), Some((ModSeq(5), uid)));
-        assert_eq!(index_of(&body(LogIndex(12))), Some(LogIndex(12)));
-        let account = account(ANN);
-        assert_eq!((account_of(&account), mailbox_of(&account)), (Some(ANN), None));
-        assert_eq!(mailbox_of(&mailbox(ANN, MAILBOX)), Some(MAILBOX));
-        assert_eq!(after_account(&subscription(ANN, "a/b")), b"a/b");
-    }
-
-    #[test]
-    fn key_ranges_contain_only_their_own_rows() {
-        let uid = |uid| Uid::new(uid).unwrap();
-        let contains =
-            |range: &KeyRange, key: &Vec<u8>| *key >= range.from && range.to.as_ref().is_none_or(|to| key < to);
-        let range = hot_rows_between(ANN, MAILBOX, 2, 3);
-        assert!(!contains(&range, &hot(ANN, MAILBOX, uid(1))));
-        assert!(contains(&range, &hot(ANN, MAILBOX, uid(2))) && contains(&range, &hot(ANN, MAILBOX, uid(3))));
-        assert!(!contains(&range, &hot(ANN, MAILBOX, uid(4))) && !contains(&range, &hot(ANN, MailboxId(4), uid(2))));
-        let last = hot_rows_between(ANN, MAILBOX, 5, u32::MAX);
-        assert!(contains(&last, &hot(ANN, MAILBOX, Uid::MAX)) && !contains(&last, &hot(ANN, MailboxId(4), Uid::MIN)));
-        assert!(contains(&due_by(8), &due(8, b"x")) && !contains(&due_by(8), &due(9, b"")));
-    }
-
-    #[test]
-    fn account_tables_are_listed_in_key_order() {
-        let ranges: Vec<_> = account_ranges(ANN).collect();
-        assert!(ranges.is_sorted_by(|one, next| one.to.as_ref().is_some_and(|to| *to <= next.from)));
-    }
 }

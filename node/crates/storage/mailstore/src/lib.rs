@@ -7,29 +7,30 @@
 //! - What somebody other than the owner may do or see is decided here, and the default is nothing.
 //! - UIDs, UIDVALIDITY, UIDL, MODSEQ and object ids never change their meaning.
 //!
+//! Services use `front` and the types of commands, queries and records. The modules `codec`, `key`, `rows`, `state` and `tables`
+//! are public for the tests in `crate-tests`. Only this crate can create the write buffer through which rows change.
+//!
 //! Must not know: consensus, databases, sockets, protocols on the wire.
 
 mod actor;
-mod codec;
+pub mod codec;
 pub mod command;
-mod event;
+pub mod event;
 pub mod front;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 mod id;
-mod key;
+pub mod key;
 pub mod limits;
 mod machine;
 pub mod query;
 pub mod record;
 mod rejection;
-mod rows;
-mod state;
-mod tables;
-#[cfg(any(test, feature = "testing"))]
+pub mod rows;
+pub mod state;
+pub mod tables;
+#[cfg(feature = "testing")]
 pub mod testing;
-#[cfg(test)]
-mod tests;
 mod uid_set;
 
 pub use actor::{Actor, Grants};

@@ -19,7 +19,7 @@ use crate::rejection::Rejection;
 
 /// Why a command or query failed.
 #[derive(Debug)]
-pub(crate) enum Failure {
+pub enum Failure {
     /// A deterministic rejection.
     Rejected(Rejection),
     /// A storage error, which stops the replica.
@@ -54,10 +54,11 @@ pub(crate) fn missing(what: &'static str) -> Failure {
     CodecError::new(what, "it is missing, but other rows refer to it").into()
 }
 
-pub(crate) type Row = (Vec<u8>, Bytes);
+/// A key and its value.
+pub type Row = (Vec<u8>, Bytes);
 
 /// Reads rows.
-pub(crate) trait Rows {
+pub trait Rows {
     /// The bytes of one row.
     fn bytes(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
@@ -156,7 +157,7 @@ fn collect(rows: &mut Vec<Row>, limit: usize, key: &[u8], value: &[u8]) -> Contr
 }
 
 /// The write buffer of one command.
-pub(crate) struct WriteBuffer<'t, 'v> {
+pub struct WriteBuffer<'t, 'v> {
     txn: &'t mut StateTxn<'v>,
     applied_at: AppliedAt,
     /// `None` marks a deleted row.
@@ -345,30 +346,5 @@ impl Rows for WriteBuffer<'_, '_> {
             }
         }
         Ok(())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing::{ONE, Replica};
-
-    #[test]
-    fn get_adjacent_matches_point_lookups() {
-        let mut replica = Replica::new(ONE);
-        replica.applied = 1;
-        let key = |number: u8| vec![0xEE, number];
-        for number in (0..200).filter(|number| number % 16 != 3) {
-            replica.damage(key(number), Some(vec![number; 3]));
-        }
-        let view = replica.view();
-        let adjacent_keys: Vec<_> = (0..20).map(key).collect();
-        let out_of_order = [7, 5, 6, 5, 3, 9, 8].map(key).to_vec();
-        let far_apart = [0, 1, 2, 90, 19, 150, 199, 240].map(key).to_vec();
-        for keys in [adjacent_keys, out_of_order, far_apart, vec![key(3)], Vec::new()] {
-            let found = view.get_adjacent(&keys).unwrap();
-            assert_eq!(found, view.multi_get_bytes(&keys).unwrap(), "{keys:?}");
-            assert!(keys.len() < 2 || found.iter().any(Option::is_some));
-        }
     }
 }

@@ -19,13 +19,13 @@ macro_rules! account_tables {
         /// A table whose keys begin with an account id.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[repr(u8)]
-        pub(crate) enum AccountTable {
+        pub enum AccountTable {
             $($(#[$doc])* $name = $prefix,)*
         }
 
         impl AccountTable {
             /// All tables, in the order of their prefixes.
-            pub(crate) const ALL: &[Self] = &[$(Self::$name,)*];
+            pub const ALL: &[Self] = &[$(Self::$name,)*];
 
             pub(crate) fn from_prefix(prefix: u8) -> Option<Self> {
                 match prefix {
@@ -242,7 +242,7 @@ account_tables! {
 
 impl AccountTable {
     /// The first byte of the table's keys.
-    pub(crate) const fn prefix(self) -> u8 {
+    pub const fn prefix(self) -> u8 {
         self as u8
     }
 }
@@ -251,7 +251,7 @@ impl AccountTable {
 
 /// Tasks by the time at which they are due.
 /// Key: time, encoded `Due`. Value: none, except for a deleted mailbox: `due.rs`, `deletion_counters.rs`.
-pub(crate) const DUE: u8 = 0x09;
+pub const DUE: u8 = 0x09;
 /// Bodies.
 /// Key: log index of the first piece. Value: `body.rs`.
 pub(crate) const BODY: u8 = 0x0A;
@@ -275,13 +275,13 @@ pub(crate) const QUEUED: u8 = 0x14;
 pub(crate) const QUEUE_DUE: u8 = 0x15;
 /// Erased accounts.
 /// Key: account. Value: `erased.rs`.
-pub(crate) const ERASED: u8 = 0x16;
+pub const ERASED: u8 = 0x16;
 /// The summary of the outbound queue, in one row. From level 7 on.
 /// Value: `outbound_summary.rs`.
 pub(crate) const OUTBOUND_SUMMARY: u8 = 0x1B;
 /// Messages for other sites. From level 7 on.
 /// Key: time, transaction. Value: `outbound.rs`.
-pub(crate) const OUTBOUND_MESSAGE: u8 = 0x1C;
+pub const OUTBOUND_MESSAGE: u8 = 0x1C;
 /// Their recipients, by domain. From level 7 on.
 /// Key: time, transaction, number (2 bytes). Value: `outbound.rs`.
 pub(crate) const OUTBOUND_ROW: u8 = 0x1D;
@@ -309,19 +309,19 @@ pub(crate) const UNDELIVERABLE_TOTAL: u8 = 0x2D;
 pub(crate) const STORED_SENDER: u8 = 0x2E;
 /// Replies of Sieve scripts that wait to be sent. From level 14 on.
 /// Key: time, delivery key. Value: `pending_reply.rs`.
-pub(crate) const PENDING_REPLY: u8 = 0x2F;
+pub const PENDING_REPLY: u8 = 0x2F;
 /// Deleted cards by age. From level 19 on.
 /// Key: time, account, position. Value: none.
-pub(crate) const DELETED_CARD_AGE: u8 = 0x40;
+pub const DELETED_CARD_AGE: u8 = 0x40;
 /// The marker of each account that has taken part in a move. From level 20 on.
 /// Key: account. Value: `account_move.rs`.
-pub(crate) const MOVE: u8 = 0x41;
+pub const MOVE: u8 = 0x41;
 /// Deletions that have drafts, by age. From level 22 on.
 /// Key: time, account, modseq. Value: none.
 pub(crate) const DELETED_DRAFT_AGE: u8 = 0x43;
 /// Deleted events by age. From level 28 on.
 /// Key: time, account, position. Value: none.
-pub(crate) const DELETED_EVENT_AGE: u8 = 0x44;
+pub const DELETED_EVENT_AGE: u8 = 0x44;
 
 /// Whether a prefix is that of a table which exists from level 28 on.
 pub(crate) fn needs_calendars(prefix: u8) -> bool {
@@ -330,7 +330,7 @@ pub(crate) fn needs_calendars(prefix: u8) -> bool {
 }
 
 /// The tables of the group that are sorted by time, and have rows that belong to an account.
-pub(crate) const TIME_INDEXES: [u8; 5] = [
+pub const TIME_INDEXES: [u8; 5] = [
     DUE,
     DELETION_AGE,
     DELETED_CARD_AGE,

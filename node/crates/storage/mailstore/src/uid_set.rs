@@ -67,7 +67,7 @@ impl UidSet {
     }
 
     /// Whether the ranges ascend and none is reversed. Decoding does not check that.
-    pub(crate) fn is_valid(&self) -> bool {
+    pub fn is_valid(&self) -> bool {
         let is_each_ordered = self.0.iter().all(|range| range.first <= range.last);
         is_each_ordered && self.0.windows(2).all(|pair| pair[0].last < pair[1].first)
     }
@@ -76,33 +76,5 @@ impl UidSet {
 impl FromIterator<Uid> for UidSet {
     fn from_iter<I: IntoIterator<Item = Uid>>(uids: I) -> Self {
         Self::from_ranges(uids.into_iter().map(|uid| (uid, uid)))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn uid(uid: u32) -> Uid {
-        Uid::new(uid).unwrap()
-    }
-
-    #[test]
-    fn ranges_are_sorted_normalized_and_merged() {
-        let set = UidSet::from_ranges([(uid(9), uid(7)), (uid(1), uid(2)), (uid(3), uid(4)), (uid(8), uid(12))]);
-        let ranges: Vec<_> = set.ranges().iter().map(|r| (r.first.get(), r.last.get())).collect();
-        assert_eq!(ranges, [(1, 4), (7, 12)]);
-        assert!(set.is_valid() && set.contains(uid(4)) && !set.contains(uid(5)) && set.contains(uid(12)));
-        assert!(!UidSet::default().contains(uid(1)));
-    }
-
-    #[test]
-    fn invalid_set_is_detected() {
-        let range = |first, last| UidRange {
-            first: uid(first),
-            last: uid(last),
-        };
-        assert!(!UidSet(vec![range(3, 2)]).is_valid());
-        assert!(!UidSet(vec![range(3, 4), range(4, 5)]).is_valid());
     }
 }

@@ -14,16 +14,16 @@ use crate::state::Visitor;
 
 /// Wraps a command. The reply is that of the plain command.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub(crate) struct Acting {
+pub struct Acting {
     /// The account that the command has to be for.
     #[n(0)]
-    pub(crate) account: AccountId,
+    pub account: AccountId,
     /// Who asks.
     #[n(1)]
-    pub(crate) actor: Actor,
+    pub actor: Actor,
     /// The encoded command. As bytes, it cannot make the decoder recurse.
     #[cbor(n(2), with = "minicbor::bytes")]
-    pub(crate) command: Vec<u8>,
+    pub command: Vec<u8>,
 }
 
 impl Acting {

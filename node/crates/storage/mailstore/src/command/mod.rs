@@ -15,7 +15,7 @@ mod change_list;
 mod change_outbound;
 mod change_push;
 mod change_scripts;
-mod change_web_sessions;
+pub mod change_web_sessions;
 mod claim_outbound;
 mod close_deliveries;
 mod collections;
@@ -42,7 +42,7 @@ mod permissions;
 mod pop3_quit;
 mod prepare_import;
 mod purge_deleted;
-mod queue;
+pub mod queue;
 mod queueing;
 mod reader_choices;
 mod record_imported_grants;
@@ -72,7 +72,7 @@ use mail_model::{Level, MailboxName};
 use minicbor::{Decode, Encode};
 
 pub use account_move::{ChangeMove, MoveStep, MovedRow};
-pub(crate) use acting::Acting;
+pub use acting::Acting;
 pub use advance_recent::{AdvanceRecent, ClaimedRecent};
 pub use append::{AppendItem, AppendMessages, Appended};
 pub use append_to_selected::AppendToSelected;
@@ -125,8 +125,7 @@ pub use rename_mailbox::RenameMailbox;
 pub use reopen::{Reopen, Reopened};
 pub use restore::{RestoreMailbox, RestoreMessages, RestoredFolderOptions, RestoredItem};
 pub use resume_after_recovery::ResumeAfterRecovery;
-pub(crate) use retaining::DeleteCommand;
-pub use retaining::Retaining;
+pub use retaining::{DeleteCommand, Retaining};
 use retaining::{DeleteMailboxRetaining, ExpungeRetaining, Pop3QuitRetaining};
 pub use set_metadata::SetMetadata;
 pub use set_quota::SetQuota;
@@ -149,7 +148,7 @@ use crate::rows::{Failure, WriteBuffer};
 
 /// The answer to a command or a query.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub(crate) enum Answer<T> {
+pub enum Answer<T> {
     /// The result.
     #[n(0)]
     Done(#[n(0)] T),
@@ -168,7 +167,7 @@ fn decode_rejection<C>(decoder: &mut minicbor::Decoder<'_>, _: &mut C) -> Result
 }
 
 /// The rejection in an encoded [`Answer`]. A result is not decoded.
-pub(crate) fn rejection_in(answer: &[u8]) -> Option<Rejection> {
+pub fn rejection_in(answer: &[u8]) -> Option<Rejection> {
     let mut decoder = minicbor::Decoder::new(answer.get(1..)?);
     decoder.array().ok()?;
     (decoder.u32().ok()? == 1).then_some(())?;
@@ -177,7 +176,7 @@ pub(crate) fn rejection_in(answer: &[u8]) -> Option<Rejection> {
 }
 
 /// One kind of command.
-pub(crate) trait GroupCommand: Into<AnyCommand> {
+pub trait GroupCommand: Into<AnyCommand> {
     /// The reply type.
     type Reply: Encode<()> + for<'b> Decode<'b, ()>;
 
@@ -195,8 +194,9 @@ macro_rules! commands {
         /// Any command, as the log holds it.
         #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
         #[expect(clippy::large_enum_variant, reason = "one exists at a time, while it is encoded or applied")]
-        pub(crate) enum AnyCommand {
-            $(#[n($number)] $name(#[n(0)] $name),)*
+        pub enum AnyCommand {
+            $(#[doc = stringify!($name)] #[n($number)] $name(#[n(0)] $name),)*
+            /// A command from somebody who does not own the account.
             #[n(500)]
             Acting(#[n(0)] Acting),
         }
@@ -209,7 +209,7 @@ macro_rules! commands {
 
         impl AnyCommand {
             /// The minimum group level for this command.
-            pub(crate) fn level(&self) -> Level {
+            pub fn level(&self) -> Level {
                 match self {
                     _ if self.stores_wildcards() => Level::WILDCARD_NAMES,
                     $(Self::$name(command) => command.level(),)*
@@ -244,7 +244,7 @@ impl AnyCommand {
 
     /// Whether it adds messages, bodies or mailboxes. A group without free space rejects such commands (DESIGN D12). It accepts
     /// flag changes and moves, because most mail clients delete that way.
-    pub(crate) fn uses_more_space(&self) -> bool {
+    pub fn uses_more_space(&self) -> bool {
         match self {
             Self::Deliver(_)
             | Self::AppendMessages(_)

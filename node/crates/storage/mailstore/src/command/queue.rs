@@ -234,7 +234,7 @@ impl GroupCommand for RetryQueued {
 }
 
 /// The retry delay after this many attempts, in milliseconds.
-fn retry_delay_ms(attempts: u32) -> u64 {
+pub fn retry_delay_ms(attempts: u32) -> u64 {
     let doubled = QUEUE_RETRY_MS_MIN.checked_mul(1_u64.checked_shl(attempts).unwrap_or(u64::MAX));
     doubled.unwrap_or(u64::MAX).min(QUEUE_RETRY_MS_MAX)
 }
@@ -264,16 +264,5 @@ impl GroupCommand for CompleteQueued {
             }
         }
         Ok(())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn retry_delay_doubles_up_to_the_maximum() {
-        assert_eq!([0, 1, 2, 3].map(retry_delay_ms), [5_000, 10_000, 20_000, 40_000]);
-        assert_eq!([6, 63, 64, u32::MAX].map(retry_delay_ms), [QUEUE_RETRY_MS_MAX; 4]);
     }
 }

@@ -7,7 +7,7 @@ use super::AnyCommand;
 
 impl AnyCommand {
     /// Whether the command may add outbound rows.
-    pub(crate) fn may_queue_outbound(&self) -> bool {
+    pub fn may_queue_outbound(&self) -> bool {
         match self {
             // A proposer asks before it wraps a command.
             Self::EnqueueOutbound(_) | Self::Acting(_) => true,

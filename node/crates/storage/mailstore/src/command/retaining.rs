@@ -17,7 +17,7 @@ pub(super) type Pop3QuitRetaining = Retaining<Pop3Quit>;
 pub(super) type DeleteMailboxRetaining = Retaining<DeleteMailbox>;
 
 /// A command that deletes mail.
-pub(crate) trait DeleteCommand: GroupCommand {
+pub trait DeleteCommand: GroupCommand {
     /// Applies the deletion. `fate` determines whether the mail is retained for undelete.
     fn delete(&self, buffer: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<Self::Reply, Failure>;
 }

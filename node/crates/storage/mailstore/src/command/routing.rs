@@ -7,7 +7,7 @@ use crate::state::BodySource;
 
 impl AnyCommand {
     /// The account that must be live in the group. `None` for a command to the group itself.
-    pub(crate) fn account(&self) -> Option<AccountId> {
+    pub fn account(&self) -> Option<AccountId> {
         Some(match self {
             Self::EnsureAccount(command) => command.account,
             Self::AppendMessages(command) => command.account,

@@ -78,7 +78,7 @@ impl GroupCommand for SetMetadata {
 
 impl SetMetadata {
     /// The version of all entries of one mailbox, which are given in ascending order.
-    pub(crate) fn version_of<'a>(all: impl Iterator<Item = (&'a EntryName, ModSeq)>) -> [u8; 16] {
+    pub fn version_of<'a>(all: impl Iterator<Item = (&'a EntryName, ModSeq)>) -> [u8; 16] {
         let mut bytes = Vec::new();
         for (name, modseq) in all {
             bytes.extend(derive_id(&[name.as_str().as_bytes(), &modseq.0.to_be_bytes()[..]]));

@@ -225,7 +225,8 @@ impl PendingAppend {
         outcome.map_err(StoreError::into_upload_error)
     }
 
-    async fn wait_for_all_uploads(&mut self) -> Result<(), StoreError> {
+    /// Waits until the started uploads have ended, or until one has failed.
+    pub async fn wait_for_all_uploads(&mut self) -> Result<(), StoreError> {
         while self.wait_for_upload().await? {}
         Ok(())
     }
@@ -292,7 +293,7 @@ impl PendingAppend {
     }
 
     /// The command, and the body of the last message if that is inline.
-    fn command(&self) -> Result<(AppendMessages, Option<Bytes>), StoreError> {
+    pub fn command(&self) -> Result<(AppendMessages, Option<Bytes>), StoreError> {
         let (mut items, mut blob) = (Vec::with_capacity(self.messages.len()), None);
         for message in &self.messages {
             let (item, record) = message.item()?;
@@ -320,113 +321,36 @@ impl PendingAppend {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use mail_model::{KEYWORD_BYTES_MAX, SystemFlags};
-    use replication::limits::PAYLOAD_BYTES_MAX;
-
-    use super::*;
-    use crate::codec;
-    use crate::command::AnyCommand;
-    use crate::limits::{KEYWORDS_PER_MESSAGE, THREAD_KEYS_MAX, UIDL_BYTES_MAX};
-    use crate::testing::{ANN, Cluster, DATE, ONE, flags, incompressible_bytes, keyword, name};
-
-    /// A message with the largest possible metadata, apart from its structure.
-    fn message_with_max_metadata(body: Body) -> NewMessage {
-        let long_keyword = |at: usize| keyword(&format!("{at:0width$}", width = KEYWORD_BYTES_MAX));
-        let mut all_flags = flags(SystemFlags::SEEN | SystemFlags::DRAFT, &[]);
-        all_flags.keywords = (0..KEYWORDS_PER_MESSAGE).map(long_keyword).collect();
-        NewMessage {
-            body,
-            flags: all_flags,
-            date: DATE,
-            pop3: Some(Pop3Identity {
-                uidl: "u".repeat(UIDL_BYTES_MAX),
-                order: Some(u32::MAX),
-            }),
-        }
+#[cfg(feature = "testing")]
+impl PendingAppend {
+    /// The estimated size of the metadata of all messages in the entry.
+    pub fn entry_bytes(&self) -> usize {
+        self.entry_bytes
     }
 
-    /// A message with many references and MIME parts.
-    fn message_with_references(parts: usize) -> Vec<u8> {
-        let references: String = (0..2 * THREAD_KEYS_MAX)
-            .map(|at| format!(" <{at}@test.example>\r\n"))
-            .collect();
-        let part = "--b\r\nContent-Type: text/plain; name=some-name\r\n\r\n\r\n";
-        let head = format!("References:{references}Content-Type: multipart/mixed; boundary=b\r\n\r\n");
-        format!("{head}{}--b--\r\n", part.repeat(parts)).into_bytes()
+    /// The number of messages that wait for the next batch of uploads.
+    pub fn waiting_messages(&self) -> usize {
+        self.messages.len() - self.first_waiting
     }
 
-    #[tokio::test]
-    async fn multiappend_entry_size_is_bounded() {
-        let (cluster, ann) = Cluster::with_account(ANN).await;
-        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
-        let mut appending = ann.begin_append(inbox.unwrap().info.id);
-        let mut accepted_count = 0;
-        let error = loop {
-            let message = message_with_max_metadata(cluster.body(&[ONE], &message_with_references(500)).await);
-            match appending.push(message).await {
-                Ok(()) => accepted_count += 1,
-                Err(error) => break error,
-            }
-        };
-        assert_eq!(error.rejection(), Some(Rejection::Limit(LimitKind::Messages)));
-        assert!(accepted_count > 5, "{accepted_count}");
-        appending.messages.pop();
-        appending.start_batch().await.unwrap();
-        let (command, _) = appending.command().unwrap();
-        let sealed = codec::encode(&AnyCommand::from(command)).len();
-        assert!(sealed <= PAYLOAD_BYTES_MAX, "{sealed}");
-        // The estimate is close to the real size.
-        assert!(sealed > PAYLOAD_BYTES_MAX / 2, "{sealed}");
+    /// The number of messages that are being uploaded.
+    pub fn messages_in_flight(&self) -> usize {
+        self.in_flight.messages
     }
 
-    #[tokio::test]
-    async fn metadata_size_estimate_is_an_upper_bound() {
-        let (cluster, ann) = Cluster::with_account(ANN).await;
-        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
-        for parts in [0, 1, 100] {
-            let mut appending = ann.begin_append(inbox.as_ref().unwrap().info.id);
-            appending
-                .push(message_with_max_metadata(
-                    cluster.body(&[ONE], &message_with_references(parts)).await,
-                ))
-                .await
-                .unwrap();
-            let (command, _) = appending.command().unwrap();
-            assert_eq!(command.messages[0].thread_keys.len(), THREAD_KEYS_MAX);
-            let item = codec::encode(&command.messages[0]).len();
-            assert!(item <= appending.entry_bytes, "{item} of {}", appending.entry_bytes);
-        }
+    /// The memory that the running uploads hold.
+    pub fn bytes_in_flight(&self) -> usize {
+        self.in_flight.bytes
     }
 
-    #[tokio::test]
-    async fn uploads_in_flight_are_bounded() {
-        let (cluster, ann) = Cluster::with_account(ANN).await;
-        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
-        let inbox = inbox.unwrap().info.id;
-        for (len, concurrent_uploads) in [(200_000, 3), (10, 1 + APPEND_BATCH_MESSAGES)] {
-            let mut appending = ann.begin_append(inbox);
-            let mut peak_uploads = 0;
-            for count in 1..=2 * APPENDS_IN_FLIGHT {
-                let message = NewMessage {
-                    body: cluster.body(&[ONE], &incompressible_bytes(len)).await,
-                    flags: flags(SystemFlags::NONE, &[]),
-                    date: DATE,
-                    pop3: None,
-                };
-                appending.push(message).await.unwrap();
-                assert!(appending.in_flight.bytes <= APPEND_BYTES_IN_FLIGHT);
-                assert!(appending.in_flight.messages <= APPENDS_IN_FLIGHT);
-                assert!(count - appending.first_waiting < APPEND_BATCH_MESSAGES);
-                assert!(appending.uploads.len() <= 3, "small uploads share tasks");
-                peak_uploads = peak_uploads.max(appending.in_flight.messages);
-            }
-            assert!(peak_uploads >= concurrent_uploads, "{peak_uploads}");
-            appending.wait_for_all_uploads().await.unwrap();
-            assert_eq!((appending.in_flight.messages, appending.in_flight.bytes), (0, 0));
-            appending.abort().await;
-        }
-        cluster.check(ONE, &[ANN]);
+    /// The number of tasks that run uploads.
+    pub fn upload_tasks(&self) -> usize {
+        self.uploads.len()
+    }
+
+    /// Removes the message that [`PendingAppend::push`] has refused, and starts the uploads of the others.
+    pub async fn continue_without_last(&mut self) -> Result<(), StoreError> {
+        self.messages.pop();
+        self.start_batch().await
     }
 }

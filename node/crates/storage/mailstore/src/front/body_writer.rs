@@ -294,7 +294,7 @@ impl Body {
     }
 
     /// Returns the body source and the blob for a command to `group`.
-    pub(crate) fn source(&self, group: GroupId) -> Result<(BodySource, Option<Bytes>), StoreError> {
+    pub fn source(&self, group: GroupId) -> Result<(BodySource, Option<Bytes>), StoreError> {
         let (facts, structure) = (self.facts, self.structure.clone());
         match &self.storage {
             BodyStorage::Inline { record, .. } => Ok((BodySource::Inline { facts, structure }, Some(record.clone()))),

@@ -39,7 +39,7 @@ struct ListCacheState {
 
 /// An LRU cache of message lists.
 #[derive(Default)]
-pub(super) struct ListCache {
+pub struct ListCache {
     state: Mutex<ListCacheState>,
 }
 
@@ -49,7 +49,7 @@ impl ListCache {
     }
 
     /// Returns the list of a mailbox. A newly created list is not loaded yet.
-    pub(super) fn get(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
+    pub fn get(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
         let live_lists = &mut self.lock().live_lists;
         live_lists
             .get(&(account, mailbox))
@@ -67,7 +67,7 @@ impl ListCache {
     }
 
     /// Caches a list that currently has `messages` messages.
-    pub(super) fn insert(&self, account: AccountId, list: &Arc<SharedList>, messages: usize) {
+    pub fn insert(&self, account: AccountId, list: &Arc<SharedList>, messages: usize) {
         let key = (account, list.mailbox());
         let mut state = self.lock();
         state.remove(key);
@@ -102,36 +102,15 @@ impl ListCacheState {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const ANN: AccountId = AccountId(1);
-
-    #[test]
-    fn least_recently_used_list_is_evicted() {
-        let views = ListCache::default();
-        let half = LIST_CACHE_MESSAGES_MAX / 2;
-        let cache = |mailbox, messages| views.insert(ANN, &views.get(ANN, MailboxId(mailbox)), messages);
-        let is_cached = |mailbox| Arc::strong_count(&views.get(ANN, MailboxId(mailbox))) > 1;
-        cache(1, half);
-        cache(2, half);
-        cache(1, half);
-        cache(3, LIST_CACHE_ENTRY_MESSAGES_MIN);
-        assert_eq!([1, 2, 3].map(is_cached), [true, false, true]);
-        cache(4, LIST_CACHE_MESSAGES_MAX + 1);
-        cache(3, 1);
-        assert_eq!([1, 3, 4].map(is_cached), [true, true, false]);
-        assert_eq!(views.lock().messages, half + LIST_CACHE_ENTRY_MESSAGES_MIN);
+#[cfg(feature = "testing")]
+impl ListCache {
+    /// The number of messages that count towards the limit of the cache.
+    pub fn cached_messages(&self) -> usize {
+        self.lock().messages
     }
 
-    #[test]
-    fn list_in_use_is_found_even_if_not_cached() {
-        let views = ListCache::default();
-        let list = views.get(ANN, MailboxId(1));
-        views.insert(ANN, &list, LIST_CACHE_MESSAGES_MAX + 1);
-        (2..1_000).for_each(|mailbox| drop(views.get(ANN, MailboxId(mailbox))));
-        assert!(Arc::ptr_eq(&list, &views.get(ANN, MailboxId(1))));
-        assert!(views.lock().live_lists.len() < 20);
+    /// The number of lists that are tracked, including dropped ones that are not pruned yet.
+    pub fn tracked_lists(&self) -> usize {
+        self.lock().live_lists.len()
     }
 }

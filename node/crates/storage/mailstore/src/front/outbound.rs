@@ -283,7 +283,7 @@ impl OutboundQueue {
 
 /// Moves `token`, which was `earlier` before the group reported `committed`. It goes back only if a recovery has shortened the log,
 /// because reads would otherwise wait for a lost entry.
-fn follow_commit(token: &AtomicU64, earlier: u64, committed: u64) {
+pub fn follow_commit(token: &AtomicU64, earlier: u64, committed: u64) {
     // This fails if a write has raised the token meanwhile.
     let _ = token.compare_exchange(earlier, committed, Ordering::AcqRel, Ordering::Acquire);
     token.fetch_max(committed, Ordering::AcqRel);
@@ -345,19 +345,5 @@ impl OutboundEntry {
             &day,
             &codec::encode(&self.message.envelope.originator),
         ])
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn token_goes_back_only_after_a_recovery() {
-        for (current, earlier, committed, expected) in [(5, 5, 7, 7), (9, 5, 7, 9), (6, 5, 7, 7), (90, 90, 7, 7)] {
-            let token = AtomicU64::new(current);
-            follow_commit(&token, earlier, committed);
-            assert_eq!(token.into_inner(), expected);
-        }
     }
 }

@@ -30,13 +30,16 @@ use crate::limits::{SAVED_VIEW_MESSAGES_MIN, SAVED_VIEW_REWRITE_DIVISOR, SAVED_V
 use crate::query::Position;
 use crate::record::KeywordBits;
 
-const VERSION: u8 = 2;
+/// The version of the file format that this release writes.
+pub const VERSION: u8 = 2;
 const VERSION_WITHOUT_RUNS: u8 = 1;
-const HEADER_BYTES: usize = 1 + 8 + 4 + 4;
-const HASH_BYTES: usize = 32;
+/// The size of the version, the position and the message count at the start of a file.
+pub const HEADER_BYTES: usize = 1 + 8 + 4 + 4;
+/// The size of the hash at the end of a file.
+pub const HASH_BYTES: usize = 32;
 
 /// The disk cache of message lists.
-pub(super) struct SavedViews {
+pub struct SavedViews {
     dir: PathBuf,
     /// The position of each file, where known.
     saved_positions: Mutex<HashMap<(AccountId, MailboxId), Position>>,
@@ -45,7 +48,7 @@ pub(super) struct SavedViews {
 
 impl SavedViews {
     /// The directory need not exist yet.
-    pub(super) fn new(dir: PathBuf) -> Self {
+    pub fn new(dir: PathBuf) -> Self {
         Self {
             dir,
             saved_positions: Mutex::default(),
@@ -57,12 +60,13 @@ impl SavedViews {
         self.saved_positions.lock()
     }
 
-    fn file(&self, account: AccountId, mailbox: MailboxId) -> PathBuf {
+    /// The path of a mailbox's file.
+    pub fn file(&self, account: AccountId, mailbox: MailboxId) -> PathBuf {
         self.dir.join(format!("{account}-{mailbox}"))
     }
 
     /// Loads a mailbox's cached list.
-    pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<ListVersion> {
+    pub async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<ListVersion> {
         let file = self.file(account, mailbox);
         let view = spawn_blocking(move || decode(&fs::read(file).ok()?)).await.ok()??;
         self.saved_positions().insert((account, mailbox), view.position);
@@ -70,7 +74,7 @@ impl SavedViews {
     }
 
     /// Writes a large mailbox's list, unless its file is nearly up to date.
-    pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &ListVersion) {
+    pub fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &ListVersion) {
         let len = view.entries.len();
         let changes = |saved: &Position| view.position.modseq.0.saturating_sub(saved.modseq.0);
         let is_fresh = |saved: &Position| changes(saved) <= (len / SAVED_VIEW_REWRITE_DIVISOR) as u64;
@@ -93,7 +97,7 @@ impl SavedViews {
 }
 
 /// Replaces a file atomically, and removes the oldest files beyond the limit.
-fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
+pub fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
     fs::create_dir_all(dir)?;
     let temp_file = dir.join("new");
     fs::write(&temp_file, bytes)?;
@@ -111,7 +115,8 @@ fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
         .try_for_each(|(_, file)| fs::remove_file(file))
 }
 
-fn encode(view: &ListVersion) -> Vec<u8> {
+/// Encodes a list as the contents of its file.
+pub fn encode(view: &ListVersion) -> Vec<u8> {
     let mut bytes = Vec::new();
     bytes.put_u8(VERSION);
     bytes.put_u64_le(view.position.modseq.0);
@@ -138,7 +143,8 @@ fn encode(view: &ListVersion) -> Vec<u8> {
     bytes
 }
 
-fn decode(bytes: &[u8]) -> Option<ListVersion> {
+/// Decodes a file. Returns `None` if it is damaged or has an unknown version.
+pub fn decode(bytes: &[u8]) -> Option<ListVersion> {
     let (mut rest, hash) = bytes.split_last_chunk::<HASH_BYTES>()?;
     if rest.len() < HEADER_BYTES || blake3::hash(rest) != *hash {
         return None;
@@ -211,114 +217,4 @@ fn read_leb128(rest: &mut &[u8]) -> Option<u64> {
         }
     }
     None
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-
-    fn view(messages: Vec<(u32, u8, Vec<u8>)>, modseq: u64) -> ListVersion {
-        let (mut entries, mut uid) = (ListBuilder::default(), 0);
-        for (uid_delta, flags, keywords) in messages {
-            uid += uid_delta;
-            entries.push(ViewEntry {
-                uid: Uid::new(uid).unwrap(),
-                flags: SystemFlags::from_bits(flags),
-                keywords: &KeywordBits::from_bytes(&keywords),
-            });
-        }
-        ListVersion {
-            entries: entries.finish(),
-            position: Position::after(ModSeq(modseq)),
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn view_round_trips_through_its_encoding(
-            messages in prop::collection::vec(
-                (1_u32..100_000, any::<u8>(), prop::collection::vec(1_u8..255, 0..125)),
-                0..40,
-            ),
-            known in any::<u64>(),
-            broken in any::<prop::sample::Index>(),
-        ) {
-            let view = view(messages, known);
-            let mut bytes = encode(&view);
-            let read = decode(&bytes).unwrap();
-            prop_assert!(read.entries.iter().eq(view.entries.iter()) && read.position == view.position);
-            prop_assert!(decode(&bytes[..broken.index(bytes.len())]).is_none());
-            let at = broken.index(bytes.len());
-            bytes[at] ^= 4;
-            prop_assert!(decode(&bytes).is_none());
-        }
-    }
-
-    #[test]
-    fn a_message_takes_few_bytes() {
-        let messages = vec![(2, 1, Vec::new()); 1_000];
-        assert!(encode(&view(messages, 1)).len() < 4 * 1_000 + 100);
-    }
-
-    #[test]
-    fn a_message_in_a_run_takes_one_byte() {
-        let chunk = crate::limits::LIST_CHUNK_MESSAGES;
-        for len in [2, chunk - 1, chunk, chunk + 1, 3 * chunk + 7] {
-            // A run ends where the keywords change, at a gap in the UIDs, and at the highest UID.
-            let gap = u32::MAX - 5 * len as u32 + 1;
-            let mut messages = Vec::new();
-            for (uid_delta, flags, keywords) in [(1, 0, &[][..]), (1, 1, &[]), (1, 1, &[5]), (1, 1, &[]), (gap, 1, &[])]
-            {
-                messages.push((uid_delta, flags, keywords.to_vec()));
-                messages.extend((1..len).map(|at| (1, (at % 31) as u8, keywords.to_vec())));
-            }
-            let view = view(messages, 1);
-            let bytes = encode(&view);
-            assert!(bytes.len() <= HEADER_BYTES + 5 * len + 30 + HASH_BYTES);
-            let decoded = decode(&bytes).unwrap().entries;
-            assert!(decoded.iter().eq(view.entries.iter()));
-            assert!((0..=5 * len).all(|at| decoded.get(at) == view.entries.get(at)));
-        }
-    }
-
-    #[test]
-    fn version_1_is_decoded_and_unknown_versions_are_rejected() {
-        let file = |version| {
-            let mut bytes = vec![version, 99, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255, 2, 0, 0, 0];
-            bytes.extend([3, 1, 14, 0, 1, 2, 0x80, 1, 1, 5]);
-            bytes.extend(*blake3::hash(&bytes).as_bytes());
-            bytes
-        };
-        let (read, view) = (
-            decode(&file(1)).unwrap(),
-            view(vec![(3, 1, vec![]), (1, 2, vec![5])], 99),
-        );
-        assert!(read.entries.iter().eq(view.entries.iter()) && read.position == view.position);
-        assert!(decode(&file(VERSION + 1)).is_none());
-    }
-
-    #[tokio::test]
-    async fn saved_views_survive_a_restart_and_the_oldest_are_evicted() {
-        let dir = tempfile::tempdir().unwrap();
-        let messages = |count| vec![(1, 0, Vec::new()); count];
-        let large = view(messages(SAVED_VIEW_MESSAGES_MIN), 7);
-        let views = Arc::new(SavedViews::new(dir.path().join("views")));
-        views.save(AccountId(1), MailboxId(1), &view(messages(3), 7));
-        views.save(AccountId(1), MailboxId(2), &large);
-        let restarted_views = SavedViews::new(dir.path().join("views"));
-        let found = loop {
-            if let Some(found) = restarted_views.load(AccountId(1), MailboxId(2)).await {
-                break found;
-            }
-            tokio::task::yield_now().await;
-        };
-        assert!(found.entries.iter().eq(large.entries.iter()) && found.position == large.position);
-        assert!(restarted_views.load(AccountId(1), MailboxId(1)).await.is_none());
-        for mailbox in 0..=SAVED_VIEWS_MAX {
-            write(&views.dir, &views.file(AccountId(2), MailboxId(mailbox as u64)), b"").unwrap();
-        }
-        assert_eq!(fs::read_dir(&views.dir).unwrap().count(), SAVED_VIEWS_MAX);
-    }
 }

@@ -28,9 +28,11 @@ use crate::query::{Changes, GetChanges, Position, Selected};
 
 /// The messages of a mailbox with every change up to `position`, and no later change.
 #[derive(Clone, Default)]
-pub(super) struct ListVersion {
-    pub(super) entries: MessageList,
-    pub(super) position: Position,
+pub struct ListVersion {
+    /// The messages.
+    pub entries: MessageList,
+    /// The position up to which the list includes all changes.
+    pub position: Position,
 }
 
 impl ListVersion {
@@ -64,7 +66,7 @@ struct State {
 }
 
 /// The shared, versioned message list of one mailbox.
-pub(super) struct SharedList {
+pub struct SharedList {
     mailbox: MailboxId,
     state: Mutex<State>,
     load_permit: Semaphore,

@@ -42,7 +42,7 @@ impl Sweeper {
     }
 
     /// Returns how many snoozed messages have woken.
-    pub(crate) async fn sweep(&self, group: GroupId, now_ms: u64) -> Result<u32, StoreError> {
+    pub async fn sweep(&self, group: GroupId, now_ms: u64) -> Result<u32, StoreError> {
         let (is_due, _) = self
             .store
             .query(group, Token::default(), GetDue { due_by_ms: now_ms })

@@ -32,7 +32,7 @@ pub(crate) fn event_span(account: AccountId, calendar: CollectionId, span: Span,
 }
 
 /// For each class, the events that start before the end of `span`, and may end after its start. A range may be inverted.
-pub(crate) fn event_spans(account: AccountId, calendar: CollectionId, span: Span) -> impl Iterator<Item = KeyRange> {
+pub fn event_spans(account: AccountId, calendar: CollectionId, span: Span) -> impl Iterator<Item = KeyRange> {
     SPAN_CLASSES.into_iter().enumerate().map(move |(class, longest)| {
         let earliest = longest.map_or(i64::MIN, |longest| span.start.saturating_sub(longest));
         let [from, to] = [earliest, span.end].map(|start| span_prefix(account, calendar, class, start).0);
@@ -44,7 +44,8 @@ pub(crate) fn fetch_state(account: AccountId, calendar: CollectionId) -> Vec<u8>
     Key::account(AccountTable::CalendarFetch, account).bytes(&calendar.0).0
 }
 
-pub(crate) fn scheduling(account: AccountId) -> Vec<u8> {
+/// The key of an account's scheduling settings and totals.
+pub fn scheduling(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::Scheduling, account).0
 }
 

@@ -50,13 +50,14 @@ fn tables_of(kind: CollectionKind) -> KindTables {
 
 /// The collections of one kind in one account. Its methods give the keys of their rows.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Home {
+pub struct Home {
     pub(crate) account: AccountId,
     pub(crate) kind: CollectionKind,
 }
 
 impl Home {
-    pub(crate) const fn new(account: AccountId, kind: CollectionKind) -> Self {
+    /// The collections of one kind in an account.
+    pub const fn new(account: AccountId, kind: CollectionKind) -> Self {
         Self { account, kind }
     }
 
@@ -90,7 +91,7 @@ impl Home {
     }
 
     /// The items of one collection, or of all but the scheduling inbox, which has the highest id.
-    pub(crate) fn items(self, collection: Option<CollectionId>) -> KeyRange {
+    pub fn items(self, collection: Option<CollectionId>) -> KeyRange {
         match collection {
             Some(id) => self.items_prefix(id).range(),
             None => KeyRange::new(
@@ -100,11 +101,13 @@ impl Home {
         }
     }
 
-    pub(crate) fn item_place(self, item: ItemId) -> Vec<u8> {
+    /// The key by which an item's id finds its collection and name.
+    pub fn item_place(self, item: ItemId) -> Vec<u8> {
         self.key(self.tables().places).bytes(&item.0).0
     }
 
-    pub(crate) fn item_data(self, item: ItemId) -> Vec<u8> {
+    /// The key of an item's text and origins.
+    pub fn item_data(self, item: ItemId) -> Vec<u8> {
         self.key(self.tables().data).bytes(&item.0).0
     }
 
@@ -112,7 +115,8 @@ impl Home {
         self.key(self.tables().uids).bytes(&derive_id(&[uid.as_bytes()]))
     }
 
-    pub(crate) fn item_uid(self, uid: &str, collection: CollectionId) -> Vec<u8> {
+    /// The key by which a UID finds its item in a collection.
+    pub fn item_uid(self, uid: &str, collection: CollectionId) -> Vec<u8> {
         self.uid_prefix(uid).bytes(&collection.0).0
     }
 
@@ -121,7 +125,8 @@ impl Home {
         self.uid_prefix(uid).range()
     }
 
-    pub(crate) fn log_entry(self, position: u64) -> Vec<u8> {
+    /// The key of an entry in the change log.
+    pub fn log_entry(self, position: u64) -> Vec<u8> {
         self.key(self.tables().log).number(position).0
     }
 
@@ -131,7 +136,7 @@ impl Home {
     }
 
     /// The items that were deleted at `position` or later.
-    pub(crate) fn deleted_items_from(self, position: u64) -> KeyRange {
+    pub fn deleted_items_from(self, position: u64) -> KeyRange {
         KeyRange {
             from: self.deleted_item(position),
             to: self.rows_in(self.tables().deleted_items).to,

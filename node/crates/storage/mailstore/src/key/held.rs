@@ -24,7 +24,8 @@ pub(crate) fn id_of(key: &[u8]) -> Option<HeldId> {
     Some((number_at(key, 9)?, key.get(17..)?.try_into().ok()?))
 }
 
-pub(crate) fn total(account: AccountId) -> Vec<u8> {
+/// The key of the totals of what only legal holds keep in an account.
+pub fn total(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::HeldTotal, account).0
 }
 

@@ -7,7 +7,7 @@ use super::{Key, number_at};
 use crate::tables::{self, AccountTable};
 
 /// What the group has of an account that has taken part in a move.
-pub(crate) fn marker(account: AccountId) -> Vec<u8> {
+pub fn marker(account: AccountId) -> Vec<u8> {
     Key::table(tables::MOVE).number(account.0).0
 }
 
@@ -21,7 +21,7 @@ pub(crate) fn moved_body(account: AccountId, source: LogIndex) -> Vec<u8> {
 }
 
 /// Records that the entry `index` has written or deleted the row `key`.
-pub(crate) fn changed_key(account: AccountId, index: LogIndex, key: &[u8]) -> Vec<u8> {
+pub fn changed_key(account: AccountId, index: LogIndex, key: &[u8]) -> Vec<u8> {
     let entry = Key::account(AccountTable::ChangedKey, account).number(index.0);
     entry.bytes(key).0
 }

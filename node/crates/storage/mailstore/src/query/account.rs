@@ -66,7 +66,7 @@ impl Quota {
     ///
     /// # Errors
     /// The limit that would be exceeded.
-    pub(crate) fn check_append(&self, in_mailbox: u32, additional: Amount) -> Result<(), Rejection> {
+    pub fn check_append(&self, in_mailbox: u32, additional: Amount) -> Result<(), Rejection> {
         if !self.fits_bytes(additional.bytes) {
             return Err(Rejection::OverQuota);
         }

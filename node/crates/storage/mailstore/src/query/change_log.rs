@@ -49,7 +49,7 @@ pub struct AccountStates {
     pub contacts: Option<CollectionsHead>,
     /// Whether restored mailboxes stay hidden until the next `StartChangeLog`. From level 22 on.
     #[cbor(n(4), skip_if = "std::ops::Not::not")]
-    pub(crate) has_restored_to_show: bool,
+    pub has_restored_to_show: bool,
     /// Its share notifications, if it has ever had one. From level 25 on.
     #[n(5)]
     pub share_notifications: Option<ShareNotificationIds>,

@@ -50,7 +50,7 @@ use minicbor::{Decode, Encode};
 
 pub use account::{GetAccount, Quota};
 pub use account_move::{GetHolding, GetMissingBodies, GetMovePage, ListMoveRows, MovePage, MovedBody};
-pub(crate) use acting::ActingQuery;
+pub use acting::ActingQuery;
 pub use change_log::{AccountStates, GetCopies, GetLogEntries, GetLogHead, MailboxProperties, VisibleVersions};
 pub use changes::{Changes, GetChanges, Position};
 pub use check::{CheckAccount, CheckReport};
@@ -92,7 +92,7 @@ pub use share_notifications::ListShareNotifications;
 pub use sharing::{AccountRights, FindMailbox, GetGrants, GetReaderSettings, GetRights, ListGrants};
 pub use sizes::ListAccountSizes;
 pub use snoozes::ListSnoozed;
-pub(crate) use superseded::ReadSuperseded;
+pub use superseded::ReadSuperseded;
 pub use undeliverable::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
 pub use web_sessions::{GetWebSession, ListWebSessions};
 
@@ -101,7 +101,7 @@ use crate::command::Answer;
 use crate::rows::{Failure, Rows};
 
 /// One kind of query.
-pub(crate) trait GroupQuery: Into<AnyQuery> {
+pub trait GroupQuery: Into<AnyQuery> {
     /// The reply type.
     type Reply: Encode<()> + for<'b> Decode<'b, ()>;
 
@@ -113,10 +113,12 @@ macro_rules! queries {
     ($($number:tt $name:ident)*) => {
         /// Any query, as it travels to the replica that answers.
         #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-        pub(crate) enum AnyQuery {
-            $(#[n($number)] $name(#[n(0)] $name),)*
+        pub enum AnyQuery {
+            $(#[doc = stringify!($name)] #[n($number)] $name(#[n(0)] $name),)*
+            /// See [`ReadSuperseded`].
             #[n(135)]
             ReadSuperseded(#[n(0)] ReadSuperseded),
+            /// A query from somebody who does not own the account.
             #[n(500)]
             Acting(#[n(0)] ActingQuery),
         }

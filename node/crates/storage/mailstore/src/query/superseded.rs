@@ -13,7 +13,7 @@ use crate::state::Holding;
 /// An encoded query for an account that is [superseded](MoveState::Superseded) in this group. From level 29 on, it also
 /// reads a copy that has [left](MoveState::Left), whose successor may be lost.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub(crate) struct ReadSuperseded(#[cbor(n(0), with = "minicbor::bytes")] Vec<u8>);
+pub struct ReadSuperseded(#[cbor(n(0), with = "minicbor::bytes")] Vec<u8>);
 
 impl ReadSuperseded {
     pub(crate) fn new(query: &AnyQuery) -> Self {

@@ -121,7 +121,8 @@ impl AccountRow {
         }
     }
 
-    pub(crate) fn head_mut(&mut self, kind: CollectionKind) -> &mut Option<CollectionsHead> {
+    /// The head of the account's address books or of its calendars.
+    pub fn head_mut(&mut self, kind: CollectionKind) -> &mut Option<CollectionsHead> {
         match kind {
             CollectionKind::Books => &mut self.contacts,
             CollectionKind::Calendars => &mut self.calendars,

@@ -14,7 +14,7 @@ use super::Amount;
 /// The last key that a scan of an account's rows has passed; empty before the first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
-pub struct MoveCursor(#[cbor(n(0), with = "minicbor::bytes")] pub(crate) Vec<u8>);
+pub struct MoveCursor(#[cbor(n(0), with = "minicbor::bytes")] pub Vec<u8>);
 
 /// The move that has brought an account to its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]

@@ -50,7 +50,8 @@ pub struct CopyRow {
 }
 
 impl CopyRow {
-    pub(crate) fn new(hot: &HotRow, thread: ThreadId, snooze: Option<Snooze>) -> Self {
+    /// Builds the row of one copy of a message.
+    pub fn new(hot: &HotRow, thread: ThreadId, snooze: Option<Snooze>) -> Self {
         Self {
             thread,
             received: hot.date.utc_seconds,
@@ -75,7 +76,7 @@ impl CopyRow {
     }
 
     /// A copy with `\Deleted` is hidden (RFC 8621 4.1.1).
-    pub(crate) fn is_visible(&self) -> bool {
+    pub fn is_visible(&self) -> bool {
         !self.flags.contains(SystemFlags::DELETED)
     }
 }
@@ -194,7 +195,7 @@ pub struct LogHead {
     pub(crate) last_gap: u64,
     /// The special uses, to notice when one passes to a mailbox whose row has not changed.
     #[n(4)]
-    pub(crate) special_uses: BTreeMap<SpecialUse, MailboxId>,
+    pub special_uses: BTreeMap<SpecialUse, MailboxId>,
     /// The next message that needs a [`CopyRow`], by mailbox and UID. `None` once all have one.
     #[n(5)]
     pub(crate) next_to_index: Option<(MailboxId, u32)>,

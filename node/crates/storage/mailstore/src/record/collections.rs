@@ -41,10 +41,10 @@ pub struct CollectionsHead {
     pub bytes: u64,
     /// The retained items, and their charged size.
     #[n(5)]
-    pub(crate) deleted: Amount,
+    pub deleted: Amount,
     /// No retained item was deleted before this position. A scan from there need not skip the rows that were purged.
     #[n(6)]
-    pub(crate) deleted_from: u64,
+    pub deleted_from: u64,
 }
 
 impl CollectionsHead {
@@ -183,14 +183,15 @@ pub struct CollectionRow {
     pub position: u64,
     /// The rights of others on it. Not empty. From level 25 on.
     #[n(4)]
-    pub(crate) grants: Option<Grants>,
+    pub grants: Option<Grants>,
     /// The secret links that publish a calendar. A reader needs `a` to see them.
     #[cbor(n(5), skip_if = "Vec::is_empty")]
     pub links: Vec<PublicLink>,
 }
 
 impl CollectionRow {
-    pub(crate) fn new(id: CollectionId, settings: CollectionSettings) -> Self {
+    /// An empty collection that is not shared.
+    pub fn new(id: CollectionId, settings: CollectionSettings) -> Self {
         Self {
             id,
             settings,

@@ -73,8 +73,8 @@ pub use list::{
 };
 pub use mailbox::{KeywordsRow, MailboxRow};
 pub use maildrop::MaildropRow;
-pub use message::{ColdRow, HotRow, KeywordBits, Pop3Identity};
-pub(crate) use message::{HOT_ROW_BYTES_MAX, HOT_ROW_BYTES_MIN};
+pub(crate) use message::HOT_ROW_BYTES_MAX;
+pub use message::{ColdRow, HOT_ROW_BYTES_MIN, HotRow, KeywordBits, Pop3Identity};
 pub use metadata::{EntryRow, EntryValue, MetadataRow};
 pub use object::{ObjectKind, ObjectRow, ObjectValue};
 pub use outbound::{
@@ -92,8 +92,9 @@ pub use queued::{QueuedRow, RequestedDsn};
 pub use reply::ReplyRow;
 pub use restored::{Restored, Restores};
 pub use retained::{ExpungeReason, RetainedRow, RetainedTotal};
-pub(crate) use scheduling::SchedulingRow;
-pub use scheduling::{AuthorProof, BookingPolicy, BusyAudience, IncomingRow, OutboxRow, SchedulingSettings};
+pub use scheduling::{
+    AuthorProof, BookingPolicy, BusyAudience, IncomingRow, OutboxRow, SchedulingRow, SchedulingSettings,
+};
 pub(crate) use sending::push_bounded;
 pub use sending::{RecipientHash, SendingActivity, SendingReset, SuspicionReason};
 pub use share_notification::{ShareNotification, ShareNotificationIds};

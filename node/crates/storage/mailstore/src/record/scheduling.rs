@@ -65,18 +65,19 @@ impl SchedulingSettings {
 
 /// The settings of an account, and the totals of its waiting work. The default is an account that has no row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
-pub(crate) struct SchedulingRow {
+pub struct SchedulingRow {
+    /// The account's scheduling settings.
     #[n(0)]
-    pub(crate) settings: SchedulingSettings,
+    pub settings: SchedulingSettings,
     /// The last number that an outbox row or an incoming row has got.
     #[n(1)]
-    pub(crate) last_number: u64,
+    pub last_number: u64,
     /// The outbox rows, and the size of their texts.
     #[n(2)]
-    pub(crate) outbox: Amount,
+    pub outbox: Amount,
     /// The number of incoming rows.
     #[n(3)]
-    pub(crate) incoming: u64,
+    pub incoming: u64,
 }
 
 /// A change of an event, whose messages are not all sent yet. Its former and its new text are rows of their own.

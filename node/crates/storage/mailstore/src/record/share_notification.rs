@@ -64,30 +64,16 @@ impl ShareNotificationIds {
     }
 
     /// With one more id. The oldest one may drop out.
-    pub(crate) fn with_next(self) -> Self {
+    pub fn with_next(self) -> Self {
         Self {
             last: self.last + 1,
             present: (self.present << 1) | 1,
         }
     }
 
-    pub(crate) fn without(self, id: u64) -> Self {
+    /// Returns the same ids without `id`.
+    pub fn without(self, id: u64) -> Self {
         let present = self.present & !self.bit_of(id);
         Self { present, ..self }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_latest_ids_that_were_not_removed_are_present() {
-        let ids = (0..70).fold(ShareNotificationIds::default(), |ids, _| ids.with_next());
-        assert_eq!(Vec::from_iter(ids.ascending()), Vec::from_iter(7..=70));
-        let ids = [0, 6, 7, 70, 71, u64::MAX]
-            .into_iter()
-            .fold(ids, ShareNotificationIds::without);
-        assert_eq!(Vec::from_iter(ids.ascending()), Vec::from_iter(8..=69));
     }
 }

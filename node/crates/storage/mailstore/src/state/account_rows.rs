@@ -15,7 +15,7 @@ use crate::tables::{self, AccountTable};
 use crate::{codec, key};
 
 /// The account that a row belongs to, and moves with. `None` for the rows of the group, and for those of a move itself.
-pub(crate) fn owner_of(row_key: &[u8]) -> Option<AccountId> {
+pub fn owner_of(row_key: &[u8]) -> Option<AccountId> {
     match key::account_table_of(row_key) {
         Some(AccountTable::MovedBody | AccountTable::ChangedKey) => None,
         Some(_) => key::account_of(row_key),

@@ -17,13 +17,13 @@ use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{TOP, all_mailboxes};
 
 /// The row of an account.
-pub(crate) fn account_row(rows: &impl Rows, account: AccountId) -> Result<AccountRow, Failure> {
+pub fn account_row(rows: &impl Rows, account: AccountId) -> Result<AccountRow, Failure> {
     let row = rows.row("account row", &key::account(account))?;
     row.ok_or_else(|| Rejection::NoSuchAccount.into())
 }
 
 /// The row of a mailbox.
-pub(crate) fn mailbox_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<MailboxRow, Failure> {
+pub fn mailbox_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<MailboxRow, Failure> {
     let row = rows.row("mailbox row", &key::mailbox(account, mailbox))?;
     row.ok_or_else(|| Rejection::NoSuchMailbox.into())
 }

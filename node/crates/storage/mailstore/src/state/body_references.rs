@@ -10,7 +10,7 @@ use crate::record::{
 use crate::tables::AccountTable;
 
 /// The body that a row of an account has a reference to.
-pub(crate) fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, CodecError> {
+pub fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, CodecError> {
     Ok(match key::account_table_of(key) {
         Some(AccountTable::Hot) => Some(HotRow::from_bytes(row)?.body),
         Some(AccountTable::DeletedMessage) => {
@@ -34,7 +34,7 @@ pub(crate) fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, CodecE
 }
 
 /// The same row with a reference to another body. [`body_of`] must have found one in it.
-pub(crate) fn with_body(key: &[u8], row: &[u8], body: LogIndex) -> Result<Vec<u8>, CodecError> {
+pub fn with_body(key: &[u8], row: &[u8], body: LogIndex) -> Result<Vec<u8>, CodecError> {
     let hot_with_body = |hot: &[u8]| HotRow::from_bytes(hot).map(|hot| HotRow { body, ..hot }.to_bytes());
     Ok(match key::account_table_of(key) {
         Some(AccountTable::Hot) => hot_with_body(row)?,

@@ -19,7 +19,7 @@ use crate::state::{Keeper, account_row};
 use crate::{codec, key};
 
 /// All collections of a home, the default one first, without the scheduling inbox.
-pub(crate) fn all_collections(rows: &impl Rows, home: Home) -> Result<Vec<CollectionRow>, Failure> {
+pub fn all_collections(rows: &impl Rows, home: Home) -> Result<Vec<CollectionRow>, Failure> {
     let mut all = Vec::<CollectionRow>::new();
     for (_, bytes) in rows.rows(&home.rows_in(home.tables().collections), usize::MAX)? {
         all.push(codec::decode("collection row", &bytes)?);

@@ -22,7 +22,7 @@ use crate::state::{AccountTxn, Keeper, TOP, hot_row, keywords_row, mailbox_row, 
 
 /// Whether deleted mail is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum DeletedMailFate {
+pub enum DeletedMailFate {
     /// It cannot be recovered. A [hold](super::held) keeps it all the same.
     Discarded,
     /// It is retained for undelete.

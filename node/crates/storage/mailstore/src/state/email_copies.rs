@@ -82,7 +82,7 @@ pub(crate) fn readable_copies(
 
 /// The visible copies of an email, by mailbox and UID. Rejects an email that has none. The rows that it reads, hidden
 /// ones included, are taken from `row_budget`.
-pub(crate) fn visible_copies(
+pub fn visible_copies(
     rows: &impl Rows,
     account: AccountId,
     email: EmailId,

@@ -11,7 +11,7 @@ use crate::rows::{Failure, Rows};
 use crate::state::AccountTxn;
 
 /// Reads the keyword registry of a mailbox.
-pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<KeywordsRow, Failure> {
+pub fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<KeywordsRow, Failure> {
     let row = rows.row("keywords row", &key::keywords(account, mailbox))?;
     Ok(row.unwrap_or_default())
 }

@@ -345,24 +345,20 @@ fn update_flag_counts(row: &mut MailboxRow, after: SystemFlags, before: SystemFl
     row.deleted = adjust_count(row.deleted, deleted_before, after.contains(SystemFlags::DELETED));
 }
 
-pub(crate) fn cold_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
+/// Reads the ids and trace fields of a message, which must exist.
+pub fn cold_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
     let row = rows.row("cold row", &key::cold(account, mailbox, uid))?;
     row.ok_or_else(|| missing("cold row"))
 }
 
 /// The hot row of a live message.
-pub(crate) fn hot_row(
-    rows: &impl Rows,
-    account: AccountId,
-    mailbox: MailboxId,
-    uid: Uid,
-) -> Result<Option<HotRow>, Failure> {
+pub fn hot_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<Option<HotRow>, Failure> {
     let bytes = rows.bytes(&key::hot(account, mailbox, uid))?;
     Ok(bytes.map(|bytes| HotRow::from_bytes(&bytes)).transpose()?)
 }
 
 /// Returns the live messages of a UID set, ascending. Rejects the request if there are more than `messages_max`.
-pub(crate) fn hot_rows(
+pub fn hot_rows(
     rows: &impl Rows,
     account: AccountId,
     mailbox: MailboxId,

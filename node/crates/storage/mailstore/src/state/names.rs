@@ -23,7 +23,7 @@ pub(crate) fn child(
 }
 
 /// Looks up a mailbox by its full name.
-pub(crate) fn find(rows: &impl Rows, account: AccountId, name: &MailboxName) -> Result<MailboxId, Failure> {
+pub fn find(rows: &impl Rows, account: AccountId, name: &MailboxName) -> Result<MailboxId, Failure> {
     let mut current_id = TOP;
     for leaf in name.leaves() {
         current_id = child(rows, account, current_id, leaf)?.ok_or(Rejection::NoSuchMailbox)?;

@@ -14,22 +14,23 @@ use crate::state::due_row;
 
 /// One delivery attempt. Times are milliseconds since 1970, by the clock of the node that serves the client.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Attempt {
+pub struct Attempt {
     /// When the attempt began.
-    pub(crate) received_ms: u64,
+    pub received_ms: u64,
     /// Start of the attempt whose reply the client is reported to have received; `None` if there is no such report.
-    pub(crate) acknowledged_ms: Option<u64>,
+    pub acknowledged_ms: Option<u64>,
 }
 
 /// One command's working copy of a delivery row.
-pub(crate) struct DeliveryDedup {
+pub struct DeliveryDedup {
     row_key: (AccountId, DeliveryKey),
     stored_row: Option<DeliveryRow>,
     row: DeliveryRow,
 }
 
 impl DeliveryDedup {
-    pub(crate) fn read(rows: &impl Rows, account: AccountId, key: DeliveryKey) -> Result<Self, Failure> {
+    /// Reads the row of a recipient and a delivery key. A missing row counts as empty.
+    pub fn read(rows: &impl Rows, account: AccountId, key: DeliveryKey) -> Result<Self, Failure> {
         let stored: Option<DeliveryRow> = rows.row("delivery row", &key::delivery(account, key))?;
         let row = stored.clone().unwrap_or_default();
         let name = (account, key);
@@ -52,7 +53,7 @@ impl DeliveryDedup {
     }
 
     /// Returns the stored delivery that this attempt duplicates, if any.
-    pub(crate) fn duplicate_of(&self, attempt: Attempt) -> Option<Placement> {
+    pub fn duplicate_of(&self, attempt: Attempt) -> Option<Placement> {
         let row = &self.row;
         let is_duplicate = match self.acknowledged_ms(attempt) {
             // This may be a retry, which must get the result of the first delivery.
@@ -75,7 +76,7 @@ impl DeliveryDedup {
     }
 
     /// Records a duplicate attempt. Extends the window, because more retries may follow.
-    pub(crate) fn record_duplicate(&mut self, now_ms: u64, attempt: Attempt) {
+    pub fn record_duplicate(&mut self, now_ms: u64, attempt: Attempt) {
         if self.row.is_open {
             self.row.due_ms = self.row.due_ms.max(now_ms.saturating_add(DEDUP_WINDOW_MS));
         }
@@ -87,7 +88,7 @@ impl DeliveryDedup {
     }
 
     /// Records that the attempt stored the message.
-    pub(crate) fn record_stored(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
+    pub fn record_stored(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
         match self.acknowledged_ms(attempt) {
             None => {
                 self.row.placement = Some(placed);
@@ -105,14 +106,14 @@ impl DeliveryDedup {
     }
 
     /// Closes a delivery whose reply the client received, and of which no queue holds an attempt.
-    pub(crate) fn close_unqueued(&mut self, delivery: DeliveryId) {
+    pub fn close_unqueued(&mut self, delivery: DeliveryId) {
         if self.row.placement.is_some_and(|placed| placed.delivery == delivery) {
             self.row.is_open = false;
         }
     }
 
     /// Closes all attempts that began up to `acknowledged_ms`. A queue may still hold more such attempts.
-    pub(crate) fn close(&mut self, now_ms: u64, acknowledged_ms: u64) {
+    pub fn close(&mut self, now_ms: u64, acknowledged_ms: u64) {
         if let Some(placed) = self.row.placement
             && self.is_open_up_to(acknowledged_ms)
         {
@@ -158,96 +159,5 @@ impl DeliveryDedup {
             }
             None => buffer.delete(key::delivery(account, key)),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::{EmailId, MailboxId, Uid, UidValidity};
-
-    use super::*;
-
-    const DIRECT: Option<u64> = None;
-
-    fn at(received_ms: u64, acknowledged_ms: Option<u64>) -> Attempt {
-        Attempt {
-            received_ms,
-            acknowledged_ms,
-        }
-    }
-
-    fn empty() -> DeliveryDedup {
-        DeliveryDedup {
-            row_key: (AccountId(1), DeliveryKey([0; 16])),
-            stored_row: None,
-            row: DeliveryRow::default(),
-        }
-    }
-
-    impl DeliveryDedup {
-        /// Returns whether this attempt stores the message.
-        fn attempt(&mut self, attempt: Attempt) -> bool {
-            if self.duplicate_of(attempt).is_some() {
-                self.record_duplicate(0, attempt);
-                return false;
-            }
-            let placed = Placement {
-                delivery: DeliveryId([u8::try_from(attempt.received_ms).unwrap(); 16]),
-                mailbox: MailboxId(1),
-                uid_validity: UidValidity::MIN,
-                uid: Uid::MIN,
-                email: EmailId::default(),
-                received_ms: attempt.received_ms,
-            };
-            self.record_stored(0, attempt, placed);
-            true
-        }
-    }
-
-    #[test]
-    fn unacknowledged_delivery_is_stored_once_until_closed() {
-        let mut row = empty();
-        assert!(row.attempt(at(1, DIRECT)));
-        assert!(!row.attempt(at(2, DIRECT)), "sent again");
-        row.close_unqueued(DeliveryId([1; 16]));
-        assert!(row.attempt(at(3, DIRECT)), "sent on purpose");
-        row.close_unqueued(DeliveryId([1; 16]));
-        assert!(!row.attempt(at(4, DIRECT)), "that closed another one");
-    }
-
-    #[test]
-    fn late_queued_attempt_carries_its_own_acknowledgement() {
-        let mut row = empty();
-        row.close(0, 5);
-        assert!(row.attempt(at(5, None)), "nothing was placed before");
-        assert!(row.attempt(at(6, DIRECT)), "sent on purpose");
-        assert!(
-            !row.attempt(at(5, Some(5))) && !row.attempt(at(5, None)),
-            "a step repeated"
-        );
-        row.close(0, 6);
-        assert!(!row.attempt(at(6, DIRECT)), "a frame that was late");
-    }
-
-    #[test]
-    fn retries_in_any_order_store_one_message() {
-        // Attempts at 1, 2 and 3 wait in three queues; the third was acknowledged. At 9 the same message is sent again on
-        // purpose.
-        for order in [[1, 2, 3, 9], [3, 2, 1, 9], [9, 1, 3, 2], [2, 9, 3, 1]] {
-            let mut row = empty();
-            row.close(0, 3);
-            row.close(0, 9);
-            let placed = order.map(|received| row.attempt(at(received, None)));
-            assert_eq!(placed.iter().filter(|placed| **placed).count(), 2, "{order:?}");
-        }
-    }
-
-    #[test]
-    fn a_later_message_stays_open_when_an_earlier_one_arrives() {
-        let mut row = empty();
-        assert!(row.attempt(at(9, DIRECT)));
-        assert!(row.attempt(at(1, Some(1))), "heard before the other one began");
-        assert!(!row.attempt(at(10, DIRECT)), "the open one, again");
-        assert_eq!(row.row.placement.unwrap().received_ms, 9);
     }
 }

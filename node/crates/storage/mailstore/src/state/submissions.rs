@@ -9,7 +9,8 @@ use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{add_body_reference, due_row, release};
 use crate::tables::AccountTable;
 
-pub(crate) fn submission_row(
+/// Reads a submission, if it exists.
+pub fn submission_row(
     rows: &impl Rows,
     account: AccountId,
     id: SubmissionId,

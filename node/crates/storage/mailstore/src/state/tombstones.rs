@@ -25,7 +25,7 @@ use crate::state::retention::remove_retained_row;
 use crate::state::{AccountTxn, due_row, release};
 
 /// Reads an account's counters for tombstones and deleted mailboxes.
-pub(crate) fn deletion_counters_row(rows: &impl Rows, account: AccountId) -> Result<DeletionCountersRow, Failure> {
+pub fn deletion_counters_row(rows: &impl Rows, account: AccountId) -> Result<DeletionCountersRow, Failure> {
     Ok(rows
         .row("deletion counters row", &key::deletion_counters(account))?
         .unwrap_or_default())

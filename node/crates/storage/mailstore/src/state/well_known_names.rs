@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use mail_model::SpecialUse;
 
 /// In lower case and NFC. Mail clients empty Trash and Junk, so words with another common meaning are left out, such as "bin".
-const NAMES: [(SpecialUse, &str); 5] = [
+pub const NAMES: [(SpecialUse, &str); 5] = [
     (
         SpecialUse::Drafts,
         "drafts, draft, entwürfe, brouillons, borradores, bozze, rascunhos, esborranys, concepten, utkast, kladder, \
@@ -56,26 +56,6 @@ static USE_BY_NAME: LazyLock<BTreeMap<&str, SpecialUse>> = LazyLock::new(|| {
 });
 
 /// The special use that a name stands for, ignoring case.
-pub(crate) fn use_of(leaf: &str) -> Option<SpecialUse> {
+pub fn use_of(leaf: &str) -> Option<SpecialUse> {
     USE_BY_NAME.get(leaf.to_lowercase().as_str()).copied()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing::name;
-
-    #[test]
-    fn well_known_names_resolve_and_their_lists_are_unchanged() {
-        for (special, names) in NAMES {
-            for text in names.split(", ") {
-                assert_eq!(use_of(name(text.trim()).as_str()), Some(special), "{text}");
-            }
-        }
-        let all = NAMES.map(|(special, names)| format!("{} {names}", special.attribute()));
-        assert_eq!(
-            &blake3::hash(all.concat().as_bytes()).to_hex()[..16],
-            "171c392d5f8fb5ed"
-        );
-    }
 }

@@ -41,7 +41,7 @@ impl Cluster {
     }
 
     /// A cluster of one group with one account in it.
-    pub(crate) async fn with_account(id: AccountId) -> (Self, Account) {
+    pub async fn with_account(id: AccountId) -> (Self, Account) {
         let cluster = Self::new(&[super::ONE]);
         let account = cluster.store.account(id, super::ONE);
         assert!(account.ensure(None).await.expect("account is created"));
@@ -49,7 +49,7 @@ impl Cluster {
     }
 
     /// Like `with_account`, with a policy that retains no deleted mail.
-    pub(crate) async fn without_undelete(id: AccountId) -> (Self, Account) {
+    pub async fn without_undelete(id: AccountId) -> (Self, Account) {
         let (cluster, account) = Self::with_account(id).await;
         cluster.store.set_retain_deleted(false);
         (cluster, account)
@@ -95,7 +95,7 @@ impl Cluster {
     }
 
     /// Runs a closure on the replica of a group.
-    pub(crate) fn replica<T>(&self, group: GroupId, inspect: impl FnOnce(&mut Replica) -> T) -> T {
+    pub fn replica<T>(&self, group: GroupId, inspect: impl FnOnce(&mut Replica) -> T) -> T {
         self.groups.inner().replica(group, inspect)
     }
 

@@ -1,16 +1,13 @@
 //! Test helpers for this crate and the layer above: replicas of a mail group on memory shelves, a cluster of such groups behind a
 //! [`GroupClient`](replication::GroupClient), and messages.
 
-// Some helpers are used only by this crate's tests.
-#![cfg_attr(not(test), allow(dead_code))]
-
 mod cluster;
 mod outbound;
 mod replica;
 
 pub use cluster::Cluster;
 pub use outbound::{N1, N2, forwarded, mailbox, outgoing};
-pub(crate) use replica::{MailReplica, Replica};
+pub use replica::{MailReplica, Replica};
 pub use replication::testing::Fault;
 
 use mail_model::{AccountId, FlagSet, GroupId, InternalDate, Keyword, MailboxId, MailboxName, SystemFlags, Uid};
@@ -26,11 +23,14 @@ pub const ANN: AccountId = AccountId(11);
 /// A second account.
 pub const BOB: AccountId = AccountId(12);
 
-/// Mailboxes of a new account.
-pub(crate) const TRASH: MailboxId = MailboxId(5);
-pub(crate) const DRAFTS: MailboxId = MailboxId(2);
-pub(crate) const SENT: MailboxId = MailboxId(3);
-pub(crate) const ARCHIVE: MailboxId = MailboxId(6);
+/// The Trash mailbox of a new account.
+pub const TRASH: MailboxId = MailboxId(5);
+/// The Drafts mailbox of a new account.
+pub const DRAFTS: MailboxId = MailboxId(2);
+/// The Sent mailbox of a new account.
+pub const SENT: MailboxId = MailboxId(3);
+/// The Archive mailbox of a new account.
+pub const ARCHIVE: MailboxId = MailboxId(6);
 
 /// The arrival date of test messages.
 pub const DATE: InternalDate = InternalDate {
@@ -56,19 +56,23 @@ pub fn uid(number: u32) -> Uid {
     Uid::new(number).expect("not zero")
 }
 
-pub(crate) fn uids(numbers: &[u32]) -> Vec<Uid> {
+/// The UIDs with these numbers.
+pub fn uids(numbers: &[u32]) -> Vec<Uid> {
     numbers.iter().map(|number| uid(*number)).collect()
 }
 
-pub(crate) fn uid_range(first: u32, last: u32) -> Vec<Uid> {
+/// The UIDs from `first` to `last`, inclusive.
+pub fn uid_range(first: u32, last: u32) -> Vec<Uid> {
     (first..=last).map(uid).collect()
 }
 
-pub(crate) fn keyword(text: &str) -> Keyword {
+/// Builds a keyword. Panics if the text is not an atom.
+pub fn keyword(text: &str) -> Keyword {
     Keyword::new(text).expect("an atom")
 }
 
-pub(crate) fn flags(system: SystemFlags, keywords: &[&str]) -> FlagSet {
+/// Builds a set of system flags and keywords.
+pub fn flags(system: SystemFlags, keywords: &[&str]) -> FlagSet {
     let keywords = keywords.iter().map(|text| keyword(text)).collect();
     FlagSet { system, keywords }
 }

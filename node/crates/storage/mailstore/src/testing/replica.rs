@@ -14,15 +14,18 @@ use crate::query::{AnyQuery, CheckAccount, CheckBodies, GroupQuery};
 use crate::record::{BodyRow, OutboundMessage, QueuedRow, Undeliverable};
 use crate::rejection::Rejection;
 
-pub(crate) type Replica = MemoryReplica<MailMachine>;
+/// A replica of a mail group on a memory shelf.
+pub type Replica = MemoryReplica<MailMachine>;
 
 /// Typed access to a memory replica.
-pub(crate) trait MailReplica {
+pub trait MailReplica {
+    /// Applies a command as the next log entry, and returns its reply.
     fn apply<C: GroupCommand>(&mut self, command: C, blob: Option<Bytes>) -> Result<C::Reply, Rejection>;
 
     /// Whether a query reads only rows that are in memory.
     fn is_served_from_memory<Q: GroupQuery>(&self, query: Q) -> bool;
 
+    /// Runs a query on the current state, and returns its reply.
     fn run_query<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection>;
 
     /// Asserts that accounts and bodies pass their checks, that the bodies have exactly the references that the accounts and

@@ -19,11 +19,12 @@ use crate::{codec, key};
 /// A row of the source.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct MovedRow {
+    /// The key of the row.
     #[cbor(n(0), with = "minicbor::bytes")]
-    pub(crate) key: Vec<u8>,
+    pub key: Vec<u8>,
     /// `None` if it was deleted.
     #[cbor(n(1), with = "minicbor::bytes")]
-    pub(crate) value: Option<Vec<u8>>,
+    pub value: Option<Vec<u8>>,
 }
 
 impl MovedRow {

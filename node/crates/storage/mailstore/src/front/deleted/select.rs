@@ -76,7 +76,8 @@ impl DeletedSelection {
 }
 
 impl DeletedFolder {
-    pub(crate) fn item_ids(&self) -> Vec<DeletedItemId> {
+    /// The ids by which commands name the selected deletions and messages.
+    pub fn item_ids(&self) -> Vec<DeletedItemId> {
         let removals = self.removals.iter().map(|(deletion, _)| (*deletion, None));
         let mail = self.mail.iter().map(|mail| (mail.deletion, Some(mail.message.uid)));
         let ids = removals.chain(mail);

@@ -9,6 +9,9 @@
 //!
 //! Must not know: groups, sessions.
 
+#[cfg(feature = "testing")]
+mod testing;
+
 use std::cmp::Ordering;
 use std::sync::Arc;
 
@@ -17,7 +20,8 @@ use mail_model::{SystemFlags, Uid};
 use crate::limits::{LIST_CHUNK_MESSAGES, LIST_KEYWORD_LOOKBACK};
 use crate::record::{HotRow, KeywordBits};
 
-static NO_KEYWORDS: KeywordBits = KeywordBits::NONE;
+/// The keywords of a message that has none.
+pub static NO_KEYWORDS: KeywordBits = KeywordBits::NONE;
 
 /// One message as a client knows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,7 +43,7 @@ impl<'a> ViewEntry<'a> {
 
 /// A change to a list.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Edit<'a> {
+pub enum Edit<'a> {
     /// Adds a message, or replaces its flags and keywords.
     Put(ViewEntry<'a>),
     /// Removes a message, if the list has it.
@@ -48,14 +52,18 @@ pub(super) enum Edit<'a> {
 
 /// How a newer list differs from an older one. Positions are those in the older one.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Difference<'a> {
+pub enum Difference<'a> {
+    /// Only the newer list has this message.
     Added(ViewEntry<'a>),
+    /// The message at this position has new flags or keywords.
     Changed(usize, ViewEntry<'a>),
+    /// Only the older list has the message at this position.
     Removed(usize, Uid),
 }
 
 impl<'a> Difference<'a> {
-    pub(super) fn edit(self) -> Edit<'a> {
+    /// The edit that applies this difference to the older list.
+    pub fn edit(self) -> Edit<'a> {
         match self {
             Self::Added(entry) | Self::Changed(_, entry) => Edit::Put(entry),
             Self::Removed(_, uid) => Edit::Remove(uid),
@@ -232,7 +240,7 @@ impl MessageList {
     }
 
     /// The position of the first message without `\Seen`.
-    pub(super) fn first_unseen(&self) -> Option<usize> {
+    pub fn first_unseen(&self) -> Option<usize> {
         let is_unseen = |flags: &SystemFlags| !flags.contains(SystemFlags::SEEN);
         let in_slot = |slot: &Slot| Some(slot.start + slot.chunk.flags.iter().position(is_unseen)?);
         self.slots.iter().find_map(in_slot)
@@ -244,7 +252,7 @@ impl MessageList {
     }
 
     /// This list after some edits, which may come in any order of UIDs.
-    pub(super) fn edited<'a>(&self, edits: impl Iterator<Item = Edit<'a>>) -> Self {
+    pub fn edited<'a>(&self, edits: impl Iterator<Item = Edit<'a>>) -> Self {
         let mut slots = None;
         for edit in edits {
             let slots = slots.get_or_insert_with(|| self.slots.to_vec());
@@ -257,7 +265,7 @@ impl MessageList {
     }
 
     /// The same messages, in the chunks of `other` wherever those are equal.
-    pub(super) fn sharing_with(&self, other: &Self) -> Self {
+    pub fn sharing_with(&self, other: &Self) -> Self {
         let shared = self.slots.iter().map(|ours| {
             let len = ours.chunk.len();
             let is_equal =
@@ -269,7 +277,7 @@ impl MessageList {
     }
 
     /// What differs in `newer`, in the order of UIDs. Shared chunks are not read.
-    pub(super) fn differences<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = Difference<'a>> {
+    pub fn differences<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = Difference<'a>> {
         let [mut old, mut new] = [self, newer].map(|list| Cursor {
             slots: &list.slots,
             offset: 0,
@@ -375,7 +383,7 @@ impl<'a> Cursor<'a> {
 
 /// Builds a list from messages in UID order.
 #[derive(Default)]
-pub(super) struct ListBuilder {
+pub struct ListBuilder {
     slots: Vec<Slot>,
     uids: Vec<Uid>,
     flags: Vec<SystemFlags>,
@@ -390,8 +398,9 @@ impl ListBuilder {
         self.flags.reserve_exact(messages);
     }
 
+    /// Adds a message, whose UID must be higher than all earlier ones.
     #[inline]
-    pub(super) fn push(&mut self, entry: ViewEntry<'_>) {
+    pub fn push(&mut self, entry: ViewEntry<'_>) {
         if self.uids.len() == LIST_CHUNK_MESSAGES {
             self.end_chunk();
             self.reserve(LIST_CHUNK_MESSAGES);
@@ -431,7 +440,8 @@ impl ListBuilder {
         self.slots.append(&mut other.slots);
     }
 
-    pub(super) fn finish(mut self) -> MessageList {
+    /// Returns the list of the added messages.
+    pub fn finish(mut self) -> MessageList {
         self.end_chunk();
         MessageList::from_slots(self.slots)
     }
@@ -452,6 +462,3 @@ impl ListBuilder {
         Slot { start: 0, chunk }
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -13,7 +13,7 @@ mod mailing_list;
 mod metadata;
 mod moved_bodies;
 mod queues;
-mod scripts;
+pub mod scripts;
 mod select;
 mod size;
 mod unreadable;

@@ -16,7 +16,7 @@ use crate::rejection::Rejection;
 pub(super) type MissingScript = (ScriptName, ObjectValue, Level);
 
 /// A name, with the text and the level of its language.
-type Script = (String, (Vec<u8>, Level));
+pub type Script = (String, (Vec<u8>, Level));
 
 /// Whether one of `scripts` may include a script with this name. It errs towards yes, and so needs no parser.
 fn may_be_included(name: &str, scripts: &[Script]) -> bool {
@@ -40,7 +40,7 @@ fn other_name(name: &str, number: u32) -> String {
 }
 
 /// The past scripts whose text the account lacks, each with the name that it gets.
-fn missing_scripts(past: &[Script], live: &[Script], has_active: bool) -> Vec<Script> {
+pub fn missing_scripts(past: &[Script], live: &[Script], has_active: bool) -> Vec<Script> {
     let has_name = |scripts: &[Script], name: &str| scripts.iter().any(|(other, _)| other == name);
     let mut missing = Vec::new();
     for (name, source) in past {
@@ -117,38 +117,5 @@ impl Account {
             ScriptChange::Put(name.clone(), source.clone())
         };
         self.change_scripts(put, Some(list.version)).await.map(|()| true)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn names(past: &[(&str, &str)], live: &[(&str, &str)]) -> Vec<String> {
-        let scripts = |list: &[(&str, &str)]| {
-            Vec::from_iter(
-                list.iter()
-                    .map(|(name, text)| ((*name).to_owned(), (text.as_bytes().to_vec(), Level::SIEVE))),
-            )
-        };
-        let missing = missing_scripts(&scripts(past), &scripts(live), true);
-        missing.into_iter().map(|(name, _)| name).collect()
-    }
-
-    #[test]
-    fn an_overwritten_script_gets_a_free_name_once() {
-        let past = [("a", "old"), ("b", "gone"), ("c", "same")];
-        let mut live = vec![("a", "new"), ("a (restored)", "older"), ("c", "same")];
-        assert_eq!(names(&past, &live), ["a (restored 2)", "b"]);
-        live.extend([("a (restored 2)", "old"), ("b", "gone")]);
-        assert_eq!(names(&past, &live), [""; 0]);
-        let long = "é".repeat(SCRIPT_NAME_BYTES_MAX / 2);
-        assert!(ScriptName::new(&names(&[(&long, "old")], &[(&long, "new")])[0]).is_ok());
-    }
-
-    #[test]
-    fn a_script_that_another_would_include_gets_another_name() {
-        let live = [("main", r#"require "include"; include :optional "x";"#)];
-        assert_eq!(names(&[("x", "redirect"), ("y", "keep")], &live), ["x (restored)", "y"]);
     }
 }

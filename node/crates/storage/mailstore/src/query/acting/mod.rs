@@ -22,19 +22,19 @@ use crate::state::{Visitor, administered_grants, allow_if};
 
 /// Wraps a query. The reply has the type of the plain query's.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub(crate) struct ActingQuery {
+pub struct ActingQuery {
     /// The account that the query has to be for.
     #[n(0)]
-    pub(crate) account: AccountId,
+    pub account: AccountId,
     /// Who asks.
     #[n(1)]
-    pub(crate) actor: Actor,
+    pub actor: Actor,
     /// The mailboxes that queries on the change log cover; `None` for all.
     #[n(2)]
-    pub(crate) log_scope: Option<BTreeSet<MailboxId>>,
+    pub log_scope: Option<BTreeSet<MailboxId>>,
     /// The encoded query. As bytes, it cannot make the decoder recurse.
     #[cbor(n(3), with = "minicbor::bytes")]
-    pub(crate) query: Vec<u8>,
+    pub query: Vec<u8>,
 }
 
 fn answer<T: Encode<()>>(reply: Result<T, Failure>) -> Result<Vec<u8>, Failure> {

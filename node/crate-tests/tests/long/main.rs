@@ -1,0 +1,4 @@
+//! Long forms of tests, which only `make test-long` runs. Each names its short form, which runs in CI.
+
+mod golden;
+mod placement;

@@ -1,0 +1,34 @@
+//! Tests of `mailstore` by subject, and the golden logs of both state machines. They run on shelves in memory.
+
+mod appends;
+mod bodies;
+mod calendars;
+mod contacts;
+mod deleted_drafts;
+mod deletion_limits;
+mod deliveries;
+mod determinism;
+mod erasing;
+mod full_accounts;
+mod golden;
+mod histories;
+mod holds;
+mod list_cache;
+mod lost_writes;
+mod mailboxes;
+mod maildrops;
+mod messages;
+mod metadata;
+mod moves;
+mod objects;
+mod outbound;
+mod restore;
+mod shared_lists;
+mod sharing;
+mod special_uses;
+mod steps;
+mod undelete;
+mod units;
+mod unreadable_retained;
+mod uploads;
+mod views;

@@ -1,0 +1,3 @@
+//! Tests that need root or other programs. `make test-system` runs them.
+
+mod full_disk;
