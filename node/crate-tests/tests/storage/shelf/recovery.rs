@@ -10,7 +10,7 @@ use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::piece::{self, PiecePosition};
 use shelf::{DamagedPiece, ErrorClass, LogEntry, OpenOutcome, RestartVerdict, ScrubStep, Shelf, examine};
 
-use crate::rig::{REPLICA, Rig, TIMEOUT, copy_dir};
+use super::rig::{REPLICA, Rig, TIMEOUT, copy_dir};
 
 const ENTRIES: u64 = 20;
 

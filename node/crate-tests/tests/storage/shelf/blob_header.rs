@@ -13,7 +13,7 @@ use shelf::{
     judge,
 };
 
-use crate::rig::{REPLICA, Rig, TIMEOUT};
+use super::rig::{REPLICA, Rig, TIMEOUT};
 
 /// The offset of the byte that names the compression.
 const COMPRESSION_OFFSET: usize = 13;

@@ -7,7 +7,7 @@ use mail_model::{Level, LogIndex, ReplicaId};
 use replication::{BackupReadError, BaseLoader, Replay, ShelfLabel, StateSnapshot, retired_log_end};
 use shelf::{LogEntry, MemDisk, Shelf};
 
-use crate::rig::{BlobStateMachine, GROUP, PIECE_SIZE, REPLICAS, Rig, eventually, piece_command};
+use super::rig::{BlobStateMachine, GROUP, PIECE_SIZE, REPLICAS, Rig, eventually, piece_command};
 
 async fn rows_of(snapshot: &mut StateSnapshot) -> Vec<(Bytes, Bytes)> {
     let mut rows = Vec::new();

@@ -190,7 +190,11 @@ fn kill_repeatedly() {
 fn kill_after(root: &Path, lines: u64, durable: &mut [Durable]) {
     let program = std::env::current_exe().expect("known");
     let mut child = Command::new(program)
-        .args(["--exact", "kill::what_was_durable_survives_sigkill", "--nocapture"])
+        .args([
+            "--exact",
+            "shelf::kill::what_was_durable_survives_sigkill",
+            "--nocapture",
+        ])
         .env(DIR_ENV, root)
         .stdout(Stdio::piped())
         .spawn()

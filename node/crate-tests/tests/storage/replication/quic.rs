@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
-use crate::quic_nodes::{
+use super::quic_nodes::{
     Authority, KillableNode, LONG_TIMEOUT, LONG_TIMEOUTS, Node, SHORT_DIAL, eventually, node_id, raw_client,
     raw_server, relay_first_handshake, stall_handshakes,
 };
@@ -689,7 +689,7 @@ async fn oldest_connection_is_closed_at_the_per_peer_limit() {
 async fn a_connection_of_another_protocol_is_refused() {
     let ca = Authority::new();
     let b = Node::start(&ca, 2);
-    let refused = crate::quic_nodes::try_raw_client(&ca, 1, b"h3", &b).await;
+    let refused = super::quic_nodes::try_raw_client(&ca, 1, b"h3", &b).await;
     assert!(refused.is_err());
     eventually("the refusal is counted", || b.transport.refused_handshakes() > 0).await;
 }

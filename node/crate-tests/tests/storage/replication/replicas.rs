@@ -13,7 +13,7 @@ use replication::{
 };
 use shelf::{Column, Crash, DamagedPiece, ErrorClass, MemFaults, ReplicaState, Shelf};
 
-use crate::rig::{
+use super::rig::{
     BlobStateMachine, GROUP, PIECE_SIZE, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, eventually, piece_command,
     reply_contains,
 };

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
 use shelf::{LogEntry, NextAction, RecoveryEvent, ScrubStep, Verdict, examine, judge};
 
-use crate::rig::{REPLICA, Rig, TIMEOUT};
+use super::rig::{REPLICA, Rig, TIMEOUT};
 
 #[test]
 fn an_overwritten_table_is_damage_as_soon_as_it_fails_after_a_reopening() {

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use mail_model::{Level, NodeId, ReplicaId};
 use replication::{Command, GroupClient};
 
-use crate::rig::{GROUP, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, eventually};
+use super::rig::{GROUP, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, eventually};
 
 /// A command that needs this group level.
 fn command_requiring_level(level: u32) -> Command {
@@ -61,7 +61,7 @@ async fn group_raises_its_level_stepwise_and_shelves_record_it() {
     let store = home.shelf.replica(replica).expect("it was only stopped");
     let started = home
         .replicator
-        .start_replica(store, home.place, std::sync::Arc::new(crate::rig::BlobStateMachine));
+        .start_replica(store, home.place, std::sync::Arc::new(super::rig::BlobStateMachine));
     started.await.expect("it runs");
     assert_eq!(home.replicator.level(GROUP), Level(2));
     stop(&rig).await;

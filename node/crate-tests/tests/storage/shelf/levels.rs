@@ -11,7 +11,7 @@ use shelf::{
     ShelfLabel, Verdict, examine, judge, probe, read_level, store_copy,
 };
 
-use crate::rig::{REPLICA, Rig, TIMEOUT};
+use super::rig::{REPLICA, Rig, TIMEOUT};
 
 fn mark(level: u32) -> LevelMark {
     LevelMark {

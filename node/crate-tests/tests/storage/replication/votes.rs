@@ -8,7 +8,7 @@ use placement::{VoteChange, WantedVotes};
 use replication::{MemberChangeError, MemberProgress};
 use shelf::Column;
 
-use crate::rig::{GROUP, REPLICAS, Rig, WAIT_TIMEOUT, eventually};
+use super::rig::{GROUP, REPLICAS, Rig, WAIT_TIMEOUT, eventually};
 
 const ALL: [ReplicaId; 3] = [ReplicaId(1), ReplicaId(2), ReplicaId(3)];
 

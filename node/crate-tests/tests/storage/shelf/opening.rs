@@ -10,7 +10,7 @@ use shelf::{
     ErrorClass, LogEntry, OpenOutcome, ReplicaState, ReplicaStore, RestartVerdict, Shelf, ShelfConfig, ShelfError,
 };
 
-use crate::rig::{IDENTITY, REPLICA, Rig, TIMEOUT, copy_dir};
+use super::rig::{IDENTITY, REPLICA, Rig, TIMEOUT, copy_dir};
 
 impl Rig {
     fn refusal(&self, config: &ShelfConfig) -> String {

@@ -14,7 +14,7 @@ use replication::{
 };
 use shelf::{MemDisk, Shelf};
 
-use crate::rig::{BlobStateMachine, GROUP};
+use super::rig::{BlobStateMachine, GROUP};
 
 /// Counts the calls to another node, and answers none.
 #[derive(Default)]

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::{CollectStep, Collector, DamagedPiece, LogEntry, Shelf};
 
-use crate::rig::{REPLICA, Rig, TIMEOUT};
+use super::rig::{REPLICA, Rig, TIMEOUT};
 
 const PIECES: u8 = 8;
 const PIECE_BYTES: usize = 10_000;

@@ -8,7 +8,7 @@ use mail_model::{ReplicaId, ShelfId};
 use replication::{MemberProgress, ReplicaPlace, ShelfLabel};
 use shelf::{MemDisk, Shelf};
 
-use crate::rig::{GROUP, ReplicaHost, Rig, WAIT_TIMEOUT};
+use super::rig::{GROUP, ReplicaHost, Rig, WAIT_TIMEOUT};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_move_of_a_leader_is_done_only_when_another_replica_leads() {

@@ -2,6 +2,10 @@
 //!
 //! The test re-executes its own binary, with a small dedicated file system as the temporary directory.
 
+#[allow(dead_code, reason = "the quick tests use the rest")]
+#[path = "../storage/shelf/rig.rs"]
+mod rig;
+
 use std::process::Command;
 use std::sync::mpsc;
 use std::{env, fs};
@@ -10,7 +14,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
 use shelf::{ErrorClass, LogEntry};
 
-use crate::rig::{REPLICA, Rig, TIMEOUT};
+use self::rig::{REPLICA, Rig, TIMEOUT};
 
 const SMALL_DISK_ENV: &str = "ON_SMALL_DISK";
 const MOUNT_SCRIPT: &str = r#"mount -t tmpfs -o size=16m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;

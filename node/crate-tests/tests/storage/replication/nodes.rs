@@ -11,7 +11,7 @@ use replication::{
 };
 use shelf::{MemDisk, Shelf};
 
-use crate::rig::{BlobStateMachine, GROUP, Rig, TestNetwork, TestTransport, WAIT_TIMEOUT, eventually, piece_command};
+use super::rig::{BlobStateMachine, GROUP, Rig, TestNetwork, TestTransport, WAIT_TIMEOUT, eventually, piece_command};
 
 fn place(number: u8) -> ReplicaPlace {
     ReplicaPlace {

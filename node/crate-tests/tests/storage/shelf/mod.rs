@@ -3,7 +3,6 @@
 mod blob_header;
 mod committer;
 mod engine_conformance;
-mod full_disk;
 mod garbage;
 mod histories;
 mod kill;

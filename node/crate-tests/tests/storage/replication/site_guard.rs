@@ -17,7 +17,7 @@ use replication::{
 use shelf::{MemDisk, ReplicaState, Shelf};
 use tokio::time::{sleep, timeout};
 
-use crate::rig::{BlobStateMachine, WAIT_TIMEOUT, eventually, piece_command};
+use super::rig::{BlobStateMachine, WAIT_TIMEOUT, eventually, piece_command};
 
 const GROUP: GroupId = GroupId::SYSTEM;
 const VOTER: ReplicaId = ReplicaId(1);

@@ -7,7 +7,7 @@ use mail_model::{LogIndex, ReplicaId};
 use replication::{Command, GroupClient, LogPurgeError};
 use shelf::Column;
 
-use crate::rig::{GROUP, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, piece_command};
+use super::rig::{GROUP, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, piece_command};
 
 async fn purge(home: &ReplicaHost, timeout: Duration) -> Result<(), LogPurgeError> {
     let mut results = home.replicator.purge_logs(home.place.shelf, timeout).await;

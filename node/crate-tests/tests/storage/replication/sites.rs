@@ -7,7 +7,7 @@ use mail_model::{NodeId, ReplicaId};
 use placement::{Site, SiteRole};
 use replication::{Clock, GroupClient, SystemClock, Token};
 
-use crate::rig::{GROUP, PIECE_SIZE, REPLICAS, Rig, WAIT_TIMEOUT, eventually, piece_command};
+use super::rig::{GROUP, PIECE_SIZE, REPLICAS, Rig, WAIT_TIMEOUT, eventually, piece_command};
 
 fn site(name: &str, role: SiteRole, storage_only: bool) -> Site {
     let name = name.to_owned();

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::{CollectStep, Collector, LogEntry, Purge, PurgeLeftover, PurgeStep, Shelf, StateTxn};
 
-use crate::rig::{REPLICA, Rig, TIMEOUT};
+use super::rig::{REPLICA, Rig, TIMEOUT};
 
 const DELETED: ReplicaId = ReplicaId(REPLICA.0 + 1);
 /// Nothing in these words repeats, so the compression of tables leaves them readable.
