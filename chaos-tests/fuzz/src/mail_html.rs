@@ -1,6 +1,6 @@
 //! Fuzzes the sanitiser of HTML mail. Checks for no panic, and that the output has only safe elements, attributes and URLs.
 
-#[path = "../../../node/crates/mail/mail-html/src/check.rs"]
+#[path = "../../../node/crate-tests/tests/suite/mail_html/check.rs"]
 mod check;
 
 pub(crate) fn run(input: &[u8]) {

@@ -68,7 +68,7 @@ mod screening_test;
 mod scripts;
 mod search;
 mod seats;
-mod secrets;
+pub mod secrets;
 mod send_as;
 mod sessions;
 mod shape;

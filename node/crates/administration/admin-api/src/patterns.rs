@@ -39,15 +39,3 @@ pub fn matches_pattern(pattern: &str, address: &str) -> bool {
             .is_some()
     })
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn patterns_match_whole_addresses() {
-        let matching = ["*", "*@A.org", "a*n@*.org", "ann@a.org*"].map(|pattern| matches_pattern(pattern, "ann@a.org"));
-        let others = ["*@a.or", "nn*", "ann@*@a.org", "*b*"].map(|pattern| matches_pattern(pattern, "ann@a.org"));
-        assert_eq!((matching, others), ([true; 4], [false; 4]));
-    }
-}

@@ -18,15 +18,3 @@ pub fn collation_key(text: &str) -> String {
     }
     key
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn collation_ignores_case_and_composition() {
-        assert_eq!(collation_key("\u{e4}rger"), collation_key("A\u{308}RGER"));
-        let ascending = ["a", "Az", "\u{e4}", "B", "_", "\u{df}"].map(collation_key);
-        assert!(ascending.is_sorted(), "{ascending:?}");
-    }
-}

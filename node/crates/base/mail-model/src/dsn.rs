@@ -111,29 +111,3 @@ impl fmt::Display for StatusCode {
         write!(f, "{}.{}.{}", self.0, self.1, self.2)
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn original_recipient_encodes_as_ascii_and_round_trips() {
-        for (address, original) in [
-            ("Ann+x@a.org", "rfc822;Ann+x@a.org"),
-            ("j\u{f6}rg+x@a.org", r"utf-8;j\x{F6}rg\x{2B}x@a.org"),
-        ] {
-            let (kind, text) = typed_address(address);
-            assert_eq!(format!("{kind};{text}"), original);
-            assert_eq!(original_address(original).as_deref(), Some(address));
-        }
-        for invalid in [
-            "ann@a.org",
-            "x400;c=de",
-            r"utf-8;\x{D}",
-            r"utf-8;\x{110000}",
-            r"utf-8;\x{F6",
-        ] {
-            assert_eq!(original_address(invalid), None, "{invalid}");
-        }
-    }
-}

@@ -65,17 +65,3 @@ impl HoldTerms {
         self.end_ms(arrived_ms).is_none_or(|end_ms| now_ms < end_ms)
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_stricter_hold_decides() {
-        let week = HoldTerms::for_days(1).union(HoldTerms::for_days(7));
-        assert_eq!(week.union(HoldTerms::NONE), HoldTerms::for_days(7));
-        assert!(week.covers(5, 4 + 7 * DAY_MS) && !week.covers(5, 5 + 7 * DAY_MS));
-        assert!(week.union(HoldTerms::INDEFINITE).covers(0, u64::MAX));
-        assert!(!HoldTerms::NONE.covers(9, 0) && !HoldTerms::NONE.is_active());
-    }
-}

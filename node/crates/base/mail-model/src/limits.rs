@@ -137,7 +137,7 @@ fn unit_in(name: &str) -> &'static str {
 }
 
 /// Returns the doc comment of a constant in `source` as one line of plain text. Follows a "See" reference to another constant.
-fn documentation(source: &str, name: &str) -> String {
+pub fn documentation(source: &str, name: &str) -> String {
     let mut lines: Vec<&str> = Vec::new();
     for line in source.lines() {
         let line = line.trim();
@@ -218,54 +218,3 @@ limits_table!("mail-model":
     MESSAGE_BYTES_MAX, ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX, SCRIPT_NAME_BYTES_MAX,
     SCRIPT_BYTES_MAX, CARD_BYTES_MAX, CARD_LINES_MAX,
 );
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_limit_is_shown_with_its_value_unit_and_reason() {
-        let domain = table().into_iter().find(|limit| limit.name == "DOMAIN_BYTES_MAX");
-        let expected = Limit {
-            part: "mail-model",
-            name: "DOMAIN_BYTES_MAX".to_owned(),
-            constant: "DOMAIN_BYTES_MAX",
-            value: 255,
-            unit: "bytes",
-            protects: "Longest domain in octets (RFC 5321 4.5.3.1.2).".to_owned(),
-        };
-        assert_eq!(domain, Some(expected));
-        assert!(table().iter().all(|limit| !limit.protects.is_empty()));
-    }
-
-    #[test]
-    fn documentation_is_joined_and_follows_see_references() {
-        let source = "/// Not this.\n\n/// How long, past [`B_MS`],\n/// a `thing` may take (DESIGN D1).\n\
-                      pub const A_MS: u64 = 1;\n/// See [`A_MS`].\npub(crate) const B_MS: u64 = 2;\n";
-        assert_eq!(documentation(source, "A_MS"), "How long, past B_MS, a thing may take.");
-        assert_eq!(documentation(source, "B_MS"), documentation(source, "A_MS"));
-        assert_eq!(documentation(source, "C_MS"), "");
-    }
-
-    #[test]
-    fn a_renamed_constant_is_shown_and_mentioned_by_its_public_name() {
-        let source = "/// Waits.\npub const A_TIMEOUT: u64 = 1;\n/// Less than [`A_TIMEOUT`].\npub const B: u64 = 0;\n";
-        let rows = [("A_TIMEOUT", "A_WITHIN"), ("B", "B")]
-            .map(|(constant, name)| limit_rows("p", source, constant, name, &1_u64));
-        let rows = with_public_names(rows.concat());
-        assert_eq!((&*rows[0].name, &*rows[0].protects), ("A_WITHIN", "Waits."));
-        assert_eq!(rows[1].protects, "Less than A_WITHIN.");
-    }
-
-    #[test]
-    fn units_are_those_of_the_name_or_the_type() {
-        let unit = |name: &str, bound: &dyn Bound| limit_rows("p", "", "", name, bound)[0].unit;
-        assert_eq!(unit("A_BYTES_MAX", &1_usize), "bytes");
-        assert_eq!(unit("RETRY_MS_MAX", &1_u64), "ms");
-        assert_eq!(unit("MEMORY_KIB", &1_u32), "KiB");
-        assert_eq!(unit("WITHIN", &Duration::from_secs(1)), "ms");
-        assert_eq!(unit("ITEMS_MAX", &1_u64), "count");
-        let range = limit_rows("p", "", "", "A_BYTES", &(1..=9));
-        assert_eq!((range[0].name.as_str(), range[1].value), ("A_BYTES.start", 9));
-    }
-}

@@ -14,11 +14,16 @@ const DOVECOT_LZ4: &[u8] = b"Dovecot-LZ4\x0d\x2a\x9b\xc5";
 
 /// The format of a compressed file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Compression {
+pub enum Compression {
+    /// The gzip format.
     Gzip,
+    /// The bzip2 format.
     Bzip2,
+    /// The xz format.
     Xz,
+    /// The Zstandard format.
     Zstd,
+    /// LZ4 blocks in Dovecot's own container.
     DovecotLz4,
     /// A format that Dovecot does not write, with the name of its program.
     Other(&'static str),
@@ -60,7 +65,7 @@ impl Compression {
     }
 
     /// Decompresses a whole file into memory. Fails if the result is larger than `bytes_max`.
-    pub(crate) fn decompress(self, source: &Source, bytes_max: u64) -> io::Result<Source> {
+    pub fn decompress(self, source: &Source, bytes_max: u64) -> io::Result<Source> {
         let (decoder, mut bytes) = (self.decoder(source)?, Vec::new());
         let read = decoder.take(bytes_max + 1).read_to_end(&mut bytes);
         read.map_err(|error| invalid(format!("decompress it with {}: {error}", self.name())))?;
@@ -147,26 +152,5 @@ impl Read for Lz4Reader {
             self.next_block()?;
         }
         self.block.read(buffer)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::io::Write;
-
-    use super::*;
-
-    #[test]
-    fn output_is_bounded() {
-        let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-        encoder.write_all(&[b'a'; 1_000]).unwrap();
-        let source = Source::from_bytes(&encoder.finish().unwrap());
-        let size = |bytes_max| {
-            Compression::Gzip
-                .decompress(&source, bytes_max)
-                .map(|source| source.size)
-        };
-        assert_eq!(size(1_000).unwrap(), 1_000);
-        assert_eq!(size(999).unwrap_err().kind(), io::ErrorKind::FileTooLarge);
     }
 }

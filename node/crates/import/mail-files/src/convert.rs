@@ -4,7 +4,7 @@ use memchr::memchr;
 
 /// What has to be done to the stored text of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Conversion {
+pub enum Conversion {
     /// Nothing.
     Verbatim,
     /// Each LF without a CR gets one.
@@ -16,7 +16,7 @@ pub(crate) enum Conversion {
 const QUOTED_FROM: &[u8] = b">From ";
 
 /// Applies a [`Conversion`].
-pub(crate) struct Decoder {
+pub struct Decoder {
     conversion: Conversion,
     is_after_cr: bool,
     /// How much of [`QUOTED_FROM`] is matched and held back. `None` once the line cannot match.
@@ -24,7 +24,8 @@ pub(crate) struct Decoder {
 }
 
 impl Decoder {
-    pub(crate) fn new(conversion: Conversion) -> Self {
+    /// Creates a decoder at the start of a message.
+    pub fn new(conversion: Conversion) -> Self {
         Self {
             conversion,
             is_after_cr: false,
@@ -32,7 +33,8 @@ impl Decoder {
         }
     }
 
-    pub(crate) fn push(&mut self, mut input: &[u8], output: &mut Vec<u8>) {
+    /// Converts the next chunk of the message, and appends the result to `output`.
+    pub fn push(&mut self, mut input: &[u8], output: &mut Vec<u8>) {
         if self.conversion == Conversion::Verbatim {
             return output.extend_from_slice(input);
         }
@@ -52,7 +54,7 @@ impl Decoder {
     }
 
     /// Writes what is held back.
-    pub(crate) fn flush(&mut self, output: &mut Vec<u8>) {
+    pub fn flush(&mut self, output: &mut Vec<u8>) {
         output.extend_from_slice(&QUOTED_FROM[..self.matched.take().unwrap_or(0)]);
     }
 
@@ -74,21 +76,5 @@ impl Decoder {
             input = rest;
         }
         input
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn result_does_not_depend_on_where_chunks_end() {
-        let input = b">From a\n>>>From b\r\n>Fro\n x>From \n>\r\r\n\n>From";
-        for length in 1..=input.len() {
-            let (mut decoder, mut output) = (Decoder::new(Conversion::Mboxrd), Vec::new());
-            input.chunks(length).for_each(|chunk| decoder.push(chunk, &mut output));
-            decoder.flush(&mut output);
-            assert_eq!(output, b"From a\r\n>>From b\r\n>Fro\r\n x>From \r\n>\r\r\n\r\n>From");
-        }
     }
 }

@@ -12,21 +12,21 @@
 //!
 //! Must not know: the cluster.
 
-mod acl;
-mod compression;
+pub mod acl;
+pub mod compression;
 mod content;
-mod convert;
+pub mod convert;
 mod date;
 mod discover;
 mod eml;
 mod export;
 mod flags;
 mod folder;
-#[cfg(any(test, feature = "fuzzing"))]
+#[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 pub mod limits;
 mod maildir;
-mod mbox;
+pub mod mbox;
 mod mbx;
 mod message_file;
 mod mix;
@@ -34,7 +34,7 @@ mod names;
 mod problem;
 mod reader;
 mod scanner;
-mod source;
+pub mod source;
 mod text;
 mod tree;
 mod unsupported;

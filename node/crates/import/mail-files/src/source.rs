@@ -31,10 +31,11 @@ impl ReadAt for Vec<u8> {
 
 /// A file with the size that it had when it was opened. Whatever is appended later is not read.
 #[derive(Clone)]
-pub(crate) struct Source {
+pub struct Source {
     bytes: Arc<dyn ReadAt>,
     pub(crate) path: Arc<Path>,
-    pub(crate) size: u64,
+    /// The size in bytes.
+    pub size: u64,
     pub(crate) modified: InternalDate,
 }
 
@@ -48,8 +49,9 @@ impl Source {
         }
     }
 
-    #[cfg(any(test, feature = "fuzzing"))]
-    pub(crate) fn from_bytes(bytes: &[u8]) -> Self {
+    /// Creates a source that reads a copy of `bytes` from memory.
+    #[cfg(feature = "fuzzing")]
+    pub fn from_bytes(bytes: &[u8]) -> Self {
         Self {
             bytes: Arc::new(bytes.to_vec()),
             path: Path::new("memory").into(),

@@ -13,7 +13,7 @@ use crate::limits::IDENTITY_FIELDS_BYTES_MAX;
 const IDENTITY_FIELDS: [&str; 4] = ["Message-ID", "Date", "From", "Subject"];
 
 /// The first half of a BLAKE3 hash.
-pub(crate) type ShortHash = [u8; 16];
+pub type ShortHash = [u8; 16];
 
 /// What two messages must have in common to count as one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,15 +29,16 @@ pub enum Sameness {
 
 /// What a message is compared by, under one [`Sameness`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Digest {
+pub struct Digest {
     /// Equal for all copies of a message.
-    pub(crate) identity: ShortHash,
+    pub identity: ShortHash,
     /// Equal for copies with the same bytes.
-    pub(crate) hash: ShortHash,
+    pub hash: ShortHash,
 }
 
 impl Digest {
-    pub(crate) fn of(message: &[u8], sameness: Sameness) -> Self {
+    /// Hashes a message. `sameness` selects the parts that make up its identity.
+    pub fn of(message: &[u8], sameness: Sameness) -> Self {
         let hash = hash_bytes(message);
         let identity = match sameness {
             Sameness::HeaderAndText => identities(message).header_and_text,
@@ -73,7 +74,7 @@ impl StoredDigest {
     }
 
     /// Returns `None` if the node does not know this identity.
-    pub(crate) fn select(self, sameness: Sameness) -> Option<Digest> {
+    pub fn select(self, sameness: Sameness) -> Option<Digest> {
         let identity = match sameness {
             Sameness::HeaderAndText => self.header_and_text?,
             Sameness::IdAndText => self.id_and_text,
@@ -87,7 +88,7 @@ impl StoredDigest {
 }
 
 /// Equal for messages with the same bytes.
-pub(crate) fn hash_bytes(message: &[u8]) -> ShortHash {
+pub fn hash_bytes(message: &[u8]) -> ShortHash {
     shorten(blake3::hash(message))
 }
 
@@ -162,66 +163,5 @@ fn hash_text(hasher: &mut Hasher, message: &[u8]) {
         let unquoted = &line[line.iter().take_while(|byte| **byte == b'>').count()..];
         hasher.update(if unquoted.starts_with(b"From ") { unquoted } else { line });
         hasher.update(b"\n");
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn identity(message: &str) -> ShortHash {
-        Digest::of(message.as_bytes(), Sameness::default()).identity
-    }
-
-    #[test]
-    fn copies_from_other_stores_have_one_identity() {
-        let original = "Message-ID: <1@a>\r\nSubject: hi\r\n\r\nFrom here\r\nto there\r\n";
-        for copy in [
-            "Received: by b\r\nmessage-id:\r\n <1@a>\r\nX-TUID: x\r\nSubject: [SPAM] hi\r\n\r\nFrom here\r\nto there\r\n",
-            "Message-ID: <1@a>\nSubject: *** SPAM *** [ext] hi\n\n>From here\nto there\n\n",
-            "Subject:\r\n hi\r\nMessage-ID: <1@a>\r\n\r\n>>From here\r\nto there",
-        ] {
-            assert_eq!(identity(copy), identity(original), "{copy:?}");
-            assert_ne!(hash_bytes(copy.as_bytes()), hash_bytes(original.as_bytes()));
-        }
-    }
-
-    #[test]
-    fn different_messages_have_different_identities() {
-        let messages = [
-            "Message-ID: <1@a>\r\n\r\ndraft",
-            "Message-ID: <1@a>\r\n\r\ndraft 2",
-            "Message-ID: <1@a>\r\n\r\n>draft",
-            "Message-ID: <2@a>\r\n\r\ndraft",
-            "Message-ID: <1@a>\r\nFrom: printer@a\r\n\r\ndraft",
-            "Message-ID: <1@a>\r\nDate: Mon, 1 Jun 2020 03:00 +0000\r\n\r\ndraft",
-            "Message-ID: <1@a>\r\nSubject: [a\r\n\r\ndraft",
-            "Message-ID: <1@a>\r\nSubject: ***\r\n\r\ndraft",
-            "Date: Mon, 1 Jun 2020 03:00 +0000\r\n\r\nbackup done",
-            "Date: Tue, 2 Jun 2020 03:00 +0000\r\n\r\nbackup done",
-            "Message-ID: <>\r\nSubject: [a]\r\n",
-            "Message-ID: <>\r\nSubject: [b]\r\n",
-        ];
-        assert_eq!(
-            std::collections::BTreeSet::from(messages.map(identity)).len(),
-            messages.len()
-        );
-    }
-
-    #[test]
-    fn releases_read_each_others_digests() {
-        #[derive(Encode, Decode)]
-        struct Released(
-            #[cbor(n(0), with = "minicbor::bytes")] ShortHash,
-            #[cbor(n(1), with = "minicbor::bytes")] ShortHash,
-        );
-        let message = b"Message-ID: <1@a>\r\nSubject: hi\r\n\r\ntext\r\n";
-        let released: Released = minicbor::decode(&minicbor::to_vec(StoredDigest::of(message)).unwrap()).unwrap();
-        assert_eq!(released.0, hash_bytes(b"<1@a>\n\ntext\n"));
-
-        let stored: StoredDigest = minicbor::decode(&minicbor::to_vec(released).unwrap()).unwrap();
-        assert_eq!(stored.select(Sameness::HeaderAndText), None);
-        let expected = Digest::of(message, Sameness::IdAndText);
-        assert_eq!(stored.select(Sameness::IdAndText), Some(expected));
     }
 }

@@ -9,18 +9,24 @@ use crate::digest::{Digest, ShortHash};
 
 /// Where the account has a message. Deleted messages sort last, so they are claimed last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Place {
+pub enum Place {
+    /// In this folder.
     Folder(MailboxId),
+    /// Among the deleted mail.
     Deleted,
 }
 
 /// One message of the account.
 #[derive(Clone, Debug)]
-pub(crate) struct Stored {
-    pub(crate) digest: Digest,
-    pub(crate) place: Place,
-    pub(crate) uid: Uid,
-    pub(crate) flags: FlagSet,
+pub struct Stored {
+    /// The hashes by which the message is compared.
+    pub digest: Digest,
+    /// Where the message is.
+    pub place: Place,
+    /// Its UID.
+    pub uid: Uid,
+    /// Its flags.
+    pub flags: FlagSet,
 }
 
 impl Stored {
@@ -34,7 +40,7 @@ type Key = (ShortHash, Option<Place>, Option<ShortHash>);
 
 /// How closely a message must match.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Match {
+pub enum Match {
     /// The same bytes in this folder.
     Exact(MailboxId),
     /// The same identity in this folder.
@@ -45,14 +51,15 @@ pub(crate) enum Match {
 
 /// The messages of an account, sorted by [`Key`].
 #[derive(Debug)]
-pub(crate) struct Inventory {
+pub struct Inventory {
     messages: Vec<Stored>,
     /// For an unclaimed message, its own index. For a claimed one, a later index with no unclaimed message in between.
     next: Vec<usize>,
 }
 
 impl Inventory {
-    pub(crate) fn new(mut messages: Vec<Stored>) -> Self {
+    /// Creates an inventory in which no message is claimed yet.
+    pub fn new(mut messages: Vec<Stored>) -> Self {
         messages.sort_unstable_by_key(|message| (message.key(), message.uid));
         let next = (0..=messages.len()).collect();
         Self { messages, next }
@@ -70,12 +77,12 @@ impl Inventory {
     }
 
     /// Whether an unclaimed message matches.
-    pub(crate) fn has(&mut self, digest: Digest, rule: Match) -> bool {
+    pub fn has(&mut self, digest: Digest, rule: Match) -> bool {
         self.find(digest, rule).is_some()
     }
 
     /// Claims the first unclaimed message that matches.
-    pub(crate) fn claim(&mut self, digest: Digest, rule: Match) -> Option<&Stored> {
+    pub fn claim(&mut self, digest: Digest, rule: Match) -> Option<&Stored> {
         let index = self.find(digest, rule)?;
         self.next[index] = index + 1;
         Some(&self.messages[index])
@@ -100,46 +107,5 @@ impl Inventory {
             && place.is_none_or(|place| place == found.place)
             && hash.is_none_or(|hash| hash == found.digest.hash);
         is_match.then_some(index)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_copy_is_claimed_once_and_deleted_ones_last() {
-        let digest = |identity, hash| Digest {
-            identity: [identity; 16],
-            hash: [hash; 16],
-        };
-        let (inbox, sent) = (MailboxId(1), MailboxId(2));
-        let copies = [
-            (digest(1, 1), Place::Deleted),
-            (digest(1, 1), Place::Folder(sent)),
-            (digest(1, 2), Place::Folder(inbox)),
-            (digest(1, 1), Place::Folder(inbox)),
-            (digest(2, 1), Place::Folder(inbox)),
-        ];
-        let stored = copies.into_iter().zip(1..).map(|((digest, place), uid)| Stored {
-            digest,
-            place,
-            uid: Uid::new(uid).unwrap(),
-            flags: FlagSet::default(),
-        });
-        let mut inventory = Inventory::new(stored.collect());
-        let (exact, in_folder) = (Match::Exact(inbox), Match::InFolder(inbox));
-        let rules = [
-            exact,
-            exact,
-            in_folder,
-            in_folder,
-            Match::Anywhere,
-            Match::Anywhere,
-            Match::Anywhere,
-        ];
-        let claimed = rules.map(|rule| inventory.claim(digest(1, 1), rule).map(|copy| copy.uid.get()));
-        assert_eq!(claimed, [Some(4), None, Some(3), None, Some(2), Some(1), None]);
-        assert!(inventory.has(digest(2, 9), in_folder) && !inventory.has(digest(3, 1), Match::Anywhere));
     }
 }

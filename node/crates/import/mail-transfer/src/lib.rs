@@ -21,10 +21,10 @@
 
 mod account;
 mod copy;
-mod digest;
+pub mod digest;
 mod error;
 mod export;
-mod inventory;
+pub mod inventory;
 pub mod limits;
 mod mirror;
 mod names;
@@ -32,7 +32,7 @@ mod notice;
 mod progress;
 pub mod protocol;
 mod report;
-mod rights;
+pub mod rights;
 mod scripts;
 mod server;
 pub mod source;

@@ -6,7 +6,7 @@
 pub mod limits;
 pub mod pickle;
 pub mod pipermail;
-#[cfg(any(test, feature = "testing"))]
+#[cfg(feature = "testing")]
 pub mod testing;
 pub mod v2;
 pub mod v3;

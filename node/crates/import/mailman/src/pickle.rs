@@ -4,8 +4,6 @@
 //! file expands the table into a tree, within limits on depth and size.
 
 mod machine;
-#[cfg(test)]
-mod tests;
 
 use serde_json::{Map, Value};
 

@@ -3,10 +3,8 @@
 //! A page's number comes from its file name. It is not the post's position in the mbox: owners edit that file, and pipermail
 //! skips messages. Posts are named by their index in the caller's slice, so that they need no Message-ID.
 
-mod matcher;
+pub mod matcher;
 mod page;
-#[cfg(test)]
-mod tests;
 
 use std::collections::{BTreeMap, HashSet};
 use std::io::Read;

@@ -1,7 +1,5 @@
 //! Translates `config.pck` and `request.pck` of Mailman 2.1. Names and numbers are those of its `Defaults.py`.
 
-#[cfg(test)]
-mod tests;
 mod unsupported;
 
 use mail_model::Address;

@@ -4,8 +4,6 @@
 //! the status of delivery would take a request for each member, and are not read.
 
 mod settings;
-#[cfg(test)]
-mod tests;
 
 use std::collections::{HashMap, HashSet};
 

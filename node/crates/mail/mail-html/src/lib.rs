@@ -10,14 +10,10 @@
 
 mod attribute_count;
 mod body;
-#[cfg(test)]
-mod check;
 mod css;
 pub mod limits;
 mod markup;
 mod survey;
-#[cfg(test)]
-mod tests;
 mod tree_cost;
 mod urls;
 

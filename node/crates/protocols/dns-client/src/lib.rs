@@ -10,8 +10,6 @@
 mod exchange;
 pub mod limits;
 mod name;
-#[cfg(test)]
-mod tests;
 mod usable;
 
 use std::collections::HashMap;
@@ -96,6 +94,12 @@ impl Client {
     pub fn new(config: Config) -> Self {
         let in_flight = Mutex::default();
         Self(Arc::new(Inner { config, in_flight }))
+    }
+
+    /// The number of different queries that wait for a response.
+    #[must_use]
+    pub fn queries_in_flight(&self) -> usize {
+        self.0.in_flight.lock().len()
     }
 
     /// Returns the first response that has the records or is a reliable negative answer. Cancel safe.

@@ -19,7 +19,7 @@ const VALUE_BYTES: usize = 128;
 const RESERVED_NAME: &str = "$serde_json::private::";
 
 /// Like `serde_json::from_slice`, but refuses duplicate names, and stops after too many values. Also estimates the memory.
-pub(crate) fn parse(bytes: &[u8]) -> Result<(Value, usize), Problem> {
+pub fn parse(bytes: &[u8]) -> Result<(Value, usize), Problem> {
     let (count, mut deserializer) = (Cell::new(0), serde_json::Deserializer::from_slice(bytes));
     let value = Counted(&count).deserialize(&mut deserializer);
     value
@@ -142,22 +142,5 @@ pub fn into_object(value: Value) -> Object {
     match value {
         Value::Object(object) => object,
         _ => Object::new(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn s1_5_noncharacters_are_neither_read_nor_written() {
-        for letter in ['\u{fdd0}', '\u{fdef}', '\u{fffe}', '\u{1ffff}', '\u{10fffe}'] {
-            for json in [format!(r#"["{letter}"]"#), format!(r#"{{"{letter}":1}}"#)] {
-                assert_eq!(parse(json.as_bytes()).unwrap_err().kind, Some("notJSON"));
-                assert!(parse(without_noncharacters(json).as_bytes()).is_ok());
-            }
-        }
-        assert!(parse(br#"["\uFFFF"]"#).is_err());
-        assert!(parse("[\"\u{fdcf}\u{fdf0}\u{1fffd}\"]".as_bytes()).is_ok());
     }
 }

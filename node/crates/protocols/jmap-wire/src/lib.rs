@@ -11,12 +11,12 @@ mod budget;
 mod date;
 mod error;
 mod get;
-mod json;
+pub mod json;
 pub mod limits;
 mod patch;
 mod query;
 mod reference;
-mod request;
+pub mod request;
 mod set;
 mod window;
 

@@ -10,7 +10,7 @@ use crate::{Arguments, Object, Problem, json};
 
 /// The library `jmap-client` names these in every request, whatever the server has. Together they are ignored. One of them
 /// alone is refused, as any unknown capability is.
-const ALWAYS_NAMED: [&str; 5] = [
+pub const ALWAYS_NAMED: [&str; 5] = [
     "urn:ietf:params:jmap:blob",
     "urn:ietf:params:jmap:calendars",
     "urn:ietf:params:jmap:contacts",
@@ -125,26 +125,5 @@ impl Request {
             created_ids,
             memory_bytes,
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_fixed_capabilities_of_a_library_are_ignored_only_together() {
-        let parse = |using: &[&str]| {
-            let request = serde_json::json!({"using": using, "methodCalls": []}).to_string();
-            Request::parse(request.as_bytes(), &[])
-                .err()
-                .and_then(|problem| problem.kind)
-        };
-        assert_eq!(parse(&ALWAYS_NAMED), None);
-        assert_eq!(parse(&ALWAYS_NAMED[1..]), Some("unknownCapability"));
-        assert_eq!(
-            parse(&[&ALWAYS_NAMED[..], &["urn:example"]].concat()),
-            Some("unknownCapability")
-        );
     }
 }

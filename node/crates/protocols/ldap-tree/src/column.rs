@@ -10,7 +10,7 @@ use crate::schema::Syntax;
 use crate::trigrams::{Probe, Trigrams};
 
 /// Precedes and follows every value. UTF-8 does not use this byte.
-pub(crate) const SEPARATOR: u8 = 0xff;
+pub const SEPARATOR: u8 = 0xff;
 
 /// Texts by entry id.
 #[derive(PartialEq, Eq)]
@@ -73,7 +73,7 @@ impl Texts {
 }
 
 /// The values of one attribute.
-pub(crate) struct Column {
+pub struct Column {
     folded: Texts,
     /// The values as they are written; `None` if folding changes none of them.
     written: Option<Texts>,
@@ -84,7 +84,7 @@ pub(crate) struct Column {
 
 impl Column {
     /// Builds a column. `fill` passes values with their entries, in the order of the entries. Empty values are skipped.
-    pub(crate) fn build(syntax: Syntax, is_indexed: bool, fill: impl FnOnce(&mut dyn FnMut(u32, &str))) -> Self {
+    pub fn build(syntax: Syntax, is_indexed: bool, fill: impl FnOnce(&mut dyn FnMut(u32, &str))) -> Self {
         let (mut folded, mut written, mut index) = (Texts::new(), Texts::new(), is_indexed.then(Vec::new));
         fill(&mut |id, value| {
             if value.is_empty() {
@@ -118,7 +118,8 @@ impl Column {
         }
     }
 
-    pub(crate) fn folded(&self, id: u32) -> impl Iterator<Item = &[u8]> {
+    /// The values of an entry, in the form in which they are compared.
+    pub fn folded(&self, id: u32) -> impl Iterator<Item = &[u8]> {
         self.folded.values(id)
     }
 
@@ -144,7 +145,7 @@ impl Column {
 
     /// The entries among `ids` whose folded values contain the needle. The needle may start or end with [`SEPARATOR`], and has
     /// other bytes too.
-    pub(crate) fn containing(&self, needle: &Finder<'_>, ids: Range<u32>) -> impl Iterator<Item = u32> {
+    pub fn containing(&self, needle: &Finder<'_>, ids: Range<u32>) -> impl Iterator<Item = u32> {
         let (texts, mut next) = (&self.folded, ids.start);
         let probe = Probe::new(needle.needle());
         let skipped = usize::from(needle.needle().first() == Some(&SEPARATOR));
@@ -166,43 +167,4 @@ fn hash(value: &[u8]) -> u32 {
     let mut hasher = DefaultHasher::new();
     hasher.write(value);
     hasher.finish() as u32
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn substring_search_finds_what_a_scan_finds() {
-        // Every fifth entry has no value, and every seventh a second one.
-        let column = Column::build(Syntax::Uuid, false, |push| {
-            for id in (3..2_000_u32).filter(|id| id % 5 != 0) {
-                push(id, &(id * 7_919).to_string());
-                push(id, if id % 7 == 0 { "a rather long second value" } else { "" });
-            }
-        });
-        let needles: [&[u8]; 7] = [
-            b"7",
-            b"42",
-            b"123",
-            b"\xff15",
-            b"19\xff",
-            b"15830081",
-            b"rather long second val",
-        ];
-        for (needle, ids) in needles
-            .iter()
-            .flat_map(|needle| [0..2_500, 509..1_027, 9..9].map(|ids| (needle, ids)))
-        {
-            let is_match =
-                |value: &[u8]| memchr::memmem::find(&[&[SEPARATOR], value, &[SEPARATOR]].concat(), needle).is_some();
-            let expected = Vec::from_iter(ids.clone().filter(|id| column.folded(*id).any(is_match)));
-            assert!(ids.start > 0 || !expected.is_empty(), "{needle:?}");
-            assert_eq!(
-                Vec::from_iter(column.containing(&Finder::new(needle), ids)),
-                expected,
-                "{needle:?}"
-            );
-        }
-    }
 }

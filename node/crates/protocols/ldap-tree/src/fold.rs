@@ -96,7 +96,7 @@ pub(crate) fn spell_uuid(uuid: [u8; 16]) -> String {
 }
 
 /// The Generalized Time of the second that contains `unix_ms`.
-pub(crate) fn spell_time(unix_ms: u64) -> String {
+pub fn spell_time(unix_ms: u64) -> String {
     let time = Timestamp::from_second((unix_ms / 1_000).cast_signed()).unwrap_or(Timestamp::MAX);
     spell_utc(Offset::UTC.to_datetime(time))
 }
@@ -106,7 +106,7 @@ fn spell_utc(time: DateTime) -> String {
 }
 
 /// Folds a Generalized Time (RFC 4517 section 3.3.13) to UTC. A fraction of a second follows the `Z`, so that it sorts correctly.
-pub(crate) fn time(text: &str) -> Option<String> {
+pub fn time(text: &str) -> Option<String> {
     let (local, zone) = text.split_at(text.find(['Z', '+', '-'])?);
     let (digits, fraction) = local.split_once(['.', ',']).unwrap_or((local, "0"));
     let (pairs, unit_seconds) = match *digit_pairs(digits)? {
@@ -157,28 +157,4 @@ fn zone_minutes(zone: &str) -> Option<i64> {
         _ => return None,
     };
     Some(if sign == "-" { -minutes } else { minutes })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn times_are_folded_to_utc() {
-        assert_eq!(spell_time(1_700_000_000_999), "20231114221320Z");
-        assert_eq!(time("2024010100+0130").unwrap(), "20231231223000Z");
-        assert_eq!(time("2024010100,5-01").unwrap(), "20240101013000Z");
-        assert_eq!(time("20240101000000.0Z").unwrap(), "20240101000000Z");
-        assert_eq!(time("20240101000000.25Z").unwrap(), "20240101000000Z250000000");
-        for text in [
-            "2024010100",
-            "20240230000000Z",
-            "20240101Z",
-            "2024010100.Z",
-            "2024010100Z1",
-            "2024010100+24",
-        ] {
-            assert_eq!(time(text), None, "{text}");
-        }
-    }
 }

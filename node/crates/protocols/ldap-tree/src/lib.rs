@@ -11,11 +11,11 @@
 
 mod budget;
 mod build;
-mod column;
+pub mod column;
 mod dn;
 mod entry;
 mod filter_kind;
-mod fold;
+pub mod fold;
 mod id_set;
 mod input;
 mod layered_column;
@@ -27,7 +27,7 @@ mod order;
 mod overlay;
 mod plan;
 mod planner;
-mod schema;
+pub mod schema;
 mod search;
 mod section;
 mod tree;

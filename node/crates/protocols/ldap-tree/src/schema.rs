@@ -12,22 +12,36 @@ use crate::fold::{self, Place};
 
 /// The syntax of an attribute. Each has one equality rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Syntax {
+pub enum Syntax {
+    /// Directory String.
     Text,
+    /// IA5 String, with rules that ignore case.
     Ia5,
     /// IA5 String, with rules that respect case.
     ExactIa5,
+    /// Octet String.
     Octets,
+    /// Telephone Number.
     Telephone,
+    /// A distinguished name.
     Dn,
+    /// An object identifier.
     Oid,
+    /// A UUID.
     Uuid,
+    /// Generalized Time.
     Time,
+    /// `TRUE` or `FALSE`.
     Boolean,
+    /// A decimal integer.
     Integer,
+    /// The definition of an attribute type in the schema.
     AttributeTypeDescription,
+    /// The definition of a matching rule in the schema.
     MatchingRuleDescription,
+    /// The definition of an object class in the schema.
     ObjectClassDescription,
+    /// The definition of a syntax in the schema.
     LdapSyntaxDescription,
 }
 

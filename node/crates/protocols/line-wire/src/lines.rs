@@ -12,9 +12,6 @@
 //!
 //! Must not know: commands, and reply texts.
 
-#[cfg(test)]
-mod tests;
-
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 

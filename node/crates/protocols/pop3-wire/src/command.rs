@@ -7,40 +7,58 @@ use mail_model::Secret;
 
 /// One command. Message numbers and line counts are as the client sent them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Command {
+pub enum Command {
+    /// CAPA.
     Capabilities,
+    /// USER, with the name.
     User(String),
+    /// PASS, with the password.
     Pass(Secret),
     /// Holds the mechanism name as the client sent it.
     Auth(String, Option<Response>),
+    /// STLS.
     StartTls,
+    /// STAT.
     Stat,
+    /// LIST, for one message or for all.
     List(Option<u64>),
+    /// UIDL, for one message or for all.
     UniqueIds(Option<u64>),
+    /// RETR, with the message number.
     Retrieve(u64),
+    /// TOP.
     Top {
+        /// The message number.
         number: u64,
+        /// How many lines of the body to send.
         lines: u64,
     },
+    /// DELE, with the message number.
     Delete(u64),
+    /// RSET.
     Reset,
+    /// NOOP.
     Noop,
+    /// QUIT.
     Quit,
 }
 
 /// Why a line is not a valid command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum BadCommand {
+pub enum BadCommand {
+    /// The server does not know the command.
     Unknown,
+    /// The line contains a control character.
     ControlCharacter,
     /// Invalid arguments. Holds the usage text for the reply.
     Usage(&'static str),
+    /// The initial response of AUTH is not valid Base64.
     Base64,
 }
 
 impl Command {
     /// Parses a line without its CR LF.
-    pub(crate) fn read(line: &[u8]) -> Result<Self, BadCommand> {
+    pub fn read(line: &[u8]) -> Result<Self, BadCommand> {
         if line.iter().any(u8::is_ascii_control) {
             return Err(BadCommand::ControlCharacter);
         }
@@ -121,66 +139,4 @@ fn read_auth(args: &[&str]) -> Result<Command, BadCommand> {
         _ => return Err(BadCommand::Usage("AUTH mechanism [initial-response]")),
     };
     Ok(Command::Auth(mechanism.to_owned(), initial_response))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn commands_are_read_in_any_case() {
-        for (line, command) in [
-            ("capa", Command::Capabilities),
-            ("user  ann@demo.test ", Command::User("ann@demo.test".to_owned())),
-            ("PASS  two words ", Command::Pass(Secret::new(" two words ".to_owned()))),
-            ("List", Command::List(None)),
-            ("LIST 2", Command::List(Some(2))),
-            ("UIDL  3 ", Command::UniqueIds(Some(3))),
-            ("TOP 1 0", Command::Top { number: 1, lines: 0 }),
-            ("RETR 99999999999999999999", Command::Retrieve(u64::MAX)),
-            ("AUTH plain", Command::Auth("plain".to_owned(), None)),
-            (
-                "AUTH PLAIN =",
-                Command::Auth("PLAIN".to_owned(), Some(Response(Vec::new()))),
-            ),
-            (
-                "AUTH PLAIN YWI=",
-                Command::Auth("PLAIN".to_owned(), Some(Response(b"ab".to_vec()))),
-            ),
-        ] {
-            assert_eq!(Command::read(line.as_bytes()), Ok(command), "{line}");
-        }
-    }
-
-    #[test]
-    fn each_invalid_command_has_its_own_error() {
-        for (line, fault) in [
-            (&b""[..], BadCommand::Unknown),
-            (b"APOP ann 00", BadCommand::Unknown),
-            (b"USER ", BadCommand::Usage("USER name")),
-            (b"PASS", BadCommand::Usage("PASS password")),
-            (b"STAT 1", BadCommand::Usage("STAT")),
-            (b"LIST x", BadCommand::Usage("LIST [message]")),
-            (b"LIST 1 2", BadCommand::Usage("LIST [message]")),
-            (b"RETR", BadCommand::Usage("RETR message")),
-            (b"RETR -1", BadCommand::Usage("RETR message")),
-            (b"TOP 1", BadCommand::Usage("TOP message lines")),
-            (b"AUTH", BadCommand::Usage("AUTH mechanism [initial-response]")),
-            (b"AUTH PLAIN %", BadCommand::Base64),
-            (b"NOOP\0", BadCommand::ControlCharacter),
-        ] {
-            assert_eq!(Command::read(line), Err(fault), "{line:?}");
-        }
-    }
-
-    #[test]
-    fn a_trace_shows_no_password() {
-        for line in ["PASS hunter2", "AUTH PLAIN AGFubgBodW50ZXIy"] {
-            let debug_output = format!("{:?}", Command::read(line.as_bytes()));
-            assert!(
-                debug_output.contains("(..)") && !debug_output.contains("hunter2"),
-                "{debug_output}"
-            );
-        }
-    }
 }

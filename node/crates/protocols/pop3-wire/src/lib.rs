@@ -8,13 +8,13 @@
 //!
 //! Must not know: where messages and passwords are stored.
 
-mod command;
+pub mod command;
 mod config;
-mod crlf;
-mod dots;
+pub mod crlf;
+pub mod dots;
 mod event;
 pub mod limits;
-mod maildrop;
+pub mod maildrop;
 mod server;
 mod status;
 

@@ -38,8 +38,10 @@ struct Message {
 
 /// Why a message number is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum BadNumber {
+pub enum BadNumber {
+    /// No message has this number.
     Absent,
+    /// The message is marked as deleted.
     Deleted,
 }
 
@@ -68,12 +70,12 @@ impl Maildrop {
     }
 
     /// The number of messages that are not marked as deleted.
-    pub(crate) fn count(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.count
     }
 
     /// The total size of the messages that are not marked as deleted.
-    pub(crate) fn octets(&self) -> u64 {
+    pub fn octets(&self) -> u64 {
         self.octets
     }
 
@@ -83,7 +85,7 @@ impl Maildrop {
     }
 
     /// The index of message number `number`, if the message exists and is not marked as deleted.
-    pub(crate) fn find(&self, number: u64) -> Result<usize, BadNumber> {
+    pub fn find(&self, number: u64) -> Result<usize, BadNumber> {
         let index = number.checked_sub(1).and_then(|index| usize::try_from(index).ok());
         match index.and_then(|index| Some((index, self.messages.get(index)?))) {
             None => Err(BadNumber::Absent),
@@ -93,12 +95,12 @@ impl Maildrop {
     }
 
     /// Size of the message at `index`; `None` if it is marked as deleted or does not exist.
-    pub(crate) fn octets_of(&self, index: usize) -> Option<u64> {
+    pub fn octets_of(&self, index: usize) -> Option<u64> {
         self.undeleted_message(index).map(|message| message.octets)
     }
 
     /// Unique id of the message at `index`; `None` if it is marked as deleted or does not exist.
-    pub(crate) fn uidl_of(&self, index: usize) -> Option<&str> {
+    pub fn uidl_of(&self, index: usize) -> Option<&str> {
         let end = self.undeleted_message(index)?.uidl_end;
         let start = index.checked_sub(1).map_or(0, |start| self.messages[start].uidl_end);
         self.uidls.get(start..end)
@@ -109,7 +111,7 @@ impl Maildrop {
     }
 
     /// Marks a message as deleted.
-    pub(crate) fn delete(&mut self, index: usize) {
+    pub fn delete(&mut self, index: usize) {
         if let Some(message) = self.messages.get_mut(index).filter(|message| !message.is_deleted) {
             message.is_deleted = true;
             self.count -= 1;
@@ -118,7 +120,7 @@ impl Maildrop {
     }
 
     /// Clears all deletion marks.
-    pub(crate) fn reset(&mut self) {
+    pub fn reset(&mut self) {
         for message in &mut self.messages {
             message.is_deleted = false;
         }
@@ -130,45 +132,8 @@ impl Maildrop {
     }
 
     /// The indexes of the marked messages, ascending.
-    pub(crate) fn deleted_indexes(&self) -> Vec<usize> {
+    pub fn deleted_indexes(&self) -> Vec<usize> {
         let is_deleted = |index: &usize| self.messages[*index].is_deleted;
         (0..self.messages.len()).filter(is_deleted).collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn deletion_marks_change_totals_but_not_message_numbers() {
-        let mut maildrop = Maildrop::new();
-        for (octets, uidl) in [(10, "a"), (20, "bb"), (30, "c")] {
-            maildrop.push(octets, uidl).unwrap();
-        }
-        maildrop.delete(1);
-        maildrop.delete(1);
-        assert_eq!((maildrop.count(), maildrop.octets(), maildrop.len()), (2, 40, 3));
-        assert_eq!(maildrop.find(2), Err(BadNumber::Deleted));
-        assert_eq!(maildrop.find(3), Ok(2));
-        assert_eq!(maildrop.uidl_of(2), Some("c"));
-        assert_eq!((maildrop.uidl_of(1), maildrop.octets_of(1)), (None, None));
-        assert_eq!(maildrop.deleted_indexes(), [1]);
-        maildrop.reset();
-        assert_eq!((maildrop.count(), maildrop.octets()), (3, 60));
-        assert_eq!(maildrop.uidl_of(1), Some("bb"));
-        assert_eq!(maildrop.find(0), Err(BadNumber::Absent));
-        assert_eq!(maildrop.find(4), Err(BadNumber::Absent));
-        assert_eq!(maildrop.find(u64::MAX), Err(BadNumber::Absent));
-    }
-
-    #[test]
-    fn only_printable_ids_of_seventy_octets_are_legal() {
-        assert_eq!(check_uidl("!~"), Ok(()));
-        assert_eq!(check_uidl(&"x".repeat(70)), Ok(()));
-        for invalid_uidl in ["", "a b", "a\u{7f}", "\u{e4}", &"x".repeat(71)] {
-            assert_eq!(check_uidl(invalid_uidl), Err(InvalidUidl), "{invalid_uidl:?}");
-            assert_eq!(Maildrop::new().push(1, invalid_uidl), Err(InvalidUidl));
-        }
     }
 }

@@ -291,13 +291,14 @@ pub(crate) fn is_as_safe(neighbours: &Neighbours<'_>, source: &ShelfLocation, ta
 }
 
 /// Moves the replica `from` to another location.
-pub(crate) fn relocate(rows: &mut [Assignment], from: &Assignment, to: ReplicaPlace) {
+pub fn relocate(rows: &mut [Assignment], from: &Assignment, to: ReplicaPlace) {
     for row in rows.iter_mut().filter(|row| row.replica == from.replica) {
         (row.place, row.retired) = (to, false);
     }
 }
 
-fn leading_node(rows: &[Assignment], is_serving: impl Fn(ReplicaPlace) -> bool) -> Option<NodeId> {
+/// The node that should lead a group, given which of its replicas are serving.
+pub fn leading_node(rows: &[Assignment], is_serving: impl Fn(ReplicaPlace) -> bool) -> Option<NodeId> {
     let voters = rows.iter().filter(|row| row.votes && !row.retired);
     let voters = voters.map(|row| (row.place, row.place.node)).collect();
     leader_of(rows.first()?.group, voters, |_| false, is_serving)
@@ -310,6 +311,3 @@ fn set_member<T: Ord>(set: &mut BTreeSet<T>, value: T, is_member: bool) {
         set.remove(&value);
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -121,7 +121,7 @@ impl Capacity {
     }
 
     /// Whether a group's class allows a shelf.
-    pub(crate) fn allows(&self, group: GroupId, shelf: ShelfId) -> bool {
+    pub fn allows(&self, group: GroupId, shelf: ShelfId) -> bool {
         let class = self.group_classes.get(&group);
         class.is_none() || class == self.shelf_classes.get(&shelf)
     }

@@ -25,7 +25,7 @@
 
 mod account_moves;
 mod assignment;
-mod balance;
+pub mod balance;
 mod byte_balance;
 mod capacity;
 mod domains;
@@ -40,7 +40,7 @@ mod node_loss;
 mod pace;
 mod planner;
 mod rebalance;
-mod required_moves;
+pub mod required_moves;
 mod seating;
 mod site;
 mod site_rule;

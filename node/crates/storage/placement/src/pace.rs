@@ -59,7 +59,7 @@ struct ActiveMoves {
 impl Pace {
     /// Returns the longest prefix of `steps` that may start now. Later moves depend on earlier moves, so none is skipped. The two
     /// moves of a swap start together, and do not count against each other.
-    pub(crate) fn admit(self, view: &PlacementView<'_>, steps: impl Iterator<Item = Vec<Move>>) -> Vec<Move> {
+    pub fn admit(self, view: &PlacementView<'_>, steps: impl Iterator<Item = Vec<Move>>) -> Vec<Move> {
         let mut active_moves = ActiveMoves::default();
         for MoveInProgress { group, from, to } in moves_in_progress(view.groups) {
             active_moves.add(group, [from.unwrap_or(to), to]);

@@ -78,7 +78,7 @@ pub enum RebalanceCommand {
 
 impl Rebalance {
     /// Whether the rebalance has begun and not ended.
-    pub(crate) fn is_active(&self) -> bool {
+    pub fn is_active(&self) -> bool {
         matches!(self.state, RebalanceState::Running | RebalanceState::Paused)
     }
 

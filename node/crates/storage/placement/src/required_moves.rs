@@ -27,7 +27,7 @@ use crate::succession::{is_changing, seat_holders, seats};
 
 /// How placement may use a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ShelfUse {
+pub enum ShelfUse {
     /// The shelf accepts replicas.
     Open,
     /// The shelf was nearly full recently. It accepts a replica only if the replica must move and is safest on this shelf.
@@ -91,7 +91,7 @@ pub struct Move {
 }
 
 /// The view of the cluster used for placement decisions.
-pub(crate) struct PlacementView<'a> {
+pub struct PlacementView<'a> {
     /// Every shelf, with its failure domains.
     pub(crate) locations: &'a [ShelfLocation],
     pub(crate) groups: &'a Groups,

@@ -67,7 +67,8 @@ impl PlannerInput<'_> {
         SiteRule::new(self.sites, |shelf| self.shelves.get(&shelf)?.drain)
     }
 
-    pub(crate) fn view<'s>(&'s self, uses: &'s BTreeMap<ShelfId, ShelfUse>) -> PlacementView<'s> {
+    /// The view in which moves are planned, given what each shelf may be used for.
+    pub fn view<'s>(&'s self, uses: &'s BTreeMap<ShelfId, ShelfUse>) -> PlacementView<'s> {
         PlacementView::new(self.sites, self.groups, uses, self.capacity)
     }
 }

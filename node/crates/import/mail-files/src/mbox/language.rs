@@ -16,16 +16,26 @@ use crate::limits::QUOTED_LABELS_MAX;
 
 /// What a label stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Meaning {
+pub enum Meaning {
+    /// The message is in the inbox.
     Inbox,
+    /// The user has sent the message.
     Sent,
+    /// The message is a draft.
     Drafts,
+    /// The message is spam.
     Spam,
+    /// The message is in the trash.
     Trash,
+    /// The message is marked as unread.
     Unread,
+    /// The user has opened the message.
     Opened,
+    /// The message is archived.
     Archived,
+    /// The message has a star.
     Starred,
+    /// The message is marked as important.
     Important,
     /// A tab of the inbox, with its keyword.
     Category(String),
@@ -33,26 +43,28 @@ pub(super) enum Meaning {
     Own(String),
 }
 
-const MEANINGS: [Meaning; 10] = [
+/// The meanings, in the order in which each language lists its labels.
+pub const MEANINGS: [Meaning; 10] = [
     Inbox, Sent, Drafts, Spam, Trash, Unread, Opened, Archived, Starred, Important,
 ];
 
 /// The labels of one language in lower case. Google has changed some over the years; `|` separates the variants.
 #[derive(Debug, PartialEq, Eq)]
-struct Language {
+pub struct Language {
     /// In the order of [`MEANINGS`], separated by commas.
-    labels: &'static str,
+    pub labels: &'static str,
     /// The first word of the label of a category.
     category: &'static str,
 }
 
-const ENGLISH: Language = Language {
+/// The English labels.
+pub const ENGLISH: Language = Language {
     labels: "inbox,sent,draft|drafts,spam,trash,unread,opened,archived,starred,important",
     category: "category",
 };
 
 /// German, French, Spanish, Italian, Portuguese, Dutch and Polish.
-const OTHER_LANGUAGES: [Language; 7] = [
+pub const OTHER_LANGUAGES: [Language; 7] = [
     Language {
         labels: "posteingang,gesendet,entwürfe|entwurf,spam,papierkorb,ungelesen,geöffnet,archiviert,markiert,wichtig",
         category: "kategorie",
@@ -89,7 +101,8 @@ const OTHER_LANGUAGES: [Language; 7] = [
 ];
 
 impl Language {
-    fn meaning(&self, label: &str) -> Option<Meaning> {
+    /// Returns what a label means in this language, ignoring case.
+    pub fn meaning(&self, label: &str) -> Option<Meaning> {
         let lower = label.to_lowercase();
         let mut known = self.labels.split(',').zip(MEANINGS);
         let found = known.find(|(variants, _)| variants.split('|').any(|variant| variant == lower));
@@ -182,23 +195,4 @@ fn unknown_language(mut labels: Vec<(&String, &usize)>) -> io::Error {
          Archived, Starred and Important. Unread is required",
         Vec::from_iter(quoted).join(", ")
     ))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_language_has_every_label_in_lower_case() {
-        for language in OTHER_LANGUAGES.iter().chain([&ENGLISH]) {
-            assert_eq!(language.labels.split(',').count(), MEANINGS.len());
-            for (variants, meaning) in language.labels.split(',').zip(MEANINGS) {
-                assert!(
-                    variants
-                        .split('|')
-                        .all(|label| language.meaning(label).as_ref() == Some(&meaning))
-                );
-            }
-        }
-    }
 }

@@ -3,7 +3,7 @@
 mod dialect;
 mod header;
 mod labels;
-mod language;
+pub mod language;
 mod separator;
 mod split;
 

@@ -3,7 +3,7 @@
 mod account;
 mod files;
 mod imap;
-mod special_use;
+pub mod special_use;
 mod state;
 
 use std::collections::BTreeSet;

@@ -36,7 +36,7 @@ fn top_name(folder: &SourceFolder) -> Option<String> {
 }
 
 /// Gives each use that no folder has to the folder with its most usual name. Returns a note for each.
-pub(super) fn infer(folders: &mut [SourceFolder]) -> Vec<Problem> {
+pub fn infer(folders: &mut [SourceFolder]) -> Vec<Problem> {
     let mut notes = Vec::new();
     for special in SpecialUse::DEFAULTS {
         // In a new account, the folder with the default name has the use already.
@@ -62,36 +62,4 @@ pub(super) fn infer(folders: &mut [SourceFolder]) -> Vec<Problem> {
         }
     }
     notes
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::SpecialUse::{Drafts, Junk, Sent, Trash};
-
-    use super::*;
-
-    #[test]
-    fn usual_names_get_the_uses_that_no_folder_has() {
-        let cases = [
-            ("Deleted Messages", None, None),
-            ("Deleted Items", None, Some(Trash)),
-            ("mail/sent-mail", None, Some(Sent)),
-            ("Work/Sent Items", None, None),
-            ("Spam", None, None),
-            ("Unwanted", Some(Junk), Some(Junk)),
-            ("ENTWÜRFE", None, Some(Drafts)),
-            ("Archives", None, None),
-            ("Archive", None, None),
-        ];
-        let mut folders = cases.map(|(name, special_use, _)| SourceFolder {
-            name: name.split('/').map(str::to_owned).collect(),
-            special_use,
-            view: None,
-        });
-        assert_eq!(infer(&mut folders).len(), 3);
-        assert_eq!(
-            folders.map(|folder| folder.special_use),
-            cases.map(|(_, _, expected)| expected)
-        );
-    }
 }

@@ -13,7 +13,7 @@ use crate::protocol::Numbers;
 
 /// The numbers and the message count of each folder, by its name in the source. An unreadable folder has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SourceState(BTreeMap<Vec<String>, FolderStatus>);
+pub struct SourceState(pub BTreeMap<Vec<String>, FolderStatus>);
 
 type FolderStatus = Option<(Numbers, u32)>;
 
@@ -73,39 +73,5 @@ impl SourceState {
     pub fn precedes(&self, folder: &[String], uid_validity: Option<UidValidity>, uid: Uid) -> bool {
         let numbers = self.0.get(folder).copied().flatten();
         numbers.is_some_and(|(numbers, _)| Some(numbers.uid_validity) == uid_validity && uid >= numbers.uid_next)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Each folder has a name, UIDVALIDITY, UIDNEXT and message count.
-    fn state(folders: &[(&str, u32, u32, u32)]) -> SourceState {
-        let folder = |&(name, uid_validity, uid_next, count): &(&str, u32, u32, u32)| {
-            let numbers = Numbers {
-                uid_validity: UidValidity::new(uid_validity).unwrap(),
-                uid_next: Uid::new(uid_next).unwrap(),
-                highest_modseq: None,
-            };
-            (vec![name.to_owned()], Some((numbers, count)))
-        };
-        SourceState(folders.iter().map(folder).collect())
-    }
-
-    #[test]
-    fn only_new_mail_counts_as_growth() {
-        let earlier = state(&[("a", 1, 5, 3), ("b", 1, 5, 3)]);
-        assert!(state(&[("a", 1, 7, 5), ("b", 1, 5, 3)]).has_only_grown_since(&earlier));
-        assert!(state(&[("a", 2, 1, 0)]).has_only_grown_since(&state(&[("a", 1, 1, 0)])));
-        for other in [
-            state(&[("a", 1, 6, 4), ("b", 1, 5, 2)]),
-            state(&[("a", 1, 6, 3), ("b", 1, 5, 3)]),
-            state(&[("a", 1, 4, 2), ("b", 1, 5, 3)]),
-            state(&[("a", 2, 5, 3), ("b", 1, 5, 3)]),
-            state(&[("a", 1, 5, 3), ("c", 1, 5, 3)]),
-        ] {
-            assert!(!other.has_only_grown_since(&earlier), "{other:?}");
-        }
     }
 }

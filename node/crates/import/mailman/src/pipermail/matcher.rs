@@ -11,7 +11,8 @@ const ZONE_STEP_SECONDS: i64 = 15 * 60;
 const ZONE_EAST_SECONDS: i64 = 14 * 3600;
 const ZONE_WEST_SECONDS: i64 = 12 * 3600;
 
-pub(super) struct Matcher<'a> {
+/// Finds the post that a page of the archive shows.
+pub struct Matcher<'a> {
     posts: &'a [PostHeader],
     by_id: HashMap<&'a str, Vec<usize>>,
     /// Sorted: the date modulo [`ZONE_STEP_SECONDS`], the date, and the post.
@@ -24,7 +25,8 @@ pub(super) struct Matcher<'a> {
 }
 
 impl<'a> Matcher<'a> {
-    pub(super) fn new(posts: &'a [PostHeader]) -> Self {
+    /// Indexes the posts of an archive.
+    pub fn new(posts: &'a [PostHeader]) -> Self {
         let (mut by_id, mut undated) = (HashMap::<_, Vec<_>>::new(), HashMap::<_, Vec<_>>::new());
         let mut by_time = Vec::new();
         for (index, post) in posts.iter().enumerate() {
@@ -48,7 +50,7 @@ impl<'a> Matcher<'a> {
     }
 
     /// Finds the post of `page`. Pages come by rising number: among posts that fit equally well, the next in the mbox wins.
-    pub(super) fn find(&mut self, page: &Page) -> Option<usize> {
+    pub fn find(&mut self, page: &Page) -> Option<usize> {
         let subject = subject_key(&page.subject);
         let others = [self.by_id.get(bare_id(&page.link)), self.undated.get(&subject)];
         let others = others

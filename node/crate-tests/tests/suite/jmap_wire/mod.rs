@@ -1,0 +1,4 @@
+//! Tests of `jmap-wire`.
+
+mod json;
+mod request;

@@ -1,0 +1,3 @@
+//! Tests of `line-wire`.
+
+mod lines;

@@ -1,0 +1,4 @@
+//! Tests of `mail-html`.
+
+mod check;
+mod sanitizing;

@@ -1,0 +1,61 @@
+//! Tests of the module `mail_transfer::digest`.
+
+use mail_transfer::digest::{Digest, ShortHash, hash_bytes};
+use mail_transfer::{Sameness, StoredDigest};
+use minicbor::{Decode, Encode};
+
+fn identity(message: &str) -> ShortHash {
+    Digest::of(message.as_bytes(), Sameness::default()).identity
+}
+
+#[test]
+fn copies_from_other_stores_have_one_identity() {
+    let original = "Message-ID: <1@a>\r\nSubject: hi\r\n\r\nFrom here\r\nto there\r\n";
+    for copy in [
+        "Received: by b\r\nmessage-id:\r\n <1@a>\r\nX-TUID: x\r\nSubject: [SPAM] hi\r\n\r\nFrom here\r\nto there\r\n",
+        "Message-ID: <1@a>\nSubject: *** SPAM *** [ext] hi\n\n>From here\nto there\n\n",
+        "Subject:\r\n hi\r\nMessage-ID: <1@a>\r\n\r\n>>From here\r\nto there",
+    ] {
+        assert_eq!(identity(copy), identity(original), "{copy:?}");
+        assert_ne!(hash_bytes(copy.as_bytes()), hash_bytes(original.as_bytes()));
+    }
+}
+
+#[test]
+fn different_messages_have_different_identities() {
+    let messages = [
+        "Message-ID: <1@a>\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\n\r\ndraft 2",
+        "Message-ID: <1@a>\r\n\r\n>draft",
+        "Message-ID: <2@a>\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nFrom: printer@a\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nDate: Mon, 1 Jun 2020 03:00 +0000\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nSubject: [a\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nSubject: ***\r\n\r\ndraft",
+        "Date: Mon, 1 Jun 2020 03:00 +0000\r\n\r\nbackup done",
+        "Date: Tue, 2 Jun 2020 03:00 +0000\r\n\r\nbackup done",
+        "Message-ID: <>\r\nSubject: [a]\r\n",
+        "Message-ID: <>\r\nSubject: [b]\r\n",
+    ];
+    assert_eq!(
+        std::collections::BTreeSet::from(messages.map(identity)).len(),
+        messages.len()
+    );
+}
+
+#[test]
+fn releases_read_each_others_digests() {
+    #[derive(Encode, Decode)]
+    struct Released(
+        #[cbor(n(0), with = "minicbor::bytes")] ShortHash,
+        #[cbor(n(1), with = "minicbor::bytes")] ShortHash,
+    );
+    let message = b"Message-ID: <1@a>\r\nSubject: hi\r\n\r\ntext\r\n";
+    let released: Released = minicbor::decode(&minicbor::to_vec(StoredDigest::of(message)).unwrap()).unwrap();
+    assert_eq!(released.0, hash_bytes(b"<1@a>\n\ntext\n"));
+
+    let stored: StoredDigest = minicbor::decode(&minicbor::to_vec(released).unwrap()).unwrap();
+    assert_eq!(stored.select(Sameness::HeaderAndText), None);
+    let expected = Digest::of(message, Sameness::IdAndText);
+    assert_eq!(stored.select(Sameness::IdAndText), Some(expected));
+}
