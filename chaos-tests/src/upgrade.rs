@@ -253,9 +253,10 @@ impl Upgrade<'_> {
 }
 
 /// All files below some directories, each with a hash of its bytes, and all subdirectories, with `None`.
-type Contents = BTreeMap<PathBuf, Option<u64>>;
+pub type Contents = BTreeMap<PathBuf, Option<u64>>;
 
-fn contents(dirs: &[PathBuf]) -> Contents {
+/// Reads everything below the directories.
+pub fn contents(dirs: &[PathBuf]) -> Contents {
     let (mut found, mut pending_dirs) = (BTreeMap::new(), dirs.to_vec());
     while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(&dir).expect("the directory can be listed") {
@@ -275,29 +276,7 @@ fn contents(dirs: &[PathBuf]) -> Contents {
 }
 
 /// Returns the paths that were added, removed or changed.
-fn differences<'c>(before: &'c Contents, after: &'c Contents) -> BTreeSet<&'c PathBuf> {
+pub fn differences<'c>(before: &'c Contents, after: &'c Contents) -> BTreeSet<&'c PathBuf> {
     let all = before.keys().chain(after.keys());
     all.filter(|path| before.get(*path) != after.get(*path)).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn differences_finds_every_change_below_a_directory() {
-        let root = tempfile::tempdir().unwrap();
-        let [changed, gone, new] = ["changed", "gone", "new"].map(|name| root.path().join("dir").join(name));
-        fs::create_dir(root.path().join("dir")).unwrap();
-        fs::write(&changed, "1").unwrap();
-        fs::create_dir(&gone).unwrap();
-        let dirs = [root.path().to_owned()];
-        let before = contents(&dirs);
-        assert_eq!((before.len(), contents(&dirs)), (3, before.clone()));
-        fs::write(&changed, "2").unwrap();
-        fs::remove_dir(&gone).unwrap();
-        fs::write(&new, "").unwrap();
-        let after = contents(&dirs);
-        assert_eq!(differences(&before, &after), BTreeSet::from([&changed, &gone, &new]));
-    }
 }

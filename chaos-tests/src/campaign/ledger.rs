@@ -24,7 +24,7 @@ use crate::process::client::Selected;
 
 /// A mailbox of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Folder {
+pub enum Folder {
     Inbox,
     Archive,
 }
@@ -42,7 +42,7 @@ impl Folder {
 
 /// How a message came in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Arrival {
+pub enum Arrival {
     /// With trace headers prepended.
     Delivered,
     /// Unchanged, with its own flags.
@@ -51,7 +51,7 @@ pub(super) enum Arrival {
 
 /// An operation that is applied to a message at most once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Operation {
+pub enum Operation {
     /// To the archive.
     Move,
     Remove,
@@ -99,27 +99,27 @@ struct AccountLedger {
 
 /// A message as a node shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct SeenMessage {
-    pub(super) uid: u32,
-    pub(super) number: u32,
+pub struct SeenMessage {
+    pub uid: u32,
+    pub number: u32,
     /// Sorted, without `\Recent`.
-    pub(super) flags: Vec<String>,
+    pub flags: Vec<String>,
 }
 
 /// What a node shows of an account, ascending by UID.
-pub(super) type View = BTreeMap<Folder, Vec<SeenMessage>>;
+pub type View = BTreeMap<Folder, Vec<SeenMessage>>;
 
 /// A snapshot of the messages whose location is certain. `None` means that the message is certainly gone.
-pub(super) struct KnownLocations(BTreeMap<u32, Option<Folder>>);
+pub struct KnownLocations(BTreeMap<u32, Option<Folder>>);
 
 /// The expected state of all accounts. Accounts are numbered from 1.
-pub(super) struct Ledger {
+pub struct Ledger {
     accounts: Vec<Mutex<AccountLedger>>,
     account_locks: Vec<Mutex<()>>,
 }
 
 impl Ledger {
-    pub(super) fn new(accounts: u32) -> Self {
+    pub fn new(accounts: u32) -> Self {
         Self {
             accounts: (0..accounts).map(|_| Mutex::default()).collect(),
             account_locks: (0..accounts).map(|_| Mutex::default()).collect(),
@@ -136,7 +136,7 @@ impl Ledger {
     }
 
     /// Records that a message is about to be sent to an account.
-    pub(super) fn record_send(&self, account: u32, number: u32, arrival: Arrival) {
+    pub fn record_send(&self, account: u32, number: u32, arrival: Arrival) {
         let state = MessageState {
             arrival,
             is_certain: false,
@@ -148,17 +148,17 @@ impl Ledger {
     }
 
     /// Records that the server has acknowledged the message.
-    pub(super) fn record_acknowledged(&self, account: u32, number: u32) {
+    pub fn record_acknowledged(&self, account: u32, number: u32) {
         self.update_message(account, number, |state| state.is_certain = true);
     }
 
     /// Records that the server has queued the message for delivery.
-    pub(super) fn record_queued(&self, account: u32, number: u32) {
+    pub fn record_queued(&self, account: u32, number: u32) {
         self.update_message(account, number, |state| state.is_queued = true);
     }
 
     /// Records that all queues are empty.
-    pub(super) fn record_all_delivered(&self) {
+    pub fn record_all_delivered(&self) {
         for ledger in &self.accounts {
             for state in ledger.lock().messages.values_mut() {
                 state.is_certain |= state.is_queued;
@@ -178,7 +178,7 @@ impl Ledger {
 
     /// Claims a message for an operation, excluding other clients from then on. Returns whether that succeeded. Requires the
     /// account's lock.
-    pub(super) fn claim(&self, account: u32, number: u32, operation: Operation) -> bool {
+    pub fn claim(&self, account: u32, number: u32, operation: Operation) -> bool {
         self.update_message(account, number, |state| {
             let is_free = state.progress == Progress::Untouched;
             if is_free {
@@ -189,7 +189,7 @@ impl Ledger {
     }
 
     /// Records that the server has acknowledged the claimed operation.
-    pub(super) fn record_done(&self, account: u32, number: u32) {
+    pub fn record_done(&self, account: u32, number: u32) {
         self.update_message(account, number, |state| {
             if let Progress::Begun(operation) = state.progress {
                 state.progress = Progress::Done(operation);
@@ -199,7 +199,7 @@ impl Ledger {
 
     /// Returns the new value for a message's flag, if it may be changed. The flag is unknown until [`Self::record_flag`] is
     /// called. Requires the account's lock.
-    pub(super) fn begin_flag_change(&self, account: u32, number: u32) -> Option<bool> {
+    pub fn begin_flag_change(&self, account: u32, number: u32) -> Option<bool> {
         self.update_message(account, number, |state| match state.progress {
             Progress::Untouched => state.flagged.take().map(|is_set| !is_set),
             _ => None,
@@ -207,12 +207,12 @@ impl Ledger {
     }
 
     /// Records that the server has acknowledged the flag change.
-    pub(super) fn record_flag(&self, account: u32, number: u32, is_set: bool) {
+    pub fn record_flag(&self, account: u32, number: u32, is_set: bool) {
         self.update_message(account, number, |state| state.flagged = Some(is_set));
     }
 
     /// Returns the lowest UIDNEXT that a SELECT started after this call may report.
-    pub(super) fn uid_next_floor(&self, account: u32, folder: Folder) -> u32 {
+    pub fn uid_next_floor(&self, account: u32, folder: Folder) -> u32 {
         self.account_ledger(account)
             .mailboxes
             .entry(folder)
@@ -221,13 +221,7 @@ impl Ledger {
     }
 
     /// Checks and records a SELECT result. `floor` must have been read before the SELECT.
-    pub(super) fn record_select(
-        &self,
-        account: u32,
-        folder: Folder,
-        floor: u32,
-        selected: Selected,
-    ) -> Result<(), Violation> {
+    pub fn record_select(&self, account: u32, folder: Folder, floor: u32, selected: Selected) -> Result<(), Violation> {
         let mut ledger = self.account_ledger(account);
         let uids = ledger.mailboxes.entry(folder).or_default();
         uids.check_uid_validity(account, folder, selected.uid_validity)?;
@@ -243,7 +237,7 @@ impl Ledger {
     }
 
     /// Records that a message was seen in a mailbox.
-    pub(super) fn record_seen(
+    pub fn record_seen(
         &self,
         account: u32,
         folder: Folder,
@@ -274,7 +268,7 @@ impl Ledger {
     }
 
     /// Returns the messages whose location is certain.
-    pub(super) fn known_locations(&self, account: u32) -> KnownLocations {
+    pub fn known_locations(&self, account: u32) -> KnownLocations {
         let ledger = self.account_ledger(account);
         let locations = ledger
             .messages
@@ -284,7 +278,7 @@ impl Ledger {
     }
 
     /// Checks a view against what was certain before it was read, except for messages that have changed since.
-    pub(super) fn compare(&self, account: u32, before: &KnownLocations, view: &View) -> Result<(), Violation> {
+    pub fn compare(&self, account: u32, before: &KnownLocations, view: &View) -> Result<(), Violation> {
         let now = self.known_locations(account);
         for (number, location) in &before.0 {
             if now.0.get(number) == Some(location) {
@@ -295,7 +289,7 @@ impl Ledger {
     }
 
     /// Checks a node's final view, after all changes have stopped, against the whole ledger.
-    pub(super) fn check_final_view(&self, account: u32, view: View) -> Result<(), Violation> {
+    pub fn check_final_view(&self, account: u32, view: View) -> Result<(), Violation> {
         let mut ledger = self.account_ledger(account);
         for (number, state) in &ledger.messages {
             check_location(account, *number, &view, state.possible_locations())?;
@@ -404,170 +398,4 @@ fn check_location(account: u32, number: u32, view: &View, allowed: &[Option<Fold
         names(&found).join(" and "),
         names(allowed).join(" or ")
     )))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const ACCOUNT: u32 = 1;
-
-    fn seen(uid: u32, number: u32) -> SeenMessage {
-        let flags = Vec::new();
-        SeenMessage { uid, number, flags }
-    }
-
-    fn inbox(seen: &[SeenMessage]) -> View {
-        BTreeMap::from([(Folder::Inbox, seen.to_vec())])
-    }
-
-    fn one_acknowledged() -> Ledger {
-        let ledger = Ledger::new(1);
-        ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
-        ledger.record_acknowledged(ACCOUNT, 2);
-        ledger
-    }
-
-    #[test]
-    fn acknowledged_message_must_exist_exactly_once() {
-        let ledger = one_acknowledged();
-        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
-        for wrong in [&[][..], &[seen(1, 2), seen(2, 2)]] {
-            assert!(
-                one_acknowledged().check_final_view(ACCOUNT, inbox(wrong)).is_err(),
-                "{wrong:?}"
-            );
-        }
-    }
-
-    #[test]
-    fn unacknowledged_message_is_optional_until_seen() {
-        for views in [&[][..], &[seen(1, 2)]] {
-            let ledger = Ledger::new(1);
-            ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
-            assert!(ledger.check_final_view(ACCOUNT, inbox(views)).is_ok());
-        }
-        let ledger = Ledger::new(1);
-        ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
-        ledger.record_seen(ACCOUNT, Folder::Inbox, 1, 1, 2).unwrap();
-        assert!(ledger.check_final_view(ACCOUNT, inbox(&[])).is_err());
-    }
-
-    #[test]
-    fn queued_message_must_exist_once_queues_are_empty() {
-        let ledger = Ledger::new(1);
-        ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
-        ledger.record_queued(ACCOUNT, 2);
-        assert!(
-            ledger
-                .compare(ACCOUNT, &ledger.known_locations(ACCOUNT), &inbox(&[]))
-                .is_ok()
-        );
-        ledger.record_all_delivered();
-        assert!(ledger.check_final_view(ACCOUNT, inbox(&[])).is_err());
-        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
-    }
-
-    #[test]
-    fn moves_and_removals_must_be_atomic() {
-        let archived = BTreeMap::from([(Folder::Archive, vec![seen(1, 2)])]);
-        let both = BTreeMap::from([(Folder::Inbox, vec![seen(1, 2)]), (Folder::Archive, vec![seen(1, 2)])]);
-        let here = || inbox(&[seen(1, 2)]);
-        let nowhere = || inbox(&[]);
-        for (operation, done, allowed_views) in [
-            (Operation::Move, false, vec![here(), archived.clone()]),
-            (Operation::Move, true, vec![archived.clone()]),
-            (Operation::Remove, false, vec![here(), nowhere()]),
-            (Operation::Remove, true, vec![nowhere()]),
-        ] {
-            for view in [here(), nowhere(), archived.clone(), both.clone()] {
-                let ledger = one_acknowledged();
-                assert!(ledger.claim(ACCOUNT, 2, operation) && !ledger.claim(ACCOUNT, 2, operation));
-                if done {
-                    ledger.record_done(ACCOUNT, 2);
-                }
-                let outcome = ledger.check_final_view(ACCOUNT, view.clone());
-                assert_eq!(
-                    outcome.is_ok(),
-                    allowed_views.contains(&view),
-                    "{operation:?} {done} {view:?}"
-                );
-            }
-        }
-    }
-
-    #[test]
-    fn uids_and_messages_must_map_one_to_one() {
-        let ledger = one_acknowledged();
-        ledger.record_send(ACCOUNT, 4, Arrival::Delivered);
-        ledger.record_seen(ACCOUNT, Folder::Inbox, 7, 1, 2).unwrap();
-        assert!(ledger.record_seen(ACCOUNT, Folder::Inbox, 7, 1, 2).is_ok());
-        assert!(ledger.record_seen(ACCOUNT, Folder::Archive, 8, 1, 4).is_ok());
-        for (uid_validity, uid, number) in [(7, 1, 4), (7, 2, 2), (9, 3, 4), (7, 3, 5)] {
-            let outcome = ledger.record_seen(ACCOUNT, Folder::Inbox, uid_validity, uid, number);
-            assert!(outcome.is_err(), "{uid_validity} {uid} {number}");
-        }
-    }
-
-    #[test]
-    fn uidnext_must_not_decrease() {
-        let ledger = one_acknowledged();
-        let selected = |uid_next| Selected {
-            exists: 1,
-            uid_validity: 7,
-            uid_next,
-        };
-        ledger.record_seen(ACCOUNT, Folder::Inbox, 7, 4, 2).unwrap();
-        let floor = ledger.uid_next_floor(ACCOUNT, Folder::Inbox);
-        assert!(
-            ledger
-                .record_select(ACCOUNT, Folder::Inbox, floor, selected(4))
-                .is_err()
-        );
-        assert!(ledger.record_select(ACCOUNT, Folder::Inbox, floor, selected(9)).is_ok());
-        // A SELECT that began before the other one ended.
-        assert!(ledger.record_select(ACCOUNT, Folder::Inbox, floor, selected(5)).is_ok());
-        let floor = ledger.uid_next_floor(ACCOUNT, Folder::Inbox);
-        assert!(
-            ledger
-                .record_select(ACCOUNT, Folder::Inbox, floor, selected(8))
-                .is_err()
-        );
-    }
-
-    #[test]
-    fn flags_must_match_the_last_store() {
-        let flagged = |flags: &[&str]| {
-            let flags = flags.iter().map(|flag| (*flag).to_owned()).collect();
-            inbox(&[SeenMessage { flags, ..seen(1, 2) }])
-        };
-        let ledger = one_acknowledged();
-        assert!(ledger.check_final_view(ACCOUNT, flagged(&["\\Flagged"])).is_err());
-        assert_eq!(ledger.begin_flag_change(ACCOUNT, 2), Some(true));
-        assert_eq!(ledger.begin_flag_change(ACCOUNT, 2), None, "its outcome is not known");
-        ledger.record_flag(ACCOUNT, 2, true);
-        assert!(ledger.check_final_view(ACCOUNT, flagged(&[])).is_err());
-        assert!(ledger.check_final_view(ACCOUNT, flagged(&["\\Flagged"])).is_ok());
-        assert!(
-            one_acknowledged()
-                .check_final_view(ACCOUNT, flagged(&["\\Deleted"]))
-                .is_err()
-        );
-    }
-
-    #[test]
-    fn changes_during_a_check_are_not_violations() {
-        let ledger = one_acknowledged();
-        let before = ledger.known_locations(ACCOUNT);
-        assert!(ledger.compare(ACCOUNT, &before, &inbox(&[])).is_err());
-        ledger.claim(ACCOUNT, 2, Operation::Remove);
-        assert!(ledger.compare(ACCOUNT, &before, &inbox(&[])).is_ok());
-    }
-
-    #[test]
-    fn disagreement_between_nodes_is_detected() {
-        let ledger = one_acknowledged();
-        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
-        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(3, 2)])).is_err());
-    }
 }

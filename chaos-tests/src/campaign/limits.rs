@@ -54,7 +54,7 @@ pub(super) const LARGE_MESSAGE_INTERVAL: u32 = 60;
 pub(super) const LARGE_BYTES_MAX: usize = 800_000;
 
 /// How long a client may get only temporary failures. Longer than any server timeout, and shorter than a user would tolerate.
-pub(super) const TEMPORARY_FAILURE_TIMEOUT: Duration = Duration::from_secs(60);
+pub const TEMPORARY_FAILURE_TIMEOUT: Duration = Duration::from_secs(60);
 /// After the last round, every message must be accepted within this time.
 pub(super) const DRAIN_TIMEOUT: Duration = Duration::from_secs(120);
 

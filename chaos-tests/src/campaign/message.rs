@@ -11,7 +11,7 @@ const ID_END: &str = "@campaign.example>";
 pub(super) const MESSAGE_ID_SECTION: &str = "BODY.PEEK[HEADER.FIELDS (MESSAGE-ID)]";
 
 /// Message `number` of a run, in lines that end with CR LF.
-pub(super) fn generate(seed: u64, number: u32) -> Vec<u8> {
+pub fn generate(seed: u64, number: u32) -> Vec<u8> {
     let mut rng = StdRng::seed_from_u64(seed.rotate_left(32) ^ u64::from(number));
     let bytes_max = match number % LARGE_MESSAGE_INTERVAL {
         0 => LARGE_BYTES_MAX,
@@ -36,7 +36,7 @@ pub(super) fn generate(seed: u64, number: u32) -> Vec<u8> {
 }
 
 /// The number of the message with this header.
-pub(super) fn parse_number(header: &[u8]) -> Option<u32> {
+pub fn parse_number(header: &[u8]) -> Option<u32> {
     let header = String::from_utf8_lossy(header);
     let (_, rest) = header.split_once(ID_START)?;
     let (number, _) = rest.split_once(ID_END)?;
@@ -44,7 +44,7 @@ pub(super) fn parse_number(header: &[u8]) -> Option<u32> {
 }
 
 /// Describes what is wrong with the stored form of a delivered or appended message, if anything.
-pub(super) fn describe_mismatch(stored: &[u8], sent: &[u8], delivered_to: Option<&str>) -> Option<String> {
+pub fn describe_mismatch(stored: &[u8], sent: &[u8], delivered_to: Option<&str>) -> Option<String> {
     let Some(prefix) = stored.strip_suffix(sent) else {
         return Some(format!(
             "{} octets were sent, but {} octets with different content were stored",
@@ -64,35 +64,4 @@ pub(super) fn describe_mismatch(stored: &[u8], sent: &[u8], delivered_to: Option
         && lines.next().is_some_and(|line| line.starts_with("Received: from "))
         && lines.all(|line| line.starts_with('\t'));
     (!is_trace).then(|| format!("the message has the unexpected prefix {prefix:?}"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn message_number_is_parsed_from_header() {
-        assert_eq!(generate(1, 7), generate(1, 7));
-        assert_ne!(generate(1, 7), generate(2, 7));
-        assert_eq!(parse_number(&generate(1, 7)), Some(7));
-        assert!((1..200).map(|number| generate(1, number).len()).max() > Some(512 << 10));
-    }
-
-    #[test]
-    fn any_changed_octet_is_detected() {
-        let sent = generate(1, 3);
-        let trace = "Return-Path: <a@b>\r\nDelivered-To: u\r\nReceived: from x\r\n\tby y\r\n";
-        let stored = [trace.as_bytes(), &sent].concat();
-        assert_eq!(describe_mismatch(&stored, &sent, Some("u")), None);
-        assert_eq!(describe_mismatch(&sent, &sent, None), None);
-        assert!(
-            describe_mismatch(&stored, &sent, None).is_some() && describe_mismatch(&sent, &sent, Some("u")).is_some()
-        );
-        assert!(describe_mismatch(&stored, &sent, Some("other")).is_some());
-        for at in (trace.len()..stored.len()).step_by(97) {
-            let mut changed = stored.clone();
-            changed[at] ^= 1;
-            assert!(describe_mismatch(&changed, &sent, Some("u")).is_some(), "{at}");
-        }
-    }
 }

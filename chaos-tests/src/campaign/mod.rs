@@ -10,15 +10,19 @@
 //! Must not know: the internals of a node.
 
 mod fault_kind;
-mod ledger;
-mod limits;
-mod message;
+#[doc(hidden)]
+pub mod ledger;
+#[doc(hidden)]
+pub mod limits;
+#[doc(hidden)]
+pub mod message;
 mod mutator;
 mod rounds;
 mod sender;
 mod verify;
 mod witness;
-mod world;
+#[doc(hidden)]
+pub mod world;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -38,7 +42,7 @@ use crate::fault_fs::LostData;
 use crate::process::{Cluster, PrivateNetwork, Shape};
 
 /// The shape of the clusters under test.
-pub(crate) const SHAPE: Shape = Shape {
+pub const SHAPE: Shape = Shape {
     nodes: NODES,
     shelves: SHELVES,
     groups: GROUPS,
@@ -47,7 +51,7 @@ pub(crate) const SHAPE: Shape = Shape {
 
 /// [`SHAPE`] for any number of nodes. There are no more groups than accounts that get mail, since a fault that hits an empty group
 /// shows little. Each node has an account for its idle session.
-fn shape_of(nodes: u16) -> Shape {
+pub fn shape_of(nodes: u16) -> Shape {
     Shape {
         nodes,
         groups: (GROUPS * u32::from(nodes) / u32::from(NODES)).min(ACCOUNTS),
@@ -317,17 +321,5 @@ fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
             String::from_utf8_lossy(&check.stdout),
             String::from_utf8_lossy(&check.stderr)
         )))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_large_cluster_has_mail_for_each_group_and_an_account_for_each_node() {
-        let sizes = |shape: Shape| (shape.nodes, shape.shelves, shape.groups, shape.accounts);
-        assert_eq!(sizes(shape_of(NODES)), sizes(SHAPE));
-        assert_eq!(sizes(shape_of(30)), (30, 2, 20, 30));
     }
 }

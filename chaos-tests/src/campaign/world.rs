@@ -47,14 +47,14 @@ impl From<Violation> for SessionError {
 }
 
 /// The state of one client: its random number generator and its wait timer.
-pub(super) struct Client {
+pub struct Client {
     pub(super) rng: StdRng,
     /// Since when the client has made no progress although some node is up.
-    stalled_since: Instant,
+    pub stalled_since: Instant,
 }
 
 impl Client {
-    pub(super) fn new(seed: u64) -> Self {
+    pub fn new(seed: u64) -> Self {
         Self {
             rng: StdRng::seed_from_u64(seed),
             stalled_since: Instant::now(),
@@ -162,7 +162,7 @@ impl Node {
 }
 
 /// The state shared by all clients of a run.
-pub(crate) struct World {
+pub struct World {
     pub(super) seed: u64,
     pub(super) ledger: Ledger,
     nodes: Vec<Node>,
@@ -178,7 +178,7 @@ pub(crate) struct World {
 
 /// A client's session at a node, within one healthy period of that node.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct NodeSession {
+pub struct NodeSession {
     pub(super) node: u16,
     fault_count_at_start: u32,
 }
@@ -195,8 +195,7 @@ impl World {
     }
 
     /// Creates a world with one node, on whose ports nothing listens.
-    #[cfg(test)]
-    pub(super) fn unreachable() -> Self {
+    pub fn unreachable() -> Self {
         Self::of_nodes(vec![Node::with_ports(|_| 0)], 1)
     }
 
@@ -272,13 +271,13 @@ impl World {
     }
 
     /// Records that a node is about to fail or be stopped.
-    pub(crate) fn mark_down(&self, node: u16) {
+    pub fn mark_down(&self, node: u16) {
         self.node(node).is_up.store(false, Ordering::SeqCst);
         self.node(node).fault_count.fetch_add(1, Ordering::SeqCst);
     }
 
     /// Records that a node serves again.
-    pub(crate) fn mark_up(&self, node: u16) {
+    pub fn mark_up(&self, node: u16) {
         self.node(node).is_up.store(true, Ordering::SeqCst);
     }
 
@@ -339,7 +338,7 @@ impl World {
     /// Decides whether a client's failure is allowed. A session may break when a fault hits its node. Any client may get
     /// temporary failures for a while, from a group without a quorum or a machine too busy to answer in time. `operation` names
     /// the operation in the error text.
-    pub(super) fn tolerate_failure(
+    pub fn tolerate_failure(
         &self,
         client: &mut Client,
         node_session: NodeSession,
@@ -373,7 +372,7 @@ impl World {
 }
 
 impl NodeSession {
-    pub(super) fn at(world: &World, node: u16) -> Self {
+    pub fn at(world: &World, node: u16) -> Self {
         let fault_count = world.node(node).fault_count.load(Ordering::SeqCst);
         Self {
             node,
@@ -395,49 +394,5 @@ impl NodeSession {
 
     pub(super) fn pop3(self, world: &World, account: u32) -> Result<Pop3, ClientError> {
         Pop3::log_in_once(world.node(self.node).pop3, &user(account), "demo")
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn is_tolerated(world: &World, node_session: NodeSession, error: &ClientError) -> bool {
-        world
-            .tolerate_failure(&mut Client::new(1), node_session, "test", error)
-            .is_ok()
-    }
-
-    #[test]
-    fn broken_session_is_tolerated_only_after_a_fault_on_its_node() {
-        let world = World::unreachable();
-        let errors = [
-            ClientError::Gone("reset".to_owned()),
-            ClientError::Bye("* BYE [UNAVAILABLE]".to_owned()),
-        ];
-        let all = |node_session, is_excused| {
-            errors
-                .iter()
-                .all(|trouble| is_tolerated(&world, node_session, trouble) == is_excused)
-        };
-        let node_session = NodeSession::at(&world, 1);
-        assert!(all(node_session, false));
-        world.mark_down(1);
-        assert!(all(node_session, true));
-        world.mark_up(1);
-        assert!(all(NodeSession::at(&world, 1), false));
-    }
-
-    #[test]
-    fn temporary_failures_are_tolerated_only_for_a_limited_time() {
-        let world = World::unreachable();
-        let node_session = NodeSession::at(&world, 1);
-        let refused = |text: &str| ClientError::Refused(text.to_owned());
-        assert!(is_tolerated(&world, node_session, &refused("451 4.3.0 later")));
-        assert!(!is_tolerated(&world, node_session, &refused("550 5.1.1 nobody")));
-        let mut client = Client::new(1);
-        client.stalled_since -= TEMPORARY_FAILURE_TIMEOUT;
-        let mut tolerate = |text: &str| world.tolerate_failure(&mut client, node_session, "test", &refused(text));
-        assert!(tolerate("451 4.3.0 later").is_err() && tolerate("-ERR [IN-USE] locked").is_ok());
     }
 }

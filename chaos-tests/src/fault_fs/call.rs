@@ -70,7 +70,7 @@ impl Call {
 
 /// A call and its target.
 #[derive(Clone, Debug)]
-pub(super) struct CallInfo {
+pub struct CallInfo {
     pub(super) call: Call,
     pub(super) kind: FileKind,
     /// Relative to the mount point.
@@ -82,7 +82,7 @@ pub(super) struct CallInfo {
 }
 
 impl CallInfo {
-    pub(super) fn new(call: Call, path: PathBuf) -> Self {
+    pub fn new(call: Call, path: PathBuf) -> Self {
         let kind = FileKind::of(&path);
         Self {
             call,

@@ -63,7 +63,7 @@ impl Disk {
             root,
             unlinked_dir,
             last_unlinked_id: 0,
-            names: Names::new(),
+            names: Names::default(),
             open_handles: HashMap::new(),
             last_handle: 0,
             unsynced: Unsynced::default(),

@@ -21,7 +21,7 @@ struct ActiveFault {
 }
 
 /// The active faults of a mount.
-pub(super) struct Faults {
+pub struct Faults {
     seed: u64,
     rng: StdRng,
     last_id: u64,
@@ -32,7 +32,7 @@ pub(super) struct Faults {
 
 /// The decision on a call.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Decision {
+pub enum Decision {
     /// The call is performed, possibly with corruption.
     Perform(Corruption),
     Fail(Errno),
@@ -42,9 +42,9 @@ pub(super) enum Decision {
 
 /// The corruption to apply to a call.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Corruption {
+pub struct Corruption {
     /// Selects the bit to flip.
-    pub(super) flip: Option<u64>,
+    pub flip: Option<u64>,
     pub(super) is_short: bool,
     pub(super) is_empty: bool,
     pub(super) is_zeroed: bool,
@@ -55,13 +55,13 @@ pub(super) struct Corruption {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Wait {
-    pub(super) fault: FaultId,
-    pub(super) until: Option<Instant>,
+pub struct Wait {
+    pub fault: FaultId,
+    pub until: Option<Instant>,
 }
 
 impl Faults {
-    pub(super) fn new(seed: u64) -> Self {
+    pub fn new(seed: u64) -> Self {
         Self {
             seed,
             rng: StdRng::seed_from_u64(seed),
@@ -71,7 +71,7 @@ impl Faults {
         }
     }
 
-    pub(super) fn inject(&mut self, fault: Fault, now: Instant) -> FaultId {
+    pub fn inject(&mut self, fault: Fault, now: Instant) -> FaultId {
         self.last_id += 1;
         let id = FaultId(self.last_id);
         let since = now;
@@ -96,7 +96,7 @@ impl Faults {
     }
 
     /// Decides on a call that has already waited for the faults in `waited`.
-    pub(super) fn decide(&mut self, call_info: &CallInfo, now: Instant, waited: &[FaultId]) -> Decision {
+    pub fn decide(&mut self, call_info: &CallInfo, now: Instant, waited: &[FaultId]) -> Decision {
         if let Some(decision) = self.trace.as_mut().and_then(|trace| trace.decide(call_info)) {
             return decision;
         }
@@ -188,92 +188,4 @@ fn is_hidden(path: &Path, one_in: u32, seed: u64) -> bool {
     let mut hasher = DefaultHasher::new();
     (seed, path).hash(&mut hasher);
     hasher.finish().is_multiple_of(u64::from(one_in.max(1)))
-}
-
-#[cfg(test)]
-mod tests {
-    use std::path::PathBuf;
-
-    use super::super::fault::{Calls, Files, LinkError};
-    use super::super::file_kind::FileKind;
-    use super::*;
-
-    fn call_info(call: Call, path: &str) -> CallInfo {
-        CallInfo::new(call, PathBuf::from(path))
-    }
-
-    fn decision_for(fault: Fault, after: Duration, call: Call, path: &str) -> Decision {
-        let (mut faults, begin) = (Faults::new(1), Instant::now());
-        faults.inject(fault, begin);
-        faults.decide(&call_info(call, path), begin + after, &[])
-    }
-
-    const SECOND: Duration = Duration::from_secs(1);
-
-    #[test]
-    fn flapping_link_starts_up_and_alternates() {
-        let flapping = Fault::Flapping {
-            up: SECOND,
-            down: SECOND * 2,
-            error: LinkError::Io,
-        };
-        for (seconds, is_up) in [(0, true), (1, false), (2, false), (3, true), (4, false)] {
-            let decision = decision_for(flapping, SECOND * seconds, Call::Read, "x");
-            assert_eq!(decision != Decision::Fail(Errno::EIO), is_up, "{seconds} s");
-        }
-    }
-
-    #[test]
-    fn hang_expires_and_affects_only_selected_calls() {
-        let hang = |lasting| Fault::Hang {
-            calls: Calls::Syncs,
-            duration: lasting,
-        };
-        let waits = |fault, after, call| matches!(decision_for(fault, after, call, "x"), Decision::Waits(_));
-        assert!(waits(hang(None), SECOND * 999, Call::Sync) && !waits(hang(None), SECOND, Call::Write));
-        assert!(waits(hang(Some(SECOND)), SECOND / 2, Call::Sync) && !waits(hang(Some(SECOND)), SECOND, Call::Sync));
-    }
-
-    #[test]
-    fn a_call_is_slowed_down_once() {
-        let (mut faults, now) = (Faults::new(1), Instant::now());
-        let calls = Calls::All;
-        let id = faults.inject(Fault::Slow { calls, delay: SECOND }, now);
-        let read = call_info(Call::Read, "x");
-        let wait = Wait {
-            fault: id,
-            until: Some(now + SECOND),
-        };
-        assert_eq!(faults.decide(&read, now, &[]), Decision::Waits(wait));
-        assert_eq!(
-            faults.decide(&read, now, &[id]),
-            Decision::Perform(Corruption::default())
-        );
-    }
-
-    #[test]
-    fn missing_fault_hides_a_stable_subset_of_names() {
-        let missing = Fault::Missing { one_in: 2 };
-        let hidden = || -> Vec<bool> {
-            let decide_lookup = |n: u32| decision_for(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
-            (0..40)
-                .map(|n| decide_lookup(n) == Decision::Fail(Errno::ENOENT))
-                .collect()
-        };
-        assert_eq!(hidden(), hidden());
-        assert!(hidden().contains(&true) && hidden().contains(&false));
-    }
-
-    #[test]
-    fn bit_flips_hit_selected_files_at_the_configured_rate() {
-        let (mut faults, now) = (Faults::new(1), Instant::now());
-        let files = Files::Of(FileKind::Sst);
-        faults.inject(Fault::FlippedReads { files, one_in: 4 }, now);
-        let mut flips = |path: &str, call: Call| {
-            let is_flipped = |_: &u32| matches!(faults.decide(&call_info(call, path), now, &[]), Decision::Perform(t) if t.flip.is_some());
-            (0..400).filter(is_flipped).count()
-        };
-        assert!((50..150).contains(&flips("1.sst", Call::Read)));
-        assert_eq!(flips("1.log", Call::Read) + flips("1.sst", Call::Write), 0);
-    }
 }

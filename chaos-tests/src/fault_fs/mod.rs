@@ -18,22 +18,27 @@
 //!
 //! Must not know: what a shelf is, beyond the names of its files.
 
-mod call;
+#[doc(hidden)]
+pub mod call;
 mod counts;
 mod disk;
 mod fault;
-mod faults;
+#[doc(hidden)]
+pub mod faults;
 mod file_kind;
-mod leftovers;
+#[doc(hidden)]
+pub mod leftovers;
 pub mod limits;
 mod listing;
 mod mount;
-mod names;
+#[doc(hidden)]
+pub mod names;
 mod reply;
 mod rot;
 mod server;
 mod single_fault;
-mod unsynced;
+#[doc(hidden)]
+pub mod unsynced;
 mod unsynced_names;
 
 pub use call::Call;

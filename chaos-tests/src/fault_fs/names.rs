@@ -8,26 +8,28 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 /// The directory that is mounted.
-pub(super) const ROOT: u64 = 1;
+pub const ROOT: u64 = 1;
 
 /// The inode table. Paths are relative to the mount point.
-pub(super) struct Names {
+pub struct Names {
     by_path: HashMap<PathBuf, u64>,
     by_number: HashMap<u64, PathBuf>,
     last_number: u64,
 }
 
-impl Names {
-    pub(super) fn new() -> Self {
+impl Default for Names {
+    fn default() -> Self {
         Self {
             by_path: HashMap::from([(PathBuf::new(), ROOT)]),
             by_number: HashMap::from([(ROOT, PathBuf::new())]),
             last_number: ROOT,
         }
     }
+}
 
+impl Names {
     /// Returns the inode number of an existing file.
-    pub(super) fn number(&mut self, path: &Path) -> u64 {
+    pub fn number(&mut self, path: &Path) -> u64 {
         if let Some(number) = self.by_path.get(path) {
             return *number;
         }
@@ -38,17 +40,17 @@ impl Names {
     }
 
     /// Returns a file's path, or `None` once it has no name.
-    pub(super) fn path(&self, number: u64) -> Option<&Path> {
+    pub fn path(&self, number: u64) -> Option<&Path> {
         self.by_number.get(&number).map(PathBuf::as_path)
     }
 
     /// Records an additional hard link.
-    pub(super) fn linked(&mut self, number: u64, path: &Path) {
+    pub fn linked(&mut self, number: u64, path: &Path) {
         self.by_path.insert(path.to_owned(), number);
     }
 
     /// Records the removal of a name.
-    pub(super) fn removed(&mut self, path: &Path) {
+    pub fn removed(&mut self, path: &Path) {
         let Some(number) = self.by_path.remove(path) else {
             return;
         };
@@ -66,7 +68,7 @@ impl Names {
     }
 
     /// Records the rename of a file, or of a directory and its contents.
-    pub(super) fn renamed(&mut self, from: &Path, to: &Path) {
+    pub fn renamed(&mut self, from: &Path, to: &Path) {
         self.removed(to);
         let affected_paths: Vec<PathBuf> = self
             .by_path
@@ -92,29 +94,5 @@ impl Names {
     pub(super) fn forget_all(&mut self) {
         self.by_path.retain(|_, number| *number == ROOT);
         self.by_number.retain(|number, _| *number == ROOT);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn inode_number_follows_its_file() {
-        let mut names = Names::new();
-        let [a, b, c] = ["a", "b", "d/c"].map(|path| names.number(Path::new(path)));
-        assert_eq!(names.number(Path::new("a")), a);
-        names.renamed(Path::new("a"), Path::new("b"));
-        assert_eq!(names.path(a), Some(Path::new("b")));
-        assert_eq!(names.path(b), None);
-        names.renamed(Path::new("d"), Path::new("e"));
-        assert_eq!(names.path(c), Some(Path::new("e/c")));
-        names.linked(a, Path::new("l"));
-        names.removed(Path::new("b"));
-        assert_eq!(names.path(a), Some(Path::new("l")));
-        names.removed(Path::new("l"));
-        assert_eq!(names.path(a), None);
-        assert_ne!(names.number(Path::new("b")), a);
-        assert_eq!(names.path(ROOT), Some(Path::new("")));
     }
 }

@@ -5,7 +5,7 @@ use std::fmt;
 
 /// What a client has enabled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Extensions {
+pub struct Extensions {
     pub(super) rev2: bool,
     pub(super) condstore: bool,
     /// Only together with `condstore`.
@@ -29,12 +29,12 @@ impl Extensions {
 
 /// A set of flags, one bit for each of [`Flags::NAMES`]. `\Recent` is not among them.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
-pub(super) struct Flags(pub(super) u8);
+pub struct Flags(pub(super) u8);
 
 impl Flags {
     pub(super) const NAMES: [&str; 6] = ["\\Seen", "\\Deleted", "\\Flagged", "\\Draft", "$One", "$Two"];
-    pub(super) const SEEN: Self = Self(1);
-    pub(super) const DELETED: Self = Self(2);
+    pub const SEEN: Self = Self(1);
+    pub const DELETED: Self = Self(2);
     pub(super) const DRAFT: Self = Self(8);
 
     pub(super) fn has(self, flag: Self) -> bool {
@@ -55,7 +55,7 @@ impl fmt::Debug for Flags {
 
 /// What STORE does.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Change {
+pub enum Change {
     Add(Flags),
     Remove(Flags),
     Replace(Flags),
@@ -76,7 +76,7 @@ pub(super) const COMPOSER: &str = "model";
 
 /// Identifies the contents of a message. Each APPEND, and each new email, uses new contents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Content(pub(super) u32);
+pub struct Content(pub u32);
 
 impl Content {
     pub(super) fn subject(self) -> String {
@@ -116,10 +116,10 @@ impl Content {
 
 /// A sequence set.
 #[derive(Clone, Debug)]
-pub(super) struct Set {
-    pub(super) by_uid: bool,
+pub struct Set {
+    pub by_uid: bool,
     /// The ends of a range may be in either order. `None` is `*`.
-    pub(super) ranges: Vec<(u32, Option<u32>)>,
+    pub ranges: Vec<(u32, Option<u32>)>,
 }
 
 impl Set {
@@ -145,7 +145,7 @@ impl fmt::Display for Set {
 
 /// What FETCH asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Items {
+pub enum Items {
     Uid,
     Flags,
     /// Flags and the whole message.
@@ -160,7 +160,7 @@ pub(super) enum Items {
 
 /// What SEARCH looks for.
 #[derive(Clone, Debug)]
-pub(super) enum Key {
+pub enum Key {
     Within(Set),
     /// One flag, and whether a message has to have it.
     Flag(Flags, bool),
@@ -169,7 +169,7 @@ pub(super) enum Key {
 
 /// What a QRESYNC client caches about a mailbox between sessions.
 #[derive(Clone, Debug)]
-pub(super) struct Cache {
+pub struct Cache {
     pub(super) validity: u32,
     pub(super) modseq: u64,
     /// By UID, with the flags that the client knows.
@@ -177,7 +177,7 @@ pub(super) struct Cache {
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum Command {
+pub enum Command {
     Login(String),
     Enable(Extensions),
     Select {

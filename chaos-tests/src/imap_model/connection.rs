@@ -15,8 +15,8 @@ use super::{Breach, Rule, require};
 pub(super) const NO_MAILBOX: &[Kind] = &[Kind::Nothing, Kind::Level];
 
 /// A command that waits for its answer.
-pub(super) struct Pending {
-    pub(super) tag: String,
+pub struct Pending {
+    pub tag: String,
     pub(super) command: Command,
     pub(super) begin: Line,
     /// The messages in the command's sequence set, as the session knew them when the command began.
@@ -58,7 +58,7 @@ impl Pending {
 
 /// The model of one connection.
 #[derive(Default)]
-pub(super) struct Connection {
+pub struct Connection {
     label: String,
     command_count: usize,
     pub(super) is_greeted: bool,
@@ -68,7 +68,7 @@ pub(super) struct Connection {
     pub(super) view: Option<View>,
     /// The client deleted a mailbox while one was selected. The RFCs do not specify what is selected then.
     pub(super) may_be_deselected: bool,
-    pub(super) pending: Option<Pending>,
+    pub pending: Option<Pending>,
     /// Whether the last command ended in OK.
     pub(super) is_ok: bool,
 }
@@ -92,7 +92,7 @@ impl Connection {
     }
 
     /// Records a command that the client is about to send. Returns its line, without the last CRLF.
-    pub(super) fn begin(&mut self, time: Duration, command: Command, history: &mut History) -> String {
+    pub fn begin(&mut self, time: Duration, command: Command, history: &mut History) -> String {
         self.command_count += 1;
         let tag = format!("t{}", self.command_count);
         let line = format!("{tag} {}", command.text(self.extensions));
@@ -125,7 +125,7 @@ impl Connection {
     }
 
     /// Checks a response.
-    pub(super) fn receive(&mut self, time: Duration, line: &str, history: &mut History) {
+    pub fn receive(&mut self, time: Duration, line: &str, history: &mut History) {
         self.note(time, &format!("S: {line}"), history);
         let outcome = self.check_response(line, history);
         history.record_breach(outcome);
@@ -268,7 +268,7 @@ impl Connection {
     }
 
     /// Records the end of the connection. A command without an answer may still take effect.
-    pub(super) fn end(&mut self, history: &mut History) {
+    pub fn end(&mut self, history: &mut History) {
         let Some(pending) = self.take_pending(history) else {
             return;
         };

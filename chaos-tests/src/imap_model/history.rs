@@ -16,7 +16,7 @@ use super::{Breach, Report, Rule, Violation};
 
 /// The recorded history of a run.
 #[derive(Default)]
-pub(super) struct History {
+pub struct History {
     /// No faults are injected into the servers. Failures and late notifications are then violations.
     pub(super) is_fault_free: bool,
     /// Some clients speak JMAP.
@@ -41,7 +41,7 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn new(is_fault_free: bool) -> Self {
+    pub fn new(is_fault_free: bool) -> Self {
         Self {
             is_fault_free,
             ..Self::default()
@@ -102,7 +102,7 @@ impl History {
         self.breach.is_some()
     }
 
-    pub(super) fn verdict(mut self) -> Result<Report, Violation> {
+    pub fn verdict(mut self) -> Result<Report, Violation> {
         if let Some((line, breach)) = self.breach.take() {
             return Err(self.violation(breach, Span { begin: line, end: line }));
         }

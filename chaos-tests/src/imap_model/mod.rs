@@ -18,10 +18,13 @@
 mod account;
 mod choice;
 mod client;
-mod command;
+#[doc(hidden)]
+pub mod command;
 mod completion;
-mod connection;
-mod history;
+#[doc(hidden)]
+pub mod connection;
+#[doc(hidden)]
+pub mod history;
 mod injected_bug;
 mod jmap;
 mod lagging;
@@ -29,8 +32,6 @@ mod order;
 pub mod real;
 mod response;
 mod simulated;
-#[cfg(test)]
-mod tests;
 mod view;
 
 use std::collections::BTreeMap;

@@ -9,7 +9,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc;
 use std::thread;
-use std::time::Instant;
 
 use cluster_config::{ClusterConfig, Inventory, LOCK_FILE, PID_FILE};
 use nix::fcntl::{Flock, FlockArg};
@@ -17,12 +16,12 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tempfile::TempDir;
 
-use super::backoff::Backoff;
 use super::demo::Demo;
 use super::limits::{GREETING_TIMEOUT, LOG_LINES, LOGS_SHOWN_MAX, START_TIMEOUT, START_TIMEOUT_PER_NODE, WAIT_TIMEOUT};
 use super::ports::Ports;
 use super::programs::Programs;
 use super::template::Template;
+use super::wait::wait_for;
 use crate::fault_fs::{Calls, Fault, FaultId, Loss, LostData, Mount};
 
 /// The size of a cluster.
@@ -95,7 +94,7 @@ impl Cluster {
         cluster
     }
 
-    /// Returns a stopped cluster, for [`Self::start_demo`]. Under cargo-nextest it is a copy of the run's template of this shape.
+    /// Returns a stopped cluster, for [`Self::start_demo`]. In a test it is a copy of the run's template of this shape.
     ///
     /// # Panics
     /// When the bootstrap fails.
@@ -700,24 +699,4 @@ fn sends_greeting(port: u16) -> bool {
         stream.read_exact(&mut [0])
     };
     greet().is_ok()
-}
-
-/// Polls until `poll` returns a value.
-///
-/// # Panics
-/// On a timeout.
-pub(super) fn wait_for<T>(condition: &str, mut poll: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + WAIT_TIMEOUT;
-    let mut backoff = Backoff::new();
-    loop {
-        if let Some(found) = poll() {
-            return found;
-        }
-        assert!(
-            Instant::now() < deadline,
-            "waited for {} s: {condition}",
-            WAIT_TIMEOUT.as_secs()
-        );
-        backoff.sleep();
-    }
 }

@@ -12,6 +12,8 @@ pub const EMPTY_QUEUE_POLLS: u32 = 5;
 pub const START_TIMEOUT: Duration = Duration::from_secs(240);
 /// A large cluster gets this long for each node instead. The demo's own timeout is shorter here too.
 pub const START_TIMEOUT_PER_NODE: Duration = Duration::from_secs(25);
+/// Timeout for free ports. About nine clusters fit, so with more test threads a cluster waits for other tests to end.
+pub const PORTS_TIMEOUT: Duration = Duration::from_secs(1_800);
 /// Timeout for stopping a cluster. The demo's own timeout is shorter.
 pub const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Poll interval while waiting for a state.

@@ -11,15 +11,20 @@ pub mod client;
 mod cluster;
 mod demo;
 pub mod limits;
-mod ports;
+#[doc(hidden)]
+pub mod ports;
 mod private_network;
-mod programs;
+#[doc(hidden)]
+pub mod programs;
 mod template;
-mod tool;
+#[doc(hidden)]
+pub mod tool;
+mod wait;
 
 pub use cluster::{Cluster, Shape};
 pub use private_network::PrivateNetwork;
 pub use programs::{Programs, directory};
+pub use wait::{wait_for, wait_for_ok, wait_until};
 
 /// Runs a script of `chaos-tests/scenarios` in a network namespace of its own. Its first argument is the [`directory`].
 ///

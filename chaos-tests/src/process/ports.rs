@@ -7,10 +7,10 @@ use std::net::{TcpListener, UdpSocket};
 use std::thread;
 use std::time::Instant;
 
-use super::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use super::limits::{POLL_INTERVAL, PORTS_TIMEOUT};
 
 /// Ports of a node begin at a multiple of this.
-const PORTS_PER_NODE: u16 = 1_000;
+pub const PORTS_PER_NODE: u16 = 1_000;
 /// The lowest base port. Node ports lie above those of system services and below the ephemeral range.
 const BASE_PORT_MIN: u16 = 3 * PORTS_PER_NODE;
 const BASE_PORT_MAX: u16 = 31 * PORTS_PER_NODE;
@@ -23,8 +23,8 @@ const TEMPLATE_SHIFT: u16 = 2;
 const TCP_OFFSETS: [u16; 16] = [24, 25, 53, 80, 90, 91, 110, 143, 190, 389, 443, 465, 587, 636, 993, 995];
 
 /// A base port with the ports of `nodes` nodes, held until dropped.
-pub(super) struct Ports {
-    pub(super) base: u16,
+pub struct Ports {
+    pub base: u16,
     _guards: Vec<UdpSocket>,
 }
 
@@ -33,7 +33,7 @@ impl Ports {
     ///
     /// # Panics
     /// On a timeout.
-    pub(super) fn reserve(nodes: u16) -> Self {
+    pub fn reserve(nodes: u16) -> Self {
         Self::reserve_shifted(nodes, 0)
     }
 
@@ -44,7 +44,7 @@ impl Ports {
     }
 
     fn reserve_shifted(nodes: u16, shift: u16) -> Self {
-        let deadline = Instant::now() + WAIT_TIMEOUT;
+        let deadline = Instant::now() + PORTS_TIMEOUT;
         loop {
             // The largest clusters only fit if they begin lower.
             let last = BASE_PORT_MAX - PORTS_PER_NODE * nodes;
@@ -60,7 +60,7 @@ impl Ports {
         }
     }
 
-    fn try_reserve(base: u16, nodes: u16, shift: u16) -> Option<Self> {
+    pub fn try_reserve(base: u16, nodes: u16, shift: u16) -> Option<Self> {
         let guard = |node: u16| {
             let address = |port: u16| ("127.0.0.1", base + PORTS_PER_NODE * node + port);
             let guard = UdpSocket::bind(address(GUARD_OFFSET)).ok()?;
@@ -76,17 +76,5 @@ impl Ports {
             base: base + shift,
             _guards: guards,
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn two_clusters_get_different_ports() {
-        let (one, other) = (Ports::reserve(3), Ports::reserve(3));
-        assert!(one.base.abs_diff(other.base) >= 3 * PORTS_PER_NODE);
-        assert!(Ports::try_reserve(one.base + PORTS_PER_NODE, 3, 0).is_none());
     }
 }

@@ -1,13 +1,10 @@
 //! The binaries that clusters run: `holdfast` and `holdfast-node`, in one directory. The binaries under test are next to the
 //! test's executable.
 //!
-//! Invariant: the binaries under test are never older than their sources. A full suite run builds them first. If they are missing
-//! or stale because only some crates were built, this module runs cargo to build them.
+//! Invariant: no test compiles anything. `make` builds the binaries before it runs the tests.
 
-use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::OnceLock;
 use std::time::SystemTime;
 
@@ -28,18 +25,23 @@ impl Programs {
         }
     }
 
-    /// Returns the binaries under test. Builds them first if necessary, once per process.
+    /// Returns the binaries under test. Prints a warning if one is older than its sources.
     ///
     /// # Panics
-    /// When the binaries cannot be built.
+    /// When the binaries are missing.
     #[must_use]
     pub fn under_test() -> &'static Self {
         static PROGRAMS: OnceLock<Programs> = OnceLock::new();
         PROGRAMS.get_or_init(|| {
-            let dir = profile_dir();
-            let programs = Self::in_dir(&dir);
-            if !is_fresh(&programs.tool) || !is_fresh(&programs.node) {
-                build(&dir);
+            let programs = Self::in_dir(&profile_dir());
+            for program in [&programs.tool, &programs.node] {
+                assert!(program.exists(), "{} is missing: run `make build`", program.display());
+                if !is_fresh(program) {
+                    eprintln!(
+                        "warning: {} may be older than its sources: run `make build`",
+                        program.display()
+                    );
+                }
             }
             programs
         })
@@ -49,7 +51,7 @@ impl Programs {
 /// Returns the directory of the binaries under test.
 ///
 /// # Panics
-/// When the binaries are missing and cannot be built.
+/// When the binaries are missing.
 #[must_use]
 pub fn directory() -> PathBuf {
     let dir = Programs::under_test().tool.parent();
@@ -68,7 +70,7 @@ fn profile_dir() -> PathBuf {
 }
 
 /// Whether the program exists and is at least as new as each source file in cargo's dependency list beside it.
-fn is_fresh(program: &Path) -> bool {
+pub fn is_fresh(program: &Path) -> bool {
     let modified = |path: &Path| fs::metadata(path)?.modified();
     let (Ok(built), Ok(list)) = (modified(program), fs::read_to_string(program.with_extension("d"))) else {
         return false;
@@ -82,59 +84,4 @@ fn is_fresh(program: &Path) -> bool {
     sources
         .split_whitespace()
         .all(|source| modified(Path::new(&source.replace('\0', " "))).is_ok_and(is_older))
-}
-
-fn build(dir: &Path) {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo"));
-    let mut build = Command::new(cargo);
-    build
-        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
-        .args([
-            "build",
-            "--quiet",
-            "--locked",
-            "--workspace",
-            "--bin",
-            "holdfast",
-            "--bin",
-            "holdfast-node",
-            "--target-dir",
-        ])
-        .arg(
-            dir.parent()
-                .expect("the profile's directory is in the target directory"),
-        );
-    let status = build.status().expect("cargo runs");
-    assert!(status.success(), "holdfast and holdfast-node cannot be built: {status}");
-}
-
-#[cfg(test)]
-mod tests {
-    use std::fs::File;
-    use std::time::Duration;
-
-    use super::*;
-
-    #[test]
-    fn program_is_stale_when_a_source_changes_or_is_deleted() {
-        let dir = tempfile::tempdir().unwrap();
-        let (program, source) = (dir.path().join("program"), dir.path().join("the source.rs"));
-        assert!(!is_fresh(&program));
-        fs::write(&source, "").unwrap();
-        fs::write(&program, "").unwrap();
-        assert!(!is_fresh(&program));
-        let name = source.display().to_string().replace(' ', "\\ ");
-        fs::write(dir.path().join("program.d"), format!("{}: {name}\n", program.display())).unwrap();
-        assert!(is_fresh(&program));
-        let later = SystemTime::now() + Duration::from_secs(5);
-        File::options()
-            .write(true)
-            .open(&source)
-            .unwrap()
-            .set_modified(later)
-            .unwrap();
-        assert!(!is_fresh(&program));
-        fs::remove_file(&source).unwrap();
-        assert!(!is_fresh(&program));
-    }
 }

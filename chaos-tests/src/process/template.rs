@@ -1,13 +1,15 @@
-//! Directories of stopped clusters that tests copy, so that a run of cargo-nextest bootstraps each shape only once.
+//! Directories of stopped clusters that tests copy, so that a test run bootstraps each shape only once.
 //!
 //! Invariants
 //! - A template belongs to one run, so it is never older than the programs, and its keys and certificates are new.
-//! - One process creates a template, under a file lock. The template is complete once its recovery key is written.
+//! - One test creates a template, under a file lock. The template is complete once its recovery key is written.
 
+use std::env;
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 
 use nix::fcntl::{Flock, FlockArg};
 
@@ -18,15 +20,23 @@ use super::programs::directory;
 const CLUSTER_DIR: &str = "cluster";
 const RECOVERY_KEY_FILE: &str = "recovery-key";
 
+/// Identifies the test run. cargo-nextest starts a process for each test, and gives all of them one id. Under `cargo test`, a run
+/// is one process. Programs that are not tests, such as `chaos`, have no id.
+static RUN_ID: LazyLock<Option<String>> = LazyLock::new(|| {
+    let is_test = env::current_exe().ok()?.parent()?.ends_with("deps");
+    let own_id = || format!("{}-{}", std::process::id(), jiff::Timestamp::now().as_millisecond());
+    is_test.then(|| env::var("NEXTEST_RUN_ID").unwrap_or_else(|_| own_id()))
+});
+
 /// A complete template.
 pub(super) struct Template {
     dir: PathBuf,
 }
 
 impl Template {
-    /// Returns this run's template of a shape, and creates it if necessary. Returns `None` outside of cargo-nextest.
+    /// Returns this run's template of a shape, and creates it if necessary. Returns `None` outside of tests.
     pub(super) fn of(shape: Shape) -> Option<Self> {
-        let run = std::env::var_os("NEXTEST_RUN_ID")?;
+        let run = RUN_ID.as_ref()?;
         let runs = directory().join("cluster-templates");
         let name = format!("{}-{}-{}-{}", shape.nodes, shape.shelves, shape.groups, shape.accounts);
         let dir = runs.join(run).join(name);

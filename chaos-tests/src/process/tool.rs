@@ -9,9 +9,10 @@ use std::time::Instant;
 use serde_json::Value;
 
 use super::client::retry_while_temporary;
-use super::cluster::{Cluster, wait_for};
+use super::cluster::Cluster;
 use super::limits::{EMPTY_QUEUE_POLLS, QUEUE_DRAIN_TIMEOUT, SLOW_POLL_INTERVAL};
 use super::programs::Programs;
+use super::wait::wait_for;
 
 /// Replicas of a group, if there are enough shelves.
 const VOTERS: usize = 3;
@@ -276,7 +277,7 @@ impl Cluster {
 }
 
 /// Judges a group in the status of a cluster of this many nodes.
-fn is_fully_replicated(group: &Value, nodes: usize) -> bool {
+pub fn is_fully_replicated(group: &Value, nodes: usize) -> bool {
     let replicas = group["replicas"].as_array().expect("a list");
     let count = |state: &str| replicas.iter().filter(|replica| replica["state"] == state).count();
     let voters = count("leader") + count("follower");
@@ -286,25 +287,4 @@ fn is_fully_replicated(group: &Value, nodes: usize) -> bool {
         voters == VOTERS && replicas.len() == VOTERS
     };
     has_all && group["leader"].is_string() && group["is_changing"] == false
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn only_the_directory_of_a_larger_cluster_has_more_replicas() {
-        let group = |number: u32, others: &[&str]| {
-            let states = ["leader", "follower", "follower"].iter().chain(others);
-            let replicas = Vec::from_iter(states.map(|state| json!({ "state": state })));
-            json!({ "group": number, "leader": "n1/shelf1", "is_changing": false, "replicas": replicas })
-        };
-        assert!(is_fully_replicated(&group(1, &[]), 6));
-        assert!(is_fully_replicated(&group(0, &["follower", "follower", "learner"]), 6));
-        assert!(!is_fully_replicated(&group(0, &["follower", "follower", "down"]), 6));
-        assert!(!is_fully_replicated(&group(1, &["learner"]), 6));
-        assert!(!is_fully_replicated(&group(0, &["learner"]), 3));
-    }
 }

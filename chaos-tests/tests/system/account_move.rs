@@ -2,7 +2,7 @@
 //! `account_move_restores.py` and `restore_campaign.py` have the scenarios on real processes.
 
 use chaos_tests::process;
-use chaos_tests::sim::account_moves::{self, Report, STATES};
+use chaos_tests::scenarios::simulation::simulate_moves;
 
 #[test]
 fn i02_account_moves_there_and_back_with_sessions_open() {
@@ -20,11 +20,6 @@ fn restores_to_before_during_and_after_a_move_have_the_account_once_and_whole() 
 }
 
 #[test]
-fn restores_to_every_second_of_a_move_have_the_account_once_and_whole() {
-    process::run_python_scenario("account_move_restores.py", &["all"]);
-}
-
-#[test]
 fn cluster_from_a_copied_or_damaged_archive_has_each_account_or_names_it() {
     process::run_python_scenario("restore_campaign.py", &["1", "1"]);
 }
@@ -32,25 +27,4 @@ fn cluster_from_a_copied_or_damaged_archive_has_each_account_or_names_it() {
 #[test]
 fn simulated_moves_survive_a_crash_in_every_state() {
     simulate_moves(&[1]);
-}
-
-#[test]
-fn simulated_moves_survive_with_other_seeds() {
-    simulate_moves(&[2, 3]);
-}
-
-fn simulate_moves(seeds: &[u64]) {
-    let mut total = Report::default();
-    for &seed in seeds {
-        total += account_moves::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
-    }
-    for state in STATES {
-        assert!(total.crashes.contains_key(&state), "no crash in {state:?}: {total:?}");
-    }
-    let has_partitions = total.faults.contains_key("partition");
-    let work_min = 25 * seeds.len();
-    assert!(
-        has_partitions && total.messages > work_min && total.reads > work_min,
-        "{total:?}"
-    );
 }

@@ -1,11 +1,7 @@
 //! Classes and `holdfast capacity` on a real cluster.
 
-use std::thread;
-use std::time::Instant;
-
 use chaos_tests::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
-use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::process::{Cluster, Shape, wait_for_ok};
 use serde_json::{Value, json};
 
 #[track_caller]
@@ -21,15 +17,10 @@ fn expect(cluster: &Cluster, line: &str, code: i32) {
 
 #[track_caller]
 fn wait_for_status(cluster: &Cluster, is_reached: impl Fn(&Value) -> bool) {
-    let started = Instant::now();
-    loop {
+    wait_for_ok("the status is as expected", || {
         let (status, _) = cluster.status();
-        if is_reached(&status) {
-            return;
-        }
-        assert!(started.elapsed() < WAIT_TIMEOUT, "{status}");
-        thread::sleep(SLOW_POLL_INTERVAL);
-    }
+        if is_reached(&status) { Ok(()) } else { Err(status) }
+    });
 }
 
 fn rows(list: &Value) -> impl Iterator<Item = &Value> {

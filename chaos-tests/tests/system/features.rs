@@ -34,11 +34,6 @@ fn incoming_reports_count_once_although_their_leader_is_killed() {
 }
 
 #[test]
-fn five_hundred_people_are_invited_and_answer_while_leaders_are_killed() {
-    run_python_scenario("invitations.py", &[]);
-}
-
-#[test]
 fn person_with_every_kind_of_item_is_renamed_secured_removed_and_replaced() {
     run_python_scenario("one_person.py", &[]);
 }

@@ -1,50 +1,12 @@
 //! The short, seeded runs against the IMAP model. `make imap-model` and `make jmap-model` run the long versions.
 
 use chaos_tests::imap_model::{Groups, InjectedBug, Protocols, Report, Rule, Simulator, real};
-
-fn run_seeds(seeds: std::ops::Range<u64>, groups: Groups, protocols: Protocols) -> Report {
-    let (simulator, mut total) = (Simulator::new(protocols), Report::default());
-    for seed in seeds {
-        match simulator.run(seed, groups, None) {
-            Ok(report) => total += report,
-            Err(violation) => panic!("seed {seed}: {violation}"),
-        }
-    }
-    total
-}
-
-fn assert_did_work(report: &Report, counter_names: &str) {
-    for what in counter_names.split(", ") {
-        assert!(report.counts.contains_key(what), "no {what} in {report}");
-    }
-}
-
-#[test]
-fn sessions_over_lagging_replicas_match_the_model() {
-    let report = run_seeds(1..61, Groups::Lagging, Protocols::Imap);
-    assert_did_work(
-        &report,
-        "SELECT, EXAMINE, CLOSE, UNSELECT, APPEND, FETCH, STORE, SEARCH, COPY, MOVE, EXPUNGE, NOOP, IDLE, STATUS, LIST, CREATE, \
-         DELETE, RENAME, IMAP4rev2, CONDSTORE, QRESYNC, MODIFIED, SELECT with a cache, BYE, NO for a fault, NO for a reason, crash, \
-         unanswered changes, overlapping commands",
-    );
-}
+use chaos_tests::scenarios::imap_model::{assert_did_work, run_seeds};
 
 #[test]
 fn sessions_over_real_replication_match_the_model() {
     let report = run_seeds(1..13, Groups::Replicated, Protocols::Imap);
     assert_did_work(&report, "crash, power cut, partition, bad network, must not lead");
-}
-
-#[test]
-fn jmap_beside_imap_over_lagging_replicas_matches_the_model() {
-    let report = run_seeds(1..21, Groups::Lagging, Protocols::ImapAndJmap);
-    assert_did_work(
-        &report,
-        "Email/set, Email/import, Mailbox/set, created, updated, destroyed, ifInState, stateMismatch, JMAP refusals, \
-         JMAP snapshots, JMAP requests hit by a fault, hasMoreChanges, copies compared, queries compared, EMAILID, COPY, MOVE, \
-         EXPUNGE, DELETE, RENAME, crash",
-    );
 }
 
 #[test]

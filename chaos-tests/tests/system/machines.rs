@@ -12,7 +12,7 @@ use std::thread;
 
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::POLL_INTERVAL;
-use chaos_tests::process::{Cluster, Shape, directory};
+use chaos_tests::process::{Cluster, Shape, directory, wait_until};
 use cluster_config::{INVENTORY_FILE, Inventory};
 
 const USER: &str = "user1@demo.test";
@@ -240,11 +240,6 @@ fn eventually(cluster: &Cluster, line: &str, status: i32, expected_text: &str) {
         || check_output(&cluster.tool(&Vec::from_iter(line.split(' '))), status, expected_text),
     )
     .expect(line);
-}
-
-#[track_caller]
-fn wait_until(what: &str, condition: impl Fn() -> bool) {
-    retry_while_temporary(|()| true, || condition().then_some(()).ok_or(())).expect(what);
 }
 
 fn deliver(port: u16, number: u32) {

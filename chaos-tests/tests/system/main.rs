@@ -1,8 +1,8 @@
-//! Tests of real-process clusters, of failing disks below them, and of simulated clusters.
+//! Clusters of real processes, failing disks below them, and the slower simulations. Many of these tests need root, FUSE or other
+//! programs. `make test-system` runs them.
 
 mod account_move;
 mod any_second;
-mod backup;
 mod bounds;
 mod campaign;
 mod capacity;
@@ -10,7 +10,6 @@ mod demo;
 mod faults;
 mod features;
 mod foreign_clients;
-mod health;
 mod imap_model;
 mod large_message;
 mod ldap;
@@ -23,7 +22,6 @@ mod migration;
 mod monitoring;
 mod names;
 mod openings;
-mod pebble;
 mod problems;
 mod purge;
 mod queue;

@@ -13,11 +13,6 @@ fn i09_mailboxes_of_a_few_people_are_merged() {
 }
 
 #[test]
-fn i09_mailboxes_of_500_people_are_merged() {
-    run_python_scenario("migration.py", &["merge", "500"]);
-}
-
-#[test]
 fn i01_i02_people_migrate_from_dovecot_and_download_nothing_again() {
     run_python_scenario("migration.py", &["migration"]);
 }

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::limits::WAIT_TIMEOUT;
-use chaos_tests::process::{Cluster, Shape, directory};
+use chaos_tests::process::{Cluster, Shape, directory, wait_until};
 
 /// Every node has a replica of the only mail group.
 const SHAPE: Shape = Shape {
@@ -57,11 +57,6 @@ fn assert_right_answers(cluster: &Cluster, node: u16) {
     assert_eq!(numbers("SEARCH TEXT eedle", "* SEARCH"), with_needle, "n{node}");
     let by_subject = Vec::from_iter((1..=MESSAGES).rev());
     assert_eq!(numbers("SORT (SUBJECT) UTF-8 ALL", "* SORT"), by_subject, "n{node}");
-}
-
-fn wait_until(condition: &str, mut holds: impl FnMut() -> bool) {
-    let outcome = retry_while_temporary(|_: &()| true, || holds().then_some(()).ok_or(()));
-    assert!(outcome.is_ok(), "timed out: {condition}");
 }
 
 /// Runs `holdfast index status --wait`, which has no timeout of its own.

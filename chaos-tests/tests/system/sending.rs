@@ -1,25 +1,13 @@
 //! Outbound mail arrives although the sending node is killed. `chaos sending` covers the faults that take minutes.
 
 use chaos_tests::process::Shape;
+use chaos_tests::scenarios::sending::assert_repeats_only_in_flight_mail;
 use chaos_tests::sending::{self, Receiver, SenderFault};
 use nix::sys::signal::{Signal, kill};
 
 #[test]
 fn kill_before_remote_250_loses_nothing_and_repeats_only_in_flight_mail() {
     assert_repeats_only_in_flight_mail(&[SenderFault::KillBefore]);
-}
-
-#[test]
-fn kill_around_remote_250_loses_nothing_and_repeats_only_in_flight_mail() {
-    assert_repeats_only_in_flight_mail(&[SenderFault::KillBefore, SenderFault::KillAfter]);
-}
-
-fn assert_repeats_only_in_flight_mail(faults: &[SenderFault]) {
-    let report = sending::run(faults).unwrap();
-    assert!(
-        report.duplicated > 0,
-        "the first kill met no message in flight: {report}"
-    );
 }
 
 #[test]

@@ -318,18 +318,18 @@ impl Response {
 }
 
 /// The number that follows `name`.
-fn number_after(text: &str, name: &str) -> Option<u32> {
+pub fn number_after(text: &str, name: &str) -> Option<u32> {
     let (_, rest) = text.split_once(name)?;
     let digits = rest.split(|each: char| !each.is_ascii_digit()).next()?;
     digits.parse().ok()
 }
 
-fn exists(text: &str) -> Option<u32> {
+pub fn exists(text: &str) -> Option<u32> {
     text.strip_prefix("* ")?.strip_suffix(" EXISTS")?.parse().ok()
 }
 
 /// UIDVALIDITY and one UID of a response code.
-fn parse_uid_code(text: &str, name: &str) -> Option<Appended> {
+pub fn parse_uid_code(text: &str, name: &str) -> Option<Appended> {
     let (_, code) = text.split_once(name)?;
     let (code, _) = code.split_once(']')?;
     let (uid_validity, uid) = code.split_once(' ')?;
@@ -337,22 +337,4 @@ fn parse_uid_code(text: &str, name: &str) -> Option<Appended> {
         uid_validity: uid_validity.parse().ok()?,
         uid: uid.parse().ok()?,
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn numbers_are_found_in_responses() {
-        assert_eq!(number_after("* OK [UIDNEXT 7] next", "[UIDNEXT "), Some(7));
-        assert_eq!(exists("* 12 EXISTS"), Some(12));
-        assert_eq!(exists("* 12 EXPUNGE"), None);
-        let appended = Appended {
-            uid_validity: 3,
-            uid: 9,
-        };
-        assert_eq!(parse_uid_code("[APPENDUID 3 9] done", "[APPENDUID "), Some(appended));
-        assert_eq!(parse_uid_code("[APPENDUID 3 9:10] done", "[APPENDUID "), None);
-    }
 }

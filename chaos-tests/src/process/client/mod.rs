@@ -4,7 +4,8 @@
 //! Invariant: the clients distinguish a closed connection, a missing reply and a rejection. After the first two, the command may
 //! have taken effect.
 
-mod imap;
+#[doc(hidden)]
+pub mod imap;
 mod jmap;
 mod pop3;
 mod smtp;
@@ -120,7 +121,7 @@ impl LineConnection {
 }
 
 /// Dot-stuffs a message and appends the terminating line (RFC 5321 section 4.5.2).
-fn dot_stuff(message: &[u8]) -> Vec<u8> {
+pub fn dot_stuff(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len() + message.len() / 32 + 3);
     for line in message.split_inclusive(|byte| *byte == b'\n') {
         if line.starts_with(b".") {
@@ -130,35 +131,4 @@ fn dot_stuff(message: &[u8]) -> Vec<u8> {
     }
     out.extend_from_slice(b".\r\n");
     out
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn leading_dots_are_stuffed() {
-        assert_eq!(dot_stuff(b".\r\na.\r\n..b\r\n"), b"..\r\na.\r\n...b\r\n.\r\n");
-    }
-
-    #[test]
-    fn only_temporary_reply_codes_are_temporary() {
-        let refused = |text: &str| ClientError::Refused(text.to_owned()).is_temporary();
-        assert!(refused("451 4.3.0 later") && refused("NO [UNAVAILABLE] later") && refused("-ERR [IN-USE] other"));
-        assert!(!refused("550 5.1.1 nobody") && !refused("NO [CANNOT] never"));
-        assert!(!ClientError::Gone(String::new()).is_temporary());
-    }
-
-    #[test]
-    fn only_temporary_errors_are_retried() {
-        let mut attempts = 0;
-        let outcome = retry_while_temporary(ClientError::is_temporary, || {
-            attempts += 1;
-            match attempts {
-                1 => Err(ClientError::Refused("NO [UNAVAILABLE] later".to_owned())),
-                _ => Err::<(), _>(ClientError::Bye("* BYE".to_owned())),
-            }
-        });
-        assert_eq!((outcome, attempts), (Err(ClientError::Bye("* BYE".to_owned())), 2));
-    }
 }

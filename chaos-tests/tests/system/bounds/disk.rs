@@ -10,8 +10,8 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{POLL_INTERVAL, SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
-use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::{Cluster, Shape, wait_for_ok};
 
 use super::support::{BackgroundClient, RawImap};
 use crate::restore_point::restore_point;
@@ -98,16 +98,16 @@ impl Rig {
 
     /// Waits until the operator's tool says that a node's shelf is full.
     fn wait_until_full(&self, node: u16) {
-        let deadline = Instant::now() + WAIT_TIMEOUT;
-        loop {
+        wait_for_ok(&format!("n{node} is reported as full"), || {
             let (status, code) = self.cluster.status();
             let reason = &status["nodes"][usize::from(node) - 1]["shelves"][0]["reason"];
-            if reason.as_str().is_some_and(|reason| reason.starts_with("full: ")) && code != Some(0) {
-                return;
+            let is_full = reason.as_str().is_some_and(|reason| reason.starts_with("full: "));
+            if is_full && code != Some(0) {
+                Ok(())
+            } else {
+                Err(status)
             }
-            assert!(Instant::now() < deadline, "n{node} is not said to be full: {status:#}");
-            thread::sleep(SLOW_POLL_INTERVAL);
-        }
+        });
     }
 
     fn deliver(&self) -> Result<(), ClientError> {

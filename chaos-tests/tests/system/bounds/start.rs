@@ -4,11 +4,8 @@ use std::ffi::OsStr;
 use std::fs;
 use std::net::{TcpListener, UdpSocket};
 use std::path::Path;
-use std::thread;
-use std::time::Instant;
 
-use chaos_tests::process::limits::{SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
-use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::process::{Cluster, Shape, wait_for_ok};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 
 use super::support::BackgroundClient;
@@ -38,18 +35,15 @@ impl Rig {
 
     /// Waits until the operator's tool says that the third node's shelf cannot be used, and why.
     fn wait_until_shelf_is_unusable(&self, expected_reason: &str) {
-        let deadline = Instant::now() + WAIT_TIMEOUT;
-        loop {
+        wait_for_ok(&format!("the reason is {expected_reason:?}"), || {
             let shelf = self.cluster.wait_for_shelf(3, 1, &["link-down"]);
-            if shelf["reason"]
-                .as_str()
-                .is_some_and(|reason| reason.contains(expected_reason))
-            {
-                return;
+            let reason = shelf["reason"].as_str().unwrap_or_default();
+            if reason.contains(expected_reason) {
+                Ok(())
+            } else {
+                Err(shelf)
             }
-            assert!(Instant::now() < deadline, "{expected_reason:?} is not said: {shelf}");
-            thread::sleep(SLOW_POLL_INTERVAL);
-        }
+        });
     }
 
     /// Replaces one of the third node's files while `test` runs.

@@ -2,11 +2,10 @@
 //! whose shelves are on the faulty file system.
 
 mod files;
-mod link;
-mod machine;
+mod lost_syncs;
 mod moves;
 mod opening;
 mod power;
-mod rotten_piece;
 mod shelves;
+mod stale_mount;
 mod support;

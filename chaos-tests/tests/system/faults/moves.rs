@@ -5,11 +5,10 @@ use std::time::Instant;
 
 use chaos_tests::fault_fs::{Fault, LinkError, may_mount};
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{POLL_INTERVAL, SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
-use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::{Cluster, Shape, wait_for_ok};
+use chaos_tests::scenarios::serving::DeliveredMessages;
 use serde_json::{Value, json};
-
-use super::support::DeliveredMessages;
 
 const SEED: u64 = 1;
 const USER: &str = "user1@demo.test";
@@ -34,15 +33,10 @@ fn replica_count_on(cluster: &Cluster, shelf: &str) -> usize {
 }
 
 fn wait_for_replica_count(cluster: &Cluster, shelf: &str, condition: impl Fn(usize) -> bool) {
-    let started_at = Instant::now();
-    while !condition(replica_count_on(cluster, shelf)) {
-        assert!(
-            started_at.elapsed() < WAIT_TIMEOUT,
-            "{shelf} has {} copies",
-            replica_count_on(cluster, shelf)
-        );
-        thread::sleep(SLOW_POLL_INTERVAL);
-    }
+    wait_for_ok(&format!("{shelf} has the expected number of replicas"), || {
+        let count = replica_count_on(cluster, shelf);
+        if condition(count) { Ok(()) } else { Err(count) }
+    });
 }
 
 fn deliver(cluster: &Cluster, node: u16, number: u32) {
@@ -210,13 +204,5 @@ fn long_absent_replicas_are_rebuilt_on_the_nodes_other_shelf() {
 }
 
 fn wait_for_event(cluster: &Cluster, kind: &str) {
-    let started_at = Instant::now();
-    while !cluster
-        .events(&["--shelf", "n1/shelf1"])
-        .iter()
-        .any(|told| told == kind)
-    {
-        assert!(started_at.elapsed() < WAIT_TIMEOUT, "{kind} is not told");
-        thread::sleep(SLOW_POLL_INTERVAL);
-    }
+    cluster.wait_for_events(&["--shelf", "n1/shelf1"], &[kind]);
 }

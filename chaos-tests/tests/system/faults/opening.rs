@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 
 use chaos_tests::fault_fs::{Call, CallFault, Listing, Loss, TracedCall, may_mount};
 use chaos_tests::process::Cluster;
-
-use super::support::{DeliveredMessages, THREE_NODES};
+use chaos_tests::scenarios::serving::{DeliveredMessages, THREE_NODES};
 
 const SUITE_FAULT_COUNT: usize = 2;
 /// The bit of a record header that makes its length point past the end of the file.

@@ -1,13 +1,9 @@
 //! A power cut loses everything that was not synced, and nothing that was.
 
-use chaos_tests::campaign::{self, FaultKind};
 use chaos_tests::fault_fs::{Fault, Loss, LostData, may_mount};
 use serde_json::json;
 
 use super::support::Rig;
-
-const SEED: u64 = 1;
-const ROUNDS: u32 = 6;
 
 #[test]
 fn power_cut_loses_only_unsynced_data() {
@@ -93,21 +89,4 @@ fn power_cut_loses_falsely_synced_data() {
     rig.mount.lose_unsynced(Loss::Everything).expect("it can be lost");
     assert_eq!(rig.read_backing_file("log"), "first");
     assert_eq!(rig.read_backing_file("new"), "entity not found");
-}
-
-#[test]
-fn power_cuts_lose_and_duplicate_no_acknowledged_mail() {
-    if !may_mount() {
-        return;
-    }
-    let report = campaign::run_in_suite(SEED, ROUNDS, &[FaultKind::PowerCut]);
-    let counts = &report.counts;
-    report.assert_did_work(&[
-        counts.smtp,
-        counts.lmtp,
-        counts.appended,
-        counts.flagged,
-        counts.unanswered,
-    ]);
-    assert!(report.lost_data.blocks > 10, "next to nothing was lost: {report}");
 }

@@ -2,16 +2,12 @@
 //! without a restart of its node.
 
 use std::fs;
-use std::thread;
-use std::time::Instant;
 
 use chaos_tests::fault_fs::{Calls, Fault, FileKind, Files, LinkError, may_mount};
 use chaos_tests::process::client::Imap;
-use chaos_tests::process::limits::{SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
-use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::process::{Cluster, Shape, wait_until};
+use chaos_tests::scenarios::serving::{DeliveredMessages, THREE_NODES, assert_serves_with, replicas};
 use serde_json::Value;
-
-use super::support::{DeliveredMessages, THREE_NODES, assert_serves_with, replicas};
 
 const SEED: u64 = 1;
 const SINGLE_NODE: Shape = Shape {
@@ -62,21 +58,16 @@ impl Rig {
     /// Waits until every group has its leader on another node. A node whose disk hangs may not know that yet, because it must
     /// write to the disk before it follows another leader.
     fn wait_for_leaders_elsewhere(&self, node: u16) {
-        let (deadline, node_prefix) = (Instant::now() + WAIT_TIMEOUT, format!("n{node}/"));
+        let node_prefix = format!("n{node}/");
         let is_elsewhere = |group: &Value| {
             group["leader"]
                 .as_str()
                 .is_some_and(|leader| !leader.starts_with(&node_prefix))
         };
-        while !self.cluster.status().0["groups"]
-            .as_array()
-            .expect("a list")
-            .iter()
-            .all(is_elsewhere)
-        {
-            assert!(Instant::now() < deadline, "n{node} still leads");
-            thread::sleep(SLOW_POLL_INTERVAL);
-        }
+        wait_until(&format!("n{node} leads no group"), || {
+            let (status, _) = self.cluster.status();
+            status["groups"].as_array().expect("a list").iter().all(is_elsewhere)
+        });
     }
 
     /// Waits until the journal lists these events for a node's shelf, in this order.

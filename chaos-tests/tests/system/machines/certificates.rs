@@ -10,9 +10,10 @@ use std::sync::Arc;
 use std::thread;
 
 use chaos_tests::machines::check_host_support;
+use chaos_tests::pebble::Pebble;
 use chaos_tests::process::client::retry_while_temporary;
 use chaos_tests::process::limits::WAIT_TIMEOUT;
-use chaos_tests::process::{Cluster, PrivateNetwork, Shape};
+use chaos_tests::process::{Cluster, PrivateNetwork, Shape, wait_until};
 use cluster_config::tls;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -20,8 +21,7 @@ use parking_lot::Mutex;
 use rustls::pki_types::CertificateDer;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
 
-use super::{eventually, expect, join, wait_until};
-use crate::pebble::Pebble;
+use super::{eventually, expect, join};
 
 /// Set this environment variable to skip the test on a machine that cannot create namespaces.
 const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";

@@ -9,14 +9,14 @@ use std::process::Command;
 use std::sync::Arc;
 
 use chaos_tests::process::client::retry_while_temporary;
-use chaos_tests::process::{Cluster, Shape, directory};
+use chaos_tests::process::{Cluster, Shape, directory, wait_until};
 use cluster_config::tls::{self, CertificateFiles, Credentials};
 use cluster_config::{INVENTORY_FILE, Inventory};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use rustls::{ClientConfig, ClientConnection, HandshakeKind, RootCertStore, StreamOwned};
 
-use super::{check_output, deliver, eventually, expect, run_node_binary, wait_until};
+use super::{check_output, deliver, eventually, expect, run_node_binary};
 
 const RENEWED_KEY_FILE: &str = "renewed.key";
 const SHAPE: Shape = Shape {

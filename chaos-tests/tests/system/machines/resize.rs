@@ -7,10 +7,10 @@ use std::thread;
 
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::limits::POLL_INTERVAL;
-use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::process::{Cluster, Shape, wait_until};
 use serde_json::Value;
 
-use super::{USER, check_output, deliver, eventually, expect, join, wait_until};
+use super::{USER, check_output, deliver, eventually, expect, join};
 
 const NEW_USER: &str = "new@demo.test";
 

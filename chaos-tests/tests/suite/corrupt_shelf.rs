@@ -7,9 +7,8 @@ use std::time::Instant;
 
 use chaos_tests::process::limits::WAIT_TIMEOUT;
 use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::scenarios::serving::{DeliveredMessages, assert_serves, replicas};
 use shelf::{Batch, Column, Engine, KeyRange, RocksEngine, SharedPool, ShelfLabel};
-
-use super::support::{DeliveredMessages, assert_serves, replicas};
 
 const THREE_NODES: Shape = Shape {
     nodes: 3,

@@ -3,47 +3,24 @@
 
 use std::time::{Duration, Instant};
 
-use chaos_tests::campaign::{self, FaultKind};
+use chaos_tests::campaign::FaultKind;
 use chaos_tests::fault_fs::{Fault, Files, LinkError, may_mount};
 use chaos_tests::process::limits::WAIT_TIMEOUT;
 use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::scenarios::campaign::{SEED, run_campaign};
+use chaos_tests::scenarios::serving::{DeliveredMessages, replicas};
 
-use super::support::{DeliveredMessages, replicas};
-
-const SEED: u64 = 1;
 const ROUNDS: u32 = 4;
+
 const THREE_NODES: Shape = Shape {
     nodes: 3,
     shelves: 1,
     groups: 2,
     accounts: 2,
 };
+
 /// What `holdfast shelf explain` prints for a shelf whose link is at fault.
 const LINK_VERDICTS: [&str; 2] = ["verdict: transient link", "verdict: link down"];
-
-fn run_campaign(fault_kind: FaultKind, rounds: u32) {
-    if !may_mount() {
-        return;
-    }
-    let report = campaign::run_in_suite(SEED, rounds, &[fault_kind]);
-    let counts = &report.counts;
-    report.assert_did_work(&[counts.smtp, counts.lmtp, counts.appended, counts.flagged]);
-}
-
-#[test]
-fn shelf_link_cut_causes_no_loss_and_no_temporary_failures() {
-    run_campaign(FaultKind::LinkCut, ROUNDS);
-}
-
-#[test]
-fn i06_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
-    run_campaign(FaultKind::LyingLink, 2);
-}
-
-#[test]
-fn repeatedly_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
-    run_campaign(FaultKind::LyingLink, ROUNDS);
-}
 
 /// Makes a link faulty for `duration` in a running cluster. The shelf behind the link must be diagnosed correctly, keep its
 /// replicas, and lead again after it has been healthy for a while. Every message must be readable at every node throughout.
@@ -85,12 +62,26 @@ fn assert_survives_bad_link(fault: Fault, duration: Duration) {
     assert!(!events.iter().any(|kind| kind == "shelf-damaged"), "{events:?}");
 }
 
+/// Short form: `campaign::cut_link_and_full_shelf_lose_and_duplicate_no_acknowledged_mail`.
+#[test]
+fn shelf_link_cut_causes_no_loss_and_no_temporary_failures() {
+    run_campaign(FaultKind::LinkCut, ROUNDS);
+}
+
+/// Short form: `campaign::i06_corrupting_link_serves_no_bad_data_and_causes_no_rebuild`.
+#[test]
+fn repeatedly_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
+    run_campaign(FaultKind::LyingLink, ROUNDS);
+}
+
+/// Short form: `lying_links::damage_is_distinguished_from_a_faulty_link`.
 #[test]
 fn corrupting_link_is_not_diagnosed_as_disk_damage() {
     let (files, one_in) = (Files::All, 10);
     assert_survives_bad_link(Fault::FlippedReads { files, one_in }, Duration::from_secs(60));
 }
 
+/// Short form: `lying_links::verdicts_name_the_fault`.
 #[test]
 fn flapping_link_is_not_diagnosed_as_disk_damage() {
     let fault = Fault::Flapping {

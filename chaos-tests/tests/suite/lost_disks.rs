@@ -1,19 +1,11 @@
 //! Disks that are lost or seem to be, with or without their machine. Tests which cases recover automatically, and which need one
 //! command.
 
-use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::fs;
-use std::thread;
-use std::time::Instant;
 
-use chaos_tests::fault_fs::{Fault, Loss, may_mount};
-use chaos_tests::process::limits::{POLL_INTERVAL, SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
-use chaos_tests::process::{Cluster, Shape};
-use nix::sys::signal::{Signal, kill};
+use chaos_tests::process::{Cluster, Shape, wait_until};
+use chaos_tests::scenarios::serving::{assert_serves, tool};
 use serde_json::Value;
-
-use super::support::assert_serves;
 
 const TWO_SHELVES: Shape = Shape {
     nodes: 3,
@@ -68,14 +60,6 @@ fn restore(cluster: &mut Cluster, node: u16, new_shelves: &[&str]) {
     cluster.wait_until_up(node);
 }
 
-/// Runs the operator's tool, which must succeed exactly if `should_succeed`, and returns its output.
-fn tool(cluster: &Cluster, arguments: &[&str], should_succeed: bool) -> String {
-    let output = cluster.tool(arguments);
-    let output_text = String::from_utf8([output.stdout, output.stderr].concat()).expect("it speaks UTF-8");
-    assert_eq!(output.status.success(), should_succeed, "{arguments:?}: {output_text}");
-    output_text
-}
-
 /// Kills `node`, checks that `serving_node` serves, and restarts `node`. This shows that the other nodes have all data.
 fn assert_serves_without(node: u16, serving_node: u16, cluster: &mut Cluster, delivered: &mut u32) {
     cluster.kill(node);
@@ -96,10 +80,7 @@ fn i04_one_command_restores_a_node_without_system_disk_and_one_shelf() {
     assert!(!replicas_before.is_empty());
 
     // After a clean stop, the surviving shelf is known to be complete and continues unchanged.
-    kill(cluster.pid(2), Signal::SIGTERM).expect("it runs");
-    while cluster.is_running(2) {
-        thread::sleep(POLL_INTERVAL);
-    }
+    cluster.stop_node(2);
     assert_serves(&cluster, 1, &mut delivered);
     lose_and_restore(&mut cluster);
     let replicas_after = surviving_replicas(&cluster);
@@ -235,11 +216,9 @@ fn group_recover_restores_service_after_losing_two_of_three_nodes() {
             .lines()
             .any(|line| line.starts_with("-\t") && line.contains("\tnode-silent\t"))
     };
-    let deadline = Instant::now() + WAIT_TIMEOUT;
-    while !is_reported(&tool(&cluster, &["events"], true)) {
-        assert!(Instant::now() < deadline, "nobody tells that two nodes are silent");
-        thread::sleep(SLOW_POLL_INTERVAL);
-    }
+    wait_until("the silent nodes are reported", || {
+        is_reported(&tool(&cluster, &["events"], true))
+    });
 
     let recovered = tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     assert_eq!(recovered.lines().next(), Some(system_group_line));
@@ -333,62 +312,6 @@ fn single_shelf_without_acknowledgement_record_serves_its_data() {
     cluster.start_node(1);
     cluster.wait_until_up(1);
     cluster.wait_for_leaders();
-    assert_serves(&cluster, 1, &mut delivered);
-    tool(&cluster, &["check"], true);
-}
-
-/// Returns the high-water marks that a node's system disk holds for its shelves, by file name.
-fn high_water_marks(cluster: &Cluster, node: u16) -> BTreeMap<OsString, Vec<u8>> {
-    let marks = fs::read_dir(cluster.node_dir(node).join("marks")).expect("it keeps marks");
-    let marks = marks.map(|mark| mark.expect("listed"));
-    marks
-        .filter_map(|mark| Some((mark.file_name(), fs::read(mark.path()).ok()?)))
-        .collect()
-}
-
-#[test]
-fn node_serves_remaining_data_after_all_disks_lose_synced_writes() {
-    if !may_mount() {
-        return;
-    }
-    let shape = Shape {
-        nodes: 1,
-        shelves: 3,
-        ..TWO_SHELVES
-    };
-    let mut cluster = Cluster::start_on_mounts(shape, 7);
-    let mut delivered = 0;
-    (0..3).for_each(|_| assert_serves(&cluster, 1, &mut delivered));
-    let sync_faults: Vec<_> = (1..=3)
-        .map(|shelf| cluster.shelf(1, shelf).inject(Fault::LyingSyncs))
-        .collect();
-    // Wait until each disk has recorded its high-water mark on another disk twice: the first mark may reflect an earlier state.
-    let mut acknowledged = delivered;
-    let (mut last, mut changes) = (high_water_marks(&cluster, 1), BTreeMap::new());
-    while changes.len() < 3 || changes.values().any(|times| *times < 2) {
-        assert_serves(&cluster, 1, &mut acknowledged);
-        let current_marks = high_water_marks(&cluster, 1);
-        for (name, _) in current_marks
-            .iter()
-            .filter(|(name, bytes)| last.get(*name) != Some(bytes))
-        {
-            *changes.entry(name.clone()).or_insert(0) += 1;
-        }
-        last = current_marks;
-    }
-    cluster.cut_power(&[1], Loss::Everything);
-    for (shelf, lie) in (1..).zip(sync_faults) {
-        cluster.shelf(1, shelf).end(lie);
-    }
-    cluster.start_node(1);
-    cluster.wait_until_up(1);
-
-    let report = tool(&cluster, &["group", "recover"], false);
-    assert!(report.contains("batches only, and had acknowledged"), "{report}");
-    tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
-    cluster.wait_for_leaders();
-    assert_serves(&cluster, 1, &mut delivered);
-    cluster.wait_until_fully_replicated();
     assert_serves(&cluster, 1, &mut delivered);
     tool(&cluster, &["check"], true);
 }

@@ -7,14 +7,14 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 /// The files of one `pebble`.
-pub(crate) struct Pebble {
+pub struct Pebble {
     dir: TempDir,
     address: &'static str,
 }
 
 impl Pebble {
     /// Configures `pebble` to listen at `address` and to validate challenges on port 80.
-    pub(crate) fn new(address: &'static str) -> Self {
+    pub fn new(address: &'static str) -> Self {
         let dir = tempfile::tempdir().expect("a directory");
         let pebble = Self { dir, address };
         let certificate = rcgen::generate_simple_self_signed([address.to_owned()]).expect("a certificate");
@@ -36,7 +36,7 @@ impl Pebble {
     }
 
     /// Makes `pebble` require an external account binding. Returns the lines for `[acme]`.
-    pub(crate) fn require_account_binding(&self) -> String {
+    pub fn require_account_binding(&self) -> String {
         const KEY: &str = "_3Rlc3Qga2V5IG9mIHRoZSBhY2NvdW50IGJpbmRpbmc";
         let (file, key_file) = (self.file("config.json"), self.file("eab.key"));
         let mut config: Value = serde_json::from_slice(&fs::read(&file).expect("it is there")).expect("JSON");
@@ -48,13 +48,13 @@ impl Pebble {
     }
 
     /// Returns shell commands that exec `pebble`, without its artificial delays and random rejections of valid requests.
-    pub(crate) fn run(&self) -> String {
+    pub fn run(&self) -> String {
         let [config, log] = ["config.json", "log"].map(|name| self.file(name).display().to_string());
         format!("PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 exec pebble -config '{config}' </dev/null >'{log}' 2>&1")
     }
 
     /// Returns commands that wait until `pebble` listens, and write its issuing root to [`Self::issuer`].
-    pub(crate) fn fetch_issuer(&self) -> String {
+    pub fn fetch_issuer(&self) -> String {
         let (address, root, issuer) = (self.address, self.root(), self.issuer());
         format!(
             "curl -sSf --noproxy '*' --retry 60 --retry-delay 1 --retry-connrefused --cacert '{}' -o '{}' https://{address}:15000/roots/0",
@@ -64,22 +64,22 @@ impl Pebble {
     }
 
     /// The URL of the ACME directory.
-    pub(crate) fn directory(&self) -> String {
+    pub fn directory(&self) -> String {
         format!("https://{}:14000/dir", self.address)
     }
 
     /// The trust anchor for the ACME directory URL.
-    pub(crate) fn root(&self) -> PathBuf {
+    pub fn root(&self) -> PathBuf {
         self.file("root.pem")
     }
 
     /// The trust anchor for the certificates that `pebble` issues.
-    pub(crate) fn issuer(&self) -> PathBuf {
+    pub fn issuer(&self) -> PathBuf {
         self.file("issuer.pem")
     }
 
     /// The number of certificates that `pebble` has issued.
-    pub(crate) fn issued_count(&self) -> usize {
+    pub fn issued_count(&self) -> usize {
         let log = fs::read_to_string(self.file("log")).expect("it has run");
         log.matches("Issued certificate serial").count()
     }

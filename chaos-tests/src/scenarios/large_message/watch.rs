@@ -9,10 +9,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use chaos_tests::process::Cluster;
-use chaos_tests::process::limits::WAIT_TIMEOUT;
 use nix::unistd::Pid;
 use parking_lot::{Mutex, MutexGuard};
+
+use crate::process::{Cluster, wait_for};
 
 /// Interval between memory samples.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
@@ -130,7 +130,7 @@ impl Watch {
     /// no slow disk, also asserts that no leader moved.
     pub(crate) fn assert_heartbeats_were_on_time(&self, cluster: &Cluster, leaders: &[(u64, Option<String>)]) {
         for node in cluster.nodes() {
-            let metrics = wait_for_metrics(cluster.port(node, 91));
+            let metrics = wait_for("the node serves its metrics", || metrics(cluster.port(node, 91)));
             let silence = max_metric_value(&metrics, SILENCE_METRIC, "quantile=\"0.95\"");
             assert!(silence > 0.0, "n{node} does not tell how long the others were silent");
             assert!(
@@ -268,17 +268,6 @@ fn max_metric_value(metrics: &str, name: &str, label: &str) -> f64 {
         .filter(|line| line.starts_with(name) && line.contains(label));
     let values = lines.filter_map(|line| line.rsplit_once(' ')?.1.parse::<f64>().ok());
     values.fold(0.0, f64::max)
-}
-
-/// Waits for the metrics of a node that may be busy.
-fn wait_for_metrics(port: u16) -> String {
-    let deadline = Instant::now() + WAIT_TIMEOUT;
-    loop {
-        if let Some(metrics) = metrics(port) {
-            return metrics;
-        }
-        assert!(Instant::now() < deadline, "no metrics on port {port}");
-    }
 }
 
 fn metrics(port: u16) -> Option<String> {

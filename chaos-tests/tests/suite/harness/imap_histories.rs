@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use super::Rule;
-use super::command::{Change, Command, Content, Flags, Items, Set};
-use super::connection::Connection;
-use super::history::History;
+use chaos_tests::imap_model::Rule;
+use chaos_tests::imap_model::command::{Change, Command, Content, Flags, Items, Set};
+use chaos_tests::imap_model::connection::Connection;
+use chaos_tests::imap_model::history::History;
 
 /// Three clients that have selected an INBOX with two messages.
 struct Script {
