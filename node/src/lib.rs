@@ -9,7 +9,9 @@ mod config_watch;
 mod disk_watch;
 mod every_limit;
 pub mod limits;
-mod listener;
+// Public only for the tests in `tests/system`.
+#[doc(hidden)]
+pub mod listener;
 mod metrics;
 mod move_gauges;
 mod ready_check;

@@ -66,18 +66,6 @@ fn certificate_chain_parses_in_every_form_and_other_files_fail() {
         let error = read(chain.as_bytes(), key.as_bytes()).unwrap_err().to_string();
         assert!(error.contains(cause), "{cause}: {error}");
     }
-    let export = "pkcs12 -export -in admin.pem -inkey admin.key -passout pass:x".split(' ');
-    let mut openssl = Command::new("openssl");
-    let bundle = openssl
-        .current_dir(site.path("admin"))
-        .args(export)
-        .output()
-        .unwrap()
-        .stdout;
-    for chain in [leaf.as_bytes(), &bundle] {
-        let error = read(chain, &bundle).unwrap_err().to_string();
-        assert!(error.contains("PKCS #12"), "{error}");
-    }
 }
 
 #[test]

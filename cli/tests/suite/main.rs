@@ -3,6 +3,7 @@
 mod account_events;
 mod account_import;
 mod account_move;
+mod archive_fixture;
 mod archives;
 mod bootstrap;
 mod calendars;
@@ -13,6 +14,7 @@ mod errors;
 mod index;
 mod input;
 mod mailing_lists;
+mod manual;
 mod messages;
 mod node_restore;
 mod node_rules;

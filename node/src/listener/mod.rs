@@ -28,9 +28,8 @@ use rustls::ServerConfig;
 use tokio_util::task::TaskTracker;
 
 use self::bind::BoundPort;
-use self::mail::MailPorts;
-pub(crate) use self::service::MailServers;
-use self::service::MailService;
+pub use self::mail::MailPorts;
+pub use self::service::{MailServers, MailService};
 use self::web::WebPorts;
 use crate::limits::METRICS_CONNECTIONS_MAX;
 use crate::metrics::Metrics;
@@ -38,10 +37,10 @@ use crate::status::NodeStatus;
 
 /// The TLS configuration for mail clients.
 #[derive(Clone)]
-pub(crate) struct MailTls(Arc<ServerConfig>);
+pub struct MailTls(Arc<ServerConfig>);
 
 impl MailTls {
-    pub(crate) fn new(config: ServerConfig) -> Self {
+    pub fn new(config: ServerConfig) -> Self {
         Self(Arc::new(config))
     }
 }

@@ -23,7 +23,7 @@ enum Protocol {
 
 /// The protocol of one port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct MailService {
+pub struct MailService {
     protocol: Protocol,
     /// Whether the port uses implicit TLS.
     pub(crate) is_implicit_tls: bool,
@@ -31,7 +31,7 @@ pub(crate) struct MailService {
 
 impl MailService {
     /// LMTP, as served on a Unix socket.
-    pub(crate) const LMTP: Self = Self::plaintext(Protocol::Smtp(Profile::Lmtp));
+    pub const LMTP: Self = Self::plaintext(Protocol::Smtp(Profile::Lmtp));
 
     const fn plaintext(protocol: Protocol) -> Self {
         let is_secure = false;
@@ -50,7 +50,7 @@ impl MailService {
     }
 
     /// Returns the service of a mail listener, or `None` for other listeners.
-    pub(crate) fn for_listener(listener: Listener) -> Option<Self> {
+    pub fn for_listener(listener: Listener) -> Option<Self> {
         Some(match listener {
             Listener::Smtp => Self::plaintext(Protocol::Smtp(Profile::Smtp)),
             Listener::Lmtp => Self::LMTP,
@@ -113,11 +113,11 @@ impl MailService {
 }
 
 /// The context of each mail protocol.
-pub(crate) struct MailServers {
-    pub(crate) imap: Arc<ImapContext>,
-    pub(crate) pop3: Arc<Pop3Context>,
-    pub(crate) managesieve: Arc<ManageSieveContext>,
+pub struct MailServers {
+    pub imap: Arc<ImapContext>,
+    pub pop3: Arc<Pop3Context>,
+    pub managesieve: Arc<ManageSieveContext>,
     /// `None` without the table `[ldap]`. The node then has no LDAP listener.
-    pub(crate) ldap: Option<Arc<LdapContext>>,
-    pub(crate) smtp: Arc<SmtpContext>,
+    pub ldap: Option<Arc<LdapContext>>,
+    pub smtp: Arc<SmtpContext>,
 }

@@ -14,9 +14,6 @@ use node::limits::{SHUTDOWN_TIMEOUT, descriptors_needed};
 
 /// The directory in which the unit expects the programs, in these tests.
 const BINDIR: &str = "/usr/local/bin";
-/// The highest exposure, out of 10, that `systemd-analyze security` may report; it rates below 2 as OK. A node needs the network
-/// and a low port.
-const EXPOSURE_MAX: f64 = 1.9;
 
 fn packaging() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("packaging")
@@ -126,37 +123,7 @@ fn unit_user_and_directories_match_those_created() {
     assert!(files.contains(&format!("d {shelves} ")), "{files}");
 }
 
-#[test]
-fn systemd_accepts_the_unit_and_rates_it_sandboxed() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let path = dir.path().join("holdfast-node@n1.service");
-    // The verification also checks that the programs exist.
-    let node_binary = Path::new(env!("CARGO_BIN_EXE_holdfast-node"));
-    let bindir = node_binary.parent().expect("it is in a directory");
-    let docs = dir.path().join("README.md");
-    fs::write(&docs, "").expect("writes");
-    let text = unit_text()
-        .replace(BINDIR, &bindir.display().to_string())
-        .replace("/usr/local/share/doc/holdfast", &dir.path().display().to_string());
-    fs::write(&path, text).expect("writes");
-    let analyze = |arguments: &[&str]| {
-        let mut analyze = Command::new("systemd-analyze");
-        let output = analyze.args(arguments).arg(&path).output();
-        let output = output.expect("systemd-analyze is there, as .ci/packages wants it");
-        let both = [output.stdout, output.stderr].concat();
-        (output.status.success(), String::from_utf8_lossy(&both).into_owned())
-    };
-    let (is_valid, report) = analyze(&["verify", "--man=no"]);
-    let our_lines: Vec<&str> = report.lines().filter(|line| line.contains("holdfast")).collect();
-    assert!(is_valid && our_lines.is_empty(), "{report}");
-    let (_, report) = analyze(&["security", "--offline=yes", "--no-pager"]);
-    let (_, exposure) = report.rsplit_once("Overall exposure level for ").expect("a last line");
-    let number = exposure.split_whitespace().nth(1).expect("a number");
-    let number: f64 = number.parse().unwrap_or_else(|_| panic!("{exposure}"));
-    assert!(number <= EXPOSURE_MAX, "{report}");
-}
-
-/// `Type=notify` requires this. `chaos-tests/tests/suite/manual_setup.rs` tests the notification of a node that serves.
+/// `Type=notify` requires this. `chaos-tests/src/scenarios/manual_setup.rs` tests the notification of a node that serves.
 #[test]
 fn failed_start_does_not_notify_ready() {
     assert_eq!(single_value("Type"), "notify");

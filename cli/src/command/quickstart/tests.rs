@@ -1,4 +1,4 @@
-//! Tests of the checks, the plan and the cluster file. `chaos-tests/tests/suite/quickstart.rs` runs the steps.
+//! Tests of the checks, the plan and the cluster file. `chaos-tests/tests/system/quickstart.rs` runs the steps.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;

@@ -1,5 +1,4 @@
 //! Tests of the crate through `classify`.
 
 mod any_bytes;
-mod corpus;
 mod examples;

@@ -3,7 +3,6 @@
 mod any_calendar;
 mod costs;
 mod files;
-mod peers;
 mod queries;
 mod random;
 mod recurrence;

@@ -7,6 +7,4 @@ mod entries;
 mod fold;
 mod posix;
 mod site;
-mod slapd;
-mod slapd_data;
 mod updates;

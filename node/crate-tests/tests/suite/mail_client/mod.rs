@@ -1,7 +1,6 @@
-//! Tests the clients against transcripts, mutated transcripts and Dovecot.
+//! Tests the clients against transcripts and mutated transcripts.
 
 mod any_server;
-mod dovecot;
 mod folders;
 mod login;
 mod messages;

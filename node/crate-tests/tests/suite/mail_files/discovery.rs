@@ -3,11 +3,11 @@
 use std::ffi::OsStr;
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::{lchown, symlink};
+use std::os::unix::fs::symlink;
 
 use mail_files::{Content, Folder, FolderReader, FolderWriter, OpenError, ReadOptions};
 use nix::sys::stat::Mode;
-use nix::unistd::{geteuid, mkfifo};
+use nix::unistd::mkfifo;
 
 use crate::mail_files::harness::{Contents, Directory, SEPARATOR, names, open, subscriptions};
 
@@ -101,18 +101,6 @@ fn directory_that_becomes_a_link_after_the_search_is_not_read() {
         fs::rename(directory.path(replaced), directory.path("moved")).unwrap();
         symlink(directory.path(replaced.replace("ann", "bob")), directory.path(replaced)).unwrap();
         assert!(store.folders[0].read().is_err());
-    }
-}
-
-#[test]
-fn given_path_may_not_be_a_users_link_to_another_users_mail() {
-    let directory = Directory::new();
-    directory.write("bob/cur/1", "");
-    symlink("bob", directory.path("Maildir")).unwrap();
-    assert_eq!(names(&open(&directory.path("Maildir"))), ["INBOX"]);
-    // Only root can make a link that belongs to someone else.
-    if geteuid().is_root() && lchown(directory.path("Maildir"), Some(1), None).is_ok() {
-        assert!(mail_files::open(&directory.path("Maildir/"), &ReadOptions::default()).is_err());
     }
 }
 

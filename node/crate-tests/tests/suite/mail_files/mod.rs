@@ -1,15 +1,14 @@
-//! Tests the readers and writers of mailbox files, with files that the tests make and files that other servers wrote.
+//! Tests the readers and writers of mailbox files, with files that the tests make.
 
 mod acl;
 mod compression;
 mod convert;
 mod discovery;
 mod export;
+mod exported;
 mod fuzzing;
 mod harness;
 mod maildir;
 mod mbox;
 mod mbox_language;
-mod other_programs;
-mod samples;
 mod uw;

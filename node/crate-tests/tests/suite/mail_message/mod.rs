@@ -3,6 +3,7 @@
 mod bounds;
 mod imap_forms;
 mod odd_messages;
+mod other_parser;
 mod properties;
 mod real_messages;
 mod stored_row;

@@ -1,10 +1,9 @@
-//! Tests the interpreter against the rules of the RFCs, generated scripts and Dovecot.
+//! Tests the interpreter against the rules of the RFCs, and with generated scripts.
 
 mod actions;
 mod any_script;
 mod body;
 mod conditions;
-mod dovecot;
 mod edit_header;
 mod generator;
 mod grammar;
@@ -13,7 +12,6 @@ mod isolation;
 mod limits;
 mod notify;
 mod octets;
-mod part_generator;
 mod parts;
 mod programs;
 mod properties;

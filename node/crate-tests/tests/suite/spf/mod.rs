@@ -1,6 +1,5 @@
-//! Tests SPF against the grammar and rules of RFC 7208, and against another implementation.
+//! Tests SPF against the grammar and rules of RFC 7208.
 
 mod evaluation;
 mod grammar;
-mod pyspf;
 mod zone;

@@ -1,8 +1,10 @@
-//! Real messages from `shared/corpus`, if it stands beside the workspace. The files have only numbers as names, so their kinds
-//! are taken from their fields.
+//! Classifies real messages. The files have only numbers as names, so their kinds are taken from their fields.
+
+#[path = "../suite/bounce_reader/any_bytes.rs"]
+mod any_bytes;
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use bounce_reader::Bounce;
 
@@ -10,11 +12,7 @@ use crate::bounce_reader::any_bytes::checked;
 
 /// The path, the text in lower case and the verdict of each message.
 fn classified(folder: &str) -> Vec<(PathBuf, String, Bounce)> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
-    let paths = fs::read_dir(root.join(folder))
-        .into_iter()
-        .flatten()
-        .map(|entry| entry.unwrap().path());
+    let paths = test_data::message_files(&format!("corpus/{folder}")).into_iter();
     Vec::from_iter(paths.map(|path| {
         let bytes = fs::read(&path).unwrap();
         (

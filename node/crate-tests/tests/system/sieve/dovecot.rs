@@ -1,9 +1,7 @@
 //! Compares the actions of generated scripts with those that Dovecot's `sieve-test` reports.
 //!
-//! The messages are generated, or come from `shared/corpus` if it stands beside the workspace. With
-//! `HOLDFAST_SIEVE_CORPUS=all` the test takes every message of the corpus, and `HOLDFAST_SIEVE_SEEDS` sets the number of generated ones.
-//!
-//! These differences are known, and the test avoids them. `dovecot_exceptions.txt` lists the messages that show them.
+//! These differences are known, and the test avoids them. `corpus/sieve/dovecot_exceptions.txt` lists
+//! the messages that show them.
 //!
 //! | case | here | Dovecot 2.3 |
 //! |---|---|---|
@@ -30,13 +28,11 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
-use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use mail_message::StructureReader;
-use sieve::{ActionKind, Content, Message, Outcome};
+use sieve::{ActionKind, Outcome};
 
-use crate::sieve::any_script::MESSAGE;
 use crate::sieve::generator::Generator;
 use crate::sieve::harness::Delivery;
 use crate::sieve::part_generator::record;
@@ -47,13 +43,10 @@ const REQUIRE: &str = r#"require ["body", "comparator-i;ascii-numeric", "copy", 
     "index", "regex", "relational", "subaddress", "vacation", "variables",
     "editheader", "enotify", "environment", "extracttext", "foreverypart", "mime"];"#;
 
-/// Messages of the corpus that a kind of test leaves out: the test, a directory, and numbers.
-const EXCEPTIONS: &str = include_str!("dovecot_exceptions.txt");
-
-struct Dovecot(tempfile::TempDir);
+pub(crate) struct Dovecot(tempfile::TempDir);
 
 impl Dovecot {
-    fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().display();
         let mut config =
@@ -204,32 +197,8 @@ fn probes(generator: &mut Generator, message: &[u8], left_out: &[&str]) -> Vec<S
     probes
 }
 
-/// The kinds of test that are known to differ on a message of the corpus.
-fn exceptions(path: &Path, message: &[u8]) -> Vec<&'static str> {
-    let [number, dir] = [path, path.parent().unwrap()].map(|path| path.file_stem().unwrap().to_str().unwrap());
-    let rows = EXCEPTIONS.lines().filter_map(|line| line.split_once(" | "));
-    let rows = rows.filter(|(_, names)| names.split(' ').next() == Some(dir) && names.contains(number));
-    let mut kinds = Vec::from_iter(rows.map(|(kind, _)| kind));
-    let content = Content::from_bytes(message);
-    let message = Message::new(b"", &content);
-    let mut lists = ["From", "To", "Cc", "Sender", "Reply-To"]
-        .into_iter()
-        .flat_map(|name| message.values(name));
-    kinds.extend(lists.any(|list| !list.contains('@')).then_some("address "));
-    let has_text_after_type = |value: &str| value.split(';').next().is_some_and(|start| start.trim().contains(' '));
-    kinds.extend(
-        message
-            .values("Content-Type")
-            .any(has_text_after_type)
-            .then_some(":mime"),
-    );
-    // `sieve-test` lists a notification before it decides whether to send it.
-    kinds.extend(message.values("Auto-Submitted").next().map(|_| "notify "));
-    kinds
-}
-
 /// Returns the tests whose results differ, or else the actions that differ.
-fn differences(dovecot: &Dovecot, seed: u64, message: &[u8], left_out: &[&str]) -> Vec<String> {
+pub(crate) fn differences(dovecot: &Dovecot, seed: u64, message: &[u8], left_out: &[&str]) -> Vec<String> {
     let mut generator = Generator::new(seed, message);
     let mut tests = Vec::from_iter((0..GROUPS * GROUP_TESTS).map(|_| generator.test(1)));
     // Replaced in place, so that an exception does not change the other tests.
@@ -263,81 +232,4 @@ fn differences(dovecot: &Dovecot, seed: u64, message: &[u8], left_out: &[&str]) 
         lines.push(format!("here {ours:?}, there {theirs:?}"));
     }
     lines
-}
-
-fn generated_message(seed: u64) -> String {
-    let mut generator = Generator::new(seed, b"");
-    let mut message = String::new();
-    for _ in 0..generator.below(6) {
-        message += generator.pick(concat!(
-            "Cc: a+b@c.example, \"D, E\" <d@e.com>|Sender: <list-owner@lists.example> (list)|X-Score: 3|X-Score: none|",
-            "Reply-To: =?utf-8?b?w4RubmU=?= <anne@x.org>|Subject:   two  spaces\t|",
-            "Subject: =?utf-8?q?one_?= =?utf-8?q?word?=|to: UPPER@CASE.COM,\r\n next@line.com|Subject: folded\r\n\twith a tab|Reply-To: \"b c\"@b.test|Sender: @b.test|",
-            "Received: by x.test; 31 Dec 1999 23:59 GMT|Received: by y.test; Tue, 29 Feb 2000 00:00:01 +1300 (NZDT)"
-        ));
-        message += "\r\n";
-    }
-    let fixed = MESSAGE.replace("Cc: nobody:;\r\n", "");
-    match seed % 4 {
-        0 => message + &fixed,
-        kind => message + fixed.split("Content-Type").next().unwrap() + &generator.entity(3, kind > 1) + "\r\n",
-    }
-}
-
-fn corpus() -> Vec<PathBuf> {
-    let entries = |dir: &Path| {
-        Vec::from_iter(
-            fs::read_dir(dir)
-                .into_iter()
-                .flatten()
-                .map(|entry| entry.unwrap().path()),
-        )
-    };
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
-    let mut paths = Vec::from_iter(entries(&root).iter().flat_map(|dir| entries(dir)));
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "eml"));
-    paths.sort();
-    paths
-}
-
-/// Reads a message as a server gets it: with CR LF, and without the `From ` line of an mbox.
-fn read_message(path: &Path) -> Vec<u8> {
-    let bytes = fs::read(path).unwrap();
-    let lines = bytes.split_inclusive(|byte| *byte == b'\n');
-    let lines = lines.skip(usize::from(bytes.starts_with(b"From "))).map(|line| {
-        let line = line.strip_suffix(b"\n").unwrap_or(line);
-        [line.strip_suffix(b"\r").unwrap_or(line), b"\r\n"].concat()
-    });
-    lines.flatten().collect()
-}
-
-#[test]
-fn generated_messages_get_the_same_actions() {
-    let dovecot = Dovecot::new();
-    let seeds = std::env::var("HOLDFAST_SIEVE_SEEDS").map_or(60, |seeds| seeds.parse().unwrap());
-    let mut lines = Vec::new();
-    for seed in 0..seeds {
-        let found = differences(&dovecot, seed, generated_message(seed).as_bytes(), &[]);
-        lines.extend(found.iter().map(|line| format!("seed {seed}: {line}")));
-    }
-    assert!(lines.is_empty(), "{}", lines.join("\n"));
-}
-
-#[test]
-fn messages_of_the_corpus_get_the_same_actions() {
-    let dovecot = Dovecot::new();
-    let is_all = std::env::var("HOLDFAST_SIEVE_CORPUS").is_ok_and(|value| value == "all");
-    let mut lines = Vec::new();
-    for path in corpus() {
-        let name = path.strip_prefix(path.ancestors().nth(2).unwrap()).unwrap().display();
-        // Neither the choice of a message nor its script depends on the other messages.
-        let seed = path.metadata().unwrap().len();
-        if !is_all && !seed.is_multiple_of(17) {
-            continue;
-        }
-        let message = read_message(&path);
-        let found = differences(&dovecot, seed, &message, &exceptions(&path, &message));
-        lines.extend(found.iter().map(|line| format!("{name}: {line}")));
-    }
-    assert!(lines.is_empty(), "{}", lines.join("\n"));
 }

@@ -1,25 +1,15 @@
-//! Real messages from `shared/corpus`, if it stands beside the workspace.
+//! Reads real messages as Email objects.
 
-use std::path::{Path, PathBuf};
+#[path = "../suite/jmap_email/reader.rs"]
+mod reader;
 
 use jmap_email::readable_text;
 
-use super::*;
-
-fn corpus() -> impl Iterator<Item = PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
-    let entries = |path: PathBuf| {
-        std::fs::read_dir(path)
-            .into_iter()
-            .flatten()
-            .map(|entry| entry.unwrap().path())
-    };
-    entries(root).flat_map(entries).filter(|path| path.is_file())
-}
+use self::reader::{download, everything, read_chunks};
 
 #[test]
 fn every_corpus_message_is_read_and_each_size_is_that_of_its_blob() {
-    for path in corpus() {
+    for path in test_data::message_files("corpus") {
         let message = std::fs::read(&path).unwrap();
         let (email, _) = read_chunks(b"Received: a\r\n", &message, &everything(), 1_000);
         for part in ["textBody", "htmlBody", "attachments"]
@@ -35,7 +25,7 @@ fn every_corpus_message_is_read_and_each_size_is_that_of_its_blob() {
 fn the_sanitiser_accepts_the_ordinary_html_of_the_corpus_and_keeps_its_text() {
     let letters = |html: &str| String::from_iter(readable_text(html).chars().filter(char::is_ascii_alphanumeric));
     let mut changed = Vec::new();
-    for path in corpus() {
+    for path in test_data::message_files("corpus") {
         let (email, _) = read_chunks(b"", &std::fs::read(&path).unwrap(), &everything(), 1 << 20);
         let parts = email["htmlBody"].as_array().unwrap().iter();
         for part in parts.filter(|part| part["type"] == "text/html") {

@@ -1,7 +1,6 @@
-//! Compares the readers with what UW and Dovecot showed of their own files, where a collection of those stands beside the project.
+//! Compares the readers with what UW and Dovecot showed of their own files.
 
 use std::fs;
-use std::path::Path;
 use std::process::Command;
 
 use mail_files::{Message, ReadOptions};
@@ -40,12 +39,8 @@ fn check_folder(directory: &Directory, contents: &Contents, expected: &Value) {
 }
 
 fn check_sample(name: &str, inbox: Option<&str>) {
-    let sample = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../../shared/legacy")
-        .join(name);
-    let Ok(expected) = fs::read(sample.join("expected.json")) else {
-        return;
-    };
+    let sample = test_data::path("legacy").join(name);
+    let expected = fs::read(sample.join("expected.json")).unwrap();
     let (expected, directory) = (serde_json::from_slice::<Value>(&expected).unwrap(), Directory::new());
     let mut tar = Command::new("tar");
     tar.arg("-xzf")

@@ -10,7 +10,7 @@ use mail_files::{ExportFormat, Format};
 use mail_model::{Keyword, SystemFlags};
 use nix::unistd::{User, geteuid};
 
-use crate::mail_files::export::{FORMATS, Mail, UID_NEXT, UID_VALIDITY, export};
+use crate::mail_files::exported::{FORMATS, Mail, UID_NEXT, UID_VALIDITY, export};
 use crate::mail_files::harness::{Contents, Directory, SEPARATOR, SEPARATOR_SECONDS, bytes, names, open};
 
 /// A program with `home` as its home directory. These programs are for ordinary users, so root runs them as `nobody`.

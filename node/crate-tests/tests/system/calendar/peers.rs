@@ -34,26 +34,28 @@ use std::env;
 use std::path::PathBuf;
 use std::process::Command;
 
-use calendar::{Calendar, Window};
+use calendar::{Calendar, Expander, Window};
 use serde_json::Value;
-
-use super::expander;
 
 const PROGRAMS: [&str; 2] = ["recurring-ical-events", "libical"];
 
-/// Returns `None` if the program is not installed.
-fn cases(program: &str, first_seed: usize, count: usize) -> Option<String> {
+fn cases(program: &str, first_seed: usize, count: usize) -> String {
     let home_cache = || PathBuf::from(env::var_os("HOME").unwrap_or_default()).join(".cache");
     let cache = env::var_os("XDG_CACHE_HOME").map_or_else(home_cache, PathBuf::from);
     let mut python = Command::new("python3");
     python.env("PYTHONPATH", cache.join("holdfast/recurrence"));
     python.args(["-B", "-c", include_str!("peers.py"), program]);
-    let output = python.args([first_seed.to_string(), count.to_string()]).output().ok()?;
-    if output.status.code() == Some(3) {
-        return None;
-    }
+    let output = python
+        .args([first_seed.to_string(), count.to_string()])
+        .output()
+        .expect("python3 runs");
+    assert_ne!(
+        output.status.code(),
+        Some(3),
+        "there is no {program}: run .ci/packages test"
+    );
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    Some(String::from_utf8(output.stdout).unwrap())
+    String::from_utf8(output.stdout).unwrap()
 }
 
 fn window_of(pair: &Value) -> Window {
@@ -67,7 +69,9 @@ fn compare(program: &str, cases: &str, count: usize) {
     for line in cases.lines() {
         let case: Value = serde_json::from_str(line).unwrap();
         let calendar = Calendar::parse(case["text"].as_str().unwrap()).unwrap();
-        let instances = expander().instances(&calendar, window_of(&case["window"])).unwrap();
+        let instances = Expander::new(jiff::tz::db())
+            .instances(&calendar, window_of(&case["window"]))
+            .unwrap();
         let mut ours = Vec::from_iter(instances.iter().map(|instance| instance.utc));
         // An override may move an instance onto another one, and the script cannot tell that from a duplicate.
         ours.dedup();
@@ -91,21 +95,9 @@ fn compare(program: &str, cases: &str, count: usize) {
     assert!(instance_count > 5 * count, "{instance_count}");
 }
 
-#[test]
-fn generated_rules_give_the_instances_of_other_programs() {
+/// Compares `count` generated events with each program.
+pub(crate) fn assert_same_instances(first_seed: usize, count: usize) {
     for program in PROGRAMS {
-        match cases(program, 0, 200) {
-            Some(cases) => compare(program, &cases, 200),
-            None => println!("{program} is left out; .ci/packages test installs it"),
-        }
-    }
-}
-
-#[test]
-fn generated_rules_give_the_instances_of_other_programs_with_other_seeds() {
-    for program in PROGRAMS {
-        let cases = cases(program, 200, 10_000);
-        let cases = cases.unwrap_or_else(|| panic!("there is no {program}: run .ci/packages test"));
-        compare(program, &cases, 10_000);
+        compare(program, &cases(program, first_seed, count), count);
     }
 }

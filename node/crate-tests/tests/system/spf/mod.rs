@@ -1,0 +1,5 @@
+//! Compares `spf` with another implementation.
+
+mod pyspf;
+#[path = "../../suite/spf/zone.rs"]
+mod zone;
