@@ -1,9 +1,7 @@
-//! Checks the command line against its help and the documentation: every command has valid examples, every documented command
-//! exists, docs/admin/json-and-exit-codes.md lists each exit status, and the help describes each JSON field.
+//! Checks the command line against its help: every command has valid examples, and the help describes each option and JSON field.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
 use std::process::{Command as Process, Output};
 
 use admin_api::{
@@ -11,7 +9,6 @@ use admin_api::{
     GroupRecoveryReport, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, QueueReason, QueueRow,
     RemovedRow, ReplicaRow, ShelfProbeReport, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
 };
-use clap::error::ErrorKind;
 use clap::{Command, CommandFactory, Parser};
 use cli::command::Cli;
 use cli::command::help::json_fields;
@@ -25,7 +22,7 @@ const COMMAND_PREFIXES: [&str; 8] = ["", "|", "||", "&&", "until", "if", "do", "
 const COMMAND_TERMINATORS: [&str; 7] = ["|", "||", "&&", "<", ">", "#", "\\|"];
 
 /// Every command with its full name, the tool itself first.
-fn commands() -> Vec<(String, Command)> {
+pub(super) fn commands() -> Vec<(String, Command)> {
     fn add(name: String, command: &Command, all: &mut Vec<(String, Command)>) {
         all.push((name.clone(), command.clone()));
         let subcommand = command
@@ -49,7 +46,7 @@ fn examples(command: &Command) -> Vec<String> {
 }
 
 /// The words that a shell would pass to `holdfast` on this line; empty if the line does not call `holdfast`.
-fn shell_words(line: &str) -> Vec<String> {
+pub(super) fn shell_words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quoted) = (Vec::new(), String::new(), false);
     for character in line.chars() {
         match character {
@@ -120,123 +117,6 @@ fn every_option_and_argument_is_explained() {
         }
     }
     assert!(undocumented.is_empty(), "{undocumented:?}");
-}
-
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
-}
-
-/// README.md and everything below docs, by path.
-fn pages() -> Vec<(String, String)> {
-    let (mut pages, mut pending_dirs) = (vec![root().join("README.md")], vec![root().join("docs")]);
-    while let Some(dir) = pending_dirs.pop() {
-        for entry in fs::read_dir(dir).unwrap() {
-            let path = entry.unwrap().path();
-            if path.is_dir() { &mut pending_dirs } else { &mut pages }.push(path);
-        }
-    }
-    pages.retain(|path| path.extension().is_some_and(|extension| extension == "md"));
-    let read = |path: PathBuf| (path.display().to_string(), fs::read_to_string(path).unwrap());
-    pages.into_iter().map(read).collect()
-}
-
-/// The commands on a page: lines of its code blocks, and inline code. The flag is true for a block line.
-fn commands_on_page(page: &str) -> Vec<(String, bool)> {
-    let (mut snippets, mut text, mut is_code) = (Vec::new(), String::new(), false);
-    for line in page.lines() {
-        if line.trim_start().starts_with("```") {
-            is_code = !is_code;
-        } else if is_code {
-            snippets.push((line.to_owned(), true));
-        } else {
-            text.push_str(line);
-            text.push('\n');
-        }
-    }
-    // Parse each paragraph separately, so that a stray backquote affects no other paragraph.
-    for paragraph in text.split("\n\n") {
-        let codes = paragraph.split('`').skip(1).step_by(2);
-        snippets.extend(codes.map(|code| (code.replace('\n', " "), false)));
-    }
-    snippets
-}
-
-#[test]
-fn every_documented_command_parses() {
-    let (mut checked_count, mut failures) = (0, Vec::new());
-    for (path, page) in pages() {
-        for (code, is_line) in commands_on_page(&page) {
-            let words = shell_words(&code.replace('"', ""));
-            if words.is_empty() || !(is_line || code.starts_with("holdfast ")) {
-                continue;
-            }
-            checked_count += 1;
-            let Err(error) = Cli::try_parse_from(&words) else {
-                continue;
-            };
-            // Prose may name a command without its required arguments.
-            let is_name = !is_line
-                && matches!(
-                    error.kind(),
-                    ErrorKind::MissingRequiredArgument
-                        | ErrorKind::MissingSubcommand
-                        | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand
-                );
-            if !is_name && !matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
-                failures.push(format!("{path}: {code}: {error}"));
-            }
-        }
-    }
-    assert!(checked_count > 100, "the pages have more commands than {checked_count}");
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
-/// Whether a text names a level of the cluster by its number, as in "from level 14 on" or "[level](upgrade.md) 6".
-fn names_a_level(text: &str) -> bool {
-    text.to_lowercase().split("level").skip(1).any(|rest| {
-        let after_link = rest.strip_prefix("](").and_then(|link| link.split_once(')'));
-        let rest = after_link.map_or(rest, |(_, rest)| rest).trim_start_matches('s');
-        rest.trim_start()
-            .starts_with(|character: char| character.is_ascii_digit())
-    })
-}
-
-/// A new cluster has all levels, so only somebody who upgrades needs to know what came with which.
-#[test]
-fn only_the_upgrade_page_tells_administrators_about_levels() {
-    assert!(names_a_level("From level\n14 on") && names_a_level("It needs [level](upgrade.md#releases) 6."));
-    assert!(!names_a_level("the next [level](upgrade.md). 3 levels of folders"));
-    let is_exempt = |path: &str| path.contains("docs/developer/") || path.ends_with("docs/admin/upgrade.md");
-    let checked = pages().into_iter().filter(|(path, _)| !is_exempt(path));
-    let offenders: Vec<_> = checked
-        .filter_map(|(path, page)| names_a_level(&page).then_some(path))
-        .collect();
-    assert!(offenders.is_empty(), "{offenders:?}");
-}
-
-#[test]
-fn every_exit_status_is_documented() {
-    let page = fs::read_to_string(root().join("docs/admin/json-and-exit-codes.md")).unwrap();
-    let (_, statuses) = page.split_once("## Exit statuses\n").unwrap();
-    let (statuses, _) = statuses.split_once("\n## ").unwrap();
-    let mut explained_count = 0;
-    for (name, command) in commands() {
-        let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
-        let Some((_, status_text)) = help.split_once("Exit status") else {
-            continue;
-        };
-        let numbers = status_text.split(|character: char| !character.is_ascii_digit());
-        for number in numbers.filter(|number| !number.is_empty()) {
-            assert!(statuses.contains(&format!("\n| {number} | ")), "{name}: {number}");
-        }
-        // Each command has its own reasons for status 3, and the page leaves them to the help.
-        assert!(status_text.contains(" 3 "), "{name} does not explain status 3");
-        explained_count += 1;
-    }
-    assert!(
-        explained_count >= 39,
-        "only {explained_count} commands explain their exit statuses"
-    );
 }
 
 /// Collects the keys of a value, at any depth.

@@ -2,6 +2,8 @@
 
 mod cycles;
 mod incidents;
+mod pages;
+mod runbooks;
 mod three_nodes;
 mod tidy;
 mod unit_file;
