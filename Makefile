@@ -19,23 +19,28 @@ TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
 .PHONY: help packages deps deps-test deps-micro deps-bench webmail webmail-release webmail-check lint build build-all \
-	release install tarball deb api-docs demo build-tests test test-long release-check
+	release install tarball deb api-docs demo demo-steps build-tests test test-system test-corpus test-long release-check
+
+OTHER_TIERS := printf '%s\n' \
+	"make test-system        run the tests that need root, FUSE, a browser or other servers, which it installs; and test-corpus" \
+	"make test-corpus        run the tests on real mail and stored data; needs that data in ../shared, and root" \
+	"make test-long          run the long forms of tests, with more seeds, rounds and data; needs root"
 
 help:
 	@echo "make demo               build, and run a three-node cluster on this machine with accounts ready to use"
-	@echo "make test               build everything and run the test suite"
-	@echo "make test-long          run it with the long scenarios that make test skips"
+	@echo "make test               run the quick tests: those in memory, and a few on real processes; needs no root"
+	@$(OTHER_TIERS)
 	@echo "make lint               check Python with ruff, and shell scripts with ShellCheck"
 	@echo "make build              build the two programs and webmail as the demo and the tests use them"
 	@echo "make release            build them as make install, tarball and deb ship them"
 	@echo "make webmail            build only webmail; a running demo serves the new files at once"
 	@echo "make webmail-check      check its types, lints and formatting"
-	@echo "make api-docs           update the OpenAPI file and the page of calls, after a change of an admin call"
+	@echo "make api-docs           update the OpenAPI file and the pages of calls and commands, after a change of either"
 	@echo "make install            build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
 	@echo "make tarball            the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
 	@echo "make deb                the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
 	@echo "make deps               install the system packages that building needs"
-	@echo "make release-check      run test-long and each scenario below but bench, webmail-bench and profile, and report each; ONLY=\"chaos fuzz\" selects"
+	@echo "make release-check      run all tiers of tests and each scenario below but bench, webmail-bench and profile, and report each; ONLY=\"chaos fuzz\" selects"
 	@echo
 	@printf 'make %-18s %s\n' $(foreach name,$(SCENARIOS),$(name) '$(subst ','\'',$(call scenario_help,$(name)))')
 
@@ -49,9 +54,8 @@ deps-test:
 	@.ci/packages test
 	@.ci/rocksdb
 
-deps-micro:
+deps-micro: deps
 	@.ci/packages micro
-	@.ci/rocksdb
 
 deps-bench:
 	@.ci/packages bench
@@ -87,8 +91,8 @@ build-all: deps webmail
 	cargo build --locked --workspace --bins
 
 # The same build as that of `cargo install`. Without --workspace, no crate gets the features that only tests need.
-release: deps webmail-release
-	cargo build --locked --release -p node -p cli
+release: packages webmail-release
+	.ci/rocksdb release cargo build --locked --release -p node -p cli
 
 # A directory with programs and webmail that are already built, for example by another user: make install BUILT=target/release
 ifndef BUILT
@@ -123,7 +127,6 @@ install:
 	install -d $(addprefix $(DESTDIR),$(MANDIR)/man1 $(MANDIR)/man8 $(BASHDIR) $(ZSHDIR) $(FISHDIR))
 	$(BUILT)/holdfast --quiet man --out $(DESTDIR)$(MANDIR)/man1
 	$(BUILT)/holdfast-node --man >$(DESTDIR)$(MANDIR)/man8/holdfast-node.8
-	node/packaging/commands-page $(BUILT)/holdfast >$(DESTDIR)$(DOCDIR)/docs/admin/commands.md
 	$(BUILT)/holdfast completion bash >$(DESTDIR)$(BASHDIR)/holdfast
 	$(BUILT)/holdfast completion zsh >$(DESTDIR)$(ZSHDIR)/_holdfast
 	$(BUILT)/holdfast completion fish >$(DESTDIR)$(FISHDIR)/holdfast.fish
@@ -145,36 +148,54 @@ API_FIELDS := node/crates/administration/admin-api/released-fields.txt
 api-docs: build
 	$(DEBUG)/holdfast api openapi >docs/reference/openapi.json
 	$(DEBUG)/holdfast api reference >docs/reference/api.md
+	node/packaging/commands-page $(DEBUG)/holdfast >docs/reference/commands.md
 	$(DEBUG)/holdfast api fields | LC_ALL=C sort -u -o $(API_FIELDS) $(API_FIELDS) -
 
-demo: build
+demo-steps:
+	@echo "The first make demo takes about 20 minutes on two cores. Later ones build only what has changed."
+	@echo "  1. install missing system packages, and download the libraries    1 minute"
+	@echo "  2. compile RocksDB                                                4 minutes"
+	@echo "  3. build webmail                                                  under 1 minute"
+	@echo "  4. compile the two programs                                       14 minutes"
+	@echo "  5. start three nodes, and print how to reach them                 under 1 minute"
+
+demo: demo-steps build
 	@exec $(CARGO_TARGET_DIR)/debug/holdfast demo --sample-mail
 
-# cargo-nextest runs tests of all programs side by side, where it is installed.
-NEXTEST := $(shell command -v cargo-nextest)
-ifdef NEXTEST
-BUILD_TESTS := cargo nextest run --workspace --locked --no-run
-RUN_TESTS := .ci/nextest
-else
-BUILD_TESTS := cargo test --workspace --locked --no-run
-RUN_TESTS := cargo test --workspace --locked
-endif
+# Compiles every program and every tier of tests, so that CI lints them all.
+build-tests: build-all
+	cargo test --workspace --locked --no-run
+	cargo test --workspace --locked --no-run --test '*'
 
-build-tests: deps-test build-all
-	$(BUILD_TESTS)
+# The tiers are test targets of Cargo; docs/developer/testing.md says what belongs where.
+test: build
+	.ci/test
+	$(NPM) test -- tests/unit/*.test.ts
+	@printf '\nThe quick tests have passed. These tiers have not run:\n'
+	@$(OTHER_TIERS)
 
-# The tests of webmail run in its directory, so they get absolute paths.
-test test-long: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/debug)
-RUN_WEBMAIL_TESTS := $(NPM) test -- tests/unit/*.test.ts tests/browser/walk.test.ts tests/browser/walls.test.ts
+CORPUS_TIER := $(if $(wildcard ../shared/corpus),--test corpus)
 
-test: deps-test webmail
-	$(RUN_TESTS)
-	$(RUN_WEBMAIL_TESTS)
+# The tests of webmail run in its directory, so they get an absolute path.
+test-system: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/debug)
+test-system: as-root deps-test build-all
+	.ci/test --test system $(CORPUS_TIER)
+	$(NPM) test -- tests/browser/walk.test.ts tests/browser/walls.test.ts
+	$(if $(CORPUS_TIER),,@echo "The tests of make test-corpus are left out, because there is no ../shared/corpus.")
 
-# Needs cargo-nextest; without it, `make test` runs these tests too.
-test-long: deps-test webmail
-	.ci/nextest long
-	$(RUN_WEBMAIL_TESTS)
+test-corpus: with-corpus as-root deps-test build-all
+	.ci/test --test corpus
+
+test-long: as-root deps-test build-all
+	.ci/test --test long
+
+# These refuse before anything is installed or compiled.
+.PHONY: as-root with-corpus
+as-root:
+	@[ "$$(id -u)" -eq 0 ] || { echo "These tests need root. Those of make test do not." >&2; exit 1; }
+
+with-corpus:
+	$(if $(CORPUS_TIER),,$(error These tests need real mail and stored data in ../shared, and there is no ../shared/corpus))
 
 # The table of scenarios. Each is a target, and has these fields:
 #   help         its line in `make help`, which adds the defaults, the packages and the need for root
@@ -191,6 +212,7 @@ CHAOS = $(DEBUG)/chaos
 CLIENTS = chaos-tests/clients
 SCRIPTS = chaos-tests/scenarios
 # With FROM=COMMIT, $(BUILD_OLDER) builds the programs of that commit, and sets the shell variable `older` to their directory.
+# FROM=DIRECTORY takes programs that are already built.
 BUILD_OLDER = $(if $(FROM),older=$$(.ci/older $(FROM)) && )
 
 SCENARIOS := webmail-test
@@ -219,17 +241,18 @@ webmail-bench.run = $(NPM) test -- tests/bench/main.ts
 
 SCENARIOS += bench
 bench.help = measure every goal and its floor beside Dovecot, in over an hour; ARGS=mixed is one part, ARGS=--help lists them; \
-	FROM=66f3db8 compares rate and CPU with the programs of that commit
+	FROM=66f3db8 compares rate and CPU with the programs of that commit, and FROM=DIR with those in that directory; \
+	PROGRAMS=DIR measures these in place of a release build
 bench.defaults = ARGS=all
-bench.build = deps-bench build-all release
-bench.environment = BENCH_PROGRAMS=$(CARGO_TARGET_DIR)/release
+bench.build = deps-bench build-all $(if $(PROGRAMS),,release)
+bench.environment = BENCH_PROGRAMS=$(abspath $(or $(PROGRAMS),$(CARGO_TARGET_DIR)/release))
 bench.measures = yes
 bench.run = $(BUILD_OLDER)$(DEBUG)/bench $(ARGS)$(if $(FROM), --beside "$$older")
 
 SCENARIOS += bench-micro
 bench-micro.help = count instructions of the hot paths; fails if one costs 10 % more; ARGS=--update takes the new counts
-bench-micro.build = deps-micro build-all
-bench-micro.run = $(DEBUG)/bench micro $(ARGS)
+bench-micro.build = deps-micro
+bench-micro.run = cargo run --locked --profile micro -p benches -- micro $(ARGS)
 
 SCENARIOS += profile
 profile.help = measure where the CPU of the nodes goes, with ARGS="delivery --servers three-nodes"
@@ -252,7 +275,7 @@ openings.build = build-all
 openings.root = yes
 define openings.run
 $(CHAOS) openings --seed $(SEED) $(ARGS)
-OPENING_FAULTS_ALL=1 cargo test --workspace --locked --test suite faults::opening
+OPENING_FAULTS_ALL=1 cargo test --workspace --locked --test system faults::opening
 endef
 
 PARSEDMARC = $(CARGO_TARGET_DIR)/parsedmarc
@@ -421,7 +444,8 @@ balance.build = build-all
 balance.run = $(CHAOS) balance
 
 SCENARIOS += upgrade-test
-upgrade-test.help = upgrade a real cluster while mail comes in, and go back; FROM=66f3db8 starts from the programs of that commit
+upgrade-test.help = upgrade a real cluster while mail comes in, and go back; FROM=66f3db8 starts from the programs of that commit, \
+	and FROM=DIR from those in that directory
 upgrade-test.build = build-all
 upgrade-test.run = $(BUILD_OLDER)$(CHAOS) upgrade$(if $(FROM), --older "$$older")
 
@@ -473,10 +497,12 @@ $(foreach name,$(SCENARIOS),$(eval $(call scenario_rule,$(name))))
 scenario_help = $($1.help)$(if $($1.defaults),; defaults: $($1.defaults))$(if $($1.root),; needs root)$(if $($1.packages),; \
 	installs the programs that it names)
 
+TIERS := test test-system test-long
+test-system.root = yes
 test-long.root = yes
-RELEASE_CHECKS = $(or $(ONLY),test-long $(foreach name,$(SCENARIOS),$(if $($(name).measures),,$(name))))
+RELEASE_CHECKS = $(or $(ONLY),$(TIERS) $(foreach name,$(SCENARIOS),$(if $($(name).measures),,$(name))))
 
 # Variables on the command line, such as FROM or SEED, reach every scenario.
 release-check:
-	$(foreach name,$(filter-out test-long $(SCENARIOS),$(ONLY)),$(error $(name) is no scenario: make help lists them))
+	$(foreach name,$(filter-out $(TIERS) $(SCENARIOS),$(ONLY)),$(error $(name) is no scenario: make help lists them))
 	@.ci/release-check $(CARGO_TARGET_DIR)/release-check $(foreach name,$(RELEASE_CHECKS),$(name)$(if $($(name).root),:root))
