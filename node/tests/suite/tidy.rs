@@ -228,6 +228,8 @@ const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("quinn", &["replication"]),
     ("rocksdb", &["shelf"]),
     ("object_store", &["backup-archive"]),
+    // Only for a trait of `object_store`. The macro makes type checks very slow, so our own traits return `BoxFuture`.
+    ("async-trait", &["backup-archive"]),
     ("mail-parser", &["mail-message"]),
     ("ldap3", &["directory-sync"]),
     ("calcard", &["calendar", "jscontact"]),
@@ -978,6 +980,15 @@ fn lines_with(files: impl Iterator<Item = (String, String)>, needles: &[String])
         }
     }
     found
+}
+
+#[test]
+fn async_trait_is_used_only_for_a_foreign_trait() {
+    let files = sources().filter(|(path, _)| !path.ends_with("backup-archive/src/destination/s3/transport.rs"));
+    assert_no_findings(
+        "traits that should return `BoxFuture`",
+        lines_with(files, &needles(&[("async_", "trait]")])),
+    );
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use cluster_directory::testing::source_entry;
 use cluster_directory::{AddAppPassword, SourceEntry, SyncAccount};
+use futures::future::BoxFuture;
 use mail_model::{GroupId, Secret};
 use parking_lot::Mutex;
 
