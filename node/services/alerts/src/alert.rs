@@ -7,14 +7,16 @@ use crate::tracker::Transitions;
 
 /// The subject and body of one mail.
 #[derive(Debug)]
-pub(crate) struct AlertText {
-    pub(crate) subject: String,
-    pub(crate) body: String,
+pub struct AlertText {
+    /// Names the cluster and the worst change.
+    pub subject: String,
+    /// Lists the changes and all current problems.
+    pub body: String,
 }
 
 impl AlertText {
     /// Describes `transitions`, followed by the rest of `current` and by `footer`. Returns `None` if nothing has changed.
-    pub(crate) fn new(cluster: &str, transitions: &Transitions, current: &[Problem], footer: &str) -> Option<Self> {
+    pub fn new(cluster: &str, transitions: &Transitions, current: &[Problem], footer: &str) -> Option<Self> {
         let Transitions { began, ended } = transitions;
         let (label, worst, count) = match (began.first(), ended.first()) {
             (Some(worst), _) if worst.is_critical() => ("Critical", worst, began.len()),
@@ -47,33 +49,4 @@ fn section(title: &str, problems: &[Problem], format: impl Fn(&Problem) -> Strin
     let omitted = problems.len().saturating_sub(ALERT_PROBLEMS_LISTED_MAX);
     let more = (omitted > 0).then(|| format!("* and {omitted} more\n"));
     (!problems.is_empty()).then(|| format!("{title}:\n{listed}{}", more.unwrap_or_default()))
-}
-
-#[cfg(test)]
-mod tests {
-    use inspect::problem::ProblemKind;
-
-    use super::*;
-
-    #[test]
-    fn mail_names_the_worst_change_and_lists_all_current_problems() {
-        let down = Problem::new(ProblemKind::NodeDown, "n2", "n2 is down (timed out)", "start it");
-        let filling = Problem::new(ProblemKind::ShelfFilling, "n1/a", "n1/a is full", "free space");
-        let current = [down.clone(), filling];
-        let text = |began: &[Problem], ended: &[Problem], current: &[Problem]| {
-            let (began, ended) = (began.to_vec(), ended.to_vec());
-            AlertText::new("lab", &Transitions { began, ended }, current, "Sent by n1.")
-        };
-        let began = text(&[down], &[], &current).unwrap();
-        assert_eq!(began.subject, "[lab] Problem: n2 is down");
-        assert_eq!(
-            began.body,
-            "New:\n* n2 is down (timed out)\n  What to do: start it\n\n\
-             Other current problems:\n* n1/a is full\n  What to do: free space\n\nSent by n1.\n"
-        );
-        let ended = text(&[], &current, &[]).unwrap();
-        assert_eq!(ended.subject, "[lab] Resolved: n2 is down (and 1 more)");
-        assert!(ended.body.contains("no problems now"), "{}", ended.body);
-        assert!(text(&[], &[], &current).is_none());
-    }
 }

@@ -11,10 +11,10 @@
 //! - Nothing here needs a quorum, and nothing is stored. Every node tracks the problems, so that any node can take over.
 //! - A duplicate mail is better than none: in a network partition, each side sends its own.
 
-mod alert;
+pub mod alert;
 pub mod limits;
 mod mailer;
-mod monitor;
-mod tracker;
+pub mod monitor;
+pub mod tracker;
 
 pub use monitor::ProblemMonitor;

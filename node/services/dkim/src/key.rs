@@ -34,7 +34,7 @@ pub(super) fn generate(wrapping_keys: &WrappingKeys) -> anyhow::Result<[DkimKey;
 }
 
 /// The text of the TXT record of a key.
-pub(super) fn record(pair: &DkimPair, algorithm: Algorithm) -> String {
+pub fn record(pair: &DkimPair, algorithm: Algorithm) -> String {
     let public = STANDARD.encode(&pair.keys[algorithm as usize].public);
     format!("v=DKIM1; k={}; p={public}", algorithm.name())
 }

@@ -12,18 +12,16 @@
 //! Must not know: who sent a message. Callers pass only mail whose From field the site is responsible for.
 
 mod follower;
-mod key;
+pub mod key;
 pub mod limits;
-mod plan;
+pub mod plan;
 mod prefix;
-mod published;
+pub mod published;
 mod report;
 mod rotator;
-mod signing;
-#[cfg(any(test, feature = "testing"))]
+pub mod signing;
+#[cfg(feature = "testing")]
 mod testing;
-#[cfg(test)]
-mod tests;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -54,14 +54,15 @@ pub struct SignedParts {
 }
 
 /// All that a signature covers.
-pub(super) struct Digest {
+pub struct Digest {
     /// The domain of the From field, or of a mailing list.
     pub(super) author: Domain,
     /// The field names for the `h=` tag.
-    pub(super) names: Vec<&'static str>,
+    pub names: Vec<&'static str>,
     /// The fields listed in `names`, in canonical form and in that order.
-    pub(super) fields: Vec<u8>,
-    pub(super) body_hash: Vec<u8>,
+    pub fields: Vec<u8>,
+    /// The SHA-256 hash of the canonical body.
+    pub body_hash: Vec<u8>,
 }
 
 impl Signing {
@@ -126,7 +127,7 @@ impl Signing {
 
     /// Returns `None` if the message must not be signed: it does not have exactly one From field whose authors share one domain,
     /// or it has too many fields to sign.
-    pub(super) fn finish(self) -> Option<Digest> {
+    pub fn finish(self) -> Option<Digest> {
         let parts = self.into_parts()?;
         parts.digest(author(&parts.header)?, b"")
     }

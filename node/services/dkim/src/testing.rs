@@ -36,4 +36,9 @@ impl Dkim {
             Some(wrapping_keys),
         )))))
     }
+
+    /// The oldest pair of keys.
+    pub async fn first_pair(&self) -> DkimPair {
+        self.wait_for_state().await.keys.pairs[0].clone()
+    }
 }

@@ -19,7 +19,7 @@ use mailstore::{Rejection, StoreError};
 
 /// Why a command failed.
 #[derive(Debug)]
-pub(super) enum Failure {
+pub enum Failure {
     /// The command cannot be carried out: NO.
     No(Option<Code<'static>>, Cow<'static, str>),
     /// The command is invalid: BAD.
@@ -32,7 +32,7 @@ pub(super) enum Failure {
 
 /// How a session ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum End {
+pub enum End {
     /// Without BYE: the client is gone, or a BYE would corrupt a reply in progress.
     Silent,
     /// With BYE.
@@ -71,7 +71,7 @@ impl Failure {
     }
 
     /// Maps an error from accessing the selected mailbox. If the mailbox is gone, the session ends.
-    pub(super) fn from_selected_error(error: StoreError) -> Self {
+    pub fn from_selected_error(error: StoreError) -> Self {
         match error.rejection() {
             Some(Rejection::NoSuchMailbox | Rejection::NotSelectable) => Self::End(End::DELETED),
             _ => Self::Store(error),
@@ -79,7 +79,7 @@ impl Failure {
     }
 
     /// Maps an error from adding messages to a mailbox. A missing mailbox gets TRYCREATE (RFC 3501, section 7.1).
-    pub(super) fn from_target_error(error: StoreError) -> Self {
+    pub fn from_target_error(error: StoreError) -> Self {
         match error.rejection() {
             Some(rejection @ (Rejection::NoSuchMailbox | Rejection::NotSelectable)) => {
                 Self::no(Code::TryCreate, rejection.to_string())
@@ -98,7 +98,7 @@ impl Failure {
     }
 
     /// The tagged reply, or how the session ends without one.
-    pub(super) fn into_reply(self) -> Result<(Status, Option<Code<'static>>, Cow<'static, str>), End> {
+    pub fn into_reply(self) -> Result<(Status, Option<Code<'static>>, Cow<'static, str>), End> {
         match self {
             Self::No(code, text) => Ok((Status::No, code, text)),
             Self::Bad(text) => Ok((Status::Bad, None, text.into())),
@@ -196,64 +196,5 @@ impl From<Halt> for Failure {
 impl From<Disconnected> for Failure {
     fn from(disconnected: Disconnected) -> Self {
         Self::End(disconnected.into())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mailstore::LimitKind;
-
-    use super::*;
-
-    fn reply(error: StoreError) -> Result<(Status, Option<Code<'static>>), End> {
-        Failure::from(error)
-            .into_reply()
-            .map(|(status, code, _)| (status, code))
-    }
-
-    #[test]
-    fn each_error_class_maps_to_its_reply() {
-        let cases = [
-            (Rejection::NoSuchMailbox.into(), Code::NonExistent),
-            (Rejection::MailboxExists.into(), Code::AlreadyExists),
-            (Rejection::InboxStays.into(), Code::Cannot),
-            (Rejection::HasChildren.into(), Code::HasChildren),
-            (Rejection::OverQuota.into(), Code::OverQuota),
-            (Rejection::Forbidden.into(), Code::NoPerm),
-            (Rejection::Limit(LimitKind::Messages).into(), Code::Limit),
-            (Rejection::UploadGone.into(), Code::Unavailable),
-            (Rejection::Malformed.into(), Code::ServerBug),
-            (StoreError::Expunged, Code::ExpungeIssued),
-            (StoreError::Unavailable("cause".to_owned()), Code::Unavailable),
-            (StoreError::Inconsistent("cause".to_owned()), Code::ServerBug),
-            (StoreError::Damaged("cause".to_owned()), Code::Corruption),
-        ];
-        for (error, code) in cases {
-            assert_eq!(reply(error), Ok((Status::No, Some(code))));
-        }
-    }
-
-    #[test]
-    fn uncertain_outcome_gets_no_tagged_reply() {
-        let Err(End::Bye(code, text)) = reply(StoreError::Uncertain("cause".to_owned())) else {
-            panic!("a tagged reply")
-        };
-        assert_eq!(code, Some(Code::Unavailable));
-        assert!(!text.contains("cause"), "{text}");
-    }
-
-    #[test]
-    fn missing_mailbox_reply_depends_on_its_role() {
-        let missing = || StoreError::from(Rejection::NoSuchMailbox);
-        assert!(matches!(
-            Failure::from_target_error(missing()),
-            Failure::No(Some(Code::TryCreate), _)
-        ));
-        assert!(matches!(
-            Failure::from_selected_error(missing()),
-            Failure::End(End::Bye(None, _))
-        ));
-        let quota = Failure::from_target_error(Rejection::OverQuota.into());
-        assert!(matches!(quota, Failure::Store(_)));
     }
 }

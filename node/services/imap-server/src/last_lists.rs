@@ -24,23 +24,27 @@ use tokio::time::{Instant, timeout};
 use super::limits::{LAST_LIST_TTL, LAST_LISTS_MAILBOXES_MAX, OWNER_LIST_TIMEOUT};
 
 /// The owner, and all that decides which of its mailboxes a reader sees.
-type Key = (AccountId, BTreeSet<Grantee>, Rights);
+pub type Key = (AccountId, BTreeSet<Grantee>, Rights);
 
 /// The last lists of other accounts that the sessions of a node have read.
 #[derive(Default)]
 pub struct LastLists(Mutex<Entries>);
 
+/// The remembered mailbox lists.
 #[derive(Default)]
-struct Entries {
-    by_key: BTreeMap<Key, Entry>,
+pub struct Entries {
+    /// The list for each key.
+    pub by_key: BTreeMap<Key, Entry>,
     /// The sum of [`Entry::size`].
-    size: usize,
+    pub size: usize,
 }
 
-struct Entry {
-    list: MailboxList,
+/// One remembered mailbox list.
+pub struct Entry {
+    /// The mailboxes, as they were last read.
+    pub list: MailboxList,
     /// When the group last confirmed the list, or failed to answer.
-    checked_at: Instant,
+    pub checked_at: Instant,
 }
 
 impl Entry {
@@ -51,7 +55,7 @@ impl Entry {
 
 impl Entries {
     /// Beyond the limit, the older half is evicted.
-    fn insert(&mut self, key: Key, entry: Entry) {
+    pub fn insert(&mut self, key: Key, entry: Entry) {
         self.size += entry.size();
         if let Some(replaced) = self.by_key.insert(key, entry) {
             self.size -= replaced.size();
@@ -69,7 +73,8 @@ impl Entries {
         self.size = self.by_key.values().map(Entry::size).sum();
     }
 
-    fn get(&mut self, key: &Key, now: Instant) -> Option<MailboxList> {
+    /// Returns the list unless it has expired, and extends its lifetime.
+    pub fn get(&mut self, key: &Key, now: Instant) -> Option<MailboxList> {
         let entry = self.by_key.get_mut(key)?;
         if now.duration_since(entry.checked_at) > LAST_LIST_TTL {
             return None;
@@ -132,44 +137,4 @@ impl LastLists {
 async fn key_of(account: &Account) -> Result<Key, StoreError> {
     let actor = account.actor().await?.ok_or(Rejection::Forbidden)?;
     Ok((account.id(), actor.grantees, actor.rights))
-}
-
-#[cfg(test)]
-mod tests {
-    use std::time::Duration;
-
-    use super::*;
-
-    fn key(owner: u64) -> Key {
-        (AccountId(owner), BTreeSet::new(), Rights::NONE)
-    }
-
-    fn entry(checked_at: Instant) -> Entry {
-        let list = MailboxList {
-            mailboxes: Vec::new(),
-            subscriptions: Vec::new(),
-            parents: BTreeSet::new(),
-            special_use_mailboxes: None,
-        };
-        Entry { list, checked_at }
-    }
-
-    #[test]
-    fn list_lasts_through_an_outage_while_it_is_used() {
-        let (mut entries, start) = (Entries::default(), Instant::now());
-        entries.insert(key(1), entry(start));
-        let is_found = [1, 2, 4].map(|periods| entries.get(&key(1), start + LAST_LIST_TTL * periods).is_some());
-        assert_eq!(is_found, [true, true, false]);
-    }
-
-    #[test]
-    fn older_half_is_evicted_beyond_the_limit() {
-        let (mut entries, start) = (Entries::default(), Instant::now());
-        let last = LAST_LISTS_MAILBOXES_MAX as u64;
-        for owner in 0..=last {
-            entries.insert(key(owner), entry(start + Duration::from_millis(owner)));
-        }
-        assert_eq!(entries.size, LAST_LISTS_MAILBOXES_MAX / 2);
-        assert!(entries.by_key.contains_key(&key(last)) && !entries.by_key.contains_key(&key(0)));
-    }
 }

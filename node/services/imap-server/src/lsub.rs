@@ -37,7 +37,7 @@ impl Session {
 }
 
 /// The names to show, in order, and whether each is subscribed itself.
-async fn matching_names(subscriptions: Vec<MailboxPath>, pattern: &ListPattern) -> BTreeMap<MailboxPath, bool> {
+pub async fn matching_names(subscriptions: Vec<MailboxPath>, pattern: &ListPattern) -> BTreeMap<MailboxPath, bool> {
     let mut shown = BTreeMap::new();
     for (index, path) in subscriptions.into_iter().enumerate() {
         if index.is_multiple_of(NAMES_PER_YIELD) {
@@ -52,31 +52,4 @@ async fn matching_names(subscriptions: Vec<MailboxPath>, pattern: &ListPattern) 
         }
     }
     shown
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    async fn shown(subscriptions: &[&str], pattern: &str) -> Vec<String> {
-        let paths = subscriptions.iter().map(|name| MailboxPath::new(name).unwrap());
-        let found = matching_names(paths.collect(), &ListPattern::new(pattern).unwrap()).await;
-        found.keys().map(|name| name.as_str().to_owned()).collect()
-    }
-
-    #[tokio::test]
-    async fn percent_lists_the_parent_of_a_subscribed_name() {
-        let names = ["foo/bar", "foo/baz/deep", "other"];
-        assert_eq!(shown(&names, "%").await, ["foo", "other"]);
-        assert_eq!(shown(&names, "foo/%").await, ["foo/bar", "foo/baz"]);
-        assert_eq!(shown(&names, "%/%").await, ["foo/bar", "foo/baz"]);
-    }
-
-    #[tokio::test]
-    async fn without_percent_only_subscribed_names_are_shown() {
-        let names = ["foo/bar", "other"];
-        assert_eq!(shown(&names, "*").await, ["foo/bar", "other"]);
-        assert_eq!(shown(&names, "foo").await, [""; 0]);
-        assert_eq!(shown(&names, "foo*").await, ["foo/bar"]);
-    }
 }

@@ -107,7 +107,7 @@ impl Chunks {
 }
 
 /// The part of `octets` that lies in `range`, where `octets` begins at offset `start`.
-pub(super) fn slice<'a>(octets: &'a [u8], start: u64, range: &Range<u64>) -> &'a [u8] {
+pub fn slice<'a>(octets: &'a [u8], start: u64, range: &Range<u64>) -> &'a [u8] {
     let to_index = |position: u64| {
         let relative = position.saturating_sub(start);
         usize::try_from(relative).map_or(octets.len(), |relative| relative.min(octets.len()))
@@ -115,17 +115,4 @@ pub(super) fn slice<'a>(octets: &'a [u8], start: u64, range: &Range<u64>) -> &'a
     octets
         .get(to_index(range.start)..to_index(range.end))
         .unwrap_or_default()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn slice_accounts_for_the_start_offset() {
-        assert_eq!(slice(b"abcd", 10, &(0..100)), b"abcd");
-        assert_eq!(slice(b"abcd", 10, &(11..13)), b"bc");
-        assert_eq!(slice(b"abcd", 10, &(0..10)), b"");
-        assert_eq!(slice(b"abcd", 10, &(14..20)), b"");
-    }
 }

@@ -40,7 +40,7 @@ pub(super) enum DoneCode {
 
 /// COPYUID (RFC 4315, section 3): messages and their copies, in the same order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct CopyUid {
+pub struct CopyUid {
     validity: UidValidity,
     source: Vec<Uid>,
     target: Vec<Uid>,
@@ -102,7 +102,7 @@ impl DoneCode {
 
 impl CopyUid {
     /// Builds the code from the log entries of one command. Returns `None` if no message was copied.
-    pub(super) fn new(steps: &[Copied]) -> Option<Self> {
+    pub fn new(steps: &[Copied]) -> Option<Self> {
         let validity = steps.first()?.uid_validity;
         let source: Vec<_> = steps.iter().flat_map(|step| step.source.iter()).collect();
         let ranges = steps.iter().filter_map(|step| step.target);
@@ -116,43 +116,7 @@ impl CopyUid {
     }
 
     /// Converts the code to the wire type.
-    pub(super) fn code(&self) -> Code<'_> {
+    pub fn code(&self) -> Code<'_> {
         Code::CopyUid(self.validity, &self.source, &self.target)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mailstore::UidRange;
-
-    use super::*;
-
-    fn uid(number: u32) -> Uid {
-        Uid::new(number).unwrap()
-    }
-
-    fn copied(source: &[u32], first: u32) -> Copied {
-        let last = first + u32::try_from(source.len()).unwrap() - 1;
-        Copied {
-            uid_validity: UidValidity::MIN,
-            source: source.iter().map(|number| uid(*number)).collect(),
-            target: Some(UidRange {
-                first: uid(first),
-                last: uid(last),
-            }),
-        }
-    }
-
-    #[test]
-    fn copyuid_names_each_message_and_its_copy() {
-        let code = CopyUid::new(&[copied(&[3, 7, 8], 20), copied(&[11], 30)]).unwrap();
-        let uids = |numbers: &[u32]| numbers.iter().map(|number| uid(*number)).collect::<Vec<_>>();
-        let (from, to) = (uids(&[3, 7, 8, 11]), uids(&[20, 21, 22, 30]));
-        assert_eq!(code.code(), Code::CopyUid(UidValidity::MIN, &from, &to));
-        let nothing = Copied {
-            target: None,
-            ..copied(&[1], 1)
-        };
-        assert_eq!(CopyUid::new(&[nothing]), None);
     }
 }

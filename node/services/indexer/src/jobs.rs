@@ -10,7 +10,7 @@ use crate::Depth;
 
 /// Each account stays listed until its job has ended, so that the report counts it.
 #[derive(Default)]
-pub(crate) struct Jobs {
+pub struct Jobs {
     to_examine: VecDeque<AccountKey>,
     depths: HashMap<AccountKey, Depth>,
     to_build: VecDeque<AccountKey>,
@@ -30,7 +30,7 @@ pub(crate) struct Jobs {
 
 impl Jobs {
     /// Queues an examination, or deepens the one that is queued.
-    pub(crate) fn add(&mut self, account: AccountKey, depth: Depth) {
+    pub fn add(&mut self, account: AccountKey, depth: Depth) {
         if depth == Depth::Changes && self.backlogs.contains_key(&account) {
             return;
         }
@@ -47,14 +47,14 @@ impl Jobs {
     }
 
     /// Queues a purge that waits for [`Self::advance_pass`].
-    pub(crate) fn add_to_pass(&mut self, account: AccountKey) {
+    pub fn add_to_pass(&mut self, account: AccountKey) {
         if self.in_pass.insert(account) {
             self.pass.push_back(account);
         }
     }
 
     /// Makes the next account of the pass the next examination. Returns false if none is left.
-    pub(crate) fn advance_pass(&mut self) -> bool {
+    pub fn advance_pass(&mut self) -> bool {
         let Some(account) = self.pass.pop_front() else {
             return false;
         };
@@ -70,7 +70,7 @@ impl Jobs {
     }
 
     /// Takes the next examination. The caller must end it with [`Self::end_examination`] or [`Self::fail`].
-    pub(crate) fn next_examination(&mut self) -> Option<(AccountKey, Depth)> {
+    pub fn next_examination(&mut self) -> Option<(AccountKey, Depth)> {
         while let Some(account) = self.to_examine.pop_front() {
             let Some(depth) = self.depths.remove(&account) else {
                 continue;
@@ -86,7 +86,7 @@ impl Jobs {
     }
 
     /// Takes the account whose turn it is to be built. The caller must end the step with [`Self::end_build`] or [`Self::fail`].
-    pub(crate) fn next_build(&mut self) -> Option<AccountKey> {
+    pub fn next_build(&mut self) -> Option<AccountKey> {
         while let Some(account) = self.to_build.pop_front() {
             if !self.failed_groups.contains(&account.group) {
                 self.running = Some((account, Depth::Changes));
@@ -99,7 +99,7 @@ impl Jobs {
     }
 
     /// Ends an examination.
-    pub(crate) fn end_examination(&mut self, account: AccountKey, backlog: u64) {
+    pub fn end_examination(&mut self, account: AccountKey, backlog: u64) {
         self.running = None;
         if backlog > 0 && self.backlogs.insert(account, backlog).is_none() {
             self.to_build.push_back(account);
@@ -107,7 +107,7 @@ impl Jobs {
     }
 
     /// Ends a step of building.
-    pub(crate) fn end_build(&mut self, account: AccountKey, backlog: u64) {
+    pub fn end_build(&mut self, account: AccountKey, backlog: u64) {
         self.backlogs.remove(&account);
         self.end_examination(account, backlog);
         // Changes during the step were not queued.
@@ -121,7 +121,7 @@ impl Jobs {
     }
 
     /// Ends the running job, which is repeated after [`Self::retry`].
-    pub(crate) fn fail(&mut self, error: String, affects_group: bool) {
+    pub fn fail(&mut self, error: String, affects_group: bool) {
         let Some((account, depth)) = self.running.take() else {
             return;
         };
@@ -138,7 +138,8 @@ impl Jobs {
         *postponed = depth.max(*postponed);
     }
 
-    pub(crate) fn retry(&mut self) {
+    /// Queues the failed accounts again.
+    pub fn retry(&mut self) {
         self.failed_groups.clear();
         self.last_error = None;
         for (account, depth) in std::mem::take(&mut self.failed) {
@@ -147,28 +148,29 @@ impl Jobs {
     }
 
     /// Whether a job is left that must not wait for further changes.
-    pub(crate) fn has_backlog(&self) -> bool {
+    pub fn has_backlog(&self) -> bool {
         !self.to_build.is_empty() || self.purges > 0
     }
 
     /// Whether only changed accounts wait. A client's request would be first in the queue.
-    pub(crate) fn can_wait(&self) -> bool {
+    pub fn can_wait(&self) -> bool {
         let first_depth = self.to_examine.front().and_then(|account| self.depths.get(account));
         !self.has_backlog() && first_depth.is_none_or(|depth| *depth == Depth::Changes)
     }
 
-    pub(crate) fn has_purges(&self) -> bool {
+    /// Whether a pass or a purge is waiting or running.
+    pub fn has_purges(&self) -> bool {
         self.has_pass() || self.purges > 0 || self.running.is_some_and(|(_, depth)| depth >= Depth::Purge)
     }
 
     /// The last error, if a purge waits for its retry.
-    pub(crate) fn purge_error(&self) -> Option<String> {
+    pub fn purge_error(&self) -> Option<String> {
         let has_failed = self.failed.values().any(|depth| *depth >= Depth::Purge);
         self.last_error().filter(|_| has_failed)
     }
 
     /// The number of waiting accounts, and of their messages as far as it is known.
-    pub(crate) fn waiting(&self) -> (u64, u64) {
+    pub fn waiting(&self) -> (u64, u64) {
         let building = self
             .backlogs
             .keys()
@@ -181,96 +183,8 @@ impl Jobs {
         (accounts as u64, self.backlogs.values().sum())
     }
 
-    pub(crate) fn last_error(&self) -> Option<String> {
+    /// The cause of the latest failure since the last retry.
+    pub fn last_error(&self) -> Option<String> {
         self.last_error.clone()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::AccountId;
-
-    use super::*;
-
-    fn key(group: u32, account: u64) -> AccountKey {
-        AccountKey {
-            group: GroupId(group),
-            account: AccountId(account),
-        }
-    }
-
-    #[test]
-    fn a_request_goes_first_and_an_account_waits_until_its_last_changes_are_examined() {
-        let (mut jobs, one, two) = (Jobs::default(), key(1, 1), key(1, 2));
-        for (account, depth) in [
-            (one, Depth::Purge),
-            (one, Depth::Changes),
-            (two, Depth::Changes),
-            (two, Depth::Gaps),
-        ] {
-            jobs.add(account, depth);
-        }
-        assert_eq!(jobs.next_examination(), Some((two, Depth::Gaps)));
-        jobs.end_examination(two, 50);
-        assert_eq!(jobs.next_examination(), Some((one, Depth::Purge)));
-        assert_eq!((jobs.waiting(), jobs.has_purges()), ((2, 50), true));
-        jobs.end_examination(one, 0);
-        assert_eq!((jobs.next_examination(), jobs.has_purges()), (None, false));
-        assert_eq!((jobs.next_build(), jobs.waiting()), (Some(two), (1, 50)));
-        jobs.end_build(two, 0);
-        assert_eq!(jobs.next_examination(), Some((two, Depth::Changes)));
-        jobs.end_examination(two, 0);
-        assert_eq!(jobs.waiting(), (0, 0));
-    }
-
-    #[test]
-    fn only_examinations_of_changes_can_wait() {
-        for depth in [Depth::Changes, Depth::Gaps, Depth::Purge, Depth::Rebuild] {
-            let mut jobs = Jobs::default();
-            jobs.add(key(1, 1), Depth::Changes);
-            jobs.add(key(1, 2), depth);
-            assert_eq!(jobs.can_wait(), depth == Depth::Changes, "{depth:?}");
-        }
-    }
-
-    #[test]
-    fn new_mail_does_not_wait_for_a_pass_and_a_later_pass_keeps_the_order() {
-        let (mut jobs, one, two) = (Jobs::default(), key(1, 1), key(1, 2));
-        jobs.add_to_pass(one);
-        jobs.add_to_pass(two);
-        jobs.add(two, Depth::Changes);
-        assert_eq!(jobs.waiting(), (2, 0));
-        assert_eq!(jobs.next_examination(), Some((two, Depth::Changes)));
-        jobs.end_examination(two, 0);
-        assert_eq!(jobs.next_examination(), None);
-        assert!(jobs.has_purges() && !jobs.has_backlog());
-        assert!(jobs.advance_pass());
-        assert_eq!(jobs.next_examination(), Some((one, Depth::Purge)));
-        jobs.end_examination(one, 0);
-        jobs.add_to_pass(one);
-        jobs.add_to_pass(two);
-        for account in [two, one] {
-            assert!(jobs.advance_pass());
-            assert_eq!(jobs.next_examination(), Some((account, Depth::Purge)));
-            jobs.end_examination(account, 0);
-        }
-        assert!(!jobs.advance_pass() && !jobs.has_purges());
-    }
-
-    #[test]
-    fn a_failed_purge_is_retried_and_its_group_does_not_delay_others() {
-        let mut jobs = Jobs::default();
-        [key(1, 1), key(1, 2), key(2, 3)]
-            .into_iter()
-            .for_each(|account| jobs.add(account, Depth::Purge));
-        jobs.next_examination();
-        jobs.fail("no leader".to_owned(), true);
-        assert_eq!(jobs.next_examination(), Some((key(2, 3), Depth::Purge)));
-        jobs.end_examination(key(2, 3), 0);
-        assert_eq!((jobs.waiting().0, jobs.last_error().as_deref()), (2, Some("no leader")));
-        assert_eq!(jobs.purge_error().as_deref(), Some("no leader"));
-        jobs.retry();
-        let retried = BTreeSet::from_iter(std::iter::from_fn(|| jobs.next_examination()));
-        assert_eq!(retried, [1, 2].map(|account| (key(1, account), Depth::Purge)).into());
     }
 }

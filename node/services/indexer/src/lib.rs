@@ -8,13 +8,13 @@
 //! Must not know: protocols, and what the files contain.
 
 mod error;
-mod jobs;
+pub mod jobs;
 pub mod limits;
 mod mailbox_update;
-mod passes;
-mod plan;
+pub mod passes;
+pub mod plan;
 mod shelves;
-mod throttle;
+pub mod throttle;
 mod update;
 mod worker;
 

@@ -16,14 +16,16 @@ pub(crate) type Placement = Vec<(ShelfId, bool, BTreeSet<GroupId>)>;
 
 /// The groups whose accounts a pass examines.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Scope {
+pub enum Scope {
+    /// Every group.
     All,
+    /// Only these groups.
     Groups(BTreeSet<GroupId>),
 }
 
 impl Scope {
     /// The groups whose files may have to be built, moved or deleted after a change of the placement.
-    pub(crate) fn between(old: &Placement, new: &Placement) -> Self {
+    pub fn between(old: &Placement, new: &Placement) -> Self {
         let mut groups = BTreeSet::new();
         for ((old_shelf, grew, old_groups), (shelf, grows, new_groups)) in old.iter().zip(new) {
             if (old_shelf, grew) != (shelf, grows) {
@@ -58,7 +60,7 @@ impl Scope {
 
 /// The schedule of the passes.
 #[derive(Default)]
-pub(crate) struct Passes {
+pub struct Passes {
     /// When the next pass begins early, with its depth and scope.
     requested: Option<(Instant, Depth, Scope)>,
     /// Whether the accounts of a pass are being queued.
@@ -79,7 +81,7 @@ impl Passes {
     }
 
     /// Requests a pass at this time. It includes the pass that was requested before.
-    pub(crate) fn request(&mut self, at: Instant, depth: Depth, scope: Scope) {
+    pub fn request(&mut self, at: Instant, depth: Depth, scope: Scope) {
         self.requested = Some(match self.requested.take() {
             Some((_, earlier_depth, earlier_scope)) => (at, earlier_depth.max(depth), earlier_scope.union(scope)),
             None => (at, depth, scope),
@@ -87,7 +89,7 @@ impl Passes {
     }
 
     /// Begins the pass that is due, if any.
-    pub(crate) fn take_due(&mut self, now: Instant) -> Option<(Depth, Scope)> {
+    pub fn take_due(&mut self, now: Instant) -> Option<(Depth, Scope)> {
         // Shelves that keep changing do not postpone the regular pass.
         if now >= *self.last_begun.get_or_insert(now) + PASS_INTERVAL {
             self.request(now, Depth::Purge, Scope::All);
@@ -98,43 +100,5 @@ impl Passes {
         }
         self.is_queueing = true;
         Some((depth, scope))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn ids(groups: &[u32]) -> BTreeSet<GroupId> {
-        groups.iter().copied().map(GroupId).collect()
-    }
-
-    #[test]
-    fn only_a_change_of_shelves_concerns_all_groups() {
-        let shelf = |id: u8, grows: bool, groups: &[u32]| (ShelfId([id; 16]), grows, ids(groups));
-        let old = vec![shelf(1, true, &[1, 2]), shelf(2, true, &[3])];
-        let moved_and_added = vec![shelf(1, true, &[1]), shelf(2, true, &[2, 3, 4])];
-        assert_eq!(Scope::between(&old, &moved_and_added), Scope::Groups(ids(&[2, 4])));
-        let filled = vec![shelf(1, true, &[1, 2]), shelf(2, false, &[3])];
-        let lost = vec![shelf(1, true, &[1, 2])];
-        for new in [filled, lost] {
-            assert_eq!(Scope::between(&old, &new), Scope::All);
-        }
-    }
-
-    #[test]
-    fn passes_over_some_groups_add_up_and_do_not_postpone_the_regular_pass() {
-        let (mut passes, start) = (Passes::default(), Instant::now());
-        assert_eq!(passes.take_due(start), None);
-        let later = start + PASS_INTERVAL / 2;
-        for group in [1, 2] {
-            passes.request(later, Depth::Purge, Scope::Groups(ids(&[group])));
-        }
-        assert_eq!(passes.take_due(start), None);
-        assert_eq!(
-            passes.take_due(later),
-            Some((Depth::Purge, Scope::Groups(ids(&[1, 2]))))
-        );
-        assert_eq!(passes.take_due(start + PASS_INTERVAL), Some((Depth::Purge, Scope::All)));
     }
 }

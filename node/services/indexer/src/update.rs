@@ -38,7 +38,7 @@ impl Updater {
     /// Creates an updater that reads mail from `store`.
     #[must_use]
     pub fn new(store: Mailstore) -> Self {
-        let throttle = Throttle::new();
+        let throttle = Throttle::default();
         Self { store, throttle }
     }
 

@@ -65,8 +65,15 @@ impl LdapContext {
         }
     }
 
+    /// Serves `contents` instead of the directory's entries. The follower must not be running.
+    #[cfg(feature = "testing")]
+    pub fn replace_tree(&self, contents: &Contents) {
+        let tree = Arc::new(Tree::build(&self.layout, contents));
+        self.state.send_replace(TreeState::Loaded(tree));
+    }
+
     /// The current tree, if there is one.
-    pub(crate) fn loaded_tree(&self) -> Result<Arc<Tree>, Outcome> {
+    pub fn loaded_tree(&self) -> Result<Arc<Tree>, Outcome> {
         match &*self.state.borrow() {
             TreeState::Loaded(tree) => Ok(tree.clone()),
             TreeState::Loading => {
@@ -104,7 +111,7 @@ impl LdapContext {
     }
 
     /// Whether `peer` binds on behalf of many users.
-    pub(crate) fn is_website(&self, peer: IpAddr) -> bool {
+    pub fn is_website(&self, peer: IpAddr) -> bool {
         self.config.applications_from.contains(peer) || self.websites.contains(peer, now())
     }
 }

@@ -10,19 +10,17 @@
 
 mod bind;
 mod context;
-mod follower;
+pub mod follower;
 mod identity;
 pub mod limits;
-mod load;
+pub mod load;
 mod modified;
 mod password;
 mod rights;
 mod search;
 mod session;
-#[cfg(test)]
-mod tests;
-mod update;
-mod websites;
+pub mod update;
+pub mod websites;
 
 use std::sync::{Arc, LazyLock};
 

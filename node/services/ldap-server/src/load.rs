@@ -15,28 +15,29 @@ use mail_model::{Address, Level};
 use crate::modified::Changes;
 
 /// The directory at one time.
-pub(crate) struct Loaded {
+pub struct Loaded {
     contents: Contents,
     /// `None` while the directory records no times of changes.
     changes: Option<Changes>,
     /// The next end date that changes an entry, in milliseconds since 1970.
-    pub(crate) next_expiry_ms: Option<u64>,
+    pub next_expiry_ms: Option<u64>,
 }
 
 /// The `modifyTimestamp` of each person and team by its UUID, in milliseconds since 1970.
-pub(crate) type ServedTimes = HashMap<[u8; 16], u64>;
+pub type ServedTimes = HashMap<[u8; 16], u64>;
 
 /// What an update needs to know about the current tree.
 #[derive(Default)]
-pub(crate) struct Baseline {
+pub struct Baseline {
     /// `None` if the tree cannot be updated.
     pub(crate) changes: Option<Changes>,
     pub(crate) teams: Vec<ldap_tree::Team>,
     /// The result of [`Changes::set_team_times`].
     pub(crate) member_of_ms: HashMap<u64, u64>,
-    pub(crate) times: ServedTimes,
+    /// The modification times that the tree serves.
+    pub times: ServedTimes,
     /// Whether nothing changed while the directory was read.
-    pub(crate) is_snapshot: bool,
+    pub is_snapshot: bool,
 }
 
 impl Baseline {
@@ -58,7 +59,8 @@ fn times_of(contents: &mut Contents) -> impl Iterator<Item = ([u8; 16], &mut Opt
 }
 
 impl Loaded {
-    pub(crate) async fn read(directory: &Directory, now_ms: u64) -> Result<Self, Unavailable> {
+    /// Reads all persons, teams and applications from the local replica.
+    pub async fn read(directory: &Directory, now_ms: u64) -> Result<Self, Unavailable> {
         let (read, changes) = (Read::Local, read_changes(directory).await?);
         let persons = read_all(
             |after| directory.accounts(after, read),
@@ -87,7 +89,7 @@ impl Loaded {
     }
 
     /// The contents with their times. None is earlier than in `served`, which mixed pages could otherwise cause.
-    pub(crate) fn into_contents(self, served: &ServedTimes) -> (Contents, Baseline) {
+    pub fn into_contents(self, served: &ServedTimes) -> (Contents, Baseline) {
         let (mut contents, mut baseline) = (self.contents, Baseline::default());
         if let Some(changes) = &self.changes {
             baseline.member_of_ms = changes.set_team_times(&mut contents.teams);

@@ -16,20 +16,22 @@ use crate::load::{Baseline, person, read_applications, read_changes, read_teams,
 use crate::modified::Changes;
 
 /// The arguments of [`ldap_tree::Tree::updated`], and what reading them has shown.
-pub(crate) struct Update {
-    pub(crate) accounts: BTreeSet<u64>,
-    pub(crate) contents: Contents,
+pub struct Update {
+    /// The accounts whose entries are replaced or removed.
+    pub accounts: BTreeSet<u64>,
+    /// The new entries.
+    pub contents: Contents,
     /// The next end date of these accounts, in milliseconds since 1970.
     pub(crate) next_expiry_ms: Option<u64>,
     /// Whether the times of all entries were read.
-    pub(crate) has_scanned: bool,
+    pub has_scanned: bool,
 }
 
 impl Update {
     /// `listed` has the changes since `baseline`, if they are known.
     ///
     /// `None` if the tree must be loaded again. After that or an error, `baseline` allows no further update.
-    pub(crate) async fn read(
+    pub async fn read(
         directory: &Directory,
         baseline: &mut Baseline,
         listed: Option<&[PeopleChange]>,
@@ -104,7 +106,7 @@ impl Update {
 }
 
 /// The changes after `seen`; `None` if the list does not reach back to it.
-pub(crate) fn changes_after(changes: &[PeopleChange], seen: Option<PeopleChange>) -> Option<&[PeopleChange]> {
+pub fn changes_after(changes: &[PeopleChange], seen: Option<PeopleChange>) -> Option<&[PeopleChange]> {
     let position = changes.iter().rposition(|change| Some(*change) == seen)?;
     Some(&changes[position + 1..])
 }

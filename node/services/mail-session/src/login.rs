@@ -111,7 +111,7 @@ impl LoginClient<'_> {
 
 /// The account that the client wants to open in place of the person's, whose primary address is `address`. Fails if `authzid` and
 /// `name` ask for different ones.
-fn requested_owner<'n>(authzid: &'n str, name: &'n str, address: &Address) -> Result<Option<&'n str>, LoginError> {
+pub fn requested_owner<'n>(authzid: &'n str, name: &'n str, address: &Address) -> Result<Option<&'n str>, LoginError> {
     let is_default = is_same_user(authzid, name, address);
     match split_login_name(name).0 {
         None => Ok((!is_default).then_some(authzid)),
@@ -121,38 +121,7 @@ fn requested_owner<'n>(authzid: &'n str, name: &'n str, address: &Address) -> Re
 }
 
 /// Whether `authzid` (RFC 4616) names the user who logs in.
-fn is_same_user(authzid: &str, authcid: &str, address: &Address) -> bool {
+pub fn is_same_user(authzid: &str, authcid: &str, address: &Address) -> bool {
     let is_address = || Address::new(authzid).is_ok_and(|named| named == *address);
     authzid.is_empty() || authzid.eq_ignore_ascii_case(authcid) || is_address()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn authzid_and_login_name_must_ask_for_the_same_account() {
-        let address = Address::new("ann@a.org").unwrap();
-        for (authzid, name, expected) in [
-            ("", "ann", Ok(None)),
-            ("o@a.org", "ann", Ok(Some("o@a.org"))),
-            ("", "o@a.org*ann", Ok(Some("o@a.org"))),
-            ("o@a.org*ann", "o@a.org*ann", Ok(Some("o@a.org"))),
-            ("O@a.org", "o@a.org*ann", Ok(Some("o@a.org"))),
-            ("bob@a.org", "o@a.org*ann", Err(LoginError::Denied)),
-        ] {
-            assert_eq!(requested_owner(authzid, name, &address), expected, "{authzid} {name}");
-        }
-    }
-
-    #[test]
-    fn authzid_of_another_user_is_recognized() {
-        let address = Address::new("ann@a.org").unwrap();
-        for same_user in ["", "Ann", "ann@A.org"] {
-            assert!(is_same_user(same_user, "ann", &address), "{same_user}");
-        }
-        for other in ["bob", "bob@a.org", "ann@b.org"] {
-            assert!(!is_same_user(other, "ann", &address), "{other}");
-        }
-    }
 }

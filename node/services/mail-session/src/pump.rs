@@ -23,7 +23,8 @@ use super::limits::{
     CLOSE_TIMEOUT, CONNECTION_LIFETIME_MAX, OUTPUT_BYTES, OUTPUT_RETAINED_BYTES_MAX, READ_BYTES_QUIET,
 };
 
-pub(crate) static CHANNEL_LIMITS: ChannelLimits = ChannelLimits {
+/// The limits of the channel of a pump.
+pub static CHANNEL_LIMITS: ChannelLimits = ChannelLimits {
     output_retained_bytes_max: OUTPUT_RETAINED_BYTES_MAX,
     zero_copy_bytes_min: OUTPUT_BYTES,
     read_bytes_quiet: READ_BYTES_QUIET,

@@ -8,11 +8,9 @@
 //!
 //! Must not know: how a protocol writes challenges and refusals.
 
-mod bearer;
-mod gs2;
+pub mod bearer;
+pub mod gs2;
 mod scram;
-#[cfg(test)]
-mod tests;
 
 use auth::limits::SCRAM_NONCE_BYTES;
 use auth::{LoggedIn, LoginError, count_login, split_login_name};
@@ -39,6 +37,17 @@ const MECHANISMS: &[&str] = &[OAUTHBEARER, XOAUTH2, PLAIN, LOGIN, SCRAM, SCRAM_P
 
 /// An exchange that waits for a response. Boxed to keep sessions small.
 pub struct Exchange(Box<ExpectedResponse>);
+
+#[cfg(feature = "testing")]
+impl Exchange {
+    /// Answers the first message of a SCRAM client with a fixed nonce. Returns the challenge, and the exchange that continues.
+    pub fn scram_with_nonce(client_first: &[u8], nonce: &str, salt: auth::Salt) -> (String, Self) {
+        let first = ClientFirst::read(client_first).expect("the message is well-formed");
+        let server_first = ServerFirst::new(first, &[], nonce, salt);
+        let message = server_first.message.clone();
+        (message, Self(Box::new(ExpectedResponse::ScramFinal(server_first))))
+    }
+}
 
 /// What the client sends next.
 enum ExpectedResponse {

@@ -24,8 +24,8 @@ mod operation;
 pub mod recipients;
 pub mod rows;
 mod search;
-mod sort;
-mod thread;
+pub mod sort;
+pub mod thread;
 mod transfer;
 
 pub use self::access::{Access, Grant, GrantError, GrantShares, SharedAccount};

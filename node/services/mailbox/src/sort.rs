@@ -50,7 +50,7 @@ impl MailLayer {
 
 /// A radix sort that compares eight bytes at a time, so that comparisons do not follow pointers.
 #[derive(Default)]
-pub(crate) struct Sorter {
+pub struct Sorter {
     /// All keys, one after the other. No key is the beginning of another one.
     bytes: Vec<u8>,
     entries: Vec<Entry>,
@@ -69,11 +69,7 @@ const _: () = assert!(SORT_BYTES_MAX < u32::MAX as usize / 2);
 
 impl Sorter {
     /// Each key comes with whether it sorts in reverse.
-    pub(crate) fn add<'k>(
-        &mut self,
-        position: usize,
-        keys: impl Iterator<Item = (bool, &'k [u8])>,
-    ) -> Result<(), Error> {
+    pub fn add<'k>(&mut self, position: usize, keys: impl Iterator<Item = (bool, &'k [u8])>) -> Result<(), Error> {
         let start = self.bytes.len();
         for (reverse, key) in keys {
             let mask = if reverse { u8::MAX } else { 0 };
@@ -91,7 +87,8 @@ impl Sorter {
         Ok(())
     }
 
-    pub(crate) fn into_order(mut self) -> Vec<usize> {
+    /// Returns the positions of the messages, sorted by their keys. The sort is stable.
+    pub fn into_order(mut self) -> Vec<usize> {
         // Each slice has entries whose keys are equal so far.
         let mut ties = vec![&mut self.entries[..]];
         while let Some(entries) = ties.pop() {
@@ -107,28 +104,5 @@ impl Sorter {
             ties.extend(runs.filter(|run| run.len() > 1 && run[0].start < run[0].end));
         }
         self.entries.iter().map(|entry| entry.position as usize).collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::cmp::Reverse;
-
-    use proptest::prelude::*;
-
-    use super::*;
-
-    proptest! {
-        #[test]
-        fn the_order_is_that_of_a_stable_sort(texts in prop::collection::vec(("a{0,18}[ab]{0,2}", "a{0,9}b?"), 0..60)) {
-            let mut sorter = Sorter::default();
-            for (position, (first, second)) in texts.iter().enumerate() {
-                let keys = [format!("{first}\0"), format!("{second}\0")];
-                sorter.add(position, [true, false].into_iter().zip(keys.iter().map(String::as_bytes))).unwrap();
-            }
-            let mut expected = Vec::from_iter(0..texts.len());
-            expected.sort_by_key(|position| (Reverse(&texts[*position].0), &texts[*position].1));
-            prop_assert_eq!(sorter.into_order(), expected);
-        }
     }
 }

@@ -24,17 +24,3 @@ pub fn next_poll_at(interval: Duration) -> Instant {
 pub fn next_poll(interval: Duration) -> Sleep {
     sleep_until(next_poll_at(interval))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[tokio::test(start_paused = true)]
-    async fn workers_that_start_at_different_times_poll_together() {
-        let (quarter, second) = (Duration::from_millis(250), Duration::from_secs(1));
-        next_poll(second).await;
-        let due = next_poll_at(second);
-        tokio::time::sleep(Duration::from_millis(800)).await;
-        assert_eq!((next_poll_at(quarter), next_poll_at(second)), (due, due));
-    }
-}

@@ -1,5 +1,7 @@
 //! Helpers for the tests of services.
 
+use std::time::Duration;
+
 use cluster_config::Networks;
 use mail_model::Domain;
 
@@ -29,4 +31,15 @@ pub fn settings() -> Settings {
 /// Runs a worker without a supervisor.
 pub fn spawn(worker: impl Worker) -> tokio::task::JoinHandle<()> {
     tokio::spawn(async move { worker.work().await })
+}
+
+/// Polls `condition` until it is true. The timeout only ends a test that hangs.
+pub async fn wait_until(mut condition: impl AsyncFnMut() -> bool) {
+    let polling = async {
+        while !condition().await {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    let outcome = tokio::time::timeout(Duration::from_mins(2), Box::pin(polling)).await;
+    outcome.expect("the condition becomes true");
 }

@@ -74,7 +74,8 @@ impl ClusterZone {
         self.date_at(timestamp_from_ms(time_ms))
     }
 
-    fn date_at(&self, instant: Timestamp) -> InternalDate {
+    /// The date of `instant`, with the offset that the zone has at that time.
+    pub fn date_at(&self, instant: Timestamp) -> InternalDate {
         let offset = self.0.borrow().to_offset(instant);
         InternalDate {
             utc_seconds: instant.as_second(),
@@ -130,7 +131,7 @@ impl Worker for ZoneFollower {
 
 impl ZoneFollower {
     /// Switches to the zone called `name`. `reported` is the missing zone that was last reported to the journal.
-    async fn update_zone(&self, name: Option<String>, reported: &mut Option<String>) {
+    pub async fn update_zone(&self, name: Option<String>, reported: &mut Option<String>) {
         let zone = match &name {
             Some(name) => look_up(name).await,
             None => None,
@@ -143,38 +144,5 @@ impl ZoneFollower {
         }
         *reported = missing;
         self.zone.0.send_replace(zone.unwrap_or(TimeZone::UTC));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use cluster_directory::testing::empty_group;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn offset_follows_the_instant_and_missing_zone_is_reported_once() {
-        let (dir, node) = (tempfile::tempdir().unwrap(), NodeId([1; 16]));
-        let follower = ZoneFollower {
-            zone: ClusterZone::default(),
-            directory: Directory::new(empty_group()),
-            journal: Journal::open(dir.path(), node),
-            node,
-        };
-        let mut reported = None;
-        for (name, offsets, events) in [
-            (Some("America/New_York"), [-300, -240], 0),
-            (None, [0, 0], 0),
-            (Some("Asia/Kathmandu"), [345, 345], 0),
-            (Some("Mars/Olympus"), [0, 0], 1),
-            (Some("Mars/Olympus"), [0, 0], 1),
-        ] {
-            follower.update_zone(name.map(str::to_owned), &mut reported).await;
-            let dates = ["2024-03-10T06:59:59Z", "2024-03-10T07:00:00Z"]
-                .map(|instant| follower.zone.date_at(instant.parse().unwrap()));
-            assert_eq!(dates.map(|date| date.offset_minutes), offsets, "{name:?}");
-            assert_eq!(dates[1].utc_seconds, 1_710_054_000);
-            assert_eq!(follower.journal.pending().len(), events);
-        }
     }
 }

@@ -1,8 +1,10 @@
 //! A node in memory for tests of sessions: real Raft groups of one voter each, on a memory shelf.
 
 pub mod faults;
+pub mod holds;
 pub mod notices;
 pub mod shares;
+pub mod training;
 pub mod transcript;
 
 use std::sync::Arc;

@@ -1,7 +1,8 @@
 //! A hold keeps the cards and events that DAV deletes or replaces, and the owner does not see that.
 
+use node_testing::holds::{held_account, held_counts};
+
 use super::*;
-use crate::holds::{held_account, held_counts};
 
 #[tokio::test]
 async fn replaced_and_deleted_items_of_a_held_account_are_kept_unseen() {

@@ -1,10 +1,10 @@
 //! A hold keeps what JMAP destroys, and the owner does not see that.
 
+use node_testing::holds::{held_account, held_counts};
 use node_testing::node_at_latest_level;
 use serde_json::json;
 
 use super::client::Client;
-use crate::holds::{held_account, held_counts};
 
 #[tokio::test]
 async fn destroyed_email_of_a_held_account_is_kept_unseen() {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use node_testing::training::Training;
 use screening::Screening;
 use screening::filters::testing::{Behavior, FakeSpamd, inbound_with};
 use screening::learning::limits::TRAINING_DELAY;
@@ -9,7 +10,6 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use crate::jmap_server::client::Client;
-use crate::training::Training;
 
 #[tokio::test]
 async fn keyword_teaches_like_a_move_and_both_together_teach_once() {

@@ -145,11 +145,11 @@ async fn a_whole_session() {
 #[tokio::test]
 async fn deleted_message_of_a_held_account_is_kept_unseen() {
     let node = node_testing::node_at_latest_level(1).await;
-    let account = crate::holds::held_account(&node.services).await;
-    let mut client = logged_in(&node.services, 1, crate::holds::MESSAGE.len()).await;
+    let account = node_testing::holds::held_account(&node.services).await;
+    let mut client = logged_in(&node.services, 1, node_testing::holds::MESSAGE.len()).await;
     client.run("C: DELE 1\nS: +OK …\nC: QUIT\nS: +OK …\nS!").await;
     logged_in(&node.services, 0, 0).await;
-    assert_eq!(crate::holds::held_counts(&node.services, &account).await, (1, 0));
+    assert_eq!(node_testing::holds::held_counts(&node.services, &account).await, (1, 0));
 }
 
 #[tokio::test]

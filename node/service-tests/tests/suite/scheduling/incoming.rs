@@ -4,13 +4,14 @@ use cluster_directory::testing::{address, address_targets};
 use cluster_directory::{AddAlias, PolicyChange, SetPolicy};
 use mailstore::Account;
 use mailstore::command::{ItemCondition, PutItem};
+use node_base::testing::wait_until;
 use node_testing::OtherNode;
 use node_testing::faults::{Fault, with_faults};
 use scheduling::{MailPart, Participation, Standing};
 
 use super::{
     ANN, BOB, CID, HONEST_HOST, MORNING, OTHER_HOST, World, ZOE, answer_in, copy_of, days, meeting, place, service,
-    stored, text_of, until, with_method,
+    stored, text_of, with_method,
 };
 
 fn request(uid: &str, organizer: &str, lines: &str) -> String {
@@ -32,7 +33,7 @@ async fn only_a_confirmed_contact_adds_an_event() {
     world
         .mail(HONEST_HOST, ZOE, ANN, &request("stranger", ZOE, MORNING))
         .await;
-    until(async || world.is_idle().await).await;
+    wait_until(async || world.is_idle().await).await;
     add_contact(&ann, "Zoe@Other.example").await;
     world
         .mail(OTHER_HOST, ZOE, ANN, &request("unconfirmed", ZOE, MORNING))
@@ -46,7 +47,7 @@ async fn only_a_confirmed_contact_adds_an_event() {
     world
         .mail(HONEST_HOST, ZOE, ANN, &request("contact", ZOE, MORNING))
         .await;
-    until(async || world.is_idle().await).await;
+    wait_until(async || world.is_idle().await).await;
     let rows = ann.calendars().item_rows().await.unwrap();
     assert_eq!(Vec::from_iter(rows.iter().map(|row| row.uid.as_str())), ["contact"]);
     world.expect_decision(ANN, "invitation: not applied").await;
@@ -206,7 +207,7 @@ async fn invitation_waits_if_its_body_has_left_the_group() {
     // This is how the source of a move answers once it is cleared.
     faulty.groups.set(ann.group(), Fault::BlobsGone { good_reads: 0 });
     let worker = world.start_worker(&faulty.services);
-    until(async || faulty.groups.counts(ann.group()).queries > 8 || !world.has_work(&ann).await).await;
+    wait_until(async || faulty.groups.counts(ann.group()).queries > 8 || !world.has_work(&ann).await).await;
     drop(worker);
     world.settle().await;
     assert!(stored(&ann, "m").await.is_some());

@@ -8,8 +8,6 @@ mod rooms;
 mod sending;
 mod subscriptions;
 
-use std::time::Duration;
-
 use calendar::{Calendar, Window, address_of, parse_utc};
 use cluster_directory::Read;
 use cluster_directory::testing::address;
@@ -27,6 +25,7 @@ use mailstore::record::ItemPlace;
 use net::peer::Peer;
 use node_base::events::Journal;
 use node_base::testing::spawn;
+use node_base::testing::wait_until;
 use node_testing::{MAIL_GROUPS, TestNode, TestServices, node_for_calendars};
 use scheduling::{Error, EventWrite, Scheduling, SchedulingWorker, Stored};
 use tokio::task::JoinHandle;
@@ -101,15 +100,6 @@ pub(crate) fn answer_in(calendar: &Calendar, attendee: &str) -> String {
     let line = attendees.find(|line| address_of(line).as_deref() == Some(attendee));
     let answer = line.and_then(|line| line.parameter("PARTSTAT").next());
     answer.unwrap_or("NEEDS-ACTION").to_owned()
-}
-
-async fn until(mut condition: impl AsyncFnMut() -> bool) {
-    let waiting = async {
-        while !condition().await {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(60), waiting).await.unwrap();
 }
 
 async fn stored(account: &Account, uid: &str) -> Option<Item> {
@@ -190,7 +180,7 @@ impl World {
     /// Runs a worker until no account has work.
     pub(crate) async fn settle(&self) {
         let _worker = self.start_worker(&self.node.services);
-        until(async || self.is_idle().await).await;
+        wait_until(async || self.is_idle().await).await;
     }
 
     /// Work passes from one group to another, so none may change while they are read.
@@ -258,7 +248,7 @@ impl World {
 
     /// Waits until the delivery log has a decision with these words about a message to `recipient`.
     async fn expect_decision(&self, recipient: &str, words: &str) {
-        until(async || {
+        wait_until(async || {
             let found = self
                 .node
                 .services

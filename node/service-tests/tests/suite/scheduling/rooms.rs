@@ -7,11 +7,12 @@ use mailstore::Account;
 use mailstore::command::{CalendarOperation, CollectionOperation, CollectionUpdate, ItemCondition};
 use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreSpace};
 use mailstore::record::{BookingPolicy, CollectionSettings, ItemPlace, SchedulingSettings};
+use node_base::testing::wait_until;
 use node_testing::OtherNode;
 use node_testing::shares::{add_office, share_with};
 use scheduling::{Answer, EventDeletion, EventWrite, Participation, import_put};
 
-use super::{ANN, BOB, CID, MORNING, World, answer_in, copy_of, event, mails, meeting, place, stored, text_of, until};
+use super::{ANN, BOB, CID, MORNING, World, answer_in, copy_of, event, mails, meeting, place, stored, text_of};
 
 const ROOM: &str = "office@demo.test";
 
@@ -49,7 +50,7 @@ async fn twenty_concurrent_bookings_give_one_acceptance() {
     }
     let written = join_all(bookings.iter().map(|(account, text, _)| world.put(account, text))).await;
     assert!(written.iter().all(Result::is_ok), "{written:?}");
-    until(async || world.is_idle().await).await;
+    wait_until(async || world.is_idle().await).await;
     let mut answers = Vec::new();
     for (account, _, uid) in &bookings {
         answers.push(answer_in(&copy_of(account, uid).await, ROOM));
@@ -212,10 +213,10 @@ async fn room_deletes_only_the_mail_that_it_has_handled_alone() {
         let _worker = world.start_worker(&world.node.services);
         let ann = world.account(ANN).await;
         world.put(&ann, &meeting("m", ANN, &[ROOM], MORNING)).await.unwrap();
-        until(async || world.is_idle().await).await;
+        wait_until(async || world.is_idle().await).await;
         let deletion = EventDeletion::new(place("m"), ItemCondition::default());
         world.scheduling.delete(&ann, deletion).await.unwrap();
-        until(async || world.is_idle().await).await;
+        wait_until(async || world.is_idle().await).await;
         world.mail(BOB, BOB, ROOM, "no calendar\r\n").await;
         world.expect_decision(ROOM, "invitation: not applied").await;
         assert!(text_of(&room, "m").await.contains("STATUS:CANCELLED"));

@@ -8,11 +8,12 @@ use cluster_directory::{AccountMoveStep, AddSharedAccount, ChangeAccountMove, Lo
 use delivery::{BounceListener, BouncedMessage, Languages};
 use localization::Language;
 use mail_model::{Rights, SendRight};
+use node_base::testing::wait_until;
 use node_testing::OtherNode;
 use node_testing::faults::{Fault, with_faults};
 use node_testing::shares::share_with;
 
-use super::{ANN, BOB, CID, MORNING, World, ZOE, mails, meeting, service, stored, text_of, until, with_method};
+use super::{ANN, BOB, CID, MORNING, World, ZOE, mails, meeting, service, stored, text_of, with_method};
 
 #[tokio::test]
 async fn next_leader_repeats_no_message_even_in_another_language() {
@@ -30,11 +31,11 @@ async fn next_leader_repeats_no_message_even_in_another_language() {
     // The first leader delivers the invitation, and cannot record that.
     faulty.groups.set(ann.group(), Fault::NotDone);
     let first = world.start_worker(&faulty.services);
-    until(async || faulty.groups.counts(ann.group()).proposals > 0).await;
+    wait_until(async || faulty.groups.counts(ann.group()).proposals > 0).await;
     drop(first);
     assert!(mails(&bob).await.len() == 1 && world.has_work(&ann).await);
     let _next = world.start_worker(&german.services);
-    until(async || world.is_idle().await).await;
+    wait_until(async || world.is_idle().await).await;
     assert_eq!(mails(&bob).await.len(), 1);
 }
 
@@ -52,7 +53,7 @@ async fn work_follows_an_account_that_moves_between_two_attempts() {
     // The worker can finish neither row in the source.
     faulty.groups.set(source, Fault::NotDone);
     let _worker = world.start_worker(&faulty.services);
-    until(async || stored(&bob, "m").await.is_some()).await;
+    wait_until(async || stored(&bob, "m").await.is_some()).await;
     assert!(stored(&ann, "n").await.is_none());
 
     let step = AccountMoveStep::Start(target);
@@ -61,7 +62,7 @@ async fn work_follows_an_account_that_moves_between_two_attempts() {
     let mover = Mover::new(Arc::new(world.node.replicator.clone()), Arc::new(|_, _, _| {}));
     let moved = Box::pin(mover.advance(account, [source, target].into())).await;
     assert_eq!(moved.unwrap(), Outcome::Done);
-    until(async || world.is_idle().await).await;
+    wait_until(async || world.is_idle().await).await;
     assert!(stored(&ann, "n").await.is_some());
     assert_eq!(mails(&bob).await.len(), 1);
 }
@@ -123,7 +124,7 @@ async fn deferred_address_does_not_delay_the_other_attendees() {
     let text = meeting("m", ANN, &["new@demo.test", BOB], MORNING);
     world.put(&ann, &text).await.unwrap();
     let _worker = world.start_worker(&world.node.services);
-    until(async || stored(&bob, "m").await.is_some()).await;
+    wait_until(async || stored(&bob, "m").await.is_some()).await;
     assert!(world.has_work(&ann).await && mails(&ann).await.is_empty());
 }
 

@@ -16,12 +16,13 @@ use mailstore::record::{CalendarSettings, CollectionSettings, FetchState};
 use net::public_https::{Connector, PublicClient, Stream};
 use node_base::lock;
 use node_base::testing::spawn;
+use node_base::testing::wait_until;
 use node_testing::OtherNode;
 use parking_lot::Mutex;
 use scheduling::SubscriptionWorker;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 
-use super::{ANN, BOB, MORNING, Running, World, event, service, until};
+use super::{ANN, BOB, MORNING, Running, World, event, service};
 
 #[derive(Default)]
 struct Server {
@@ -78,7 +79,7 @@ async fn subscribe(account: &Account, host: &str) -> CollectionId {
 /// Waits for the end of the fetch that is due.
 async fn fetched(account: &Account, id: CollectionId) -> FetchState {
     let state = async || account.calendars().list(Freshness::Latest).await.unwrap().fetch_states[&id].clone();
-    until(async || state().await.due_ms > 0).await;
+    wait_until(async || state().await.due_ms > 0).await;
     state().await
 }
 

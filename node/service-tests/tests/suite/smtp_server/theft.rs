@@ -1,7 +1,6 @@
 //! Tests of stolen accounts: what sessions, scripts and the filter report, and what follows from a suspicion.
 
 use std::ops::Range;
-use std::time::Duration;
 
 use ::screening::filters::testing::{Behavior, FakeSpamd, inbound_with};
 use delivery::theft::{SuspicionMonitor, TheftDetector};
@@ -9,6 +8,7 @@ use mail_model::NodeId;
 use mailstore::record::Hold;
 use node_base::events::Journal;
 use node_base::testing::spawn;
+use node_base::testing::wait_until;
 use node_testing::{TestNode, node_holding_suspected};
 use tokio::sync::watch;
 
@@ -38,15 +38,6 @@ async fn is_suspected(node: &TestNode, name: &str) -> bool {
         .suspicion(id(node, name).await, Read::Fresh)
         .await;
     state.unwrap().suspicion.is_some()
-}
-
-async fn wait_until(condition: impl AsyncFn() -> bool) {
-    let poll = async {
-        while !condition().await {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(120), poll).await.unwrap();
 }
 
 #[tokio::test]

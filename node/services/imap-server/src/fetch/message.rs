@@ -25,7 +25,7 @@ use crate::selection::seq_at;
 
 /// The data that must be read from the store for a message. The view provides all other items.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct RequiredData {
+pub struct RequiredData {
     /// Date, size and modseq.
     pub(super) row: bool,
     /// The object ids and the save date.
@@ -42,7 +42,7 @@ pub(super) struct RequiredData {
 
 impl RequiredData {
     /// Returns the data that `items` need.
-    pub(super) fn for_items(items: &[FetchItem]) -> Self {
+    pub fn for_items(items: &[FetchItem]) -> Self {
         let any = |predicate: fn(&FetchItem) -> bool| items.iter().any(predicate);
         Self {
             row: any(|item| matches!(item, FetchItem::InternalDate | FetchItem::Size | FetchItem::ModSeq)),
@@ -79,14 +79,14 @@ pub(super) struct Indexed<'a> {
 }
 
 /// The data read for a message, except its body.
-pub(super) struct MessageData<'a> {
+pub struct MessageData<'a> {
     hot: &'a HotRow,
     /// The cold row, if needed.
     pub(super) cold: Option<&'a ColdRow>,
     /// The encoded ENVELOPE, if needed.
     envelope: Vec<u8>,
     /// The MIME structure, if its parts are needed.
-    structure: Option<Structure>,
+    pub structure: Option<Structure>,
     /// Its records in the index, if they replace the body.
     pub(super) indexed: Option<Indexed<'a>>,
 }
@@ -107,7 +107,8 @@ impl<'a> MessageData<'a> {
         Ok(data)
     }
 
-    async fn read(account: &Account, summary: &'a Summary, needs: RequiredData) -> Result<Self, StoreError> {
+    /// Reads the data of one message that `needs` asks for.
+    pub async fn read(account: &Account, summary: &'a Summary, needs: RequiredData) -> Result<Self, StoreError> {
         let mut data = Self {
             hot: &summary.hot,
             cold: None,
@@ -275,41 +276,4 @@ async fn write_items(
     }
     reply.finish(&mut channel.out);
     failure.map(SectionError::BeforeLiteral).map_or(Ok(()), Err)
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::{FlagSet, Uid};
-    use mailstore::front::{Freshness, NewMessage};
-    use mailstore::testing::{ANN, Cluster, DATE, ONE, name};
-
-    use super::*;
-
-    #[tokio::test]
-    async fn encoding_missed_by_an_older_parser_is_recovered() {
-        let cluster = Cluster::new(&[ONE]);
-        let account = cluster.mailstore().account(ANN, ONE);
-        account.ensure(None).await.unwrap();
-        let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
-        let text = b"Content-Type: image/png\r\nContent-Transfer-Encoding: \"base64\"\r\n\r\nAAAA";
-        let message = NewMessage {
-            body: cluster.body(&[ONE], text).await,
-            flags: FlagSet::default(),
-            date: DATE,
-            pop3: None,
-        };
-        account.append(inbox, message).await.unwrap();
-        let mut summary = account.summaries(inbox, &[Uid::MIN], true).await.unwrap().0.remove(0);
-        let stored = summary.structure.as_mut().unwrap();
-        let mut old_row = StructureRow::decode(&stored.bytes).unwrap();
-        (old_row.parser_version, old_row.structure.parts[0].mime.encoding) = (3, None);
-        stored.bytes = old_row.encode();
-        let data = MessageData::read(&account, &summary, RequiredData::for_items(&[FetchItem::BodyStructure]))
-            .await
-            .unwrap();
-        assert_eq!(
-            data.structure.unwrap().parts[0].mime.encoding.as_deref(),
-            Some(&b"base64"[..])
-        );
-    }
 }

@@ -19,10 +19,10 @@
 
 mod binary;
 mod indexed;
-mod message;
+pub mod message;
 mod preview;
 mod rev2;
-mod section;
+pub mod section;
 
 use crate::decoder::Checkpoints;
 use mailbox::limits::MESSAGES_PER_YIELD;

@@ -107,7 +107,7 @@ fn locate(item: &SectionItem, structure: Option<&Structure>, octets: &Octets) ->
 }
 
 /// The part of `range` that the client asks for, clamped to its end.
-pub(super) fn partial_range(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
+pub fn partial_range(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
     let Some(partial) = partial else { return range.clone() };
     let from = range.start.saturating_add(partial.offset).min(range.end);
     let to = from.saturating_add(partial.len.get()).min(range.end);
@@ -195,25 +195,4 @@ pub(super) async fn send_part(
     *offset += bytes.len() as u64;
     channel.send(octets).await?;
     Ok(octets.len() as u64)
-}
-
-#[cfg(test)]
-mod tests {
-    use std::num::NonZeroU64;
-
-    use super::*;
-
-    fn partial(first: u64, len: u64) -> Option<Partial> {
-        let len = NonZeroU64::new(len).unwrap();
-        Some(Partial { offset: first, len })
-    }
-
-    #[test]
-    fn partial_range_is_clamped_to_its_section() {
-        assert_eq!(partial_range(&(10..20), None), 10..20);
-        assert_eq!(partial_range(&(10..20), partial(0, 4)), 10..14);
-        assert_eq!(partial_range(&(10..20), partial(8, 100)), 18..20);
-        assert_eq!(partial_range(&(10..20), partial(10, 1)), 20..20);
-        assert_eq!(partial_range(&(10..20), partial(u64::MAX, u64::MAX)), 20..20);
-    }
 }

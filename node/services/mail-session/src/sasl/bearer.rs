@@ -9,15 +9,16 @@ use super::gs2::{Binding, Header};
 const SEPARATOR: char = '\u{1}';
 
 /// The parsed message.
-pub(super) struct Bearer {
+pub struct Bearer {
     /// The user that the client wants to log in as. May be empty.
-    pub(super) name: String,
+    pub name: String,
     /// Empty if the client only asks where to get a token (RFC 7628 section 4.3).
-    pub(super) token: Secret,
+    pub token: Secret,
 }
 
 impl Bearer {
-    pub(super) fn parse_oauthbearer(response: &[u8]) -> Result<Self, SaslError> {
+    /// Parses the client's response in OAUTHBEARER (RFC 7628 section 3.1).
+    pub fn parse_oauthbearer(response: &[u8]) -> Result<Self, SaslError> {
         let (header, rest) = Header::read(text(response)?)?;
         if matches!(header.binding, Binding::Used(_)) {
             return Err(SaslError::Form);
@@ -27,7 +28,8 @@ impl Bearer {
         Ok(Self { name, token })
     }
 
-    pub(super) fn parse_xoauth2(response: &[u8]) -> Result<Self, SaslError> {
+    /// Parses the client's response in XOAUTH2.
+    pub fn parse_xoauth2(response: &[u8]) -> Result<Self, SaslError> {
         let pairs = text(response)?;
         let (name, token) = (value(pairs, "user=")?.to_owned(), token(pairs)?);
         if name.len() > SASL_TEXT_BYTES_MAX {
@@ -54,37 +56,4 @@ fn token(pairs: &str) -> Result<Secret, SaslError> {
         return Err(SaslError::Form);
     }
     Ok(Secret::new(token.trim().to_owned()))
-}
-
-#[cfg(test)]
-mod tests {
-    use base64::Engine;
-    use base64::engine::general_purpose::STANDARD;
-
-    use super::*;
-
-    #[test]
-    fn rfc_7628_4_1_the_example_has_a_name_and_a_token() {
-        let example = "bixhPXVzZXJAZXhhbXBsZS5jb20sAWhvc3Q9c2VydmVyLmV4YW1wbGUuY29tAXBvcnQ9MTQzAWF1dGg9QmVhcmVyIHZGOWRmdDRxbVRjMk52\
-                       YjNSbGNrQmhiSFJoZG1semRHRXVZMjl0Q2c9PQEB";
-        let Bearer { name, token } = Bearer::parse_oauthbearer(&STANDARD.decode(example).unwrap()).unwrap();
-        assert_eq!(name, "user@example.com");
-        assert_eq!(token.expose(), "vF9dft4qmTc2Nvb3RlckBhbHRhdmlzdGEuY29tCg==");
-    }
-
-    #[test]
-    fn rfc_7628_3_1_other_forms_are_refused() {
-        for wrong in [
-            "",
-            "\x01",
-            "n,,auth=Bearer a\x01\x01",
-            "n,,\x01auth=Bearer a",
-            "n,,\x01host=a\x01\x01",
-            "n,,\x01auth=Basic a\x01\x01",
-            "p=tls-exporter,,\x01auth=Bearer a\x01\x01",
-        ] {
-            assert!(Bearer::parse_oauthbearer(wrong.as_bytes()).is_err(), "{wrong:?}");
-        }
-        assert!(Bearer::parse_xoauth2(b"auth=Bearer a\x01\x01").is_err());
-    }
 }

@@ -44,7 +44,7 @@ impl Header {
 }
 
 /// Reads a name in which `=2C` stands for a comma and `=3D` for `=`.
-pub(super) fn parse_name(text: &str) -> Result<String, SaslError> {
+pub fn parse_name(text: &str) -> Result<String, SaslError> {
     if text.len() > SASL_TEXT_BYTES_MAX {
         return Err(SaslError::TooLong);
     }
@@ -53,17 +53,4 @@ pub(super) fn parse_name(text: &str) -> Result<String, SaslError> {
         return Err(SaslError::Form);
     }
     Ok(text.replace("=2C", ",").replace("=3D", "="))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn rfc_5801_4_names_have_two_escapes() {
-        assert_eq!(parse_name("a=2Cb=3D2C").as_deref(), Ok("a,b=2C"));
-        for wrong in ["a=", "a=2D", "a\0"] {
-            assert_eq!(parse_name(wrong), Err(SaslError::Form), "{wrong}");
-        }
-    }
 }

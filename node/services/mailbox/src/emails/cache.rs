@@ -25,7 +25,7 @@ use crate::{Error, is_folder_deleted};
 
 /// Which catalog of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Key {
+pub enum Key {
     /// The owner's. It has the owner's subscriptions.
     Owner(AccountId),
     /// That of all readers of the whole account.
@@ -130,6 +130,11 @@ impl Catalogs {
         *slot = Some(catalog.clone());
         lock(&self.0).touch(key, Some(catalog.size()));
         Ok(catalog)
+    }
+
+    /// The keys of the cached catalogs, the least recently used first.
+    pub fn keys(&self) -> Vec<Key> {
+        lock(&self.0).by_last_use.values().copied().collect()
     }
 }
 
@@ -260,44 +265,5 @@ impl Update {
             catalog.set_mailboxes(mailboxes);
         }
         catalog.set_copies(self.copies);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::MailboxName;
-    use mailstore::testing::{ANN, BOB, Cluster, ONE, uid};
-
-    use super::*;
-
-    #[tokio::test]
-    async fn each_copy_of_an_email_counts_against_the_limit() {
-        let cluster = Cluster::new(&[ONE]);
-        let [ann, bob] = [ANN, BOB].map(|id| cluster.mailstore().account(id, ONE));
-        for account in [&ann, &bob] {
-            account.ensure(None).await.unwrap();
-        }
-        let inbox = ann
-            .mailbox(MailboxName::inbox(), Freshness::Latest)
-            .await
-            .unwrap()
-            .info
-            .id;
-        cluster.fill(&ann, inbox, 1, 1);
-        let catalogs = Catalogs::new(Some(3 * CATALOG_EMAILS_MIN));
-        let cached = || Vec::from_iter(lock(&catalogs.0).by_last_use.values().copied());
-        catalogs.get(&bob).await.unwrap();
-        catalogs.get(&ann).await.unwrap();
-        assert_eq!(cached(), [BOB, ANN].map(Key::Owner));
-        for doubling in 0..7 {
-            let all = Vec::from_iter((1..=1 << doubling).map(uid));
-            ann.copy(inbox, &all, inbox).await.unwrap();
-        }
-        let catalog = catalogs.get(&ann).await.unwrap();
-        assert_eq!(
-            (catalog.emails().len(), catalog.size()),
-            (1, 128 + catalog.mailboxes.len())
-        );
-        assert_eq!(cached(), [Key::Owner(ANN)]);
     }
 }

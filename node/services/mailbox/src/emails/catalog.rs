@@ -188,7 +188,7 @@ impl Catalog {
     }
 
     /// The number of its messages and mailboxes, with which its memory grows.
-    pub(super) fn size(&self) -> usize {
+    pub fn size(&self) -> usize {
         self.copies + self.mailboxes.len()
     }
 

@@ -5,7 +5,7 @@
 //! For somebody who may read only some mailboxes, the catalog has only those, and only the copies in them. Its threads
 //! come from `header_threads`.
 
-mod cache;
+pub mod cache;
 mod catalog;
 mod counts;
 mod filter;

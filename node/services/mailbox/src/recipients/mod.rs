@@ -6,8 +6,8 @@
 //! - A use that is dropped keeps what it has read, so a client that cancels its request with each key still gets an answer.
 
 mod ranking;
-mod sent_mail;
-mod spelling;
+pub mod sent_mail;
+pub mod spelling;
 
 use std::sync::Arc;
 
@@ -38,16 +38,19 @@ use crate::{Error, MailLayer, Unobserved, is_folder_deleted};
 #[derive(Clone, Default)]
 pub struct Recipients(Arc<Mutex<Slots>>);
 
+/// The cached accounts. A full cache evicts the one that was used least recently.
 #[derive(Default)]
-struct Slots {
-    by_account: HashMap<AccountId, Slot>,
+pub struct Slots {
+    /// The entry of each cached account.
+    pub by_account: HashMap<AccountId, Slot>,
     uses: u64,
     /// The sum of the slots' bytes.
-    bytes: usize,
+    pub bytes: usize,
 }
 
+/// The sent mail of one account, with its size and its last use.
 #[derive(Default)]
-struct Slot {
+pub struct Slot {
     /// Concurrent requests wait for this lock, so that only one of them reads the messages.
     sent: Arc<tokio::sync::Mutex<SentMail>>,
     last_use: u64,
@@ -55,7 +58,8 @@ struct Slot {
 }
 
 impl Slots {
-    fn open(&mut self, account: AccountId) -> Arc<tokio::sync::Mutex<SentMail>> {
+    /// Returns the entry of `account`, which is created if necessary, and records its use.
+    pub fn open(&mut self, account: AccountId) -> Arc<tokio::sync::Mutex<SentMail>> {
         let slot = self.by_account.entry(account).or_default();
         let (sent, bytes) = (slot.sent.clone(), slot.bytes);
         self.record_use(account, bytes);
@@ -63,7 +67,7 @@ impl Slots {
     }
 
     /// Records the size of an account that is in use, and evicts others to make room for it.
-    fn record_use(&mut self, account: AccountId, bytes: usize) {
+    pub fn record_use(&mut self, account: AccountId, bytes: usize) {
         let Some(slot) = self.by_account.get_mut(&account) else {
             return;
         };
@@ -178,25 +182,4 @@ fn newest_uids(view: &MailboxView, count: usize) -> Vec<Uid> {
 
 fn positions_of(view: &MailboxView, uids: &[Uid]) -> Vec<usize> {
     uids.iter().filter_map(|uid| view.entries().position(*uid)).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use super::*;
-
-    #[test]
-    fn a_full_cache_evicts_the_account_that_was_used_least_recently() {
-        let (mut slots, half) = (Slots::default(), RECIPIENT_CACHE_BYTES_MAX / 2);
-        let [first, second, third] = [1, 2, 3].map(AccountId);
-        for account in [first, second, first] {
-            slots.open(account);
-            slots.record_use(account, half);
-        }
-        slots.open(third);
-        let cached = BTreeSet::from_iter(slots.by_account.keys().copied());
-        assert_eq!(cached, BTreeSet::from([first, third]));
-        assert_eq!(slots.bytes, half + RECIPIENT_CACHE_ENTRY_BYTES_MIN);
-    }
 }

@@ -47,16 +47,17 @@ impl Message {
 
 /// The messages that have been read so far.
 #[derive(Default)]
-pub(super) struct SentMail {
+pub struct SentMail {
     folders: BTreeMap<MailboxId, Folder>,
     /// The messages share these.
-    spellings: HashSet<Arc<Spelling>>,
+    pub spellings: HashSet<Arc<Spelling>>,
     bytes: usize,
     ranking: Option<Arc<Ranking>>,
 }
 
 impl SentMail {
-    pub(super) fn bytes(&self) -> usize {
+    /// The estimated size in memory.
+    pub fn bytes(&self) -> usize {
         self.bytes
     }
 
@@ -75,7 +76,7 @@ impl SentMail {
     }
 
     /// Forgets all messages of a folder but `uids`, which ascend. Returns those of them that have not been read.
-    pub(super) fn retain_messages(&mut self, id: MailboxId, uid_validity: UidValidity, uids: &[Uid]) -> Vec<Uid> {
+    pub fn retain_messages(&mut self, id: MailboxId, uid_validity: UidValidity, uids: &[Uid]) -> Vec<Uid> {
         let folder = self.folders.entry(id).or_default();
         let (count, is_same) = (folder.messages.len(), folder.uid_validity == Some(uid_validity));
         (folder.uid_validity, folder.version) = (Some(uid_validity), None);
@@ -90,7 +91,7 @@ impl SentMail {
     }
 
     /// Adds a message that [`Self::retain_messages`] has returned.
-    pub(super) fn add(&mut self, id: MailboxId, uid: Uid, seconds: i64, recipients: Vec<Spelling>) {
+    pub fn add(&mut self, id: MailboxId, uid: Uid, seconds: i64, recipients: Vec<Spelling>) {
         let recipients = recipients.into_iter().map(|spelling| self.intern(spelling)).collect();
         let message = Message { seconds, recipients };
         self.bytes += message.bytes();
@@ -103,7 +104,7 @@ impl SentMail {
     }
 
     /// Forgets the recipients of the oldest messages, a quarter at a time, until the rest fits. The messages still count as read.
-    pub(super) fn shrink_to(&mut self, bytes_max: usize) {
+    pub fn shrink_to(&mut self, bytes_max: usize) {
         while self.bytes > bytes_max {
             let messages = self
                 .folders
@@ -144,7 +145,7 @@ impl SentMail {
     }
 
     /// All messages age alike, so a ranking stays right until they change.
-    pub(super) async fn ranking(&mut self, now_seconds: i64) -> Result<Arc<Ranking>, Error> {
+    pub async fn ranking(&mut self, now_seconds: i64) -> Result<Arc<Ranking>, Error> {
         if let Some(ranking) = &self.ranking {
             return Ok(ranking.clone());
         }
@@ -169,58 +170,5 @@ impl SentMail {
         let ranking = Arc::new(run_blocking(move || Ranking::new(usages.into_values().collect())).await?);
         self.ranking = Some(ranking.clone());
         Ok(ranking)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use mailstore::testing::uid;
-
-    use super::*;
-
-    const FOLDER: MailboxId = MailboxId(3);
-
-    fn uid_validity(number: u32) -> UidValidity {
-        UidValidity::new(number).unwrap()
-    }
-
-    /// Messages with the UIDs 1 to 8, each sent at that second to a person of that number.
-    fn eight_messages() -> (SentMail, Vec<Uid>) {
-        let (mut sent, uids) = (SentMail::default(), Vec::from_iter((1..=8).map(uid)));
-        assert_eq!(sent.retain_messages(FOLDER, uid_validity(1), &uids), uids);
-        for number in 1..=8 {
-            let recipient = Spelling::new("", &format!("{number}@a.test")).unwrap();
-            sent.add(FOLDER, uid(number), number.into(), vec![recipient]);
-        }
-        (sent, uids)
-    }
-
-    async fn numbers(sent: &mut SentMail) -> String {
-        let ranking = sent.ranking(10).await.unwrap();
-        let recipients = ranking.suggest("", &BTreeSet::new(), 10).await;
-        recipients.iter().map(|recipient| &recipient.email[..1]).collect()
-    }
-
-    #[tokio::test]
-    async fn only_new_messages_are_read_and_removed_ones_free_their_memory() {
-        let (mut sent, _) = eight_messages();
-        assert_eq!(numbers(&mut sent).await, "87654321");
-        let uids = [2, 8, 9].map(uid);
-        assert_eq!(sent.retain_messages(FOLDER, uid_validity(1), &uids), [uid(9)]);
-        assert_eq!(numbers(&mut sent).await, "82");
-        assert_eq!(sent.retain_messages(FOLDER, uid_validity(2), &uids), uids);
-        assert_eq!((sent.bytes(), sent.spellings.len()), (0, 0));
-    }
-
-    #[tokio::test]
-    async fn beyond_the_bound_the_oldest_recipients_are_left_out_and_not_read_again() {
-        let (mut sent, uids) = eight_messages();
-        let bytes_max = sent.bytes() - 1;
-        sent.shrink_to(bytes_max);
-        assert!(sent.bytes() <= bytes_max);
-        assert_eq!(numbers(&mut sent).await, "876543");
-        assert!(sent.retain_messages(FOLDER, uid_validity(1), &uids).is_empty());
     }
 }

@@ -9,7 +9,7 @@ use crate::limits::RECIPIENT_NAME_BYTES_MAX;
 
 /// An address with a name.
 #[derive(Debug, PartialEq, Eq, Hash)]
-pub(super) struct Spelling {
+pub struct Spelling {
     /// May be empty.
     pub(super) name: String,
     pub(super) email: String,
@@ -28,7 +28,7 @@ pub(super) enum Match {
 
 impl Spelling {
     /// `None` if `written` is not an address.
-    pub(super) fn new(name: &str, written: &str) -> Option<Self> {
+    pub fn new(name: &str, written: &str) -> Option<Self> {
         let email = Mailbox::parse(written)?.to_string();
         // Outlook puts names into apostrophes, and repeats the address as the name.
         let name = name.replace(char::is_control, " ");

@@ -10,17 +10,17 @@ use mailstore::ThreadKey;
 
 /// The data that threading needs about a message.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Mail {
+pub struct Mail {
     /// When the message was sent, in seconds since 1970.
-    pub(super) date: i64,
+    pub date: i64,
     /// The message's INTERNALDATE.
-    pub(super) received: i64,
+    pub received: i64,
     /// The message's position in the view, which breaks ties between equal dates.
-    pub(super) position: u32,
+    pub position: u32,
     /// The hash of its base subject, unless that is empty.
-    pub(super) subject: Option<ThreadKey>,
+    pub subject: Option<ThreadKey>,
     /// Whether the subject marks a reply or a forward.
-    pub(super) is_reply: bool,
+    pub is_reply: bool,
 }
 
 /// The threads of one response. A node is an index into `mails` and `children`.

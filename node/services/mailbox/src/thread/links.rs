@@ -10,7 +10,7 @@ use crate::limits::{THREAD_MISSING_MAX, THREAD_STEPS_MAX};
 
 /// The parent links between messages.
 #[derive(Default)]
-pub(super) struct Links {
+pub struct Links {
     nodes: Vec<Node>,
     by_id: HashMap<ThreadKey, usize>,
     /// The number of nodes without a message.
@@ -29,7 +29,7 @@ struct Node {
 
 impl Links {
     /// Adds the next message of the mailbox. `references` has the oldest first.
-    pub(super) fn add(&mut self, mail: Mail, id: Option<ThreadKey>, references: impl IntoIterator<Item = ThreadKey>) {
+    pub fn add(&mut self, mail: Mail, id: Option<ThreadKey>, references: impl IntoIterator<Item = ThreadKey>) {
         let existing = id.and_then(|id| self.by_id.get(&id).copied());
         let message_node = match existing {
             Some(node) if self.nodes[node].mail.is_none() => {

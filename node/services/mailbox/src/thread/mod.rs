@@ -4,10 +4,8 @@
 //! - Nothing recurses: a thread may be as deep as the mailbox is long.
 //! - A message takes the same memory whatever its header says: ids and subjects are held as hashes.
 
-mod forest;
-mod links;
-#[cfg(test)]
-mod tests;
+pub mod forest;
+pub mod links;
 
 use mail_model::{ThreadToken, Threading};
 use mailstore::front::MailboxView;
@@ -72,7 +70,8 @@ fn add(links: &mut Links, algorithm: Threading, position: usize, key: &[u8]) -> 
     Ok(())
 }
 
-fn arrange(links: Links, algorithm: Threading) -> Vec<ThreadToken> {
+/// Arranges the linked messages into threads.
+pub fn arrange(links: Links, algorithm: Threading) -> Vec<ThreadToken> {
     let mut forest = Forest::new(links.into_parents());
     match algorithm {
         Threading::OrderedSubject => forest.group_under_first_message(),

@@ -28,7 +28,7 @@ use crate::clock::now_ms;
 use crate::limits::{EVENTS_PENDING_MAX, EVENTS_RETRY_INTERVAL, EVENTS_SAVE_TIMEOUT, EVENTS_SERIES_WINDOW};
 
 /// The file of pending events in the state directory.
-const PENDING_EVENTS_FILE: &str = "untold-events";
+pub const PENDING_EVENTS_FILE: &str = "untold-events";
 
 /// A cheap handle to the queue of pending events.
 #[derive(Clone)]
@@ -190,14 +190,15 @@ impl Journal {
         (!events.is_empty()).then_some(AppendEvents { events })
     }
 
-    fn remove_sent(&self, count: usize) {
+    /// Removes the oldest `count` events, which the directory has stored.
+    pub fn remove_sent(&self, count: usize) {
         let mut queue = self.queue();
         queue.drain(..count);
         self.inner.queue_len.send_replace(queue.len());
     }
 
     /// Saves the pending events to the file. A hung state directory blocks one thread, and delays events only briefly.
-    async fn save(&self, previous_save: &mut Option<JoinHandle<()>>) {
+    pub async fn save(&self, previous_save: &mut Option<JoinHandle<()>>) {
         if previous_save.as_ref().is_some_and(|save_task| !save_task.is_finished()) {
             return;
         }
@@ -236,56 +237,5 @@ fn read_pending(file: &Path) -> Vec<Event> {
             tracing::warn!(file = %file.display(), error, "failed to read the pending events from before the restart");
             Vec::new()
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::GroupId;
-
-    use super::*;
-
-    fn texts(journal: &Journal) -> Vec<String> {
-        journal.pending().into_iter().map(|event| event.text).collect()
-    }
-
-    fn record_event(journal: &Journal, text: &str) {
-        journal.record(EventKind::NodeStarted, Subject::Group(GroupId(1)), text);
-    }
-
-    #[tokio::test]
-    async fn pending_events_survive_a_restart_in_order() {
-        let dir = tempfile::tempdir().unwrap();
-        let open = || Journal::open(dir.path(), NodeId([1; 16]));
-        let first = open();
-        record_event(&first, "one");
-        record_event(&first, "two");
-        first.save(&mut None).await;
-        let second = open();
-        assert_eq!(texts(&second), ["one", "two"]);
-        second.remove_sent(1);
-        second.save(&mut None).await;
-        assert_eq!(texts(&open()), ["two"]);
-        second.remove_sent(1);
-        second.save(&mut None).await;
-        second.flushed().await;
-        assert!(!dir.path().join(PENDING_EVENTS_FILE).exists() && texts(&open()).is_empty());
-    }
-
-    #[test]
-    fn truncated_pending_file_is_ignored() {
-        let dir = tempfile::tempdir().unwrap();
-        let file = dir.path().join(PENDING_EVENTS_FILE);
-        std::fs::write(&file, [1, 0x81, 0x82]).unwrap();
-        assert!(read_pending(&file).is_empty());
-    }
-
-    #[test]
-    fn full_queue_keeps_the_oldest_events() {
-        let dir = tempfile::tempdir().unwrap();
-        let journal = Journal::open(dir.path(), NodeId([1; 16]));
-        (0..EVENTS_PENDING_MAX + 5).for_each(|number| record_event(&journal, &number.to_string()));
-        let texts = texts(&journal);
-        assert_eq!((texts.len(), texts[0].as_str()), (EVENTS_PENDING_MAX, "0"));
     }
 }

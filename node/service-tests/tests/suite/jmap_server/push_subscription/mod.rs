@@ -7,12 +7,12 @@ mod sending;
 mod shared_accounts;
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use cluster_config::Networks;
 use jmap_server::{PushService, PushWorker};
 use mailstore::record::PushStage;
 use net::public_https::PublicClient;
+use node_base::testing::wait_until;
 use node_testing::{TestNode, TestServices, node_at_latest_level};
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
@@ -30,20 +30,6 @@ struct Site {
     service: Arc<PushService>,
     services: Services,
     worker: JoinHandle<()>,
-}
-
-/// Waits for a state. The timeout only ends a test that hangs.
-async fn until<T>(mut probe: impl AsyncFnMut() -> Option<T>) -> T {
-    let found = async {
-        loop {
-            match probe().await {
-                Some(found) => return found,
-                None => tokio::time::sleep(Duration::from_millis(20)).await,
-            }
-        }
-    };
-    let found = tokio::time::timeout(Duration::from_mins(2), Box::pin(found)).await;
-    found.expect("the state is reached")
 }
 
 fn start_worker(services: &TestServices, service: Option<Arc<PushService>>) -> JoinHandle<()> {
@@ -87,7 +73,8 @@ impl Site {
 
     /// The request with this index at the service `host`, once it has arrived.
     async fn request(&self, host: &str, index: usize) -> Request {
-        until(async || self.services.with(host, |service| service.requests.get(index).cloned())).await
+        wait_until(async || self.request_count(host) > index).await;
+        self.services.with(host, |service| service.requests[index].clone())
     }
 
     fn request_count(&self, host: &str) -> usize {
@@ -111,11 +98,11 @@ impl Site {
 
     /// Waits until the stored subscriptions are those of these devices.
     async fn until_stored(&self, devices: &[&str]) {
-        until(async || {
+        wait_until(async || {
             let stored = self.client.account.push_subscriptions().await.unwrap();
             let mut names = Vec::from_iter(stored.into_iter().map(|(_, it)| it.device_client_id));
             names.sort();
-            (names == devices).then_some(())
+            names == devices
         })
         .await;
     }
@@ -123,10 +110,10 @@ impl Site {
     /// Waits until the group knows that the service `host` has accepted the current state of the emails.
     async fn until_recorded(&self, host: &str) {
         let state = self.client.state("Email").await;
-        until(async || {
+        wait_until(async || {
             let stored = self.client.account.push_subscriptions().await.unwrap();
-            let (_, subscription) = stored.into_iter().find(|(_, it)| it.device_client_id == host)?;
-            matches!(subscription.stage, PushStage::Verified(states) if states["Email"] == state).then_some(())
+            let found = stored.into_iter().find(|(_, it)| it.device_client_id == host);
+            found.is_some_and(|(_, it)| matches!(it.stage, PushStage::Verified(states) if states["Email"] == state))
         })
         .await;
     }

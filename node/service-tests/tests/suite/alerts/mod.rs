@@ -1,0 +1,5 @@
+//! Tests of `alerts`.
+
+mod alert;
+mod monitor;
+mod tracker;

@@ -1,0 +1,5 @@
+//! Tests of `dkim`.
+
+mod plan;
+mod published;
+mod signing;

@@ -1,0 +1,6 @@
+//! Tests of `mail-session`.
+
+mod login;
+mod proxy;
+mod pump;
+mod sasl;

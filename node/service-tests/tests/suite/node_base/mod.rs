@@ -1,0 +1,6 @@
+//! Tests of `node-base`.
+
+mod events;
+mod poll;
+mod time_zone;
+mod worker;
