@@ -1,6 +1,7 @@
 //! Tests that need root or other programs. `make test-system` runs them.
 
 mod mail_ports;
+mod profile_signature;
 #[path = "../../src/testing.rs"]
 mod testing;
 mod unit_file;

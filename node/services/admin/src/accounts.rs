@@ -178,7 +178,7 @@ pub(super) async fn set_store_quota(
 }
 
 /// Finds the account that had this address when the call was checked.
-pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
+pub async fn find(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
     let directory = &node.directory;
     let address = address(text)?;
     let not_found = || ApiError::not_found(format_args!("no account has the address {address}"));

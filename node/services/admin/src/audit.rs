@@ -5,10 +5,8 @@
 //! - A record without an outcome means that the outcome is unknown, for example because the node died or the caller left.
 //! - A call is omitted from the journal only if it certainly changed nothing.
 
-mod arguments;
+pub mod arguments;
 mod imports;
-#[cfg(test)]
-mod tests;
 
 use std::collections::BTreeSet;
 
@@ -34,7 +32,7 @@ use crate::limits::{
 };
 
 /// The outcome of a call that has succeeded.
-pub(super) const DONE: &str = "done";
+pub const DONE: &str = "done";
 
 /// The calls that transfer one account's data in many steps. One record stands for a run of them, whatever their arguments.
 const BULK_CALLS: [&str; 13] = [

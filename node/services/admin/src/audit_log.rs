@@ -7,7 +7,7 @@
 //!
 //! Must not know: which calls are recorded, and what their records say.
 
-mod queue;
+pub mod queue;
 mod worker;
 
 use std::collections::HashMap;
@@ -118,6 +118,18 @@ impl AuditLog {
         Ok(())
     }
 
+    /// Like `new_record`, for a test that plays another node.
+    #[cfg(feature = "testing")]
+    pub fn new_test_record(&self, kind: AuditKind, call: &str) -> AuditRecord {
+        self.new_record(kind, call)
+    }
+
+    /// Commits items that belong to no call of this node.
+    #[cfg(feature = "testing")]
+    pub async fn commit_test_items(&self, items: Vec<AuditItem>) -> Result<(), ApiError> {
+        self.commit(items).await
+    }
+
     /// Commits `item`, or else queues it durably after a short wait. Returns false if the cluster has no audit log yet.
     pub(crate) async fn commit_or_queue(&self, item: AuditItem) -> bool {
         let is_stalled = lock(&self.0.queue).is_stalled;
@@ -174,13 +186,13 @@ impl AuditLog {
     }
 
     /// Sends the queue for a short time, unless the directory is known not to answer. Returns whether all is sent.
-    pub(crate) async fn flush_briefly(&self) -> bool {
+    pub async fn flush_briefly(&self) -> bool {
         let is_stalled = lock(&self.0.queue).is_stalled;
         !is_stalled && matches!(timeout(AUDIT_COMMIT_TIMEOUT, self.flush()).await, Ok(Ok(())))
     }
 
     /// Sends the queue until it is empty. Cancel safe.
-    pub(crate) async fn flush(&self) -> Result<(), ApiError> {
+    pub async fn flush(&self) -> Result<(), ApiError> {
         loop {
             let (items, end) = lock(&self.0.queue).next_batch();
             if items.is_empty() {

@@ -25,7 +25,7 @@ use crate::{CallContext, cases, privileges, teams};
 
 /// Checks the call for `node.caller`, and sets the privileges, the view and the resolved subjects of `node`. After a refusal, the
 /// subjects are those that were resolved until then.
-pub(crate) fn authorize<'a>(
+pub fn authorize<'a>(
     node: &'a mut CallContext,
     info: &'a CallInfo,
     subjects: &'a Subjects,

@@ -2,9 +2,6 @@
 //!
 //! Invariant: no change here writes an outbox row, so nobody is invited.
 
-#[cfg(test)]
-mod tests;
-
 use ::accounts::calendar_links;
 use admin_api::{
     AddCalendar, CalendarLinkRow, CalendarRow, CalendarSource, CardChangeOutcome, ChangeCalendarEvents, ListCalendars,
@@ -191,7 +188,8 @@ pub(super) async fn set_booking(account: &Account, booking: Option<BookingPolicy
     run(account, CalendarOperation::SetScheduling(settings)).await
 }
 
-async fn run(account: &Account, operation: CalendarOperation) -> Result<(), ApiError> {
+/// Runs an operation on the calendars of `account`. A rejection becomes an error.
+pub async fn run(account: &Account, operation: CalendarOperation) -> Result<(), ApiError> {
     match Box::pin(account.calendars().run(operation.into())).await? {
         CollectionOutcome::Rejected(rejection) => Err(ApiError::refused(rejection.text(Calendars))),
         _ => Ok(()),

@@ -56,7 +56,7 @@ pub(super) async fn check_mail(node: CallContext, call: CheckMail) -> Result<Mai
 }
 
 /// The end of a finding. The audit log does not record checks, so only a certificate gets the sender and the subject.
-fn content_for(caller: &Caller, from: &str, subject: &str) -> String {
+pub fn content_for(caller: &Caller, from: &str, subject: &str) -> String {
     if !caller.is_certificate() {
         return String::new();
     }
@@ -173,24 +173,4 @@ pub(super) async fn compare_group(node: CallContext, call: CompareGroup) -> Resu
         copies_of: comparison.members.len() as u64,
         findings,
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::Identity;
-    use crate::testing::certificate;
-
-    #[test]
-    fn only_a_certificate_sees_the_sender_and_subject_of_a_damaged_message() {
-        let person = Caller {
-            identity: Identity::Person { account: 1 },
-            ..certificate()
-        };
-        assert_eq!(content_for(&person, "ann@a.org", "Plan"), "");
-        assert_eq!(
-            content_for(&certificate(), "ann@a.org", "Plan"),
-            ", from ann@a.org: Plan"
-        );
-    }
 }

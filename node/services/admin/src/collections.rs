@@ -49,7 +49,7 @@ pub(super) async fn find_to_read(node: &CallContext, address: &str, kind: Collec
 
 /// The collection that an administrator means: by its title in any letter case, or else by its name, which may be a former title.
 /// The name also decides between equal titles.
-pub(super) fn called<'l>(list: &'l CollectionList, text: &str) -> Option<&'l CollectionRow> {
+pub fn called<'l>(list: &'l CollectionList, text: &str) -> Option<&'l CollectionRow> {
     let has_title = |row: &&CollectionRow| row.settings.title.to_lowercase() == text.to_lowercase();
     let named = list.named(text);
     named.into_iter().chain(&list.collections).find(has_title).or(named)

@@ -76,7 +76,7 @@ pub(super) async fn check(node: CallContext, call: CheckConfig) -> Result<Config
 }
 
 /// Why the cluster cannot run the site's scripts of `new` at `level`. An error that the `running` ones have too blocks no change.
-fn site_script_errors(new: &SieveConfig, running: &SieveConfig, level: Level) -> Vec<String> {
+pub fn site_script_errors(new: &SieveConfig, running: &SieveConfig, level: Level) -> Vec<String> {
     let errors = |config: &SieveConfig| {
         let (before, after) = (config.before.as_deref(), config.after.as_deref());
         let scripts = SiteScripts::new(before, after, &config.global, Language::at(level, config.editheader));
@@ -143,32 +143,5 @@ async fn run_check(program: &OsString, request: &StartupCheck) -> anyhow::Result
         // An older release is installed for a rollback. It cannot check anything.
         Some(WRONG_USAGE) => Ok(StartupFindings::default()),
         _ => bail!("{} ({})", String::from_utf8_lossy(&output.stderr).trim(), output.status),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_site_script_is_refused_until_the_cluster_can_run_it() {
-        let config = |script: &str, editheader| SieveConfig {
-            after: Some(script.to_owned()),
-            editheader,
-            ..SieveConfig::default()
-        };
-        let (old, new) = (Level::ACCOUNT_ITEMS, Level::SIEVE_EXTENSIONS);
-        for (config, level, is_refused) in [
-            (config("require \"mime\";", false), old, true),
-            (config("require \"mime\";", false), new, false),
-            (config("require \"editheader\";", false), new, true),
-            (config("require \"editheader\";", true), new, false),
-            (config("require \"fileinto\"; fileinto \"\";", false), new, true),
-            (config("redirect \"Cy cy@c.test\";", false), new, true),
-        ] {
-            let errors = site_script_errors(&config, &SieveConfig::default(), level);
-            assert_eq!(errors.len(), usize::from(is_refused), "{config:?}");
-            assert_eq!(site_script_errors(&config, &config, level), [""; 0]);
-        }
     }
 }

@@ -75,7 +75,7 @@ pub struct AdminContext {
 
 impl AdminContext {
     /// Stores events.
-    pub(crate) fn scheduling(&self) -> Scheduling {
+    pub fn scheduling(&self) -> Scheduling {
         Scheduling::new(self.delivery.clone(), self.mail.budgets.clone())
     }
 }

@@ -2,9 +2,6 @@
 //!
 //! Invariant: a token is read with a quorum at each request, so a revoked one works at no later request on any node.
 
-#[cfg(test)]
-mod tests;
-
 use std::net::IpAddr;
 
 use admin_api::{Failure, FailureCode, Permission, SessionNode, TOKEN_PREFIX, TokenSession};

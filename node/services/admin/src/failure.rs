@@ -18,14 +18,16 @@ use crate::view::{View, addresses_of};
 
 /// A call that failed.
 #[derive(Debug)]
-pub(super) struct ApiError(Failure);
+pub struct ApiError(Failure);
 
 impl ApiError {
-    pub(super) fn kind(&self) -> FailureKind {
+    /// The class of the failure, which says whether the change may still take effect.
+    pub fn kind(&self) -> FailureKind {
         self.0.kind
     }
 
-    pub(super) fn code(&self) -> FailureCode {
+    /// The code that the API reports.
+    pub fn code(&self) -> FailureCode {
         self.0.code
     }
 
@@ -63,7 +65,7 @@ impl ApiError {
     }
 
     /// The request failed temporarily.
-    pub(super) fn unavailable(error: impl fmt::Display) -> Self {
+    pub fn unavailable(error: impl fmt::Display) -> Self {
         Self::new(FailureCode::Unavailable, error)
     }
 }

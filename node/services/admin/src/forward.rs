@@ -24,7 +24,7 @@ use crate::registry::{self, Reply};
 
 /// An admin call that another node has accepted and recorded.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct ForwardedCall {
+pub struct ForwardedCall {
     caller: Caller,
     path: String,
     /// The JSON of the call.
@@ -37,7 +37,8 @@ impl NodeCall for ForwardedCall {
 }
 
 impl ForwardedCall {
-    pub(crate) fn new(node: &CallContext, info: &CallInfo, body: &[u8]) -> Self {
+    /// Wraps a call, with its caller, for another node.
+    pub fn new(node: &CallContext, info: &CallInfo, body: &[u8]) -> Self {
         Self {
             caller: Caller::clone(&node.caller),
             path: info.path.to_owned(),
@@ -46,7 +47,7 @@ impl ForwardedCall {
     }
 
     /// Runs the call on this node.
-    pub(crate) fn run<'a>(&'a self, node: &'a CallContext) -> BoxFuture<'a, Result<Value, ApiError>> {
+    pub fn run<'a>(&'a self, node: &'a CallContext) -> BoxFuture<'a, Result<Value, ApiError>> {
         Box::pin(async move {
             let call = node.handlers.parse(&self.path, Bytes::from(self.body.clone()))?;
             if call.info.place == Place::AnyNode {

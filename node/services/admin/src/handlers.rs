@@ -17,7 +17,8 @@ use crate::{
     special_use, statistics, team_members, teams, tokens, trace, transfer, upgrade, usage,
 };
 
-pub(super) fn all() -> Handlers {
+/// The handlers of all calls.
+pub fn all() -> Handlers {
     Handlers::default()
         .call(status)
         .call(config::get)
@@ -315,35 +316,7 @@ pub(super) fn all() -> Handlers {
         )
 }
 
-async fn status(node: CallContext, _: GetNode) -> Result<NodeReport, ApiError> {
+/// Reports the state of this node.
+pub async fn status(node: CallContext, _: GetNode) -> Result<NodeReport, ApiError> {
     Ok((node.report)())
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use admin_api::CALLS;
-
-    use super::*;
-
-    #[test]
-    fn every_call_has_one_handler() {
-        let binary_paths = [mail_transfer::protocol::PATH, SUPERSEDED_TRANSFER_PATH];
-        let declared = BTreeSet::from_iter(CALLS.iter().map(|call| call.path).chain(binary_paths));
-        assert_eq!(
-            declared.len(),
-            CALLS.len() + binary_paths.len(),
-            "two calls share a path"
-        );
-        let handled = BTreeSet::from_iter(all().paths().map(|(path, _)| path));
-        let unmatched = Vec::from_iter(declared.symmetric_difference(&handled));
-        assert!(unmatched.is_empty(), "{unmatched:?}");
-    }
-
-    #[test]
-    #[should_panic(expected = "/v1/node has two handlers")]
-    fn second_handler_for_a_call_is_refused() {
-        drop(all().call(status));
-    }
 }

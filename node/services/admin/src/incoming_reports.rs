@@ -86,7 +86,7 @@ async fn add_up(
 
 /// The sums of each reporter. They are judged apart, so that one reporter's numbers cannot change what another seems to say.
 #[derive(Default)]
-struct Reporters {
+pub struct Reporters {
     /// With whether the reporter is established.
     sums: BTreeMap<Domain, (bool, ReportSums)>,
     /// The sources that all of them list.
@@ -94,7 +94,8 @@ struct Reporters {
 }
 
 impl Reporters {
-    fn add(&mut self, row: ReportRow) {
+    /// Adds a row to the sums of its reporter. Beyond the limit, new reporters are left out.
+    pub fn add(&mut self, row: ReportRow) {
         if self.sums.len() >= REPORT_SUMMED_ROWS_MAX && !self.sums.contains_key(&row.reporter) {
             return;
         }
@@ -118,7 +119,8 @@ impl Reporters {
         all.iter().map(|(name, _)| name.to_string()).collect()
     }
 
-    fn dmarc_rows(&self) -> Vec<DmarcReporter> {
+    /// One row for each reporter that has sent DMARC data.
+    pub fn dmarc_rows(&self) -> Vec<DmarcReporter> {
         let mut rows = Vec::new();
         for (name, (is_established, sums)) in &self.sums {
             let summary = dmarc_summary(sums);
@@ -166,7 +168,7 @@ fn source_row(address: Option<String>, kind: ReportedSourceKind, source: &Source
 }
 
 /// Without the lists.
-fn dmarc_summary(sums: &ReportSums) -> DmarcSummary {
+pub fn dmarc_summary(sums: &ReportSums) -> DmarcSummary {
     let (mut total, mut unknown) = (sums.other_sources, sums.other_sources.failed);
     for source in sums.sources.values() {
         total = total.plus(source.counts);
@@ -191,7 +193,8 @@ fn dmarc_summary(sums: &ReportSums) -> DmarcSummary {
     }
 }
 
-fn source_rows(sums: &ReportSums) -> Vec<ReportedSource> {
+/// The sources of mail, the most important first.
+pub fn source_rows(sums: &ReportSums) -> Vec<ReportedSource> {
     let mut sources = Vec::from_iter(&sums.sources);
     sources.sort_by_key(|(_, source)| Reverse(source.rank()));
     let mut rest = SourceSums {
@@ -228,75 +231,5 @@ fn tls_summary(sums: &ReportSums) -> TlsSummary {
         succeeded: sums.tls_succeeded,
         failed: sums.tls_failed,
         failures,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use cluster_directory::DmarcCounts;
-
-    use super::*;
-
-    #[test]
-    fn reject_loses_mail_only_if_a_source_that_seems_genuine_fails() {
-        let mut sums = ReportSums::default();
-        assert_eq!(dmarc_summary(&sums).reject, RejectVerdict::NoData);
-        let mut add = |host: u8, by_dkim, forwarded, failed| {
-            let source = SourceSums {
-                counts: DmarcCounts {
-                    by_dkim,
-                    by_spf: 0,
-                    forwarded,
-                    failed,
-                },
-                ..SourceSums::default()
-            };
-            sums.add_source([192, 0, 2, host].into(), source);
-            let summary = dmarc_summary(&sums);
-            (summary.reject, summary.at_risk, summary.unknown)
-        };
-        assert_eq!(add(1, 9, 0, 0), (RejectVerdict::Safe, 0, 0));
-        assert_eq!(add(2, 0, 0, 50), (RejectVerdict::CheckSources, 0, 50));
-        assert_eq!(add(1, 0, 0, 1), (RejectVerdict::LosesMail, 1, 50));
-        assert_eq!(add(3, 0, 2, 0), (RejectVerdict::LosesMail, 3, 50));
-        let kinds = Vec::from_iter(source_rows(&sums).iter().map(|row| row.kind.name()));
-        assert_eq!(kinds, ["known", "forwarder", "unknown"]);
-        // The forger is the largest source, and must not displace the others.
-        sums.trim(2, 0);
-        let summary = dmarc_summary(&sums);
-        assert_eq!((summary.at_risk, summary.unknown), (3, 50));
-    }
-
-    #[test]
-    fn each_reporter_has_its_own_answer() {
-        let mut reporters = Reporters::default();
-        // All are about one source. That `c.org` lets it pass must not put the mail that `a.org` has seen at risk.
-        for (name, is_established, by_dkim, failed) in [
-            ("a.org", true, 0, 50),
-            ("b.org", false, 90, 0),
-            ("c.org", false, 1, 0),
-            ("c.org", false, 0, 2),
-            ("d.org", true, 0, 0),
-        ] {
-            let mut sums = ReportSums::default();
-            let source = sums.sources.entry([192, 0, 2, 1].into()).or_default();
-            (source.counts.by_dkim, source.counts.failed) = (by_dkim, failed);
-            reporters.add(ReportRow {
-                day: 1,
-                reporter: Domain::new(name).unwrap(),
-                is_established,
-                sums,
-            });
-        }
-        let rows = reporters.dmarc_rows();
-        let answers = rows
-            .iter()
-            .map(|row| (row.domain.as_str(), row.is_new, row.at_risk, row.reject));
-        let expected = [
-            ("c.org", true, 2, RejectVerdict::LosesMail),
-            ("a.org", false, 0, RejectVerdict::CheckSources),
-            ("b.org", true, 0, RejectVerdict::Safe),
-        ];
-        assert_eq!(Vec::from_iter(answers), expected);
     }
 }

@@ -10,6 +10,9 @@
 //!
 //! Must not know: how the command-line tool formats its output.
 
+// Without `internals`, nothing exports the items that are public for the tests.
+#![cfg_attr(not(feature = "testing"), allow(unreachable_pub))]
+
 mod account_items;
 mod account_moves;
 mod accounts;
@@ -58,6 +61,8 @@ mod identities;
 mod import;
 mod incoming_reports;
 mod index;
+#[cfg(feature = "testing")]
+pub mod internals;
 mod inventory;
 mod ldap_source;
 mod level;
@@ -104,10 +109,8 @@ mod special_use;
 mod statistics;
 mod team_members;
 mod teams;
-#[cfg(any(test, feature = "testing"))]
+#[cfg(feature = "testing")]
 pub mod testing;
-#[cfg(test)]
-mod tests;
 mod tokens;
 mod trace;
 mod transfer;
@@ -139,24 +142,25 @@ pub use self::server::AdminApi;
 pub use self::transfer::TransferAudits;
 use self::view::View;
 
-/// The context of one call.
+/// The context of one call. Only the dispatcher hands one out.
 #[derive(Clone)]
-struct CallContext {
+pub struct CallContext {
     context: Arc<AdminContext>,
-    handlers: Arc<Handlers>,
+    /// The handlers of all calls.
+    pub handlers: Arc<Handlers>,
     /// Held while an account is created in a domain that limits their number.
     account_creation: Arc<tokio::sync::Mutex<()>>,
     caller: Arc<Caller>,
     /// All that the caller may do.
     privileges: Arc<Privileges>,
     /// Where the call's own permission applies.
-    view: Arc<View>,
+    pub view: Arc<View>,
     checked: Arc<Checked>,
 }
 
 impl CallContext {
     /// A context for a call of `caller`. It allows nothing until the call is authorized.
-    fn for_caller(&self, caller: Caller) -> Self {
+    pub fn for_caller(&self, caller: Caller) -> Self {
         Self {
             caller: Arc::new(caller),
             privileges: Arc::default(),
@@ -167,7 +171,7 @@ impl CallContext {
     }
 
     /// A context for a worker of the node, which may act on every account.
-    fn for_worker(&self, name: &str) -> Self {
+    pub fn for_worker(&self, name: &str) -> Self {
         Self {
             caller: Arc::new(Caller::certificate(name.to_owned())),
             privileges: Arc::new(Privileges::all()),

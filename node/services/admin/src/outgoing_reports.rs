@@ -96,21 +96,10 @@ fn target(text: &str) -> Result<String, ApiError> {
 }
 
 /// A URI that was copied from a tag `rua` would pass as an address, and suppress nothing.
-fn new_target(text: &str) -> Result<String, ApiError> {
+pub fn new_target(text: &str) -> Result<String, ApiError> {
     let target = target(text)?;
     if target.starts_with("mailto:") {
         return Err(ApiError::invalid("write the address without mailto:"));
     }
     Ok(target)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn uri_is_refused_as_a_new_target() {
-        assert_eq!(new_target("Ann@Example.org").ok().as_deref(), Some("ann@example.org"));
-        assert!(new_target("MAILTO:ann@example.org").is_err());
-    }
 }

@@ -91,7 +91,7 @@ pub fn main_name_outside<'a>(service: &'a ServiceConfig, domain: &Domain) -> Opt
 }
 
 /// Why a new cluster file must not have these names. A mismatch that the running file has too blocks no change.
-pub(super) async fn conflict_with(node: &CallContext, service: &ServiceConfig) -> Option<String> {
+pub async fn conflict_with(node: &CallContext, service: &ServiceConfig) -> Option<String> {
     let running = &node.local.config.service;
     if service.sign_in_names() == running.sign_in_names() {
         return None;

@@ -68,20 +68,18 @@ pub(super) fn details(zone: &ClusterZone, summary: &AccountSummary) -> AccountDe
 
 /// The settings that differ from the stored ones.
 #[derive(Debug, Default)]
-pub(super) struct Difference {
+pub struct Difference {
     /// What differs, in words.
-    pub(super) names: Vec<String>,
-    pub(super) person: Option<PersonChange>,
-    login_changes: Vec<LoginChange>,
+    pub names: Vec<String>,
+    /// The change of the person's fields, if any differ.
+    pub person: Option<PersonChange>,
+    /// The changes of the login rules.
+    pub login_changes: Vec<LoginChange>,
 }
 
 impl Difference {
     /// Refuses settings that are not valid.
-    pub(super) fn between(
-        zone: &ClusterZone,
-        current: &AccountDetails,
-        wanted: &AccountSettings,
-    ) -> Result<Self, ApiError> {
+    pub fn between(zone: &ClusterZone, current: &AccountDetails, wanted: &AccountSettings) -> Result<Self, ApiError> {
         let mut difference = Self::default();
         difference.compare_person(current, wanted)?;
         if let Some(date) = difference.changed_text("end date", &current.end_date, &wanted.end_date)? {
@@ -176,52 +174,4 @@ impl Difference {
 pub(super) fn parse_uuid(text: Option<&str>) -> Result<Option<Uuid>, ApiError> {
     let uuid = text.map(Uuid::try_parse).transpose();
     uuid.map_err(|_| ApiError::refused("the UUID is not 32 hexadecimal digits, with or without hyphens"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn text(text: &str) -> Option<String> {
-        Some(text.to_owned())
-    }
-
-    #[test]
-    fn only_differences_are_sent_and_the_end_date_includes_its_day() {
-        let current = AccountDetails {
-            name: text("Zoë B"),
-            uuid: text("00000000-0000-0000-0000-00000000000a"),
-            ..AccountDetails::default()
-        };
-        let wanted = AccountSettings {
-            name: text("Zoe\u{308}\u{a0}B"),
-            surname: text(""),
-            uuid: text("0000000000000000000000000000000A"),
-            end_date: text("1970-01-01"),
-            is_locked: Some(false),
-            ..AccountSettings::default()
-        };
-        let zone = ClusterZone::default();
-        let difference = Difference::between(&zone, &current, &wanted).unwrap();
-        assert_eq!(
-            (difference.names, difference.person),
-            (vec!["end date".to_owned()], None)
-        );
-        assert_eq!(difference.login_changes, [LoginChange::Expires(Some(86_400_000))]);
-        assert_eq!(zone.day_ending_at(86_400_000), "1970-01-01");
-    }
-
-    #[test]
-    fn invalid_settings_are_refused_with_the_cause() {
-        let refusal = |set: fn(&mut AccountSettings)| {
-            let mut wanted = AccountSettings::default();
-            set(&mut wanted);
-            let result = Difference::between(&ClusterZone::default(), &AccountDetails::default(), &wanted);
-            result.unwrap_err().to_string()
-        };
-        assert!(refusal(|wanted| wanted.name = text("Ann\r\nBcc: eve")).contains("line break"));
-        assert!(refusal(|wanted| wanted.uid = text("a b")).contains("blanks"));
-        assert!(refusal(|wanted| wanted.uuid = text("7")).contains("hexadecimal"));
-        assert!(refusal(|wanted| wanted.end_date = text("2026-02-30")).contains("not a date"));
-    }
 }

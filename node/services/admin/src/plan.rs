@@ -83,7 +83,7 @@ pub(super) async fn control_rebalance(node: CallContext, call: ControlRebalance)
 
 /// Whether a start makes a cluster that counts replicas count bytes. That cannot be undone, so a change of pace does not do it, and
 /// it is refused while a group would count as empty.
-fn switches_to_bytes(
+pub fn switches_to_bytes(
     state: RebalanceState,
     pace: Option<Pace>,
     groups_without_size: Vec<u32>,
@@ -172,7 +172,8 @@ fn after_proposals(mut capacity: Capacity, proposals: &[AccountMove]) -> Capacit
     capacity
 }
 
-fn with_progress(report: PlanReport, rebalance: Rebalance, now_ms: u64) -> PlanReport {
+/// Adds the state of the rebalancing, its rate and the estimated time left to `report`.
+pub fn with_progress(report: PlanReport, rebalance: Rebalance, now_ms: u64) -> PlanReport {
     let Rebalance { state, pace, moved, .. } = rebalance;
     let running_ms = rebalance.running_ms(now_ms);
     let ms_per_move = running_ms.checked_div(moved).filter(|ms| *ms > 0);
@@ -230,39 +231,5 @@ fn wait_text(names: &Names, wait: BalanceBlocker) -> String {
             let shelf_name = names.qualified_shelf(shelf);
             format!("{shelf_name} is new or had a fault recently; holdfast shelf trust {shelf_name} ends its probation")
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn time_left_is_estimated_from_completed_moves() {
-        let progress = |moved, waits: Option<&str>| {
-            let report = PlanReport {
-                moves: vec![MoveRow::default(); 5],
-                waits: waits.map(str::to_owned),
-                ..PlanReport::default()
-            };
-            let started = Rebalance::default().after_command(RebalanceCommand::Start(None), 1_000);
-            let report = with_progress(report, Rebalance { moved, ..started }, 61_000);
-            (report.moves_per_hour, report.left_s)
-        };
-        assert_eq!(progress(0, None), (None, None));
-        assert_eq!(progress(3, None), (Some(180.0), Some(100)));
-        assert_eq!(progress(3, Some("a shelf is down")), (Some(180.0), None));
-    }
-
-    #[test]
-    fn neither_a_change_of_pace_nor_a_start_without_all_sizes_switches_to_bytes() {
-        use RebalanceState::{Idle, Paused, Running};
-        let fast = Some(Pace::Fast);
-        let starts = [(Idle, fast), (Running, None), (Running, fast), (Paused, fast)];
-        let switches = starts.map(|(state, pace)| switches_to_bytes(state, pace, Vec::new()).unwrap());
-        assert_eq!(switches, [true, true, false, false]);
-        assert!(!switches_to_bytes(Running, fast, vec![2]).unwrap());
-        let error = switches_to_bytes(Idle, None, vec![2]).unwrap_err();
-        assert!(error.to_string().contains("the size of group 2"), "{error}");
     }
 }

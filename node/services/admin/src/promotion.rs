@@ -93,7 +93,7 @@ pub(super) async fn preview(node: CallContext, _: PreviewPromotion) -> Result<Pr
 }
 
 /// Leaves out the replicas of mail groups whose rows the promoted directory has lost, so that a repetition takes the next best.
-fn retain_listed(candidates: &mut Vec<Candidate>, listed: &BTreeSet<ReplicaId>) {
+pub fn retain_listed(candidates: &mut Vec<Candidate>, listed: &BTreeSet<ReplicaId>) {
     candidates.retain(|candidate| candidate.group == GroupId::SYSTEM || listed.contains(&candidate.replica));
 }
 
@@ -273,32 +273,5 @@ fn refusal(node: &CallContext, error: SiteGuardError) -> ApiError {
         }
         SiteGuardError::Save(_) => ApiError::unavailable(format!("save the state of the promotion: {error}")),
         _ => ApiError::refused(&error),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::{LogIndex, NodeId, ShelfId};
-    use replication::ReplicaPlace;
-
-    use super::*;
-
-    #[test]
-    fn replica_whose_row_is_lost_is_no_candidate_after_the_directory_is_promoted() {
-        let candidate = |(group, replica): (u32, u64)| Candidate {
-            replica: ReplicaId(replica),
-            group: GroupId(group),
-            place: ReplicaPlace {
-                node: NodeId([1; 16]),
-                shelf: ShelfId([1; 16]),
-            },
-            rank: (1, replica, false, true),
-            applied: LogIndex(replica),
-            written_ms: 0,
-            has_remote_voter: true,
-        };
-        let mut candidates = Vec::from([(0, 1), (1, 2), (1, 3)].map(candidate));
-        retain_listed(&mut candidates, &BTreeSet::from([ReplicaId(2)]));
-        assert_eq!(candidates, [(0, 1), (1, 2)].map(candidate));
     }
 }

@@ -110,7 +110,7 @@ async fn run(node: &CallContext) -> PurgeReport {
 }
 
 /// One sentence for each cause, with the groups that it affects.
-fn describe(obstacles: &[PurgeObstacle], place_name: impl Fn(ReplicaPlace) -> String) -> Vec<String> {
+pub fn describe(obstacles: &[PurgeObstacle], place_name: impl Fn(ReplicaPlace) -> String) -> Vec<String> {
     let mut causes = BTreeMap::<String, Vec<String>>::new();
     for obstacle in obstacles {
         let (cause, group) = cause_of(obstacle, &place_name);
@@ -163,30 +163,4 @@ fn cause_of(obstacle: &PurgeObstacle, place_name: impl Fn(ReplicaPlace) -> Strin
         PurgeObstacle::Failed(error) => error.clone(),
     };
     (cause, None)
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::{NodeId, ShelfId};
-
-    use super::*;
-
-    #[test]
-    fn groups_with_the_same_cause_share_a_sentence() {
-        let place = ReplicaPlace {
-            node: NodeId([1; 16]),
-            shelf: ShelfId([2; 16]),
-        };
-        let lagging = |group| PurgeObstacle::Log(GroupId(group), LogPurgeError::HeldForMember { place, is_down: true });
-        let obstacles = [
-            lagging(1),
-            PurgeObstacle::Log(GroupId(2), LogPurgeError::HeldForBackup),
-            lagging(3),
-        ];
-        let expected = [
-            "group 2: the log is held for the backup; see holdfast backup status",
-            "groups 1, 3: the log is held for the lagging replica on n3/a",
-        ];
-        assert_eq!(describe(&obstacles, |_| "n3/a".to_owned()), expected);
-    }
 }

@@ -47,9 +47,10 @@ pub enum Reply {
 pub(super) type Execution = Box<dyn FnOnce(CallContext) -> BoxFuture<'static, Result<Reply, ApiError>> + Send>;
 
 /// A call whose handler has not started yet.
-pub(super) struct ParsedCall {
+pub struct ParsedCall {
     pub(super) info: CallInfo,
-    pub(super) subjects: Subjects,
+    /// What the call acts on.
+    pub subjects: Subjects,
     /// The arguments, with their secrets; null for a call that is not audited.
     pub(super) request: Value,
     pub(super) execution: Execution,
@@ -88,11 +89,11 @@ struct Handler {
 
 /// The handlers by path.
 #[derive(Default)]
-pub(super) struct Handlers(BTreeMap<&'static str, Handler>);
+pub struct Handlers(BTreeMap<&'static str, Handler>);
 
 impl Handlers {
     /// Registers the handler of the call `C`.
-    pub(super) fn call<C, A>(self, handler: fn(CallContext, C) -> A) -> Self
+    pub fn call<C, A>(self, handler: fn(CallContext, C) -> A) -> Self
     where
         C: Call,
         A: Future<Output = Result<C::Reply, ApiError>> + Send + 'static,
@@ -144,14 +145,16 @@ impl Handlers {
         self
     }
 
-    pub(super) fn parse(&self, path: &str, body: Bytes) -> Result<ParsedCall, ApiError> {
+    /// Parses the body of the call at `path`.
+    pub fn parse(&self, path: &str, body: Bytes) -> Result<ParsedCall, ApiError> {
         match self.0.get(path) {
             Some(handler) => (handler.parse)(body),
             None => Err(ApiError::not_found(format_args!("there is no call {path:?}"))),
         }
     }
 
-    pub(super) fn paths(&self) -> impl Iterator<Item = (&'static str, usize)> {
+    /// The path of each call, with the size in bytes of its largest body.
+    pub fn paths(&self) -> impl Iterator<Item = (&'static str, usize)> {
         self.0.iter().map(|(path, handler)| (*path, handler.body_bytes_max))
     }
 }

@@ -64,7 +64,7 @@ fn is_large(groups: usize) -> bool {
 }
 
 /// Refuses a goal that adds replicas beyond what the nodes should run.
-fn ensure_enough_nodes(topology: &Topology, goal: SeatGoal) -> Result<(), ApiError> {
+pub fn ensure_enough_nodes(topology: &Topology, goal: SeatGoal) -> Result<(), ApiError> {
     let last_group = topology.open_mail_groups().last();
     let voters = last_group.map_or(1, |group| voter_count(&topology.assignments(), group.id));
     let size = |goal: SeatGoal| {
@@ -88,38 +88,5 @@ fn ensure_enough_nodes(topology: &Topology, goal: SeatGoal) -> Result<(), ApiErr
             "each node would run {per_node} replicas, which may overload it, and no group can be removed. Nothing was changed. \
              Stay within {REPLICAS_PER_NODE_MAX} replicas for each node, or add --accept-risk"
         ))),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use cluster_directory::Directory;
-    use cluster_directory::testing::{empty_group, large_bootstrap_command};
-
-    use super::*;
-
-    /// Whether a cluster with three replicas of each group accepts another number of replicas.
-    async fn accepts_replicas((nodes, groups): (usize, usize), replicas: usize) -> bool {
-        let directory = Directory::new(empty_group());
-        let bootstrap = large_bootstrap_command(nodes, 2 * nodes, groups);
-        directory.change(bootstrap).await.unwrap();
-        let topology = directory.topology(Read::Local).await.unwrap().unwrap();
-        let goal = SeatGoal {
-            replicas: Some(replicas),
-            ..SeatGoal::default()
-        };
-        ensure_enough_nodes(&topology, goal).is_ok()
-    }
-
-    #[tokio::test]
-    async fn more_replicas_of_existing_groups_need_enough_nodes() {
-        assert!(!accepts_replicas((4, 1_024), 5).await);
-        assert!(accepts_replicas((5, 1_024), 5).await);
-    }
-
-    #[tokio::test]
-    async fn overloaded_cluster_may_keep_or_shed_replicas() {
-        assert!(accepts_replicas((3, 4_096), 3).await);
-        assert!(accepts_replicas((3, 4_096), 1).await);
     }
 }

@@ -13,18 +13,20 @@ use crate::limits::SCRIPT_ACTIONS_SHOWN_MAX;
 
 /// The actions and includes of one script. An invalid script has none, because it does not run.
 #[derive(Default)]
-pub(super) struct Outline {
-    pub(super) is_valid: bool,
+pub struct Outline {
+    /// Whether the script compiles.
+    pub is_valid: bool,
     /// Each action with its line.
     actions: Vec<(u32, WrittenAction)>,
     includes: Vec<String>,
 }
 
 /// Outlines by the name of their script.
-pub(super) type Outlines = BTreeMap<String, Outline>;
+pub type Outlines = BTreeMap<String, Outline>;
 
 impl Outline {
-    fn of(script: Option<Script>) -> Self {
+    /// The outline of a script. `None` stands for a script that does not compile.
+    pub fn of(script: Option<Script>) -> Self {
         let outline = |script: Script| Self {
             is_valid: true,
             actions: script.written_actions(),
@@ -34,7 +36,7 @@ impl Outline {
     }
 
     /// Whether the script redirects mail, or sends a notification or a vacation reply.
-    pub(super) fn sends_mail(&self) -> bool {
+    pub fn sends_mail(&self) -> bool {
         self.actions.iter().any(|(_, action)| is_sending(action))
     }
 
@@ -45,7 +47,7 @@ impl Outline {
     }
 
     /// Its includes and actions in words. Those that send mail come first, so that many others cannot hide them.
-    pub(super) fn describe(&self) -> Vec<String> {
+    pub fn describe(&self) -> Vec<String> {
         let mut actions = Vec::from_iter(&self.actions);
         actions.sort_by_key(|(_, action)| !is_sending(action));
         let actions = actions.into_iter().map(|(line, action)| match action {
@@ -86,7 +88,7 @@ pub(super) async fn read_reachable(
 }
 
 /// The scripts `roots` and all that they include, out of `outlines`.
-pub(super) fn reachable<'o>(outlines: &'o Outlines, roots: &[String]) -> BTreeMap<&'o str, &'o Outline> {
+pub fn reachable<'o>(outlines: &'o Outlines, roots: &[String]) -> BTreeMap<&'o str, &'o Outline> {
     let (mut found, mut pending) = (BTreeMap::new(), Vec::from_iter(roots.iter().map(String::as_str)));
     while let Some(name) = pending.pop() {
         if let Some((name, outline)) = outlines.get_key_value(name)
@@ -99,7 +101,7 @@ pub(super) fn reachable<'o>(outlines: &'o Outlines, roots: &[String]) -> BTreeMa
 }
 
 /// The distinct addresses that these scripts redirect to or notify. A long list ends with the number of the others.
-pub(super) fn redirect_targets<'o>(outlines: impl Iterator<Item = &'o Outline>) -> Vec<String> {
+pub fn redirect_targets<'o>(outlines: impl Iterator<Item = &'o Outline>) -> Vec<String> {
     let targets = outlines
         .flat_map(|outline| &outline.actions)
         .filter_map(|(_, action)| match action {
@@ -111,50 +113,4 @@ pub(super) fn redirect_targets<'o>(outlines: impl Iterator<Item = &'o Outline>) 
     targets.truncate(SCRIPT_ACTIONS_SHOWN_MAX);
     targets.extend((more > 0).then(|| format!("and {more} more")));
     targets
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn outline(commands: &str) -> Outline {
-        let source =
-            format!("require [\"fileinto\", \"include\", \"variables\", \"vacation\", \"enotify\"];\n{commands}");
-        Outline::of(Script::compile(source.as_bytes(), sieve::Language::LATEST).ok())
-    }
-
-    #[test]
-    fn nested_redirect_is_named_first_however_many_rules_precede_it() {
-        let filing = "fileinto \"Junk\";\n".repeat(SCRIPT_ACTIONS_SHOWN_MAX);
-        let script = outline(&format!(
-            "{filing}if true {{ if true {{ redirect \"${{a}}@b.org\"; }} }}"
-        ));
-        let parts = script.describe();
-        let line = SCRIPT_ACTIONS_SHOWN_MAX + 2;
-        assert_eq!(parts[0], format!("line {line} redirects to ${{a}}@b.org"));
-        assert_eq!(parts[1], "line 2 files into \"Junk\"");
-        assert_eq!(parts.last().unwrap(), "and 1 more");
-        assert!(script.sends_mail() && outline("vacation \"away\";").sends_mail());
-        assert!(!outline(&filing).sends_mail() && !outline("redirect").is_valid);
-    }
-
-    #[test]
-    fn a_notification_counts_as_forwarding() {
-        let script = outline("notify \"mailto:pager@b.org?body=${text}\";");
-        assert!(script.sends_mail());
-        assert_eq!(script.describe(), ["line 2 sends notifications to pager@b.org"]);
-        assert_eq!(redirect_targets([&script].into_iter()), ["pager@b.org"]);
-    }
-
-    #[test]
-    fn includes_are_followed_through_cycles_and_missing_scripts() {
-        let scripts = [
-            ("main", "include \"inner\"; include :optional \"absent\";"),
-            ("inner", "include :once \"main\"; redirect \"eve@b.org\";"),
-            ("unused", "redirect \"old@b.org\";"),
-        ];
-        let outlines = Outlines::from(scripts.map(|(name, source)| (name.to_owned(), outline(source))));
-        let running = reachable(&outlines, &["main".to_owned()]);
-        assert_eq!(redirect_targets(running.into_values()), ["eve@b.org"]);
-    }
 }

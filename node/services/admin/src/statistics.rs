@@ -9,7 +9,8 @@ use node_base::clock::now_ms;
 use super::CallContext;
 use super::failure::ApiError;
 
-const HOUR_S: u64 = 3_600;
+/// The seconds of an hour.
+pub const HOUR_S: u64 = 3_600;
 
 pub(super) async fn get(node: CallContext, call: GetStatistics) -> Result<Statistics, ApiError> {
     // A local read also works without a quorum.
@@ -26,7 +27,7 @@ pub(super) async fn get(node: CallContext, call: GetStatistics) -> Result<Statis
 }
 
 /// `count` points of `step` hours each, of which the last begins with the hour `last`.
-fn series(hours: &BTreeMap<u64, HourStatistics>, last: u64, step: u64, count: u64) -> Statistics {
+pub fn series(hours: &BTreeMap<u64, HourStatistics>, last: u64, step: u64, count: u64) -> Statistics {
     let point = |first: u64| {
         let covered = || hours.range(first..first + step).map(|(_, hour)| hour);
         let traffic = covered().fold(Traffic::default(), |sum, hour| sum.plus(hour.traffic));
@@ -46,30 +47,5 @@ fn series(hours: &BTreeMap<u64, HourStatistics>, last: u64, step: u64, count: u6
     Statistics {
         step_s: step * HOUR_S,
         points: starts.map(point).collect(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn point_sums_traffic_takes_the_longest_queue_and_carries_space_over_gaps() {
-        let hour = |received, queued_max, used_bytes| HourStatistics {
-            traffic: Traffic {
-                received,
-                ..Traffic::default()
-            },
-            queued_max,
-            used_bytes,
-            total_bytes: 100,
-        };
-        let hours = BTreeMap::from([(24, hour(1, 9, 10)), (47, hour(2, 3, 20)), (72, hour(4, 0, 30))]);
-        let points = series(&hours, 72, 24, 4).points;
-        let values = |point: &StatisticsPoint| (point.at_s / HOUR_S, point.received, point.queued, point.used_bytes);
-        assert_eq!(
-            Vec::from_iter(points.iter().map(values)),
-            [(0, 0, 0, 0), (24, 3, 9, 20), (48, 0, 0, 20), (72, 4, 0, 30)]
-        );
     }
 }

@@ -117,7 +117,7 @@ pub(super) async fn look_up(directory: &Directory, text: &str) -> Result<Option<
 }
 
 /// Looks up a team that has to exist.
-pub(super) async fn find(directory: &Directory, name: &str) -> Result<TeamSummary, ApiError> {
+pub async fn find(directory: &Directory, name: &str) -> Result<TeamSummary, ApiError> {
     let found = look_up(directory, name).await?;
     found.ok_or_else(|| ApiError::refused(Rejection::NoSuchTeam { name: name.to_owned() }))
 }
@@ -129,7 +129,8 @@ pub(super) async fn add(node: CallContext, call: AddTeam) -> Result<Done, ApiErr
     create(&node.directory, call).await
 }
 
-async fn create(directory: &Directory, call: AddTeam) -> Result<Done, ApiError> {
+/// Creates a team, unless one has that name already.
+pub async fn create(directory: &Directory, call: AddTeam) -> Result<Done, ApiError> {
     if look_up(directory, &call.name).await?.is_some() {
         return Err(ApiError::refused(format_args!(
             "the team {:?} exists already: holdfast team set changes it",
@@ -154,7 +155,8 @@ pub(super) async fn change(node: CallContext, call: ChangeTeam) -> Result<Done, 
     save(&node.directory, call).await
 }
 
-async fn save(directory: &Directory, call: ChangeTeam) -> Result<Done, ApiError> {
+/// Changes a team, or creates it if the call says so.
+pub async fn save(directory: &Directory, call: ChangeTeam) -> Result<Done, ApiError> {
     let uuid = parse_uuid(call.uuid.as_deref())?;
     let (name, before) = if call.creates {
         let name = entry_name(&call.name)?;
@@ -265,48 +267,4 @@ pub(super) async fn remove(node: CallContext, call: RemoveTeam) -> Result<Done, 
     node.directory.change(RemoveFromDirectory { name }).await?;
     tracing::info!(team = summary.team.name, "team removed");
     Ok(Done {})
-}
-
-#[cfg(test)]
-mod tests {
-    use node_testing::node_at_ldap_level;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn name_in_another_case_is_the_same_team() {
-        let node = node_at_ldap_level(0).await;
-        let directory = &node.services.directory;
-        let new_team = |name: &str| AddTeam {
-            name: name.to_owned(),
-            description: None,
-            addresses: Vec::new(),
-            gid_number: None,
-        };
-        let set_address = |name: &str| ChangeTeam {
-            name: name.to_owned(),
-            addresses: Some(vec!["doctors@demo.test".to_owned()]),
-            ..ChangeTeam::default()
-        };
-        create(directory, new_team("Ärzte Nord")).await.unwrap();
-        for name in ["Ärzte NORD", " ärzte  nord", "A\u{308}rzte\u{a0}Nord"] {
-            let refusal = create(directory, new_team(name)).await.unwrap_err();
-            assert_eq!(
-                refusal.to_string(),
-                format!("the team {name:?} exists already: holdfast team set changes it")
-            );
-        }
-
-        save(directory, set_address("ärzte nord")).await.unwrap();
-        let teams = directory.teams(None, Read::Fresh).await.unwrap().rows;
-        assert_eq!(teams.len(), 1);
-        assert_eq!(teams[0].team.name, "Ärzte Nord");
-        assert_eq!(teams[0].addresses, [Address::new("doctors@demo.test").unwrap()]);
-
-        let refusal = save(directory, set_address("Ärzte Süd")).await.unwrap_err();
-        assert_eq!(
-            refusal.to_string(),
-            "there is no team \"Ärzte Süd\": holdfast team list shows all"
-        );
-    }
 }

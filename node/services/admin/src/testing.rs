@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use account_move::Mover;
-use admin_api::{AddDomain, AssignRole, Call, NodeReport, NodeSettings, Role, RoleHolder, Scope};
+use admin_api::{AddDomain, AssignRole, Call, Failure, FailureCode, NodeReport, NodeSettings, Role, RoleHolder, Scope};
 use cluster_config::demo::{self, DemoShape};
 use cluster_config::tls::{self, CertificateFiles, Credentials};
 use cluster_config::{
@@ -28,10 +28,11 @@ use net::admission::{Admission, AdmissionLimits};
 use node_base::events::Journal;
 use node_testing::{OtherNode, TestNode, TestServices};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
+use serde_json::Value;
 use tempfile::TempDir;
 use tokio::net::TcpSocket;
 
-use crate::{AdminApi, AdminContext, Caller, Dispatcher, Identity, MoveAudit, PurgeJob, Startup};
+use crate::{AdminApi, AdminContext, CallContext, Caller, Dispatcher, Identity, MoveAudit, PurgeJob, Reply, Startup};
 
 /// The node `n1` at the latest level, with the domain `demo.test` and no account.
 pub struct AdminNode {
@@ -94,6 +95,33 @@ impl AdminNode {
         reply.unwrap_or_else(|failure| panic!("{}: {}", C::PATH, failure.error))
     }
 
+    /// Makes the call at `/v1/{path}`.
+    pub async fn send(&self, caller: &Caller, path: &str, request: &Value) -> Result<Value, Failure> {
+        let (path, body) = (format!("/v1/{path}"), request.to_string().into());
+        let (Reply::Json(reply) | Reply::Binary(reply)) = self.dispatcher.dispatch(caller, &path, body).await?;
+        Ok(serde_json::from_slice(&reply).unwrap())
+    }
+
+    /// Makes calls with a certificate. They must succeed.
+    pub async fn set_up(&self, calls: &[(&str, Value)]) {
+        for (path, request) in calls {
+            let outcome = self.send(&certificate(), path, request).await;
+            assert!(outcome.is_ok(), "{path} {request}: {outcome:?}");
+        }
+    }
+
+    /// Makes calls in order, and reports all whose failure, or success, is not the expected one.
+    pub async fn expect(&self, caller: &Caller, calls: &[(Option<FailureCode>, &str, Value)]) {
+        let mut findings = Vec::new();
+        for (expected, path, request) in calls {
+            let outcome = self.send(caller, path, request).await;
+            if outcome.as_ref().err().map(|failure| failure.code) != *expected {
+                findings.push(format!("{path} {request}: expected {expected:?}, got {outcome:?}"));
+            }
+        }
+        assert!(findings.is_empty(), "as {}:\n{}", caller.name, findings.join("\n"));
+    }
+
     /// Adds a domain, or a domain alias.
     pub async fn add_domain(&self, domain: &str, alias_of: Option<&str>) {
         let (domain, alias_of) = (domain.to_owned(), alias_of.map(str::to_owned));
@@ -127,6 +155,18 @@ impl AdminNode {
             identity: Identity::Person { account },
             client: None,
         }
+    }
+}
+
+impl Dispatcher {
+    /// The context from which those of the calls are derived. With it, a test can bypass authorization and the audit log.
+    pub fn context(&self) -> &CallContext {
+        &self.node
+    }
+
+    /// Lets a test replace a service. The dispatcher must not have been cloned.
+    pub fn context_mut(&mut self) -> &mut AdminContext {
+        Arc::get_mut(&mut self.node.context).unwrap()
     }
 }
 

@@ -25,7 +25,7 @@ use crate::view::addresses_of;
 use crate::{CallContext, privileges};
 
 /// The secret is random, so a fast hash is enough.
-pub(super) fn hash_of(secret: &str) -> ApiTokenHash {
+pub fn hash_of(secret: &str) -> ApiTokenHash {
     let mut hash = [0_u8; 32];
     hash.copy_from_slice(digest(&SHA256, secret.as_bytes()).as_ref());
     hash.into()

@@ -79,7 +79,7 @@ async fn account_of(node: &CallContext, address: Option<Address>) -> Option<Opti
 /// The ids of an account and a mailbox. A queued message has no mailbox.
 type MailboxKey = (u64, Option<u64>);
 /// The address of the account and the name of the mailbox, if they are known.
-type Names = BTreeMap<MailboxKey, (Option<String>, Option<String>)>;
+pub type Names = BTreeMap<MailboxKey, (Option<String>, Option<String>)>;
 
 async fn names(node: &CallContext, records: &[DeliveryRecord]) -> Names {
     let mailbox_keys = records.iter().filter_map(|record| match record.outcome {
@@ -152,7 +152,8 @@ fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
     }
 }
 
-fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> String {
+/// Describes what happened to a message, such as its mailbox or the SMTP reply.
+pub fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> String {
     match outcome {
         LoggedOutcome::Accepted {
             account,
@@ -201,35 +202,5 @@ fn reply(code: u16, enhanced: Option<&str>, text: &str) -> String {
     match enhanced {
         Some(enhanced) => format!("{code} {enhanced} {text}"),
         None => format!("{code} {text}"),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn trace_row_shows_the_mailbox_or_the_smtp_reply() {
-        let accepted = LoggedOutcome::Accepted {
-            account: 7,
-            mailbox: Some(3),
-            uid: Some(12),
-            email: None,
-            queued: false,
-            first: Some("abc".to_owned()),
-        };
-        assert_eq!(
-            (accepted.name(), describe_outcome(&accepted, &Names::new())),
-            ("accepted", "account 7 mailbox 3 uid 12, the same as abc".to_owned())
-        );
-        let refused = LoggedOutcome::Refused {
-            code: 550,
-            enhanced: Some("5.1.1".to_owned()),
-            text: "no such user".to_owned(),
-        };
-        assert_eq!(
-            (refused.name(), describe_outcome(&refused, &Names::new())),
-            ("refused", "550 5.1.1 no such user".to_owned())
-        );
     }
 }

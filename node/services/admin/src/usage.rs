@@ -51,7 +51,7 @@ fn group_lacks_space(node: &CallContext, group: GroupId) -> bool {
 }
 
 /// Like [`Mailstore::usage`], but follows the accounts that have moved out of `group` since the caller looked them up.
-pub(super) async fn read(
+pub async fn read(
     store: &Mailstore,
     group: GroupId,
     accounts: Vec<AccountId>,

@@ -12,11 +12,13 @@ use serde_json::Value;
 use crate::limits::FILTERED_PAGE_ROWS_MIN;
 
 /// Stands for an address or a domain that is out of view.
-pub(crate) const HIDDEN: &str = "(another domain)";
+pub const HIDDEN: &str = "(another domain)";
 
 /// The domains that the caller sees.
-pub(crate) enum View {
+pub enum View {
+    /// All domains.
     Cluster,
+    /// Only some domains.
     Domains {
         /// The domains of the caller's permission, and their domain aliases.
         own: BTreeSet<Domain>,
@@ -103,7 +105,7 @@ impl View {
 
     /// The next page of a listing, with only the rows for which `is_shown` holds. It reads on past pages without such rows,
     /// because an empty page would end the caller's list.
-    pub(crate) async fn filtered_page<K, T, F>(
+    pub async fn filtered_page<K, T, F>(
         &self,
         mut after: Option<K>,
         read: impl Fn(Option<K>) -> F,
@@ -129,7 +131,7 @@ impl View {
     }
 
     /// Replaces each address in a domain that is out of view, and each name of such a domain.
-    pub(crate) fn redact(&self, text: &str) -> String {
+    pub fn redact(&self, text: &str) -> String {
         let is_separator = |character: char| character.is_whitespace() || ",;:<>()[]".contains(character);
         let mut redacted = String::with_capacity(text.len());
         for piece in text.split_inclusive(is_separator) {
@@ -165,40 +167,4 @@ pub(crate) async fn addresses_of(directory: &Directory, id: AccountId) -> Result
     }
     let removed = directory.removed_account(id, Read::Local).await?;
     Ok(removed.map_or_else(Vec::new, |removed| removed.record.addresses().cloned().collect()))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn view() -> View {
-        let domains = |name| BTreeSet::from([Domain::new(name).unwrap()]);
-        View::Domains {
-            own: domains("a.org"),
-            others: domains("b.org"),
-        }
-    }
-
-    #[test]
-    fn only_addresses_and_names_of_hidden_domains_are_redacted() {
-        let text =
-            "ann@a.org, <o'neil@B.org>: the catch-all of b.org. Not x@bb.org, b.org.uk or b.org@c.org; 'x@b.org'";
-        let expected = "ann@a.org, <H>: the catch-all of H. Not x@bb.org, b.org.uk or b.org@c.org; H'";
-        assert_eq!(view().redact(text), expected.replace('H', HIDDEN));
-        assert_eq!(View::Cluster.redact(text), text);
-    }
-
-    #[tokio::test]
-    async fn a_filtered_page_reads_past_pages_without_a_row() {
-        let read = |after: Option<u32>| async move {
-            let number = after.unwrap_or(0) + 1;
-            Ok::<_, Unavailable>(Page {
-                rows: vec![number],
-                has_more: number < 9,
-            })
-        };
-        let view = view();
-        let page = view.filtered_page(None, read, |row| *row, |_, row| *row == 7).await;
-        assert_eq!(page.map(|page| (page.rows, page.has_more)), Ok((vec![7], false)));
-    }
 }

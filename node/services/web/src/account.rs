@@ -29,10 +29,8 @@ mod second_factor;
 mod sessions;
 mod sharing;
 mod sign_in;
-mod state;
+pub mod state;
 mod tab;
-#[cfg(test)]
-mod tests;
 mod webmail;
 
 use std::sync::Arc;
@@ -52,16 +50,18 @@ use crate::WebContext;
 use crate::visitor::Visitor;
 
 /// The routes under each origin. They share their limits.
-pub(super) struct Routes {
-    pub(super) of_site: Router,
-    pub(super) of_webmail: Router,
+pub struct Routes {
+    /// The routes at the service names.
+    pub of_site: Router,
+    /// The routes at the name of webmail.
+    pub of_webmail: Router,
     common: Router<AccountPageState>,
     state: AccountPageState,
 }
 
 impl Routes {
     /// Gives the site's account page a link to webmail.
-    pub(super) fn with_webmail_url(self, webmail_url: Option<String>) -> Self {
+    pub fn with_webmail_url(self, webmail_url: Option<String>) -> Self {
         let of_site = self.common.clone().with_state(AccountPageState {
             webmail_url,
             ..self.state.clone()
@@ -70,7 +70,7 @@ impl Routes {
     }
 
     /// `dispatcher` records the sign-ins that fail.
-    pub(super) fn of_console(&self, dispatcher: Dispatcher) -> Router {
+    pub fn of_console(&self, dispatcher: Dispatcher) -> Router {
         self.common.clone().with_state(AccountPageState {
             is_console: true,
             dispatcher: Some(dispatcher),
@@ -80,7 +80,7 @@ impl Routes {
 }
 
 /// `refuses_weak_passwords` is the setting `refuse_weak_passwords` of the cluster file.
-pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_weak_passwords: bool) -> Routes {
+pub fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_weak_passwords: bool) -> Routes {
     let state = AccountPageState::new(context, branding, refuses_weak_passwords);
     let routes = Router::new()
         .route("/account", get(show).post(submit))

@@ -4,7 +4,7 @@
 //!
 //! Invariant: these pages change nothing in the cluster.
 
-mod capacity;
+pub mod capacity;
 mod queue;
 
 use std::cmp::Reverse;

@@ -30,7 +30,8 @@ use crate::limits::{
 };
 use crate::route_kind::{OverRate, RequestLimits, RouteKind};
 
-const JSON: &str = "application/json";
+/// The content type of the API.
+pub const JSON: &str = "application/json";
 
 static DOCUMENT: LazyLock<String> = LazyLock::new(openapi::document);
 
@@ -51,7 +52,7 @@ struct Parameters {
 }
 
 /// Clients in `trusted` may fail to authenticate as often as they like.
-pub(super) fn routes(dispatcher: Dispatcher, trusted: Networks) -> Router {
+pub fn routes(dispatcher: Dispatcher, trusted: Networks) -> Router {
     let api = Api {
         body_limits: dispatcher.paths().collect(),
         dispatcher,
@@ -69,7 +70,7 @@ pub(super) fn has_path(path: &str) -> bool {
 }
 
 /// The answer to a request that the server has not passed on, or has given up.
-pub(super) fn refuse(status: StatusCode, text: &str) -> Response {
+pub fn refuse(status: StatusCode, text: &str) -> Response {
     let code = match status {
         StatusCode::FORBIDDEN => FailureCode::Forbidden,
         StatusCode::TOO_MANY_REQUESTS => FailureCode::TooManyRequests,
@@ -192,7 +193,7 @@ impl Api {
 }
 
 /// RFC 6750 section 2.1.
-fn bearer_token(parts: &Parts) -> Option<&str> {
+pub fn bearer_token(parts: &Parts) -> Option<&str> {
     let (scheme, token) = parts
         .headers
         .get(header::AUTHORIZATION)?
@@ -203,87 +204,10 @@ fn bearer_token(parts: &Parts) -> Option<&str> {
 }
 
 /// The path of the call, and where it is to run.
-fn target<'a>(url_path: &'a str, node: Option<&'a str>) -> (&'a str, Nodes<'a>) {
+pub fn target<'a>(url_path: &'a str, node: Option<&'a str>) -> (&'a str, Nodes<'a>) {
     let path = url_path.strip_prefix(PREFIX).unwrap_or(url_path);
     match path.strip_suffix(EACH_NODE_SUFFIX) {
         Some(path) => (path, Nodes::Each),
         None => (path, node.map_or(Nodes::This, Nodes::Named)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use admin::testing::AdminNode;
-    use admin_api::{CreateToken, Permission};
-    use hyper::service::Service;
-    use hyper_util::service::TowerToHyperService;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn failure_is_json_and_has_the_challenge_of_rfc_6750() {
-        let node = AdminNode::new().await;
-        let create = CreateToken {
-            name: "tracer".to_owned(),
-            permissions: vec![Permission::Trace],
-            ..CreateToken::default()
-        };
-        let token = node.call(create).await.token.0;
-        let service = TowerToHyperService::new(routes(node.dispatcher.clone(), Networks::default()));
-        for (path, token, status, parameters) in [
-            ("policy", None, 401, Some("")),
-            ("policy", Some("hfapi_a"), 401, Some(r#", error="invalid_token""#)),
-            (
-                "policy",
-                Some(token.as_str()),
-                403,
-                Some(r#", error="insufficient_scope""#),
-            ),
-            ("nothing", Some(token.as_str()), 404, None),
-            ("openapi.json", None, 405, None),
-        ] {
-            let client = ClientAddress([192, 0, 2, 1].into());
-            let mut request = axum::http::Request::post(format!("/api/v1/{path}")).extension(client);
-            if let Some(token) = token {
-                request = request.header(header::AUTHORIZATION, format!("Bearer {token}"));
-            }
-            let response = service.call(request.body(Body::from("{}")).unwrap()).await.unwrap();
-            assert_eq!(response.status().as_u16(), status, "{path}");
-            assert_eq!(response.headers()[header::CONTENT_TYPE], JSON, "{path}");
-            let found = response.headers().get(header::WWW_AUTHENTICATE);
-            let expected = parameters.map(|more| format!("Bearer realm=\"holdfast\"{more}"));
-            assert_eq!(found.map(|value| value.to_str().unwrap()), expected.as_deref());
-        }
-    }
-
-    #[test]
-    fn token_comes_only_from_the_bearer_scheme() {
-        for (name, value, expected) in [
-            ("authorization", "bearer  hfapi_a", Some("hfapi_a")),
-            ("authorization", "Basic hfapi_a", None),
-            ("cookie", "Bearer hfapi_a", None),
-        ] {
-            let (parts, ()) = axum::http::Request::builder()
-                .header(name, value)
-                .body(())
-                .unwrap()
-                .into_parts();
-            assert_eq!(bearer_token(&parts), expected);
-        }
-    }
-
-    #[test]
-    fn url_names_the_call_and_its_nodes() {
-        assert_eq!(target("/api/v1/trace", None), ("/v1/trace", Nodes::This));
-        assert_eq!(target("/api/v1/trace", Some("n2")), ("/v1/trace", Nodes::Named("n2")));
-        assert_eq!(target("/api/v1/trace/each-node", None), ("/v1/trace", Nodes::Each));
-    }
-
-    #[test]
-    fn request_that_times_out_has_an_unknown_outcome() {
-        assert_eq!(
-            refuse(StatusCode::REQUEST_TIMEOUT, "").status(),
-            StatusCode::GATEWAY_TIMEOUT
-        );
     }
 }

@@ -10,7 +10,7 @@ use cluster_config::SiteConfig;
 use mail_model::Domain;
 
 /// What the pages show of `[site]`.
-pub(super) struct Branding {
+pub struct Branding {
     /// The name of the organisation, or else the host name of the service.
     pub(super) name: String,
     pub(super) contact: Option<String>,
@@ -20,7 +20,7 @@ pub(super) struct Branding {
 
 impl Branding {
     /// Reads the logo. Blocks. A logo that cannot be read is left out, and `boot` has logged why.
-    pub(super) fn load(site: &SiteConfig, host: &Domain) -> Arc<Self> {
+    pub fn load(site: &SiteConfig, host: &Domain) -> Arc<Self> {
         let logo = site.read_logo().ok().flatten();
         Arc::new(Self {
             name: site.name.clone().unwrap_or_else(|| host.to_string()),

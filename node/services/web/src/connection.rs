@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 
 /// The address of the client, as an extension of its requests.
 #[derive(Clone, Copy)]
-pub(crate) struct ClientAddress(pub(crate) IpAddr);
+pub struct ClientAddress(pub IpAddr);
 
 /// A client's connection, as an extension of its requests.
 pub(crate) struct WebConnection {

@@ -12,22 +12,22 @@ mod account;
 mod account_actions;
 mod account_events;
 mod accounts;
-mod action;
+pub mod action;
 mod aliases;
-mod audit;
+pub mod audit;
 mod backup;
 mod calendars;
 mod cases;
-mod charts;
+pub mod charts;
 mod diagnosis;
-mod domains;
-mod form;
+pub mod domains;
+pub mod form;
 mod holds;
 mod lists;
 mod menu;
 mod nodes;
 mod outgoing_reports;
-mod overview;
+pub mod overview;
 mod passkeys;
 mod queue;
 mod reports;
@@ -36,12 +36,10 @@ mod search;
 mod shared;
 mod space;
 mod teams;
-#[cfg(test)]
-mod tests;
 mod tokens;
 mod trace;
-mod view;
-mod visit;
+pub mod view;
+pub mod visit;
 
 use std::sync::Arc;
 
@@ -146,7 +144,7 @@ fn page<F: Future<Output = Shown> + Send + 'static>(show: fn(Visit) -> F) -> Han
 }
 
 /// `needs_second_factor` is the setting `console_second_factor` of the cluster file.
-pub(super) fn routes(
+pub fn routes(
     context: &WebContext,
     dispatcher: Dispatcher,
     branding: Arc<Branding>,
@@ -213,4 +211,14 @@ async fn begin(console: Arc<Console>, request: Request) -> axum::response::Resul
     })?;
     let input = Input::new(pairs, console.zone.clone());
     Visit::begin(console, &visitor, &uri, is_post, input).await
+}
+
+/// The path of each page.
+pub fn page_paths() -> impl Iterator<Item = &'static str> {
+    pages().into_iter().map(|(path, _)| path)
+}
+
+/// The dialog of each action, with the admin call that it makes.
+pub fn dialogs() -> impl Iterator<Item = (&'static action::Dialog, admin_api::CallInfo)> {
+    actions().into_iter().map(|action| (action.dialog(), action.info()))
 }

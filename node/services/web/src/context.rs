@@ -67,38 +67,3 @@ pub struct ClientContext {
     /// Turns true when the node stops.
     pub stopping: watch::Receiver<bool>,
 }
-
-#[cfg(test)]
-impl WebContext {
-    pub(crate) fn for_tests(services: &node_testing::TestServices) -> Self {
-        Self {
-            store: services.store.clone(),
-            directory: services.directory.clone(),
-            auth: services.auth.clone(),
-            refusals: services.refusals.clone(),
-            zone: services.delivery.zone.clone(),
-            screening: services.screening.clone(),
-            delivery: services.delivery.clone(),
-            settings: services.delivery.settings.clone(),
-            origin: Some("https://mail.demo.test".to_owned()),
-            lists: Lists::new(services.delivery.clone(), Some("https://mail.demo.test".to_owned())),
-            mail: MailLayer {
-                zone: services.delivery.zone.clone(),
-                screening: services.screening.clone(),
-                budgets: services.budgets.clone(),
-                index: mailbox::Index::default(),
-            },
-            clients: ClientContext {
-                access: services.session.access.clone(),
-                admission: Admission::new(net::admission::AdmissionLimits::total(crate::testing::MAIL_CLIENTS_MAX)),
-                sessions: TaskTracker::new(),
-                stopping: services.session.stopping.clone(),
-            },
-            jmap: true,
-            jmap_cache_messages: None,
-            push: None,
-            carddav: true,
-            people_book: None,
-        }
-    }
-}

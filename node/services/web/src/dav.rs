@@ -37,7 +37,7 @@ struct Service {
 }
 
 /// The routes of both protocols; none if they are off.
-pub(super) fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) -> Router<S> {
+pub fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) -> Router<S> {
     let has_calendars = web.settings.has_calendars;
     if !web.carddav && !has_calendars {
         return Router::new();
@@ -85,7 +85,7 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) ->
 }
 
 /// The route of the links; none if calendars are off. Webmail shows links under its own name, so it has this route too.
-pub(super) fn link_routes(web: &WebContext) -> Router {
+pub fn link_routes(web: &WebContext) -> Router {
     if !web.settings.has_calendars {
         return Router::new();
     }
@@ -158,7 +158,7 @@ async fn handle(State(service): State<Arc<Service>>, request: Parts, body: Body)
 
 /// Thunderbird's calendar repeats a change only after a server error, and its address book only after a broken connection. After a
 /// client error for PROPFIND, it disables the calendar.
-fn make_thunderbird_retry(response: &mut Response, method: Method, is_calendar: bool) {
+pub fn make_thunderbird_retry(response: &mut Response, method: Method, is_calendar: bool) {
     let is_change = matches!(method, Method::Put | Method::Delete);
     if is_calendar && (is_change || method == Method::Propfind) {
         *response.status_mut() = StatusCode::SERVICE_UNAVAILABLE;
@@ -260,6 +260,3 @@ fn to_http(response: dav_server::Response, charge: Option<Upload>) -> Response {
     }
     (builder.body(body)).unwrap_or_else(|_| StatusCode::INTERNAL_SERVER_ERROR.into_response())
 }
-
-#[cfg(test)]
-mod tests;

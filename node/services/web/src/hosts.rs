@@ -14,7 +14,7 @@ use crate::connection::ClientAddress;
 use crate::redirect::requested_host;
 
 /// Passes requests for one of `names` to `named`, and all others to `others`.
-pub(super) fn split_by_host(names: Vec<Domain>, named: Router, others: Router) -> Router {
+pub fn split_by_host(names: Vec<Domain>, named: Router, others: Router) -> Router {
     if names.is_empty() {
         return others;
     }
@@ -30,7 +30,7 @@ pub(super) fn split_by_host(names: Vec<Domain>, named: Router, others: Router) -
 }
 
 /// Passes requests for the console's names to `console`, if they come from its networks, and all others to `others`.
-pub(super) fn split_off_console(config: &ConsoleConfig, console: Router, others: Router) -> Router {
+pub fn split_off_console(config: &ConsoleConfig, console: Router, others: Router) -> Router {
     let networks = config.clone();
     let guard = from_fn(move |request: Request, next: Next| {
         let client = request.extensions().get::<ClientAddress>();

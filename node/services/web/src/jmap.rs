@@ -81,10 +81,11 @@ impl Endpoint {
 
 /// JMAP on this node. The default is that it is off.
 #[derive(Clone, Default)]
-pub(super) struct JmapRoutes(Option<Arc<Service>>);
+pub struct JmapRoutes(Option<Arc<Service>>);
 
 impl JmapRoutes {
-    pub(super) fn new(web: &Arc<WebContext>) -> Self {
+    /// Sets up the JMAP service, if it is on.
+    pub fn new(web: &Arc<WebContext>) -> Self {
         if !web.jmap {
             return Self::default();
         }
@@ -105,7 +106,7 @@ impl JmapRoutes {
     }
 
     /// The routes; none if JMAP is off.
-    pub(super) fn router<S: Clone + Send + Sync + 'static>(&self) -> Router<S> {
+    pub fn router<S: Clone + Send + Sync + 'static>(&self) -> Router<S> {
         let Some(service) = &self.0 else {
             return Router::new();
         };
@@ -166,6 +167,3 @@ impl IntoResponse for Refusal {
         (status, media_type, retry, self.0.to_json().to_string()).into_response()
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -85,7 +85,7 @@ pub(super) async fn chosen_by(account: &mailstore::Account) -> Option<Language> 
 
 /// Tells the handlers of `routes` the site's language, and marks their pages as negotiated. A response that has a [`Text`] as an
 /// extension is an error page or a plain refusal with that text, and gets it in the language of the request.
-pub(super) fn apply_to(routes: Router, site: Language) -> Router {
+pub fn apply_to(routes: Router, site: Language) -> Router {
     routes.layer(from_fn(move |request: Request, next: Next| {
         respond(site, request, next)
     }))
@@ -111,34 +111,4 @@ async fn respond(site: Language, mut request: Request, next: Next) -> Response {
         response.headers_mut().append(header::VARY, fields);
     }
     response
-}
-
-#[cfg(test)]
-mod tests {
-    use hyper::service::Service;
-    use hyper_util::service::TowerToHyperService;
-
-    use super::*;
-    use crate::testing::Answer;
-
-    #[tokio::test]
-    async fn error_page_has_the_language_of_the_cookie_the_browser_or_the_site() {
-        let routes = apply_to(Router::new().fallback(async || ErrorPage::not_found()), Language::Dutch);
-        for (cookie, accepted, language) in [
-            ("__Host-language=ar", "de", Language::Arabic),
-            ("__Host-language=xx", "sv, de;q=0.5", Language::German),
-            ("language=fr", "sv", Language::Dutch),
-        ] {
-            let request = axum::http::Request::get("/").header("cookie", cookie);
-            let request = request.header("accept-language", accepted).body(Body::empty());
-            let response = TowerToHyperService::new(routes.clone()).call(request.unwrap()).await;
-            let answer = Answer::read(response.unwrap()).await;
-            let page = String::from_utf8_lossy(&answer.body);
-            let root = format!("<html lang=\"{}\" dir=\"{}\">", language.tag(), language.direction());
-            assert!(page.contains(&root), "{page}");
-            assert!(page.contains(&language.text("common-error-back")), "{page}");
-            assert_eq!(answer.status, 404);
-            assert_eq!(answer.header("vary"), "Accept-Language, Cookie");
-        }
-    }
 }

@@ -15,7 +15,7 @@ use super::limits::MEASUREMENT_INTERVAL;
 type Measurement<T> = Shared<BoxFuture<'static, Option<Arc<T>>>>;
 
 /// A shared, cached measurement.
-pub(super) struct MeasurementCache<T>(Mutex<Option<(Instant, Measurement<T>)>>);
+pub struct MeasurementCache<T>(Mutex<Option<(Instant, Measurement<T>)>>);
 
 impl<T> Default for MeasurementCache<T> {
     fn default() -> Self {
@@ -26,7 +26,7 @@ impl<T> Default for MeasurementCache<T> {
 impl<T: Send + Sync + 'static> MeasurementCache<T> {
     /// Returns the cached result, or runs `measure` if the cached result is stale. Yields `None` after a panic. The measurement
     /// continues if the caller is dropped.
-    pub(super) fn get(&self, measure: impl Future<Output = T> + Send + 'static) -> Measurement<T> {
+    pub fn get(&self, measure: impl Future<Output = T> + Send + 'static) -> Measurement<T> {
         let mut latest = self.0.lock();
         latest.take_if(|(started_at, _)| started_at.elapsed() >= MEASUREMENT_INTERVAL);
         let begin = || {
@@ -34,31 +34,5 @@ impl<T: Send + Sync + 'static> MeasurementCache<T> {
             (Instant::now(), task.boxed().shared())
         };
         latest.get_or_insert_with(begin).1.clone()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::atomic::{AtomicU32, Ordering};
-
-    use tokio::time::{advance, sleep};
-
-    use super::*;
-
-    #[tokio::test(start_paused = true)]
-    async fn requests_share_one_measurement_even_if_clients_disconnect() {
-        static STARTED_COUNT: AtomicU32 = AtomicU32::new(0);
-        let measure = async || {
-            let number = STARTED_COUNT.fetch_add(1, Ordering::Relaxed);
-            sleep(MEASUREMENT_INTERVAL / 2).await;
-            number
-        };
-        let latest = MeasurementCache::default();
-        for _ in 0..100 {
-            assert_eq!(latest.get(measure()).now_or_never(), None);
-        }
-        assert_eq!(latest.get(measure()).await, Some(0.into()));
-        advance(MEASUREMENT_INTERVAL / 2).await;
-        assert_eq!(latest.get(measure()).await, Some(1.into()));
     }
 }

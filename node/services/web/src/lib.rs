@@ -14,39 +14,37 @@
 //!
 //! Must not know: how ports are bound, and how mail is stored.
 
-mod account;
-mod admin;
-mod api;
+pub mod account;
+pub mod admin;
+pub mod api;
 mod authority;
-mod branding;
-mod connection;
-mod console;
+pub mod branding;
+pub mod connection;
+pub mod console;
 mod context;
 mod cookie;
-mod dav;
+pub mod dav;
 mod download;
-mod history;
-mod hosts;
-mod jmap;
-mod language;
-mod latest;
+pub mod history;
+pub mod hosts;
+pub mod jmap;
+pub mod language;
+pub mod latest;
 pub mod limits;
-mod lists;
+pub mod lists;
 mod mail_client;
 mod mta_sts;
 mod passkeys_probe;
-mod redirect;
-mod route_kind;
+pub mod redirect;
+pub mod route_kind;
 mod server;
-mod service_page;
-mod settings;
+pub mod service_page;
+pub mod settings;
 mod sharing_probe;
 mod standby_probe;
-#[cfg(test)]
-mod testing;
-mod translation;
-mod visitor;
-mod webmail;
+pub mod translation;
+pub mod visitor;
+pub mod webmail;
 mod wording;
 
 use std::sync::Arc;
@@ -262,7 +260,7 @@ impl Time {
 /// An error page.
 #[derive(Debug, Template)]
 #[template(path = "refusal.html")]
-struct ErrorPage {
+pub struct ErrorPage {
     t: Translator,
     status: StatusCode,
     title: String,
@@ -309,7 +307,8 @@ impl ErrorPage {
         }
     }
 
-    fn not_found() -> Self {
+    /// The page for the status 404.
+    pub fn not_found() -> Self {
         Self::translated(StatusCode::NOT_FOUND, Text::new("common-error-not-found"))
     }
 
@@ -330,6 +329,7 @@ impl IntoResponse for ErrorPage {
     }
 }
 
-fn render(template: &impl Template) -> String {
+/// Renders a template to a string.
+pub fn render(template: &impl Template) -> String {
     template.render().expect("texts and numbers can be written to a string")
 }

@@ -11,22 +11,20 @@ mod atom;
 mod attachment;
 mod content;
 mod failure;
-mod form;
+pub mod form;
 mod frame;
 mod index;
 mod mail_links;
-mod mbox;
-mod members;
+pub mod mbox;
+pub mod members;
 mod moderation;
 mod old_urls;
 mod posts;
-mod search;
-mod settings;
+pub mod search;
+pub mod settings;
 mod sign_in;
-mod state;
-#[cfg(test)]
-mod tests;
-mod text;
+pub mod state;
+pub mod text;
 mod thread;
 mod visit;
 
@@ -42,7 +40,8 @@ use crate::branding::Branding;
 use crate::limits::LIST_OWNER_FORM_BYTES_MAX;
 use crate::{RouteKind, WebContext};
 
-pub(super) fn routes<S>(context: Arc<WebContext>, branding: Arc<Branding>) -> Router<S> {
+/// The routes of the pages of mailing lists.
+pub fn routes<S>(context: Arc<WebContext>, branding: Arc<Branding>) -> Router<S> {
     let downloads = Router::<ListsState>::new()
         .route("/lists/{list}/archive/{month}/mbox", get(mbox::download))
         .route("/lists/{list}/post/{id}/attachment/{part}", get(attachment::download))

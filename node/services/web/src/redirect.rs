@@ -11,18 +11,20 @@ use mail_model::Domain;
 
 /// Where this node serves HTTPS.
 #[derive(Clone)]
-pub(super) struct Origin {
+pub struct Origin {
     /// The names of the service. Never empty; the first name is the default.
     names: Vec<Domain>,
     port: u16,
 }
 
 impl Origin {
-    pub(super) fn new(names: Vec<Domain>, port: u16) -> Self {
+    /// The origin with these service names and this HTTPS port. The first name is the default.
+    pub fn new(names: Vec<Domain>, port: u16) -> Self {
         Self { names, port }
     }
 
-    fn location(&self, requested: Option<&Domain>, uri: &Uri) -> String {
+    /// The HTTPS URL for `uri`. It keeps the requested host only if that is a service name.
+    pub fn location(&self, requested: Option<&Domain>, uri: &Uri) -> String {
         let name = requested.filter(|name| self.names.contains(name));
         let origin = cluster_config::https_origin(name.unwrap_or(&self.names[0]), self.port);
         let path = uri.path_and_query().map(|path| path.as_str());
@@ -31,7 +33,7 @@ impl Origin {
 }
 
 /// Returns the host name of the request, without the port.
-pub(super) fn requested_host(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
+pub fn requested_host(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
     let from_header = || Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok();
     let authority = uri.authority().cloned().or_else(from_header)?;
 
@@ -56,31 +58,4 @@ fn redirect(method: &Method, location: String) -> Response {
         StatusCode::TEMPORARY_REDIRECT
     };
     (status, [(header::LOCATION, location)]).into_response()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn location(host: &str, target: &str, port: u16) -> String {
-        let names = ["mail.a.org", "old.a.org"].map(|name| Domain::new(name).unwrap());
-        let (uri, headers) = (target.parse().unwrap(), [(header::HOST, host.parse().unwrap())]);
-        let requested = requested_host(&uri, &headers.into_iter().collect());
-        Origin::new(names.into(), port).location(requested.as_ref(), &uri)
-    }
-
-    #[test]
-    fn i27_http_redirects_to_https_at_a_service_name() {
-        for (host, target, expected) in [
-            ("mail.a.org", "/", "https://mail.a.org/"),
-            ("OLD.a.org.:80", "/x?y=z", "https://old.a.org/x?y=z"),
-            ("autoconfig.b.org", "/mail?a=b", "https://mail.a.org/mail?a=b"),
-            ("[::1]", "//b.org/", "https://mail.a.org//b.org/"),
-            ("old.a.org", "http://b.org/x", "https://mail.a.org/x"),
-            ("a b", "*", "https://mail.a.org/"),
-        ] {
-            assert_eq!(location(host, target, 443), expected);
-        }
-        assert_eq!(location("", "/", 8_443), "https://mail.a.org:8443/");
-    }
 }

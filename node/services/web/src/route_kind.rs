@@ -55,7 +55,7 @@ impl RouteKind {
     }
 
     /// Adds the headers of this kind, except those that the response has. A browser would enforce both of two content policies.
-    pub(crate) fn with_headers(self, mut response: Response) -> Response {
+    pub fn with_headers(self, mut response: Response) -> Response {
         let content_policy = match self {
             Self::Page => {
                 "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
@@ -95,10 +95,11 @@ impl RouteKind {
 
 /// A point in time that can only be postponed.
 #[derive(Clone)]
-pub(crate) struct Deadline(Arc<Mutex<Instant>>);
+pub struct Deadline(Arc<Mutex<Instant>>);
 
 impl Deadline {
-    pub(crate) fn after(duration: Duration) -> Self {
+    /// A deadline at `duration` from now.
+    pub fn after(duration: Duration) -> Self {
         Self(Arc::new(Mutex::new(Instant::now() + duration)))
     }
 
@@ -121,7 +122,8 @@ impl Deadline {
 
 /// What happens to a request of an account that is over its rate limit.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OverRate {
+pub enum OverRate {
+    /// The request is refused at once.
     Refuse,
     /// It waits for its turn, up to [`WEB_REQUEST_DELAY_MAX`].
     Delay,
@@ -139,7 +141,7 @@ pub struct RequestLimits {
 
 impl RequestLimits {
     /// Charges a request to its client.
-    pub(crate) fn charge(
+    pub fn charge(
         limiter: &Arc<Mutex<RateLimiter>>,
         client: Client,
         connection_deadline: &Deadline,
@@ -173,7 +175,7 @@ impl RequestLimits {
     }
 
     /// Like [`Self::admit`], for routes that have a rate limit of their own for accounts. Returns how long the request has to wait.
-    pub(crate) fn admit_with_limiter(
+    pub fn admit_with_limiter(
         &self,
         limiter: &Mutex<RateLimiter>,
         account: AccountId,

@@ -2,7 +2,7 @@
 //!
 //! Invariant: the page needs no quorum. Unreadable parts are marked as missing, and all other parts are shown.
 
-mod selftest_texts;
+pub mod selftest_texts;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -14,7 +14,8 @@ use localization::{Argument, Language};
 const ELEMENTS: [&str; 5] = ["a", "bdi", "code", "strong", "time"];
 
 /// A whole number, or a reference to one, as templates pass them.
-pub(crate) trait Count {
+pub trait Count {
+    /// The number as an argument of a translated text.
     fn to_argument(&self) -> Argument;
 }
 
@@ -38,7 +39,7 @@ impl<T: Count> Count for &T {
 
 /// One or more sentences, by their ids and arguments.
 #[derive(Clone, Debug)]
-pub(crate) struct Text {
+pub struct Text {
     id: &'static str,
     arguments: Vec<(&'static str, Value)>,
     following: Vec<Text>,
@@ -51,7 +52,8 @@ enum Value {
 }
 
 impl Text {
-    pub(crate) fn new(id: &'static str) -> Self {
+    /// The text with this id in the catalogue, without arguments.
+    pub fn new(id: &'static str) -> Self {
         Self {
             id,
             arguments: Vec::new(),
@@ -65,24 +67,24 @@ impl Text {
     }
 
     /// Sets a variable to a count, which selects a plural form.
-    pub(crate) fn count(self, name: &'static str, count: impl Count) -> Self {
+    pub fn count(self, name: &'static str, count: impl Count) -> Self {
         self.set(name, Value::Plain(count.to_argument()))
     }
 
     /// Sets a variable to another text.
-    pub(crate) fn nested(self, name: &'static str, text: Self) -> Self {
+    pub fn nested(self, name: &'static str, text: Self) -> Self {
         self.set(name, Value::Nested(text))
     }
 
     /// Appends a sentence, or an optional one.
-    pub(crate) fn then(mut self, sentence: impl Into<Option<Self>>) -> Self {
+    pub fn then(mut self, sentence: impl Into<Option<Self>>) -> Self {
         let sentence: Option<Self> = sentence.into();
         self.following.extend(sentence);
         self
     }
 
     /// The text without escaping. It should contain no markup.
-    pub(crate) fn plain(&self, language: Language) -> String {
+    pub fn plain(&self, language: Language) -> String {
         self.format(language, str::to_owned)
     }
 
@@ -117,7 +119,7 @@ impl From<&'static str> for Text {
 
 /// Gives a template its texts.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Translator {
+pub struct Translator {
     pub(crate) language: Language,
 }
 
@@ -133,7 +135,7 @@ impl Translator {
     }
 
     /// A text as HTML. Without markup, it may also stand in an attribute in double quotes.
-    pub(crate) fn text(self, id: &'static str) -> Phrase {
+    pub fn text(self, id: &'static str) -> Phrase {
         self.show(&Text::new(id))
     }
 
@@ -148,7 +150,7 @@ impl Translator {
 }
 
 /// A text that displays as HTML.
-pub(crate) struct Phrase {
+pub struct Phrase {
     language: Language,
     text: Text,
     /// The element, the name and the escaped value.
@@ -157,7 +159,7 @@ pub(crate) struct Phrase {
 
 impl Phrase {
     /// See [`Text::with`].
-    pub(crate) fn with(self, name: &'static str, value: impl Display) -> Self {
+    pub fn with(self, name: &'static str, value: impl Display) -> Self {
         let text = self.text.with(name, value);
         Self { text, ..self }
     }
@@ -169,7 +171,7 @@ impl Phrase {
     }
 
     /// Sets the target of the text's `<a>`.
-    pub(crate) fn link(self, url: impl Display) -> Self {
+    pub fn link(self, url: impl Display) -> Self {
         self.attribute("a", "href", url)
     }
 
@@ -180,7 +182,7 @@ impl Phrase {
     }
 
     /// Escapes all of `text` but the known tags. These cannot come from an argument or an attribute, whose `>` is escaped.
-    fn with_markup(&self, text: &str) -> String {
+    pub fn with_markup(&self, text: &str) -> String {
         let mut html = text.replace('<', "&#60;").replace('"', "&#34;");
         if !text.contains('<') {
             return html;
@@ -207,36 +209,4 @@ impl HtmlSafe for Phrase {}
 fn escaped(text: &str) -> String {
     let Ok(Safe(html)) = escape(text, Html);
     html.to_string()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn arguments_and_attributes_are_escaped() {
-        let phrase = Translator::default().text("common-size-bytes");
-        let phrase = phrase.with("amount", "<a>\"&</a>").link("/?a=\"><b>");
-        assert_eq!(phrase.to_string(), "&#60;a&#62;&#34;&#38;&#60;/a&#62; B");
-        assert_eq!(
-            phrase.with_markup("<a>x</a>"),
-            "<a href=\"/?a=&#34;&#62;&#60;b&#62;\">x</a>"
-        );
-    }
-
-    #[test]
-    fn translation_can_add_no_markup_of_its_own() {
-        let phrase = Translator::default().text("common-help");
-        assert_eq!(
-            phrase.with_markup("<strong>\"a\"</strong><script><a href=x>"),
-            "<strong>&#34;a&#34;</strong>&#60;script>&#60;a href=x>"
-        );
-    }
-
-    #[test]
-    fn sentences_are_joined_and_texts_nested() {
-        let size = Text::new("common-size-bytes").count("amount", 1_000_u32);
-        let text = Text::new("common-size-bytes").nested("amount", size.clone());
-        assert_eq!(text.then(None).then(size).plain(Language::English), "1,000 B B 1,000 B");
-    }
 }

@@ -18,14 +18,17 @@ const UNKNOWN_BROWSER: &str = "Unknown browser";
 
 /// The sender of a request. Extracting it refuses a form from another site, which could act with its visitor's cookie or use up
 /// the login attempts of that visitor's network.
-pub(super) struct Visitor {
-    pub(super) client: IpAddr,
+pub struct Visitor {
+    /// The address that the request came from.
+    pub client: IpAddr,
     /// The host and port that the browser has asked for.
-    pub(super) authority: String,
-    pub(super) headers: HeaderMap,
-    pub(super) limits: Option<RequestLimits>,
+    pub authority: String,
+    /// The headers of the request.
+    pub headers: HeaderMap,
+    /// The limits that the server has put on the request.
+    pub limits: Option<RequestLimits>,
     /// The language of the request. The choice of an account goes before it.
-    pub(super) language: Language,
+    pub language: Language,
 }
 
 impl<S: Sync> FromRequestParts<S> for Visitor {
@@ -64,7 +67,7 @@ pub(super) fn requested_authority(parts: &Parts) -> &str {
 }
 
 /// Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with neither header is not from a browser.
-pub(super) fn is_from_another_site(headers: &HeaderMap, authority: &str) -> bool {
+pub fn is_from_another_site(headers: &HeaderMap, authority: &str) -> bool {
     if let Some(site) = headers.get("sec-fetch-site") {
         return site != "same-origin" && site != "none";
     }
@@ -74,7 +77,8 @@ pub(super) fn is_from_another_site(headers: &HeaderMap, authority: &str) -> bool
     })
 }
 
-fn describe_device(user_agent: &str) -> String {
+/// Names the browser and the operating system of a `User-Agent` header, in English.
+pub fn describe_device(user_agent: &str) -> String {
     // Each browser also names those that follow it here, and so does each system.
     const BROWSERS: [(&str, &str); 8] = [
         ("Edg", "Edge"),
@@ -104,7 +108,7 @@ fn describe_device(user_agent: &str) -> String {
 }
 
 /// Translates a [`Visitor::device`], which sessions store in English.
-pub(super) fn device_name(device: &str, language: Language) -> String {
+pub fn device_name(device: &str, language: Language) -> String {
     let browser_name = |browser: &str| match browser {
         UNKNOWN_BROWSER => language.text("account-sessions-unknown-browser"),
         _ => browser.to_owned(),
@@ -114,50 +118,4 @@ pub(super) fn device_name(device: &str, language: Language) -> String {
     };
     let text = Text::new("account-sessions-device").with("browser", browser_name(browser));
     text.with("system", system).plain(language)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn without_sec_fetch_site_the_origin_has_to_be_this_host() {
-        for (origin, is_foreign) in [
-            (None, false),
-            (Some("https://mail.a.org:8443"), false),
-            (Some("https://mail.a.org"), true),
-            (Some("http://mail.a.org:8443"), true),
-            (Some("https://b.org:8443"), true),
-            (Some("null"), true),
-        ] {
-            let headers = HeaderMap::from_iter(origin.map(|origin| (header::ORIGIN, origin.parse().unwrap())));
-            assert_eq!(
-                is_from_another_site(&headers, "mail.a.org:8443"),
-                is_foreign,
-                "{origin:?}"
-            );
-        }
-    }
-
-    #[test]
-    fn device_is_named_by_its_most_specific_marks() {
-        for (user_agent, device) in [
-            (
-                "(Windows NT 10.0) Chrome/130.0 Safari/537.36 Edg/130.0",
-                "Edge on Windows",
-            ),
-            (
-                "(Linux; Android 14) Chrome/130.0 Mobile Safari/537.36",
-                "Chrome on Android",
-            ),
-            (
-                "(iPhone; CPU iPhone OS 18_0 like Mac OS X) Safari/604.1",
-                "Safari on iPhone",
-            ),
-            ("<b>curl/8.0", "Unknown browser"),
-        ] {
-            assert_eq!(describe_device(user_agent), device);
-            assert_eq!(device_name(device, Language::English), device);
-        }
-    }
 }

@@ -10,9 +10,7 @@
 mod files;
 mod manifest;
 mod policy;
-mod preload;
-#[cfg(test)]
-mod tests;
+pub mod preload;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -63,7 +61,7 @@ struct SiteTags<'a> {
 }
 
 /// The routes of the client. Without `directory`, its files are looked for near the program.
-pub(super) fn routes(directory: Option<&Path>, branding: Arc<Branding>, jmap: JmapRoutes) -> Router {
+pub fn routes(directory: Option<&Path>, branding: Arc<Branding>, jmap: JmapRoutes) -> Router {
     let files = Files::new(directory);
     let mut routes = Router::new().route("/", get(page));
     for view in ["mail", "search", "calendars", "contacts", "settings", "compose"] {

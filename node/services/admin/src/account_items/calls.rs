@@ -193,7 +193,7 @@ pub(crate) async fn erase(node: &CallContext, removed: &RemovedSummary) -> Resul
 }
 
 /// The worker that erases removed accounts, with all their items.
-pub(crate) fn eraser(node: CallContext) -> Eraser {
+pub fn eraser(node: CallContext) -> Eraser {
     let (store, directory) = (node.store.clone(), node.directory.clone());
     let retention = node.local.config.limits.removed_mail_retention();
     Eraser::new(store, directory, retention, Box::new(ItemCleanup(node)))

@@ -116,7 +116,7 @@ async fn rename<'a>(
 }
 
 /// The settings of the address `new`. What the owner has already set for it stays.
-fn carried_over(source: &IdentitySettings, existing: Option<&IdentitySettings>, new: &Address) -> IdentitySettings {
+pub fn carried_over(source: &IdentitySettings, existing: Option<&IdentitySettings>, new: &Address) -> IdentitySettings {
     let Some(existing) = existing else {
         let email = new.quoted();
         return IdentitySettings {
@@ -133,32 +133,4 @@ fn carried_over(source: &IdentitySettings, existing: Option<&IdentitySettings>, 
         merged.html_signature.clone_from(&source.html_signature);
     }
     merged
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn rename_overwrites_nothing_that_the_new_address_has() {
-        let settings = |email: &str, name: &str, signature: &str| IdentitySettings {
-            email: email.to_owned(),
-            name: name.to_owned(),
-            text_signature: signature.to_owned(),
-            ..IdentitySettings::default()
-        };
-        let (source, new) = (
-            settings("old@a.org", "Ann", "Lab 1"),
-            Address::new("new@a.org").unwrap(),
-        );
-        let cases = [
-            (None, ("Ann", "Lab 1")),
-            (Some(settings("new@a.org", "Ann B", "")), ("Ann B", "Lab 1")),
-            (Some(settings("new@a.org", "", "Lab 2")), ("Ann", "Lab 2")),
-        ];
-        for (existing, (name, signature)) in cases {
-            let expected = settings("new@a.org", name, signature);
-            assert_eq!(carried_over(&source, existing.as_ref(), &new), expected);
-        }
-    }
 }

@@ -110,7 +110,7 @@ impl Item {
 }
 
 /// What an event does to an item, or says about it.
-pub(crate) struct Step<'a> {
+pub struct Step<'a> {
     pub(super) effect: StepEffect,
     pub(super) text: String,
     pub(super) action: Option<BoxFuture<'a, Result<(), ApiError>>>,
@@ -120,7 +120,7 @@ pub(crate) struct Step<'a> {
 
 impl<'a> Step<'a> {
     /// A change. `text` is in the imperative, and `action` does nothing until it is awaited.
-    pub(crate) fn change(text: String, action: impl Future<Output = Result<(), ApiError>> + Send + 'a) -> Self {
+    pub fn change(text: String, action: impl Future<Output = Result<(), ApiError>> + Send + 'a) -> Self {
         Self {
             effect: StepEffect::Change,
             text,
@@ -144,7 +144,7 @@ impl<'a> Step<'a> {
     }
 
     /// An item that stays, and that the administrator should look at.
-    pub(crate) fn review(text: String) -> Self {
+    pub fn review(text: String) -> Self {
         Self::note(StepEffect::Review, text)
     }
 
@@ -154,12 +154,12 @@ impl<'a> Step<'a> {
     }
 
     /// A reason to refuse the event, with the command that removes it.
-    pub(crate) fn blocker(text: String) -> Self {
+    pub fn blocker(text: String) -> Self {
         Self::note(StepEffect::Blocker, text)
     }
 
     /// Some items could not be read. The other steps run, and the report names the kind as missing.
-    pub(crate) fn missing(error: ApiError) -> Self {
+    pub fn missing(error: ApiError) -> Self {
         Self {
             is_missing: true,
             ..Self::warning(error.to_string())

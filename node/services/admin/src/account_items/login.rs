@@ -85,7 +85,7 @@ fn password_server(account: &Account) -> Option<&'static str> {
 }
 
 /// Whether whoever has the present password can still log in after `account secure`, as far as this cluster knows.
-pub(super) fn old_password_survives_secure(account: &Account, now_ms: u64) -> bool {
+pub fn old_password_survives_secure(account: &Account, now_ms: u64) -> bool {
     password_server(account).is_some() && !has_changed_at_source(account, now_ms) && account.allows_sessions(now_ms)
 }
 
@@ -162,44 +162,5 @@ fn update(account: AccountId, change: LoginChange) -> UpdateAccount {
         login_changes: vec![change],
         person: None,
         first_password: None,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use cluster_directory::testing::source_entry;
-    use cluster_directory::{PreviousPassword, RemovedAccount, SourceLink};
-    use mail_model::GroupId;
-
-    use super::*;
-
-    #[test]
-    fn password_at_the_source_survives_until_a_reset_or_a_lock() {
-        let tombstone = RemovedAccount {
-            group: GroupId(1),
-            address: None,
-            removed_ms: 0,
-            other_addresses: Vec::new(),
-            quota_bytes: None,
-            created_ms: None,
-            is_erased: false,
-            kind: cluster_directory::AccountKind::Person,
-        };
-        let mut account = tombstone.to_account();
-        assert!(!old_password_survives_secure(&account, 1));
-        let mut link = SourceLink::new(source_entry(&["ann@a.org"]));
-        account.source = Some(Box::new(link.clone()));
-        assert!(old_password_survives_secure(&account, 1));
-
-        let mut locked = account.clone();
-        locked.login_rules.is_locked = true;
-        assert!(!old_password_survives_secure(&locked, 1));
-
-        link.previous = Some(PreviousPassword {
-            credentials: Vec::new(),
-            replaced_ms: 0,
-        });
-        account.source = Some(Box::new(link));
-        assert!(!old_password_survives_secure(&account, 1));
     }
 }

@@ -7,18 +7,16 @@ mod api_tokens;
 mod app_passwords;
 mod calendar_links;
 mod calendars;
-pub(crate) mod calls;
-#[cfg(test)]
-mod coverage;
+pub mod calls;
 mod holds;
-mod identities;
-mod kind;
+pub mod identities;
+pub mod kind;
 mod list_roles;
-mod login;
+pub mod login;
 mod openid_subject;
 mod own_forwarding;
 mod passkeys;
-mod plan;
+pub mod plan;
 mod push_subscriptions;
 mod queued_mail;
 mod recovery_address;
@@ -102,4 +100,10 @@ fn kinds_of(person: &Person) -> Vec<(&'static str, &'static dyn ItemKind)> {
     kinds
         .filter(|(name, _)| has_all || ROUTING_KINDS.contains(name))
         .collect()
+}
+
+/// Whether a kind has this name.
+#[cfg(feature = "testing")]
+pub fn is_kind(name: &str) -> bool {
+    KINDS.iter().any(|(known, _)| *known == name)
 }

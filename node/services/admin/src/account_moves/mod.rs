@@ -1,11 +1,9 @@
 //! Starts, stops and shows the moves of accounts between groups. The crate `account-move` carries them out.
 
-mod progress;
-mod start;
-pub(super) mod superseded;
-mod targets;
-#[cfg(test)]
-mod tests;
+pub mod progress;
+pub mod start;
+pub mod superseded;
+pub mod targets;
 
 use admin_api::{
     AccountMoveRow, Done, GetAccountMoves, ListAccountMoves, MoveStart, Page, StartAccountMoves, StopAccountMoves,
@@ -50,7 +48,8 @@ pub(super) async fn list(node: CallContext, call: ListAccountMoves) -> Result<Pa
     reader.list(call.after.map(AccountId)).await
 }
 
-async fn stop_moves(directory: &Directory, addresses: &[String]) -> Result<(), ApiError> {
+/// Stops the moves of the accounts with these addresses.
+pub async fn stop_moves(directory: &Directory, addresses: &[String]) -> Result<(), ApiError> {
     let accounts = find_accounts(directory, addresses).await?;
     let accounts = Vec::from_iter(accounts.into_iter().flatten().map(|(account, _)| account));
     for chunk in accounts.chunks(ACCOUNT_MOVE_CONCURRENCY) {
@@ -91,7 +90,7 @@ async fn find_accounts(
 }
 
 /// Returns the rejection, if there is one. Any other failure is uncertain, because the call may have changed other accounts.
-async fn change(
+pub async fn change(
     directory: &Directory,
     account: AccountId,
     step: AccountMoveStep,

@@ -21,7 +21,7 @@ use crate::failure::ApiError;
 use crate::limits::{ACCOUNT_MOVE_CONCURRENCY, MOVE_PROGRESS_TIMEOUT};
 
 /// Reads the rows of one call.
-pub(super) struct ProgressReader<'a> {
+pub struct ProgressReader<'a> {
     directory: &'a Directory,
     store: &'a Mailstore,
     moves: BTreeMap<AccountId, AccountMove>,
@@ -33,7 +33,8 @@ pub(super) struct ProgressReader<'a> {
 }
 
 impl<'a> ProgressReader<'a> {
-    pub(super) async fn new(directory: &'a Directory, store: &'a Mailstore) -> Result<Self, ApiError> {
+    /// Reads the current moves from the directory.
+    pub async fn new(directory: &'a Directory, store: &'a Mailstore) -> Result<Self, ApiError> {
         let moves = directory.account_moves(Read::Fresh).await?;
         let has_backup = directory.backup(Read::Local).await?.backup.destination.is_some();
         let requested = moves.iter().filter(|(_, row)| row.stage == MoveStage::Copying);
@@ -50,7 +51,7 @@ impl<'a> ProgressReader<'a> {
     }
 
     /// Returns a row for each address that belongs to an account.
-    pub(super) async fn get(&self, addresses: &[String]) -> Result<Vec<Option<AccountMoveRow>>, ApiError> {
+    pub async fn get(&self, addresses: &[String]) -> Result<Vec<Option<AccountMoveRow>>, ApiError> {
         let accounts = find_accounts(self.directory, addresses).await?;
         let mut rows = Vec::with_capacity(accounts.len());
         for chunk in accounts.chunks(ACCOUNT_MOVE_CONCURRENCY) {
@@ -60,7 +61,7 @@ impl<'a> ProgressReader<'a> {
     }
 
     /// Returns a page of the accounts that have a move.
-    pub(super) async fn list(&self, after: Option<AccountId>) -> Result<Page<AccountMoveRow>, ApiError> {
+    pub async fn list(&self, after: Option<AccountId>) -> Result<Page<AccountMoveRow>, ApiError> {
         let mut accounts = Vec::from_iter(self.moves.keys().copied().filter(|account| Some(*account) > after));
         let more = accounts.len() > ACCOUNT_MOVES_PER_CALL;
         accounts.truncate(ACCOUNT_MOVES_PER_CALL);
@@ -162,7 +163,7 @@ fn primary_address(record: &Account) -> Option<String> {
 }
 
 /// A holding is `None` if its group was not asked, or did not answer.
-fn state_of(
+pub fn state_of(
     stage: MoveStage,
     source: Option<&Holding>,
     target: Option<&Holding>,
@@ -181,62 +182,5 @@ fn state_of(
         MoveStage::Switched(_) if !target.is_some_and(Holding::is_live) => AccountMoveState::Switching,
         MoveStage::Switched(_) if has_left && has_backup => AccountMoveState::WaitingForBackup,
         MoveStage::Switched(_) => AccountMoveState::DeletingOldCopy,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::LogIndex;
-    use mailstore::record::{Amount, MoveCursor, MoveRow};
-
-    use super::*;
-
-    fn holding(state: MoveState) -> Holding {
-        let marker = MoveRow {
-            state,
-            ..MoveRow::default()
-        };
-        Holding {
-            marker: Some(marker),
-            has_account_row: true,
-            is_erased: false,
-        }
-    }
-
-    fn left() -> Holding {
-        holding(MoveState::Left {
-            to: GroupId(2),
-            cursor: MoveCursor::default(),
-            left_ms: 0,
-        })
-    }
-
-    #[test]
-    fn an_account_has_moved_only_once_it_is_live_in_the_target() {
-        let (source, live) = (left(), holding(MoveState::Resident));
-        let partial = holding(MoveState::Receiving {
-            from: GroupId(1),
-            cursor: MoveCursor::default(),
-            copied: Amount::default(),
-        });
-        let state = |target, has_backup| state_of(MoveStage::Switched(LogIndex(1)), Some(&source), target, has_backup);
-        assert_eq!(state(Some(&partial), false), AccountMoveState::Switching);
-        assert_eq!(state(None, false), AccountMoveState::Switching);
-        assert_eq!(state(Some(&live), false), AccountMoveState::DeletingOldCopy);
-        assert_eq!(state(Some(&live), true), AccountMoveState::WaitingForBackup);
-    }
-
-    #[test]
-    fn a_stop_is_certain_only_once_the_source_no_longer_sends() {
-        let (gone, live) = (left(), holding(MoveState::Resident));
-        let sending = holding(MoveState::Sending {
-            to: GroupId(2),
-            paused_until_ms: 0,
-        });
-        let state = |source| state_of(MoveStage::Stopping, source, None, false);
-        assert_eq!(state(None), AccountMoveState::Stopping);
-        assert_eq!(state(Some(&sending)), AccountMoveState::Stopping);
-        assert_eq!(state(Some(&gone)), AccountMoveState::Switching);
-        assert_eq!(state(Some(&live)), AccountMoveState::Stopped);
     }
 }

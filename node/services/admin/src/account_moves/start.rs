@@ -31,7 +31,7 @@ enum Decision {
 }
 
 /// Returns a reply for each address. Awaits `measurement` only if some account needs a target.
-pub(super) async fn request_moves(
+pub async fn request_moves(
     (directory, store): (&Directory, &Mailstore),
     call: &StartAccountMoves,
     topology: &Topology,

@@ -22,7 +22,8 @@ pub(crate) async fn list(node: CallContext, call: ListSupersededCopies) -> Resul
     copies_in(&node.directory, &node.store, mail_group(call.group)?).await
 }
 
-pub(super) async fn copies_in(
+/// The superseded copies of accounts in one group.
+pub async fn copies_in(
     directory: &Directory,
     store: &Mailstore,
     group: GroupId,

@@ -12,14 +12,17 @@ use placement::{Groups, Usage, by_group};
 
 /// A shelf that would pass its first watermark.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Shortage {
-    pub(super) group: GroupId,
-    pub(super) shelf: ShelfId,
-    pub(super) spare_bytes: u64,
+pub struct Shortage {
+    /// The group that lacks space.
+    pub group: GroupId,
+    /// The shelf that limits the group.
+    pub shelf: ShelfId,
+    /// What the shelf can still take.
+    pub spare_bytes: u64,
 }
 
 /// The cluster as it will be after the moves that have been counted.
-pub(super) struct Targets {
+pub struct Targets {
     topology: Topology,
     groups: Groups,
     /// The bytes that each measured shelf can still take.
@@ -27,7 +30,8 @@ pub(super) struct Targets {
 }
 
 impl Targets {
-    pub(super) fn new(mut topology: Topology, usage: Usage) -> Self {
+    /// Starts from the measured `usage`, with nothing reserved.
+    pub fn new(mut topology: Topology, usage: Usage) -> Self {
         topology.capacity.usage = usage;
         let mut groups = by_group(&topology.assignments());
         groups.values_mut().for_each(|rows| rows.retain(|row| !row.retired));
@@ -45,7 +49,7 @@ impl Targets {
     }
 
     /// Counts an account that is going to arrive in a group.
-    pub(super) fn reserve(&mut self, group: GroupId, bytes: u64) {
+    pub fn reserve(&mut self, group: GroupId, bytes: u64) {
         for row in self.groups.get(&group).into_iter().flatten() {
             if let Some(spare_bytes) = self.spare_bytes.get_mut(&row.place.shelf) {
                 *spare_bytes = spare_bytes.saturating_sub(bytes);
@@ -57,7 +61,7 @@ impl Targets {
     }
 
     /// Chooses the group for an account of this size, and counts the account there. `target` must have an open mail group.
-    pub(super) fn assign(&mut self, target: &MoveTarget, bytes: u64) -> Result<GroupId, Shortage> {
+    pub fn assign(&mut self, target: &MoveTarget, bytes: u64) -> Result<GroupId, Shortage> {
         let group = match target {
             MoveTarget::Group(number) => GroupId(*number),
             MoveTarget::Class(class) => self.group_of_class(class, bytes),

@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 use crate::limits::{AUDIT_ADDRESSES_MAX, AUDIT_ARGUMENTS_BYTES_MAX, AUDIT_TEXT_CHARS_MAX};
 
 /// Shortens long texts and counts the bookkeeping of imports, but keeps all other items of lists.
-pub(super) fn detailed(value: Value) -> Value {
+pub fn detailed(value: Value) -> Value {
     match value {
         Value::Array(items) => items
             .into_iter()
@@ -44,7 +44,7 @@ fn remove_empty_fields(value: &mut Value) {
 }
 
 /// Replaces the long lists of a [`detailed`] request by their length.
-pub(super) fn summary(value: &Value) -> Value {
+pub fn summary(value: &Value) -> Value {
     match value {
         Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
             let [first, last] = [0, rows.len() - 1].map(|index| rows[index]["address"].as_str().unwrap_or_default());
@@ -61,7 +61,7 @@ pub(super) fn summary(value: &Value) -> Value {
 }
 
 /// A [`summary`] as JSON. If that is still too long, its largest fields are replaced by their size.
-pub(super) fn to_text(request: &Value) -> String {
+pub fn to_text(request: &Value) -> String {
     let text = request.to_string();
     if text.len() <= AUDIT_ARGUMENTS_BYTES_MAX {
         return text;
@@ -83,26 +83,4 @@ pub(super) fn journal_line(path: &str, request: &Value) -> String {
     let fields = request.as_object().into_iter().flatten();
     parts.extend(fields.map(|(name, value)| format!("{name}={value}")));
     parts.join(" ")
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn long_lists_of_addresses_are_counted() {
-        let members = |count| json!({"addresses": vec!["bob@a.org"; count]});
-        assert_eq!(summary(&members(2)), members(2));
-        let counted = summary(&members(AUDIT_ADDRESSES_MAX + 1));
-        assert_eq!(counted["addresses"], AUDIT_ADDRESSES_MAX + 1);
-    }
-
-    #[test]
-    fn large_field_does_not_hide_a_later_one() {
-        let padding = vec!["ä".repeat(2 * AUDIT_TEXT_CHARS_MAX); AUDIT_ADDRESSES_MAX];
-        let text = to_text(&detailed(json!({"a": padding, "target": "eve@b.org"})));
-        assert!(text.len() < 100 && text.contains("eve@b.org"), "{text}");
-    }
 }

@@ -10,8 +10,9 @@ use cluster_directory::{AppendAudit, AuditItem};
 
 use crate::limits::{AUDIT_BATCH_BYTES_MAX, AUDIT_QUEUE_BYTES_MAX};
 
+/// The items that wait to be sent to the directory, oldest first.
 #[derive(Default)]
-pub(super) struct Queue {
+pub struct Queue {
     /// Each item with its size.
     items: VecDeque<(AuditItem, usize)>,
     bytes: usize,
@@ -52,7 +53,7 @@ impl Queue {
     }
 
     /// Returns false if the queue is full.
-    pub(super) fn push(&mut self, item: AuditItem) -> bool {
+    pub fn push(&mut self, item: AuditItem) -> bool {
         let bytes = item.encoded_bytes();
         if self.bytes + bytes > AUDIT_QUEUE_BYTES_MAX {
             self.lost += 1;
@@ -64,7 +65,7 @@ impl Queue {
     }
 
     /// The oldest items, and the position after them.
-    pub(super) fn next_batch(&self) -> (Vec<AuditItem>, u64) {
+    pub fn next_batch(&self) -> (Vec<AuditItem>, u64) {
         let (mut batch, mut batch_bytes) = (Vec::new(), 0);
         for (item, bytes) in self.items.iter().take(AUDIT_BATCH_MAX) {
             batch_bytes += bytes;
@@ -78,7 +79,7 @@ impl Queue {
     }
 
     /// Removes the items before a position, unless another task has done so. Once the queue is empty, returns how many were lost.
-    pub(super) fn remove_before(&mut self, end: u64) -> u64 {
+    pub fn remove_before(&mut self, end: u64) -> u64 {
         while self.sent < end
             && let Some((_, bytes)) = self.items.pop_front()
         {
@@ -115,24 +116,4 @@ pub(super) fn write(file: &Path, items: Vec<AuditItem>) -> io::Result<()> {
     new.sync_all()?;
     fs::rename(&temporary, file)?;
     file.parent().map_or(Ok(()), |dir| File::open(dir)?.sync_all())
-}
-
-#[cfg(test)]
-mod tests {
-    use cluster_directory::testing::audit_record;
-
-    use super::*;
-
-    #[test]
-    fn full_queue_keeps_the_oldest_items_and_reports_the_loss_once_it_is_empty() {
-        let (mut queue, large) = (Queue::default(), "x".repeat(AUDIT_QUEUE_BYTES_MAX / 3));
-        let accepted = [1, 2, 3, 4].map(|id| queue.push(audit_record(id, &[], &large)));
-        assert_eq!(accepted, [true, true, false, false]);
-        let (batch, end) = queue.next_batch();
-        assert!(batch == [audit_record(1, &[], &large)]);
-        // Two tasks have sent the same batch.
-        assert_eq!([queue.remove_before(end), queue.remove_before(end)], [0, 0]);
-        let (batch, end) = queue.next_batch();
-        assert_eq!((batch.len(), queue.remove_before(end)), (1, 2));
-    }
 }

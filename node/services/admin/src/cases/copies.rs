@@ -21,21 +21,22 @@ use mailstore::{Account, StoreError};
 use crate::limits::{CASE_ACCOUNT_FOLDERS_MAX, CASE_ORIGINS_PER_MESSAGE, CASE_PENDING_BYTES};
 
 /// The folder with the lists of origins.
-pub(super) const ORIGINS: &str = "Origins";
+pub const ORIGINS: &str = "Origins";
 
 /// The folder for the accounts that have none of their own.
-pub(super) const FURTHER_ACCOUNTS: &str = "Further accounts";
+pub const FURTHER_ACCOUNTS: &str = "Further accounts";
 
 /// The id of a hit's content.
 pub(super) type HitId = [u8; 16];
 
 /// The account of a case, opened for one run of the worker. After an error other than a limit it must be opened again.
-pub(super) struct Copies {
+pub struct Copies {
     account: Account,
     step: u64,
     /// The folders that exist. A searched account may have been renamed since it got one.
     names: BTreeMap<AccountId, String>,
-    pub(super) names_max: usize,
+    /// How many searched accounts get a folder of their own.
+    pub names_max: usize,
     /// The folder of the last hit. Only [`FURTHER_ACCOUNTS`] stays open for the next account.
     folder: Option<Folder>,
     origins: Folder,

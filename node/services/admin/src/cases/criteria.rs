@@ -6,7 +6,7 @@ use mailbox::{AddressField, Filter};
 use mailstore::record::SentEnvelope;
 
 /// The criteria of one case, ready for use.
-pub(super) struct Criteria {
+pub struct Criteria {
     /// What a message must match.
     pub(super) filter: Filter,
     without_addresses: Filter,
@@ -14,7 +14,8 @@ pub(super) struct Criteria {
 }
 
 impl Criteria {
-    pub(super) fn new(stored: &CaseCriteria) -> Self {
+    /// Turns the stored criteria of a case into filters.
+    pub fn new(stored: &CaseCriteria) -> Self {
         let word = |word: &String| Filter::Text(SearchScope::Text, word.clone());
         let before = |time_ms: u64| Filter::ReceivedUntil((time_ms / 1_000).cast_signed() - 1);
         let mut filters = Vec::from_iter(stored.since_ms.map(|time_ms| !before(time_ms)));
@@ -61,7 +62,7 @@ impl Criteria {
     }
 
     /// Whether a vCard or an iCalendar object is a hit.
-    pub(super) fn matches_item(&self, text: &str) -> bool {
+    pub fn matches_item(&self, text: &str) -> bool {
         let unfolded = text.replace("\r\n", "\n").replace("\n ", "").replace("\n\t", "");
         let text = fold(&unfolded.replace("\\,", ",").replace("\\;", ";"));
         let has = |word: &String| text.contains(fold(word).as_str());

@@ -4,13 +4,11 @@
 //! account, and `copies` stores them. `access` keeps other admin calls away from the copies.
 
 pub(crate) mod access;
-mod copies;
-mod criteria;
+pub mod copies;
+pub mod criteria;
 mod scan;
 mod terms;
-#[cfg(test)]
-mod tests;
-mod worker;
+pub mod worker;
 
 use admin_api::{
     ApproveCase, CasePage, CaseRow, CaseState, CloseCase, Done, GetCase, ListCases, ListUnreadAccounts, OpenCase, Page,

@@ -28,13 +28,15 @@ use crate::{CallContext, privileges};
 /// The worker that searches for cases.
 pub struct CaseWorker {
     pub(super) node: CallContext,
-    pub(super) store: Mailstore,
+    /// The store that the worker searches and copies to.
+    pub store: Mailstore,
 }
 
 /// What the steps of one case share, until one of them fails.
 #[derive(Default)]
-pub(super) struct Run {
-    pub(super) copies: Option<Copies>,
+pub struct Run {
+    /// The account for the copies, once it is open.
+    pub copies: Option<Copies>,
     /// The groups that have not answered in this pass. Each of their accounts would wait for a timeout of its own.
     silent_groups: BTreeMap<GroupId, String>,
 }
@@ -55,7 +57,8 @@ impl Worker for CaseWorker {
 }
 
 impl CaseWorker {
-    pub(crate) fn new(node: CallContext) -> Self {
+    /// A worker that acts with the privileges of `node`.
+    pub fn new(node: CallContext) -> Self {
         let store = node.store.clone();
         Self { node, store }
     }
@@ -65,7 +68,7 @@ impl CaseWorker {
     }
 
     /// Runs each search until it ends or fails.
-    pub(super) async fn run_round(&self) -> Result<(), ApiError> {
+    pub async fn run_round(&self) -> Result<(), ApiError> {
         let directory = &self.node.directory;
         let (mut after, mut has_more) = (None, self.is_leader() && directory.has_cases(Read::Local).await?);
         while has_more {
@@ -108,7 +111,7 @@ impl CaseWorker {
     }
 
     /// Searches the next accounts. Returns false if there was nothing to do.
-    pub(super) async fn step(&self, name: &str, run: &mut Run) -> Result<bool, ApiError> {
+    pub async fn step(&self, name: &str, run: &mut Run) -> Result<bool, ApiError> {
         let directory = &self.node.directory;
         let targets = directory.case_targets(name, Read::Fresh).await?;
         let Some(targets) = targets.filter(|targets| targets.case.state == CaseState::Searching) else {
@@ -167,7 +170,8 @@ impl CaseWorker {
         }
     }
 
-    pub(super) async fn open_copies(&self, case: &Case) -> Result<Copies, ApiError> {
+    /// Opens the account that receives the copies of `case`.
+    pub async fn open_copies(&self, case: &Case) -> Result<Copies, ApiError> {
         let missing = || ApiError::refused("the account for the copies does not exist");
         let id = case.account.ok_or_else(missing)?;
         let record = self

@@ -29,7 +29,7 @@ pub(super) fn parse(terms: &MessageFilter) -> Result<Filter, ApiError> {
 }
 
 /// Like [`parse`], but refuses terms that select all mail of a period.
-pub(super) fn parse_for_removal(terms: &MessageFilter) -> Result<Filter, ApiError> {
+pub fn parse_for_removal(terms: &MessageFilter) -> Result<Filter, ApiError> {
     if terms.message_id.is_none() && terms.from.is_none() && terms.subject.is_none() {
         return Err(ApiError::refused(
             "give a Message-ID, a sender or a subject: without one, all mail would be removed",

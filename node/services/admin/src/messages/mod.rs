@@ -4,11 +4,9 @@
 //! - The failure of one account is part of its result, and stops no other account.
 //! - The journal records each search, and each account whose mail was shown or removed.
 
-mod filter;
+pub mod filter;
 mod removal;
 mod search;
-#[cfg(test)]
-mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -56,13 +54,19 @@ impl From<mailbox::Error> for ApiError {
 }
 
 /// An administrator's access to the mail of all accounts.
-struct MailAccess {
-    directory: Directory,
-    store: Mailstore,
-    mail: MailLayer,
-    lists: Lists,
-    journal: Journal,
-    administrator: String,
+pub struct MailAccess {
+    /// Domains, addresses and accounts.
+    pub directory: Directory,
+    /// Mailboxes and messages.
+    pub store: Mailstore,
+    /// Searches the messages.
+    pub mail: MailLayer,
+    /// The mailing lists.
+    pub lists: Lists,
+    /// The event log.
+    pub journal: Journal,
+    /// The caller's name, for the event log.
+    pub administrator: String,
 }
 
 /// The groups that do not answer. Each of their accounts would wait for a timeout of its own.

@@ -71,11 +71,8 @@ impl Plan {
 }
 
 impl MailAccess {
-    pub(super) async fn remove(
-        &self,
-        call: &RemoveMessages,
-        is_dry_run: bool,
-    ) -> Result<Vec<RemovalOutcome>, ApiError> {
+    /// Removes the messages that the call names. A dry run only reports what would happen.
+    pub async fn remove(&self, call: &RemoveMessages, is_dry_run: bool) -> Result<Vec<RemovalOutcome>, ApiError> {
         let deadline = Instant::now() + MESSAGE_CALL_TIMEOUT;
         let filter = filter::parse_for_removal(&call.filter)?;
         check_targets(&call.targets)?;

@@ -58,7 +58,8 @@ impl Observer for Matches {
 }
 
 impl MailAccess {
-    pub(super) async fn find(&self, call: &FindMessages) -> Result<FoundMessages, ApiError> {
+    /// Searches the accounts that the call names.
+    pub async fn find(&self, call: &FindMessages) -> Result<FoundMessages, ApiError> {
         let (started, filter) = (Instant::now(), filter::parse(&call.filter)?);
         if call.addresses.len() > SEARCHED_ACCOUNTS_PER_CALL {
             return Err(ApiError::refused(format_args!(

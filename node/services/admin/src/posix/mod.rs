@@ -1,6 +1,6 @@
 //! POSIX attributes and SSH keys: the settings, and the assignment of numbers to existing persons and teams.
 
-mod fields;
+pub mod fields;
 
 use admin_api::{AssignPosixNumbers, AssignedNumbers, GetPosixSettings, PosixSettingsRow, SetPosixSettings};
 use cluster_directory::text::passwd_path;
@@ -21,7 +21,8 @@ pub(super) async fn get(node: CallContext, _: GetPosixSettings) -> Result<PosixS
     row(&node.directory).await
 }
 
-async fn row(directory: &Directory) -> Result<PosixSettingsRow, ApiError> {
+/// The current settings, with the next free number.
+pub async fn row(directory: &Directory) -> Result<PosixSettingsRow, ApiError> {
     let PosixState { settings, next_number } = directory.posix_state(Read::Fresh).await?;
     Ok(PosixSettingsRow {
         range: settings.range,
@@ -39,7 +40,8 @@ pub(super) async fn set(node: CallContext, call: SetPosixSettings) -> Result<Pos
     row(&node.directory).await
 }
 
-async fn save(directory: &Directory, call: SetPosixSettings) -> Result<(), ApiError> {
+/// Stores the settings that the call changes.
+pub async fn save(directory: &Directory, call: SetPosixSettings) -> Result<(), ApiError> {
     let mut settings = directory.posix_state(Read::Fresh).await?.settings;
     settings.range = call.range.or(settings.range).filter(|_| !call.clears_range);
     settings.gid_number = call
@@ -67,7 +69,8 @@ pub(super) async fn assign(node: CallContext, call: AssignPosixNumbers) -> Resul
 /// The commands that give numbers, each with the name of its subject, and the call for the next page.
 type Assignments = (Vec<(String, DirectoryCommand)>, Option<AssignPosixNumbers>);
 
-async fn assign_page(directory: &Directory, call: AssignPosixNumbers) -> Result<AssignedNumbers, ApiError> {
+/// Gives numbers to one page of the persons or teams that have none.
+pub async fn assign_page(directory: &Directory, call: AssignPosixNumbers) -> Result<AssignedNumbers, ApiError> {
     if directory.posix_state(Read::Fresh).await?.settings.range.is_none() {
         return Err(ApiError::refused(PosixRejection::NoRange));
     }
@@ -140,7 +143,7 @@ async fn of_teams(directory: &Directory, after: Option<String>) -> Result<Assign
 }
 
 /// A command that changes only POSIX attributes and SSH keys. It creates the person if there is none.
-pub(super) fn update(account: AccountId, change: PosixChange) -> UpdateAccount {
+pub fn update(account: AccountId, change: PosixChange) -> UpdateAccount {
     UpdateAccount {
         account,
         login_changes: Vec::new(),
@@ -150,55 +153,5 @@ pub(super) fn update(account: AccountId, change: PosixChange) -> UpdateAccount {
             ..PersonChange::default()
         }),
         first_password: None,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use node_testing::node_at_latest_level;
-
-    use super::*;
-
-    async fn assign_all(directory: &Directory) -> (usize, Vec<String>) {
-        let (mut next, mut assigned, mut skipped) = (Some(AssignPosixNumbers::Accounts(None)), 0, Vec::new());
-        while let Some(call) = next {
-            let page = assign_page(directory, call).await.unwrap();
-            assigned += page.assigned;
-            skipped.extend(page.skipped);
-            next = page.next;
-        }
-        (assigned, skipped)
-    }
-
-    #[tokio::test]
-    async fn existing_persons_and_teams_get_numbers_once_unless_theirs_was_taken_away() {
-        let node = node_at_latest_level(3).await;
-        let directory = &node.services.directory;
-        for name in ["lab", "R, D"] {
-            let team = ChangeTeam {
-                name: name.to_owned(),
-                new_uuid: Some([1; 16]),
-                ..ChangeTeam::default()
-            };
-            directory.change(team).await.unwrap();
-        }
-        let removal = PosixChange {
-            uid_number: Some(NumberChange::Remove),
-            ..PosixChange::default()
-        };
-        let first = directory.accounts(None, Read::Fresh).await.unwrap().rows[0].account;
-        directory.change(update(first, removal)).await.unwrap();
-        assert!(assign_page(directory, AssignPosixNumbers::Teams(None)).await.is_err());
-        let call = SetPosixSettings {
-            range: Some((2_000, 2_999)),
-            ..SetPosixSettings::default()
-        };
-        save(directory, call).await.unwrap();
-        for expected in [3, 0] {
-            let (assigned, skipped) = assign_all(directory).await;
-            assert_eq!((assigned, skipped.len()), (expected, 1));
-            assert!(skipped[0].starts_with("team R, D: a name on Unix"), "{skipped:?}");
-        }
-        assert_eq!(row(directory).await.unwrap().next_number, Some(2_003));
     }
 }

@@ -148,7 +148,8 @@ async fn count_held(context: &DeliveryContext, group: GroupId) -> Result<(BTreeM
     Ok((deliveries, restored))
 }
 
-fn is_reported(row: &QueueRow) -> bool {
+/// Whether the administrator is told about this queued message.
+pub fn is_reported(row: &QueueRow) -> bool {
     let is_journal_report = row.charged_to.as_deref() == Some(QueueRow::JOURNAL);
     match row.reason() {
         QueueReason::Allowance => true,
@@ -180,30 +181,4 @@ fn advice(name: &str) -> Vec<String> {
         Some(format!("if it is wanted: holdfast queue release --from {name}")),
     ];
     steps.into_iter().flatten().collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn journal_reports_are_reported_once_they_are_held_or_late() {
-        let (now, late) = (now_ms(), now_ms() - 2 * JOURNAL_REPORT_LATE_MS);
-        for (name, reason, queued_ms, expected) in [
-            (QueueRow::JOURNAL, QueueReason::Held, now, true),
-            (QueueRow::JOURNAL, QueueReason::Deferred, now, false),
-            (QueueRow::JOURNAL, QueueReason::Deferred, late, true),
-            ("ann@a.org", QueueReason::Held, late, false),
-            ("ann@a.org", QueueReason::Deferred, late, false),
-            ("ann@a.org", QueueReason::Allowance, now, true),
-        ] {
-            let row = QueueRow {
-                charged_to: Some(name.to_owned()),
-                reason: Some(reason),
-                queued_ms,
-                ..QueueRow::default()
-            };
-            assert_eq!(is_reported(&row), expected, "{row:?}");
-        }
-    }
 }

@@ -3,14 +3,12 @@
 
 pub(crate) mod all_groups;
 mod change;
-mod held;
-pub(crate) mod of_account;
+pub mod held;
+pub mod of_account;
 mod rows;
-mod scan;
-pub(crate) mod scheduled;
-pub(crate) mod survey;
-#[cfg(test)]
-mod tests;
+pub mod scan;
+pub mod scheduled;
+pub mod survey;
 mod undeliverable;
 
 use std::collections::BTreeMap;
@@ -35,7 +33,8 @@ pub(super) async fn list(node: CallContext, call: ListQueue) -> Result<QueuePage
     page(&node.delivery, call).await
 }
 
-async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, ApiError> {
+/// One page of the queue of one group.
+pub async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, ApiError> {
     let group = mail_group(call.group)?;
     let mut scan = Scan::new(&context.store, &context.directory, group).for_filter(&call.filter);
     if let Some(after) = &call.after {
@@ -96,7 +95,8 @@ pub(super) async fn change(node: CallContext, call: ChangeQueue) -> Result<Queue
     change_all(&node.delivery, &call).await
 }
 
-async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<QueueChanged, ApiError> {
+/// Applies the call's action to the matching messages in the queue of one group.
+pub async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<QueueChanged, ApiError> {
     let (group, action) = (mail_group(call.group)?, call.action);
     let may_redirect = action == QueueAction::Release && call.filter.reason == Some(QueueReason::Undeliverable);
     if call.redirect.is_some() && !may_redirect {

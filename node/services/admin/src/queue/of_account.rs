@@ -25,7 +25,7 @@ use super::rows::RowBuilder;
 use crate::limits::ACCOUNT_QUEUE_SEARCH_CONCURRENCY;
 
 /// A search for the queued mail of one account.
-pub(crate) struct Search<'c> {
+pub struct Search<'c> {
     context: &'c DeliveryContext,
     account: AccountId,
     group: GroupId,
@@ -35,32 +35,31 @@ pub(crate) struct Search<'c> {
 }
 
 /// One queued message for one host, or for one mailbox here.
-pub(crate) struct Message {
+pub struct Message {
     /// Its first recipient.
-    pub(crate) first: QueueRow,
-    pub(crate) recipients: usize,
+    pub first: QueueRow,
+    /// The number of its queued recipients.
+    pub recipients: usize,
     /// `None` for a mailbox here. Such mail cannot be held.
     pub(crate) outbound_id: Option<OutboundRowId>,
-    pub(crate) is_held: bool,
+    /// Whether it is on hold in the queue.
+    pub is_held: bool,
     /// Whether the account has caused it for all its recipients.
     pub(crate) is_exclusive: bool,
 }
 
 /// The result of a search.
 #[derive(Default)]
-pub(crate) struct Found {
-    pub(crate) messages: Vec<Message>,
+pub struct Found {
+    /// The account's queued messages.
+    pub messages: Vec<Message>,
     /// The groups that did not answer, or that the search did not finish.
-    pub(crate) unsearched: Vec<GroupId>,
+    pub unsearched: Vec<GroupId>,
 }
 
 impl<'c> Search<'c> {
     /// `record` may be that of a removed account.
-    pub(crate) async fn new(
-        context: &'c DeliveryContext,
-        account: AccountId,
-        record: &Account,
-    ) -> Result<Self, Unavailable> {
+    pub async fn new(context: &'c DeliveryContext, account: AccountId, record: &Account) -> Result<Self, Unavailable> {
         let mut addresses = Vec::new();
         for address in &record.addresses {
             let until_ms = owned_until_ms(&context.directory, address, account).await?;
@@ -77,7 +76,7 @@ impl<'c> Search<'c> {
 
     /// Searches the nearest replicas of `groups`, and starts no page after about `rows_max` rows. The account's own group comes first, since it
     /// has nearly all of its mail.
-    pub(crate) async fn sample(&self, mut groups: Vec<GroupId>, rows_max: usize) -> Found {
+    pub async fn sample(&self, mut groups: Vec<GroupId>, rows_max: usize) -> Found {
         groups.retain(|group| self.context.store.supports_outbound(*group));
         let (own, others): (Vec<_>, Vec<_>) = groups.into_iter().partition(|group| *group == self.group);
         let mut batches = vec![own];
@@ -86,13 +85,13 @@ impl<'c> Search<'c> {
     }
 
     /// Searches everything that the groups have committed. All groups are asked at once, so unreachable ones cost one timeout.
-    pub(crate) async fn all(&self) -> Found {
+    pub async fn all(&self) -> Found {
         self.search(vec![self.context.store.outbound_groups()], usize::MAX, true)
             .await
     }
 
     /// Searches again, and applies `change` to the outbound messages that `is_wanted` selects. Returns the groups that failed.
-    pub(crate) async fn change(&self, change: OutboundChange, is_wanted: fn(&Message) -> bool) -> Vec<GroupId> {
+    pub async fn change(&self, change: OutboundChange, is_wanted: fn(&Message) -> bool) -> Vec<GroupId> {
         let Found {
             mut messages,
             mut unsearched,

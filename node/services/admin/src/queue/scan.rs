@@ -14,7 +14,7 @@ use super::rows::RowBuilder;
 const UNDELIVERABLE: &str = "undeliverable";
 
 /// A paged scan of a group's queued mail.
-pub(super) struct Scan<'s> {
+pub struct Scan<'s> {
     store: &'s Mailstore,
     group: GroupId,
     row_builder: RowBuilder<'s>,
@@ -32,7 +32,8 @@ enum Cursor {
 }
 
 impl<'s> Scan<'s> {
-    pub(super) fn new(store: &'s Mailstore, directory: &'s Directory, group: GroupId) -> Self {
+    /// A scan from the start of the queue of `group`.
+    pub fn new(store: &'s Mailstore, directory: &'s Directory, group: GroupId) -> Self {
         Self {
             store,
             group,
@@ -50,7 +51,7 @@ impl<'s> Scan<'s> {
     }
 
     /// Returns the next rows, possibly empty, or `None` at the end.
-    pub(super) async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
+    pub async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
         if let Cursor::Local(read_count, last) = &mut self.position {
             let mut page = self.store.queued(self.group, u64::MAX, last.as_deref()).await?;
             if !page.is_empty() {
@@ -86,7 +87,7 @@ impl<'s> Scan<'s> {
     }
 
     /// Returns the cursor after a page, for [`Self::resume_from`].
-    pub(super) fn cursor(&self) -> String {
+    pub fn cursor(&self) -> String {
         let encode = |name: &OutboundRowId| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
         match &self.position {
             Cursor::Local(read, _) => read.to_string(),

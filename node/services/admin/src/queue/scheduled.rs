@@ -31,7 +31,8 @@ pub(crate) async fn list(node: CallContext, call: ListScheduled) -> Result<Queue
     page(&node.delivery, &call).await
 }
 
-pub(super) async fn page(context: &DeliveryContext, call: &ListScheduled) -> Result<QueuePage, ApiError> {
+/// One page of the scheduled messages of one group.
+pub async fn page(context: &DeliveryContext, call: &ListScheduled) -> Result<QueuePage, ApiError> {
     let queue = queue_of(context, call.group)?;
     let parse = |cursor: &str| parse_cursor(cursor).ok_or_else(|| ApiError::refused("no page of this list ends there"));
     let mut after = call.after.as_deref().map(parse).transpose()?;
@@ -75,7 +76,7 @@ pub(crate) async fn change(node: CallContext, call: ChangeScheduled) -> Result<Q
 }
 
 /// Cancel safe: every step may be repeated.
-pub(super) async fn change_all(context: &DeliveryContext, call: &ChangeScheduled) -> Result<QueueChanged, ApiError> {
+pub async fn change_all(context: &DeliveryContext, call: &ChangeScheduled) -> Result<QueueChanged, ApiError> {
     let queue = queue_of(context, call.group)?;
     queue.catch_up().await?;
     let mut pass = ScheduledPass {
@@ -208,7 +209,7 @@ pub(crate) async fn hold_all(account: &Account, reason: SubmissionHoldReason) ->
 
 /// Holds the scheduled mail at once, also that from before the upgrade whose password the worker has not recorded yet. A failure
 /// must not fail the new password, and the worker compares the password again before it sends.
-pub(crate) async fn hold_after_new_password(account: &Account) {
+pub async fn hold_after_new_password(account: &Account) {
     if !account.store().supports_submission_holds(account.group()) {
         return;
     }

@@ -22,9 +22,9 @@ use crate::limits::{ACCOUNT_QUEUE_SEARCH_CONCURRENCY, QUEUE_SURVEY_CALL_TIMEOUT,
 
 /// Asks a node about the queues of the groups that it leads. Releases before 0.28.0 refuse it.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct SurveyQueues {
+pub struct SurveyQueues {
     /// See [`ListQueueGroups::scheduled`].
-    scheduled: bool,
+    pub scheduled: bool,
 }
 
 impl NodeCall for SurveyQueues {
@@ -34,15 +34,16 @@ impl NodeCall for SurveyQueues {
 
 /// The groups that one node leads.
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Survey {
-    empty: Vec<u32>,
+pub struct Survey {
+    /// The groups whose queue the node has found empty.
+    pub empty: Vec<u32>,
     /// Those that have mail, or could not be read in time.
-    others: Vec<u32>,
+    pub others: Vec<u32>,
 }
 
 impl SurveyQueues {
     /// Answers for this node.
-    pub(crate) async fn run(&self, store: &Mailstore) -> Survey {
+    pub async fn run(&self, store: &Mailstore) -> Survey {
         let deadline = Instant::now() + QUEUE_SURVEY_READ_TIMEOUT;
         let mut reads = Vec::new();
         for group in store.led_groups() {
@@ -69,7 +70,7 @@ impl SurveyQueues {
     }
 
     /// A node that does not answer reports no group.
-    async fn ask(&self, reports: &ClusterReports, store: &Mailstore, other: &NodeConfig) -> Survey {
+    pub async fn ask(&self, reports: &ClusterReports, store: &Mailstore, other: &NodeConfig) -> Survey {
         let (local, name) = (&reports.node, other.name.as_str());
         if name == local.name {
             return self.run(store).await;
@@ -112,7 +113,8 @@ pub(crate) async fn list(node: CallContext, call: ListQueueGroups) -> Result<Que
     })
 }
 
-fn groups_to_read(known_groups: Vec<GroupId>, surveys: &[Survey]) -> Vec<GroupId> {
+/// The groups that may have mail. A group is left out only if all nodes that answer for it have found it empty.
+pub fn groups_to_read(known_groups: Vec<GroupId>, surveys: &[Survey]) -> Vec<GroupId> {
     let mut groups = BTreeSet::from_iter(known_groups);
     for group in surveys.iter().flat_map(|survey| &survey.empty) {
         groups.remove(&GroupId(*group));
@@ -120,52 +122,4 @@ fn groups_to_read(known_groups: Vec<GroupId>, surveys: &[Survey]) -> Vec<GroupId
     // During a failover two nodes may answer for one group.
     groups.extend(surveys.iter().flat_map(|survey| &survey.others).copied().map(GroupId));
     groups.into_iter().collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use mailstore::testing::{Cluster, Fault, ONE, TWO, message, outgoing};
-
-    use super::*;
-    use crate::testing::AdminNode;
-
-    #[test]
-    fn group_is_left_out_only_if_all_who_answer_for_it_call_it_empty() {
-        let survey = |empty: &[u32], others: &[u32]| Survey {
-            empty: empty.to_vec(),
-            others: others.to_vec(),
-        };
-        let surveys = [survey(&[1], &[2, 5]), survey(&[2], &[]), Survey::default()];
-        let groups = groups_to_read([1, 2, 3].map(GroupId).to_vec(), &surveys);
-        assert_eq!(groups, [2, 3, 5].map(GroupId));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn node_calls_only_a_queue_empty_that_it_leads_and_has_read() {
-        let (cluster, call) = (Cluster::new(&[ONE, TWO]), SurveyQueues { scheduled: false });
-        cluster.submit_outgoing(&message(0), outgoing(&["x@a.org"])).await;
-        for (fault, empty, others) in [
-            (Some(Fault::Hangs), vec![], vec![ONE.0, TWO.0]),
-            (None, vec![TWO.0], vec![ONE.0]),
-            (Some(Fault::NoLeader), vec![], vec![ONE.0]),
-        ] {
-            cluster.groups.set(TWO, fault);
-            let survey = call.run(cluster.mailstore()).await;
-            assert_eq!((survey.empty, survey.others), (empty, others), "{fault:?}");
-        }
-    }
-
-    #[tokio::test]
-    async fn other_node_answers_for_its_groups_and_a_stopped_node_for_none() {
-        let admin = AdminNode::with_other_nodes().await;
-        let (node, call) = (&admin.dispatcher.node, SurveyQueues { scheduled: false });
-        let cluster = node.local.cluster();
-        for (index, groups) in [(1, node.store.led_groups().len()), (2, 0)] {
-            let survey = call
-                .ask(&node.meter.reports, &node.store, &cluster.nodes[index])
-                .boxed()
-                .await;
-            assert_eq!(survey.empty.len() + survey.others.len(), groups);
-        }
-    }
 }

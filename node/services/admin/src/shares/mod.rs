@@ -2,8 +2,6 @@
 
 pub(crate) mod access;
 pub(crate) mod rows;
-#[cfg(test)]
-mod tests;
 
 use std::collections::BTreeMap;
 

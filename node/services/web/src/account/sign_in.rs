@@ -175,7 +175,7 @@ impl AccountPageState {
 
     /// Starts the session of somebody who has passed the first step. Leads to the account, or asks for the code.
     /// `issuer_login_ms` is the time of the login at an OpenID provider, if that was the step.
-    pub(super) async fn admit(
+    pub async fn admit(
         &self,
         user: &LoggedIn,
         account: &Account,

@@ -42,10 +42,12 @@ pub(super) const PROTOCOL: &str = "https";
 
 /// A handler extracts its own copy, which has the language of its request.
 #[derive(Clone)]
-pub(super) struct AccountPageState {
-    pub(super) context: Arc<WebContext>,
+pub struct AccountPageState {
+    /// The services that the pages use.
+    pub context: Arc<WebContext>,
     pub(super) sessions: WebSessions,
-    pub(super) branding: Arc<Branding>,
+    /// The organisation's name and appearance.
+    pub branding: Arc<Branding>,
     pub(super) refuses_weak_passwords: bool,
     pub(super) language: Language,
     /// Under the names of the site: where webmail is, if it is on.
@@ -130,7 +132,8 @@ pub(super) fn session_cookie(session: &Session) -> (HeaderName, String) {
 }
 
 impl AccountPageState {
-    pub(super) fn new(context: Arc<WebContext>, branding: Arc<Branding>, refuses_weak_passwords: bool) -> Self {
+    /// The state of the account page outside webmail and the console.
+    pub fn new(context: Arc<WebContext>, branding: Arc<Branding>, refuses_weak_passwords: bool) -> Self {
         let sessions = WebSessions {
             auth: context.auth.clone(),
             directory: context.directory.clone(),

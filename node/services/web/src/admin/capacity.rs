@@ -22,14 +22,16 @@ pub(super) struct CapacityPicture {
 }
 
 /// One row. Its lengths are thousandths of the longest bar of its table.
-pub(super) struct Bar {
+pub struct Bar {
     pub(super) name: String,
     pub(super) amount: String,
     pub(super) growth: String,
-    pub(super) size: u64,
-    pub(super) used: u64,
+    /// The length of the whole bar.
+    pub size: u64,
+    /// The length of the used part.
+    pub used: u64,
     /// The used length after [`FULL_SOON_DAYS`] of growth.
-    pub(super) projected: u64,
+    pub projected: u64,
     pub(super) is_full_soon: bool,
 }
 
@@ -82,7 +84,7 @@ impl CapacityPicture {
 }
 
 /// A row of size 0, such as a domain, has no limit.
-fn bars(rows: Vec<(String, SpaceRow)>) -> Vec<Bar> {
+pub fn bars(rows: Vec<(String, SpaceRow)>) -> Vec<Bar> {
     let projected_bytes = |space: &SpaceRow| {
         let growth_bytes = space.growth_bytes.unwrap_or(0).max(0).unsigned_abs();
         let bytes = space
@@ -119,25 +121,4 @@ fn bars(rows: Vec<(String, SpaceRow)>) -> Vec<Bar> {
         is_full_soon: space.days_until_full.is_some_and(|days| days <= FULL_SOON_DAYS),
     };
     rows.into_iter().map(bar).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn bars_share_one_scale_and_growth_ends_at_the_size() {
-        let row = |size_bytes, growth_bytes| {
-            let space = SpaceRow {
-                size_bytes,
-                used_bytes: 400,
-                growth_bytes: Some(growth_bytes),
-                ..SpaceRow::default()
-            };
-            (String::new(), space)
-        };
-        let bars = bars(vec![row(2_000, 10), row(500, 10), row(1_000, -10)]);
-        let lengths = Vec::from_iter(bars.iter().map(|bar| [bar.used, bar.projected, bar.size]));
-        assert_eq!(lengths, [[200, 350, 1_000], [200, 250, 250], [200, 200, 500]]);
-    }
 }

@@ -29,16 +29,17 @@ pub(super) enum Risk {
 }
 
 /// The texts and fields of an action. In `title`, `effect`, `done` and `back`, `{name}` stands for a value of the form.
-pub(super) struct Dialog {
+pub struct Dialog {
     /// Its path below `/do/`.
-    pub(super) name: &'static str,
+    pub name: &'static str,
     /// The text of the button that leads to the form, and of the one that sends it.
     pub(super) button: &'static str,
-    pub(super) title: &'static str,
+    /// The heading of the form.
+    pub title: &'static str,
     /// What will happen.
-    pub(super) effect: &'static str,
+    pub effect: &'static str,
     /// The values that come from the link, and name what is changed.
-    pub(super) keys: &'static [&'static str],
+    pub keys: &'static [&'static str],
     pub(super) fields: &'static [Field],
     pub(super) risk: Risk,
     pub(super) done: &'static str,
@@ -282,7 +283,7 @@ fn form_page(action: &dyn AnyAction, input: &Input, fault: Option<Fault>) -> Pag
 }
 
 /// Says why a change has failed. The node words that for the tool, whose option `--accept-risk` is a check box here.
-fn failure_note(fault: &Fault) -> Note {
+pub fn failure_note(fault: &Fault) -> Note {
     let consequence = match fault.status {
         StatusCode::GATEWAY_TIMEOUT => "It may still take effect. Look at the result before you repeat it.",
         StatusCode::SERVICE_UNAVAILABLE => "Nothing was changed. Try again in a moment.",
@@ -307,20 +308,4 @@ fn confirmation_page(dialog: &Dialog, input: &Input, preview: Vec<Part>) -> Page
         .with_all(preview)
         .with(form);
     empty_page(dialog, input).with(section)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn failure_names_the_check_box_and_not_the_option_of_the_tool() {
-        let text = "is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk";
-        let note = failure_note(&Fault::invalid(text));
-        assert_eq!(
-            note.headline,
-            "Is its disk mounted? To make it there anyway, check the box below."
-        );
-        assert_eq!(note.text, "Nothing was changed.");
-    }
 }

@@ -107,7 +107,7 @@ fn row(visit: &Visit, record: AuditRow) -> Vec<Cell> {
 }
 
 /// The arguments of a call without the punctuation of JSON, and without those that are absent.
-fn describe(value: &Value) -> String {
+pub fn describe(value: &Value) -> String {
     let field = |(name, value): (&String, &Value)| {
         let (name, text) = (name.replace('_', " "), describe(value));
         match value {
@@ -124,18 +124,5 @@ fn describe(value: &Value) -> String {
         Value::String(text) => text.clone(),
         Value::Array(items) => Vec::from_iter(items.iter().map(describe)).join(", "),
         Value::Object(fields) => Vec::from_iter(fields.iter().filter_map(field)).join("; "),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn arguments_read_as_text() {
-        let arguments = json!({"a_b": ["x", "y"], "c": null, "d": {"e": true}, "f": {"g": null}, "h": []});
-        assert_eq!(describe(&arguments), "a b: x, y; d (e: yes); h: empty");
     }
 }

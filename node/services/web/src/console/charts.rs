@@ -17,19 +17,22 @@ pub(super) struct Charts {
     pub(super) rows: Vec<[String; 6]>,
 }
 
-pub(super) struct Chart {
+/// A line chart whose series share one scale.
+pub struct Chart {
     pub(super) title: &'static str,
     /// The value at the upper edge.
-    pub(super) top: String,
+    pub top: String,
     /// What screen readers say instead.
-    pub(super) description: String,
-    pub(super) series: Vec<Series>,
+    pub description: String,
+    /// Its lines.
+    pub series: Vec<Series>,
 }
 
-pub(super) struct Series {
+/// One line of a chart.
+pub struct Series {
     pub(super) summary: String,
     /// SVG paths.
-    pub(super) line: String,
+    pub line: String,
     pub(super) area: String,
 }
 
@@ -81,7 +84,7 @@ impl Charts {
 
 impl Chart {
     /// With `size_bytes` the values are bytes, and the scale ends there.
-    fn new(title: &'static str, series: Vec<(String, Vec<u64>)>, size_bytes: Option<u64>) -> Self {
+    pub fn new(title: &'static str, series: Vec<(String, Vec<u64>)>, size_bytes: Option<u64>) -> Self {
         let largest = series.iter().flat_map(|(_, values)| values).max().copied().unwrap_or(0);
         let top = size_bytes.map_or_else(|| round_up(largest), |size| size.max(largest));
         let summaries = Vec::from_iter(series.iter().map(|(summary, _)| summary.as_str())).join(", ");
@@ -108,27 +111,12 @@ fn round_up(value: u64) -> u64 {
     steps.filter(|step| *step >= value).min().unwrap_or(value)
 }
 
-fn path(values: &[u64], top: u64) -> String {
+/// The SVG path through `values`, on a scale from zero to `top`.
+pub fn path(values: &[u64], top: u64) -> String {
     let step = WIDTH / values.len().saturating_sub(1).max(1) as f64;
     let point = |(index, value): (usize, &u64)| {
         let height = HEIGHT * *value as f64 / top.max(1) as f64;
         format!("{:.0} {:.1}", index as f64 * step, HEIGHT - height)
     };
     format!("M{}", Vec::from_iter(values.iter().enumerate().map(point)).join("L"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn line_spans_the_width_and_its_scale_is_a_round_number() {
-        let chart = Chart::new("Spam", vec![("25 refused".to_owned(), vec![0, 15, 10])], None);
-        assert_eq!(
-            (chart.top.as_str(), chart.description.as_str()),
-            ("20", "Spam: 25 refused")
-        );
-        assert_eq!(chart.series[0].line, "M0 100.0L500 25.0L1000 50.0");
-        assert_eq!(path(&[0, 0], 0), "M0 100.0L1000 100.0");
-    }
 }

@@ -50,7 +50,7 @@ pub(super) async fn list(visit: Visit) -> Shown {
 }
 
 /// An international domain in its own letters. The ASCII form follows, because different letters can look the same.
-fn readable(domain: &str) -> String {
+pub fn readable(domain: &str) -> String {
     match idna::domain_to_unicode(domain) {
         (unicode, Ok(())) if unicode != domain => format!("{unicode} ({domain})"),
         _ => domain.to_owned(),
@@ -331,17 +331,3 @@ static REMOVE: Action<RemoveDomain> = Action {
     },
     outcome: done,
 };
-
-#[cfg(test)]
-mod tests {
-    use super::readable;
-
-    #[test]
-    fn international_domain_is_shown_in_both_forms() {
-        assert_eq!(
-            readable("xn--bcher-kva.example"),
-            "bücher.example (xn--bcher-kva.example)"
-        );
-        assert_eq!(readable("example.org"), "example.org");
-    }
-}

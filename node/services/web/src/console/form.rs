@@ -145,7 +145,7 @@ impl Form {
 
 /// The values of a query or of a form.
 #[derive(Clone)]
-pub(super) struct Input {
+pub struct Input {
     pairs: Vec<(String, String)>,
     zone: ClusterZone,
     /// A random password, for an action that sets one. It is new in each request.
@@ -153,7 +153,8 @@ pub(super) struct Input {
 }
 
 impl Input {
-    pub(super) fn new(pairs: Vec<(String, String)>, zone: ClusterZone) -> Self {
+    /// The input with these names and values. Its dates are in `zone`.
+    pub fn new(pairs: Vec<(String, String)>, zone: ClusterZone) -> Self {
         Self {
             pairs,
             zone,
@@ -181,7 +182,7 @@ impl Input {
     }
 
     /// The items of a field, which are separated by lines, or by commas or semicolons outside quotes.
-    pub(super) fn list(&self, name: &str) -> Vec<String> {
+    pub fn list(&self, name: &str) -> Vec<String> {
         let mut is_quoted = false;
         let is_separator = |character: char| {
             match character {
@@ -215,7 +216,7 @@ impl Input {
     }
 
     /// Like [`Self::preset`], for a field that [`Self::gibibytes`] reads.
-    pub(super) fn preset_size(&mut self, name: &str, bytes: Option<u64>) {
+    pub fn preset_size(&mut self, name: &str, bytes: Option<u64>) {
         self.preset(
             name,
             &bytes.map(|bytes| (bytes as f64 / GIB).to_string()).unwrap_or_default(),
@@ -236,7 +237,7 @@ impl Input {
     }
 
     /// A size that is typed in GiB, as bytes.
-    pub(super) fn gibibytes(&self, name: &str) -> Result<Option<u64>, Fault> {
+    pub fn gibibytes(&self, name: &str) -> Result<Option<u64>, Fault> {
         let Some(text) = self.optional(name) else {
             return Ok(None);
         };
@@ -259,7 +260,7 @@ impl Input {
     }
 
     /// Replaces each `{name}` in `template` by what `format` makes of the value. Values are not searched again.
-    pub(super) fn fill(&self, template: &str, format: fn(&str) -> String) -> String {
+    pub fn fill(&self, template: &str, format: fn(&str) -> String) -> String {
         let mut pieces = template.split('{');
         let mut text = pieces.next().unwrap_or_default().to_owned();
         for (name, rest) in pieces.filter_map(|piece| piece.split_once('}')) {
@@ -267,37 +268,5 @@ impl Input {
             text.push_str(rest);
         }
         text
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn input(value: &str) -> Input {
-        Input::new(vec![("a".to_owned(), value.to_owned())], ClusterZone::default())
-    }
-
-    #[test]
-    fn size_is_a_number_of_gibibytes_and_survives_its_form() {
-        for invalid in ["5 GB", "-1", "NaN", "inf", "1e30"] {
-            assert!(input(invalid).gibibytes("a").is_err(), "{invalid}");
-        }
-        for bytes in [None, Some(0), Some(1), Some(1_000_000_000), Some(5 << 30)] {
-            let mut form = input("");
-            form.preset_size("size", bytes);
-            assert_eq!(form.gibibytes("size").unwrap(), bytes);
-        }
-    }
-
-    #[test]
-    fn list_keeps_a_quoted_name_with_its_address() {
-        let items = input("\"Doe, Jo\" <jo@a.org>; b@a.org,\"c\r\nd@a.org,").list("a");
-        assert_eq!(items, ["\"Doe, Jo\" <jo@a.org>", "b@a.org", "\"c", "d@a.org"]);
-    }
-
-    #[test]
-    fn value_is_no_template() {
-        assert_eq!(input("{a}").fill("x {a} y{b}.", str::to_owned), "x {a} y.");
     }
 }

@@ -100,7 +100,7 @@ fn problem_note(visit: &Visit, problem: &Problem) -> Note {
 }
 
 /// Moves the cause, which ends the description in parentheses and can be long, from the headline to the text.
-fn with_cause_below<'a>(description: &'a str, advice: &str) -> (&'a str, String) {
+pub fn with_cause_below<'a>(description: &'a str, advice: &str) -> (&'a str, String) {
     match description.strip_suffix(')').and_then(|text| text.split_once(" (")) {
         Some((headline, cause)) => (headline, format!("{} {}", sentence(cause), sentence(advice))),
         None => (description, sentence(advice)),
@@ -166,17 +166,4 @@ async fn history(visit: &Visit) -> Section {
             choice("Month", "/?period=month", is_month),
         ])
         .with(charts)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::with_cause_below;
-
-    #[test]
-    fn cause_of_a_problem_is_not_in_its_headline() {
-        let (headline, text) = with_cause_below("node n1 is down (refused (os error 111))", "start it");
-        assert_eq!(headline, "node n1 is down");
-        assert_eq!(text, "Refused (os error 111). Start it.");
-        assert_eq!(with_cause_below("node n1 is down", "start it").0, "node n1 is down");
-    }
 }

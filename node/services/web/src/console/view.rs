@@ -249,10 +249,12 @@ impl Tone {
 }
 
 /// A finding, with the buttons that help.
-pub(super) struct Note {
+pub struct Note {
     pub(super) tone: Tone,
-    pub(super) headline: String,
-    pub(super) text: String,
+    /// The main statement.
+    pub headline: String,
+    /// The details below the headline.
+    pub text: String,
     pub(super) buttons: Vec<Button>,
     /// Whether screen readers announce it at once.
     pub(super) is_alert: bool,
@@ -412,7 +414,7 @@ impl From<Option<String>> for Cell {
 }
 
 /// A path with a query, which leaves out empty values.
-pub(super) fn url(path: &str, values: &[(&str, &str)]) -> String {
+pub fn url(path: &str, values: &[(&str, &str)]) -> String {
     let mut url = path.to_owned();
     for (name, value) in values.iter().filter(|(_, value)| !value.is_empty()) {
         url.push(if url.len() == path.len() { '?' } else { '&' });

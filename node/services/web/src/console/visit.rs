@@ -30,7 +30,7 @@ const NOTICE_COOKIE: Cookie = Cookie("notice");
 
 /// Why a page or a change has failed.
 #[derive(Debug)]
-pub(super) struct Fault {
+pub struct Fault {
     pub(super) status: StatusCode,
     pub(super) text: String,
 }
@@ -41,7 +41,8 @@ impl Fault {
         Self { status, text }
     }
 
-    pub(super) fn invalid(text: &str) -> Self {
+    /// The input of a form is not acceptable.
+    pub fn invalid(text: &str) -> Self {
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, text)
     }
 

@@ -45,6 +45,6 @@ impl Fields {
 }
 
 /// Percent-encodes a value for a query, in which `+` would stand for a space.
-pub(super) fn query_value(text: &str) -> String {
+pub fn query_value(text: &str) -> String {
     mailing_list::path_segment(text).replace('+', "%2B")
 }

@@ -70,7 +70,7 @@ impl Export {
                 continue;
             };
             let reader = Box::pin(self.list.post_reader(details)).await?;
-            self.current = Some((reader, Quoter::new()));
+            self.current = Some((reader, Quoter::default()));
             return Ok(Some((separator_line(post, &self.zone).into_bytes(), self)));
         }
         Ok(None)
@@ -89,23 +89,26 @@ fn separator_line(post: &Post, zone: &ClusterZone) -> String {
 }
 
 /// Turns CRLF into LF, and adds a `>` to each line that matches `>*From `.
-struct Quoter {
+pub struct Quoter {
     /// How many bytes of [`SEPARATOR`] are held back; `None` once the line cannot match.
     matched: Option<usize>,
     holds_cr: bool,
     is_in_line: bool,
 }
 
-impl Quoter {
-    fn new() -> Self {
+impl Default for Quoter {
+    fn default() -> Self {
         Self {
             matched: Some(0),
             holds_cr: false,
             is_in_line: false,
         }
     }
+}
 
-    fn push(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
+impl Quoter {
+    /// Appends the converted form of the next piece of a message to `out`.
+    pub fn push(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
         for &byte in bytes {
             self.is_in_line = byte != b'\n';
             if std::mem::take(&mut self.holds_cr) && byte != b'\n' {
@@ -133,26 +136,11 @@ impl Quoter {
         }
     }
 
-    fn finish(mut self, out: &mut Vec<u8>) {
+    /// Ends the last line, and appends the empty line that follows a message.
+    pub fn finish(mut self, out: &mut Vec<u8>) {
         if self.is_in_line {
             self.push(b"\n", out);
         }
         out.push(b'\n');
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn separators_are_quoted_wherever_a_piece_ends() {
-        let message = b"From: a\r\n\r\nFrom b\r\n>>From c\r\n From d\r\nFro";
-        for size in 1..message.len() {
-            let (mut quoter, mut out) = (Quoter::new(), Vec::new());
-            message.chunks(size).for_each(|piece| quoter.push(piece, &mut out));
-            quoter.finish(&mut out);
-            assert_eq!(out, b"From: a\n\n>From b\n>>>From c\n From d\nFro\n\n");
-        }
     }
 }

@@ -114,7 +114,7 @@ fn naming(id: &'static str, addresses: &[String], language: Language) -> Text {
 }
 
 /// Reads addresses, each by itself or as `Name <address>`. Also returns what is neither.
-fn parse_members(text: &str) -> (Vec<Member>, Vec<String>) {
+pub fn parse_members(text: &str) -> (Vec<Member>, Vec<String>) {
     let is_separator = |letter: char| letter.is_whitespace() || matches!(letter, ',' | ';');
     let (mut members, mut invalid) = (Vec::new(), Vec::new());
     let mut take = |address: &str, name: &str| match TypedAddress::parse(address)
@@ -282,27 +282,4 @@ async fn page(visit: &Visit, notice: Option<Notice>, pasted: &str) -> Result {
         next: after.map(|after| format!("q={}&after={}", query_value(query), query_value(&after.quoted()))),
         pasted,
     }))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn pasted_addresses_may_have_names_and_any_separator() {
-        let (members, invalid) = parse_members("a@x.org; b@x.org, \"Lee, Cy\" <c@x.org>, Di <d@x.org>\r\n\r\nnobody");
-        let read = Vec::from_iter(
-            members
-                .iter()
-                .map(|member| format!("{}:{}", member.address, member.name())),
-        );
-        assert_eq!(read, ["a@x.org:", "b@x.org:", "c@x.org:Lee, Cy", "d@x.org:Di"]);
-        assert_eq!(invalid, ["nobody"]);
-        let (members, invalid) = parse_members("e@x.org (Eve Low)\nmailto:f@x.org\n<Gus g@x.org>");
-        assert_eq!(
-            Vec::from_iter(members.iter().map(|member| member.address.to_string())),
-            ["e@x.org"]
-        );
-        assert_eq!(invalid, ["mailto:f@x.org", "Gus g@x.org"]);
-    }
 }

@@ -66,7 +66,7 @@ pub(super) async fn show(visit: Visit) -> Result {
 }
 
 /// What stands in quotation marks counts as one word.
-fn words_of(query: &str) -> Vec<String> {
+pub fn words_of(query: &str) -> Vec<String> {
     let mut words = Vec::new();
     for (index, piece) in query.split(QUOTATION_MARKS).enumerate() {
         match index % 2 {
@@ -128,25 +128,4 @@ async fn search(visit: &Visit, words: &[String]) -> Result<Vec<Post>> {
         words.iter().all(|word| find_folded(shown.as_bytes(), word).is_some())
     });
     Ok(visible.map(|(post, _)| post).collect())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::words_of;
-
-    #[test]
-    fn phrase_is_one_word_in_the_quotation_marks_of_each_language() {
-        for query in [
-            "old \"summer plans\" new ideas",
-            "old “summer plans” new ideas",
-            "old „summer plans“ new ideas",
-            "old „summer plans” new ideas",
-            "old «summer plans» new ideas",
-            "old «\u{a0}summer plans\u{202f}» new ideas",
-            "old »summer plans« new ideas",
-            "old「summer plans」new\u{3000}ideas",
-        ] {
-            assert_eq!(words_of(query), ["old", "summer plans", "new", "ideas"], "{query}");
-        }
-    }
 }

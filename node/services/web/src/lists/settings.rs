@@ -144,7 +144,7 @@ fn choices_of(setting: &Setting, language: Language) -> Vec<(&'static str, Strin
 }
 
 /// The id of the label of a value; the value itself if it has none.
-fn choice_id(word: &str) -> &str {
+pub fn choice_id(word: &str) -> &str {
     match word {
         "yes" => "lists-choice-yes",
         "no" => "lists-choice-no",
@@ -204,22 +204,4 @@ fn page(visit: &Visit, notice: Option<Notice>, typed: &[(String, String)]) -> Re
         rows,
         asks_to_step_down: typed.iter().any(|(key, _)| key == "owners"),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_choice_has_a_label_which_in_english_is_its_value() {
-        for setting in SETTINGS {
-            let SettingKind::Choice(words) = setting.kind else {
-                continue;
-            };
-            for &word in words {
-                assert_ne!(choice_id(word), word);
-                assert_eq!(Language::English.text(choice_id(word)), word);
-            }
-        }
-    }
 }

@@ -89,7 +89,8 @@ impl Identity {
     }
 }
 
-pub(super) fn cookie_name(list: &List) -> String {
+/// The name of the cookie for this list, without its prefix.
+pub fn cookie_name(list: &List) -> String {
     format!("list-{}", MemberKey::of(list.address()))
 }
 

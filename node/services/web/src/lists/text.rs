@@ -10,10 +10,12 @@ pub(super) struct Passage {
     pub(super) spans: Vec<Span>,
 }
 
-pub(super) struct Span {
-    pub(super) text: String,
+/// A part of a text.
+pub struct Span {
+    /// Its characters, not escaped.
+    pub text: String,
     /// Whether the text is a URL with the scheme `http` or `https`.
-    pub(super) is_link: bool,
+    pub is_link: bool,
 }
 
 /// Removes control characters, those that override the direction of text, and those that XML forbids.
@@ -27,7 +29,7 @@ pub(super) fn clean(text: &str) -> String {
 }
 
 /// Replaces each word that looks like an address, also in a URL, with `placeholder` in brackets.
-pub(super) fn hide_addresses(text: &str, placeholder: &str) -> String {
+pub fn hide_addresses(text: &str, placeholder: &str) -> String {
     let is_in_word = |letter: char| letter.is_alphanumeric() || "@＠.%+-_'!#$*~".contains(letter);
     let mut shown = String::with_capacity(text.len());
     for piece in text.split_inclusive(|letter: char| !is_in_word(letter)) {
@@ -67,7 +69,8 @@ pub(super) fn passages(text: &str) -> Vec<Passage> {
     passages
 }
 
-fn spans(text: &str) -> Vec<Span> {
+/// Splits `text` into web URLs and the text between them.
+pub fn spans(text: &str) -> Vec<Span> {
     let span = |text: &str, is_link| Span {
         text: text.to_owned(),
         is_link,
@@ -95,30 +98,4 @@ fn url_at(text: &str) -> Option<&str> {
     let url = &text[..text.find(|letter: char| !is_in_url(letter)).unwrap_or(text.len())];
     let has_bracket = url.contains('(');
     Some(url.trim_end_matches(|letter: char| ".,;:!?'*".contains(letter) || (letter == ')' && !has_bracket)))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn addresses_are_hidden_and_other_signs_stay() {
-        for (text, shown) in [
-            (
-                "Ann <ann@a.org>, bob+x@b.org.",
-                "Ann <[address hidden]>, [address hidden].",
-            ),
-            ("https://a.org/?u=ann%40a.org&x", "https://a.org/?u=[address hidden]&x"),
-            ("@ann: 3 @ 5, @@ -1 +1 @@", "@ann: 3 @ 5, @@ -1 +1 @@"),
-        ] {
-            assert_eq!(hide_addresses(text, "address hidden"), shown);
-        }
-    }
-
-    #[test]
-    fn only_web_urls_become_links() {
-        let spans = spans("(https://a.org/x), javascript:y http:// <http://b.org/A_(b)>.");
-        let links = spans.iter().filter(|span| span.is_link).map(|span| span.text.as_str());
-        assert_eq!(Vec::from_iter(links), ["https://a.org/x", "http://b.org/A_(b)"]);
-    }
 }

@@ -6,7 +6,7 @@ use localization::Language;
 use crate::translation::Text;
 
 /// The reasons of faults. A reason is recognized by its English text, which is also its value in JSON.
-const REASONS: &[&str] = &[
+pub const REASONS: &[&str] = &[
     "account-fault-lost",
     "account-fault-refused",
     "account-fault-unreachable",
@@ -48,7 +48,8 @@ const REASONS: &[&str] = &[
     "account-fault-passkey-domain",
 ];
 
-pub(super) fn service_title(service: &Service) -> &'static str {
+/// The id of the translated name of a service.
+pub fn service_title(service: &Service) -> &'static str {
     match service {
         Service::Imap => "account-service-imap",
         Service::Pop3 => "account-service-pop3",
@@ -103,7 +104,8 @@ pub(super) fn findings(report: &Report, language: Language) -> Vec<Text> {
     away.chain(faults).collect()
 }
 
-fn describe_fault(fault: &PortFault, language: Language) -> Text {
+/// A sentence with the ports, the servers and the reason of a fault.
+pub fn describe_fault(fault: &PortFault, language: Language) -> Text {
     let id = match (fault.ports.len(), fault.nodes.len()) {
         (1, 1) => "account-fault-port-of-server",
         (_, 1) => "account-fault-ports-of-server",
@@ -124,45 +126,5 @@ fn describe_fault(fault: &PortFault, language: Language) -> Text {
     match known {
         Some(id) => text.nested("reason", Text::new(id)),
         None => text.with("reason", fault.reason),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::fs;
-
-    use super::*;
-
-    #[test]
-    fn every_translated_reason_is_one_that_a_probe_gives() {
-        let directory = concat!(
-            env!("CARGO_MANIFEST_DIR"),
-            "/../../crates/administration/inspect/src/selftest"
-        );
-        let files = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
-        let probes = String::from_iter(files.map(|path| fs::read_to_string(path).unwrap_or_default()));
-        for id in REASONS {
-            assert!(probes.contains(&format!("\"{}\"", Language::English.text(id))), "{id}");
-        }
-    }
-
-    #[test]
-    fn fault_names_its_ports_and_servers_even_if_its_reason_has_no_translation() {
-        for reason in ["the certificate has expired", "something new"] {
-            let fault = PortFault {
-                ports: vec![143, 20_993],
-                nodes: vec!["n1".to_owned()],
-                reason,
-            };
-            let text = describe_fault(&fault, Language::English).plain(Language::English);
-            assert_eq!(text, format!("Ports 143, 20993 of server n1: {reason}."));
-        }
-    }
-
-    #[test]
-    fn services_have_the_same_english_names_as_in_the_tool() {
-        for service in Service::ALL {
-            assert_eq!(Language::English.text(service_title(&service)), service.title());
-        }
     }
 }

@@ -19,17 +19,24 @@ pub(super) struct ProfileQuery {
     emailaddress: String,
 }
 
+/// The configuration profile for one address.
 #[derive(Template)]
 #[template(path = "profile.xml")]
-struct Profile<'a> {
-    name: &'a str,
-    address: String,
-    incoming: &'a Server,
-    outgoing: &'a Server,
-    contacts: Option<&'a DavServer>,
-    calendars: Option<&'a DavServer>,
+pub struct Profile<'a> {
+    /// The name of the service.
+    pub name: &'a str,
+    /// The user's address.
+    pub address: String,
+    /// The server from which mail is read.
+    pub incoming: &'a Server,
+    /// The server to which mail is submitted.
+    pub outgoing: &'a Server,
+    /// The CardDAV server, if it is on.
+    pub contacts: Option<&'a DavServer>,
+    /// The CalDAV server, if it is on.
+    pub calendars: Option<&'a DavServer>,
     /// The CA certificate in Base64, if the device needs it.
-    authority: Option<String>,
+    pub authority: Option<String>,
 }
 
 impl Profile<'_> {
@@ -84,42 +91,4 @@ pub(super) async fn handle(
     ];
     // Devices also accept an unsigned profile, and mark it as such.
     Ok((headers, signed.unwrap_or(profile.into_bytes())))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::settings::tests::servers_of_site;
-
-    #[test]
-    fn profile_has_accounts_for_contacts_and_calendars_only_if_they_are_on() {
-        let [without, with] = [false, true].map(|has_dav| {
-            let (servers, [contacts, calendars]) = servers_of_site(has_dav);
-            render(&Profile {
-                name: "mail.a.org",
-                address: "ann@a.org".to_owned(),
-                incoming: &servers[0],
-                outgoing: &servers[2],
-                contacts: contacts.as_ref(),
-                calendars: calendars.as_ref(),
-                authority: None,
-            })
-        });
-        let (mail, end) = without.split_at(without.rfind("\n  </array>").unwrap());
-        assert!(mail.ends_with("IncomingPassword</key><true/>\n  </dict>"), "{mail}");
-        let added = with.strip_prefix(mail).unwrap().strip_suffix(end).unwrap();
-        for part in [
-            "<string>com.apple.carddav.account</string>",
-            "<key>CardDAVHostName</key><string>mail.a.org</string>",
-            "<key>CardDAVPort</key><integer>8443</integer>",
-            "<key>CardDAVUseSSL</key><true/>",
-            "<key>CardDAVUsername</key><string>ann@a.org</string>",
-            "<string>com.apple.caldav.account</string>",
-            "<key>CalDAVHostName</key><string>mail.a.org</string>",
-            "<key>CalDAVPort</key><integer>8443</integer>",
-            "<key>CalDAVUsername</key><string>ann@a.org</string>",
-        ] {
-            assert!(added.contains(part), "no {part} in {added}");
-        }
-    }
 }

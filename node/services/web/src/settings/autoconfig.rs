@@ -18,13 +18,18 @@ pub(super) struct ConfigQuery {
     emailaddress: Option<String>,
 }
 
+/// The autoconfig document of one domain.
 #[derive(Template)]
 #[template(path = "autoconfig.xml")]
-struct AutoconfigResponse<'a> {
-    domain: &'a Domain,
-    servers: &'a [Server],
-    contacts: Option<&'a DavServer>,
-    calendars: Option<&'a DavServer>,
+pub struct AutoconfigResponse<'a> {
+    /// The domain that the client has asked about.
+    pub domain: &'a Domain,
+    /// The mail servers.
+    pub servers: &'a [Server],
+    /// The CardDAV server, if it is on.
+    pub contacts: Option<&'a DavServer>,
+    /// The CalDAV server, if it is on.
+    pub calendars: Option<&'a DavServer>,
 }
 
 pub(super) async fn handle(
@@ -61,29 +66,5 @@ fn strip_autoconfig_label(name: Domain) -> Domain {
 impl Server {
     fn direction(&self) -> &'static str {
         if self.is_outgoing() { "outgoing" } else { "incoming" }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::settings::tests::servers_of_site;
-
-    #[test]
-    fn address_book_and_calendar_follow_the_mail_provider_only_if_they_are_on() {
-        let [without, with] = [false, true].map(|has_dav| {
-            let (servers, [contacts, calendars]) = servers_of_site(has_dav);
-            let text = render(&AutoconfigResponse {
-                domain: &Domain::new("a.org").unwrap(),
-                servers: &servers,
-                contacts: contacts.as_ref(),
-                calendars: calendars.as_ref(),
-            });
-            text.split_once("</emailProvider>").unwrap().1.to_owned()
-        });
-        assert_eq!(without.trim_end(), "\n</clientConfig>");
-        assert!(with.starts_with("\n  <addressBook type=\"carddav\">"), "{with}");
-        assert!(with.contains("</addressBook>\n  <calendar type=\"caldav\">"), "{with}");
-        assert!(with.contains("<serverURL>https://mail.a.org:8443/dav/<"), "{with}");
     }
 }

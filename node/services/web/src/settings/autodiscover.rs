@@ -47,7 +47,7 @@ async fn login_name(site: &Site, body: &[u8]) -> Result<String, ErrorPage> {
 }
 
 /// Returns the text of the first element with this name. Custom entities are not expanded.
-fn element(xml: &str, name: &str) -> Option<String> {
+pub fn element(xml: &str, name: &str) -> Option<String> {
     let mut reader = Reader::from_str(xml);
     loop {
         match reader.read_event().ok()? {
@@ -57,22 +57,6 @@ fn element(xml: &str, name: &str) -> Option<String> {
             }
             Event::Eof => return None,
             _ => {}
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn address_element_matches_any_spelling_without_entity_expansion() {
-        let address_in = |xml: &str| element(xml, "EMailAddress");
-        let request = "\u{feff}<A><!-- <EMailAddress> --><a:EmailAddress>r&amp;d@a.org</a:EmailAddress></A>";
-        assert_eq!(address_in(request).as_deref(), Some("r&d@a.org"));
-        let entity = "<!DOCTYPE A [<!ENTITY e 'ann@a.org'>]><EMailAddress>&e;</EMailAddress>";
-        for invalid in ["", "<EMailAddress>ann@a.org", entity, &"<a>".repeat(5_000)] {
-            assert_eq!(address_in(invalid), None);
         }
     }
 }

@@ -4,10 +4,10 @@
 //! - The response depends only on the domain of the address. Nothing here looks up an account.
 //! - Every listed server is encrypted, with implicit TLS where that is enabled (RFC 8314).
 
-mod apple;
-mod autoconfig;
-mod autodiscover;
-mod cms;
+pub mod apple;
+pub mod autoconfig;
+pub mod autodiscover;
+pub mod cms;
 
 use std::sync::Arc;
 
@@ -37,17 +37,19 @@ pub(super) fn routes() -> Router<Arc<Site>> {
 
 /// One endpoint of one service.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Server {
+pub struct Server {
     pub(super) service: Service,
-    pub(super) host: Domain,
-    pub(super) port: u16,
+    /// The name that clients connect to.
+    pub host: Domain,
+    /// The TCP port.
+    pub port: u16,
     /// Implicit TLS if true, otherwise STARTTLS.
-    pub(super) is_tls: bool,
+    pub is_tls: bool,
 }
 
 /// Returns one server each for IMAP, POP3 and submission, in this order. Only one is listed per protocol, because Evolution would
 /// use the last of several and Thunderbird the first.
-pub(super) fn servers(config: &ServiceConfig, node: &NodeConfig) -> Vec<Server> {
+pub fn servers(config: &ServiceConfig, node: &NodeConfig) -> Vec<Server> {
     let server = |service: Service| {
         let (clear, secure) = service.listeners();
         let secure = secure.filter(|secure| node.listeners.contains_key(secure));
@@ -100,19 +102,19 @@ pub(super) fn address_book(config: &ClusterConfig, node: &NodeConfig) -> Option<
 
 /// Where a client finds CardDAV or CalDAV.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct DavServer {
+pub struct DavServer {
     pub(super) host: Domain,
     pub(super) port: u16,
     pub(super) url: String,
 }
 
 /// The server for contacts, if this node serves CardDAV.
-pub(super) fn contacts_server(config: &ClusterConfig, node: &NodeConfig) -> Option<DavServer> {
+pub fn contacts_server(config: &ClusterConfig, node: &NodeConfig) -> Option<DavServer> {
     server_at(config, node, config.carddav_url(node)?)
 }
 
 /// The server for calendars, if this node serves CalDAV.
-pub(super) fn calendar_server(config: &ClusterConfig, node: &NodeConfig) -> Option<DavServer> {
+pub fn calendar_server(config: &ClusterConfig, node: &NodeConfig) -> Option<DavServer> {
     server_at(config, node, config.caldav_url(node)?)
 }
 
@@ -170,49 +172,5 @@ async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
             let text = Text::new("account-setup-unknown-domain").with("domain", domain);
             return Err(ErrorPage::translated(StatusCode::NOT_FOUND, text));
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::path::Path;
-
-    use cluster_config::ClusterConfig;
-
-    use super::*;
-
-    /// The servers of a node whose HTTPS port is 8443.
-    pub(super) fn servers_of_site(has_dav: bool) -> (Vec<Server>, [Option<DavServer>; 2]) {
-        let file = format!(
-            "cluster.name = 'c'\nservice = {{ names = ['mail.a.org'], web = true, carddav = {has_dav}, calendars = {has_dav} }}\n\
-             [[node]]\nname = 'n1'\nhost = 'h'\nstate_dir = 's'\nshelf = [{{ name = 'a', path = 'a' }}]\n\
-             listeners.https.port = 8443"
-        );
-        let config =
-            ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
-        let node = &config.nodes[0];
-        let of_dav = [contacts_server(&config, node), calendar_server(&config, node)];
-        (servers(&config.service, node), of_dav)
-    }
-
-    #[test]
-    fn i21_clients_get_role_host_names_and_only_enabled_ports() {
-        let file = r#"
-            cluster = { name = "c" }
-            service = { names = ["mail.a.org"], smtp_names = ["smtp.a.org"] }
-            [[node]]
-            name = "n1"
-            host = "n1.a.org"
-            state_dir = "s"
-            shelf = [{ name = "a", path = "a" }]
-            listeners = { pop3.enabled = false, pop3s.enabled = false, submissions.enabled = false, imaps.port = 1993 }
-        "#;
-        let config =
-            ClusterConfig::parse(Path::new("/d/cluster.toml"), file, cluster_config::SyntaxChecks::NONE).unwrap();
-        let servers = servers(&config.service, &config.nodes[0]);
-        let endpoints = servers
-            .iter()
-            .map(|server| (server.host.as_str(), server.port, server.is_tls));
-        assert!(endpoints.eq([("mail.a.org", 1_993, true), ("smtp.a.org", 587, false)]));
     }
 }

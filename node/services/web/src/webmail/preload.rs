@@ -24,7 +24,7 @@ pub(super) fn with_catalogue(index: &str, language: Language) -> String {
 }
 
 /// Makes the sign-in form among `routes` prefetch the first load. `directory` is the one of the client's files.
-pub(crate) fn prefetch_at_sign_in(routes: Router, directory: Option<&Path>) -> Router {
+pub fn prefetch_at_sign_in(routes: Router, directory: Option<&Path>) -> Router {
     let files = Arc::new(Files::new(directory));
     routes.route_layer(from_fn(move |request: Request, next: Next| {
         respond(files.clone(), request, next)

@@ -1,0 +1,6 @@
+//! The items that belong to a person.
+
+mod coverage;
+mod identities;
+mod login;
+mod plan;

@@ -1,0 +1,35 @@
+//! Tests of `admin`. `calls` tests the dispatcher, and each other module tests the module of the same name.
+
+mod account_items;
+mod account_moves;
+mod audit;
+mod audit_log;
+mod calendars;
+mod calls;
+mod cases;
+mod check;
+mod config;
+mod default_quota;
+mod drain;
+mod entrances;
+mod handlers;
+mod incoming_reports;
+mod messages;
+mod outgoing_reports;
+mod patterns;
+mod personal_data;
+mod persons;
+mod plan;
+mod posix;
+mod promotion;
+mod purge;
+mod queue;
+mod resize;
+mod script_outline;
+mod shares;
+mod statistics;
+mod team_members;
+mod teams;
+mod trace;
+mod view;
+mod weak_passwords;
