@@ -47,12 +47,7 @@ proptest! {
 
 #[test]
 fn command_encoding_is_stable() {
-    let hex = |command: AnyCommand| {
-        codec::encode(&command)
-            .iter()
-            .map(|byte| format!("{byte:02x}"))
-            .collect::<String>()
-    };
+    let hex = |command: AnyCommand| hex::encode(codec::encode(&command));
     let account = ANN;
     assert_eq!(
         hex(EnsureAccount {

@@ -87,7 +87,7 @@ fn diff_effects(golden: &Effects, actual: &Effects) -> String {
 fn events(effects: &Effects) -> Text {
     let events = effects.events.iter();
     let events: Vec<_> = events
-        .map(|event| format!("{} of topic {}", hex(&event.event), event.topic))
+        .map(|event| format!("{} of topic {}", hex::encode(&event.event), event.topic))
         .collect();
     Text(if events.is_empty() {
         "none".to_owned()
@@ -106,7 +106,7 @@ fn diff_rows(golden: &[Row], actual: &[Row]) -> String {
     let differing_rows: Vec<_> = pairs.filter(|(_, golden, actual)| golden != actual).collect();
     let mut report = String::new();
     for (key, golden, actual) in differing_rows.iter().take(REPORTED_ROWS_MAX) {
-        let label = format!("row {}", hex(key));
+        let label = format!("row {}", hex::encode(key));
         match (golden, actual) {
             (Some(golden), Some(actual)) => {
                 report_bytes(&mut report, &label, golden.value.as_deref(), actual.value.as_deref())
@@ -134,11 +134,15 @@ fn report_bytes(report: &mut String, label: &str, golden: Option<&[u8]>, actual:
     let common_prefix_len = pairs.take_while(|(golden, actual)| golden == actual).count();
     let part = |bytes: &[u8]| {
         if bytes.len() <= REPORTED_BYTES_MAX {
-            return hex(bytes);
+            return hex::encode(bytes);
         }
         let from = common_prefix_len.saturating_sub(REPORTED_BYTES_MAX / 2);
         let to = bytes.len().min(from + REPORTED_BYTES_MAX);
-        format!("{} (bytes {from} to {to} of {})", hex(&bytes[from..to]), bytes.len())
+        format!(
+            "{} (bytes {from} to {to} of {})",
+            hex::encode(&bytes[from..to]),
+            bytes.len()
+        )
     };
     let text = |bytes: Option<&[u8]>| Text(bytes.map_or("nothing".to_owned(), part));
     report_difference(report, label, text(golden), text(actual));
@@ -163,10 +167,6 @@ fn report_difference(report: &mut String, label: &str, golden: impl Debug, actua
 fn count(rows: &Rows) -> String {
     match rows {
         Rows::Few(rows) => format!("{} rows", rows.len()),
-        Rows::Many { count, digest } => format!("{count} rows with the digest {}", hex(&digest[..8])),
+        Rows::Many { count, digest } => format!("{count} rows with the digest {}", hex::encode(&digest[..8])),
     }
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

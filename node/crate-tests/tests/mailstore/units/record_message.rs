@@ -29,8 +29,7 @@ fn hot_row_encoding_is_stable() {
     let golden = "0191020100000000000001010000000000\
                   00feffffffffffffffa6ff0010000004100000\
                   4d0000000000000008000080";
-    let hex: String = sample().to_bytes().iter().map(|byte| format!("{byte:02x}")).collect();
-    assert_eq!(hex, golden);
+    assert_eq!(hex::encode(sample().to_bytes()), golden);
     assert_eq!(HotRow::from_bytes(&sample().to_bytes()), Ok(sample()));
 }
 

@@ -12,12 +12,9 @@ const MESSAGE: &[u8] = b"From: Ann <a@b>\r\nSubject: Re: hi\r\nDate: 1 Jan 2020 
 /// The row of [`MESSAGE`] as format version 1 and parser version 1 wrote it, in hexadecimal. Never to be changed.
 const VERSION_1: &str = include_str!("rows/version_1.hex");
 
-fn bytes(hex: &str) -> Vec<u8> {
-    let digits: Vec<u8> = hex.bytes().filter(u8::is_ascii_hexdigit).collect();
-    digits
-        .chunks(2)
-        .map(|pair| u8::from_str_radix(std::str::from_utf8(pair).expect("ASCII"), 16).expect("hex"))
-        .collect()
+fn bytes(text: &str) -> Vec<u8> {
+    let digits: Vec<u8> = text.bytes().filter(u8::is_ascii_hexdigit).collect();
+    hex::decode(digits).expect("pairs of digits")
 }
 
 #[test]

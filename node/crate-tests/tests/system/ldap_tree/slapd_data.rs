@@ -136,7 +136,7 @@ fn record(dn: String, classes: &str, fields: &[(&'static str, &str)]) -> Record 
 }
 
 fn operational(uuid: [u8; 16], created_ms: u64, modified_ms: Option<u64>, teams: BTreeSet<String>) -> Record {
-    let hex = |range: std::ops::Range<usize>| String::from_iter(uuid[range].iter().map(|byte| format!("{byte:02x}")));
+    let hex = |range: std::ops::Range<usize>| hex::encode(&uuid[range]);
     let time = |time_ms: u64| {
         let time = jiff::Timestamp::from_millisecond(time_ms.cast_signed()).unwrap();
         time.strftime("%Y%m%d%H%M%SZ").to_string()

@@ -158,8 +158,7 @@ pub(super) mod golden {
         T: minicbor::Encode<()> + for<'b> minicbor::Decode<'b, ()> + PartialEq + std::fmt::Debug,
     {
         let stored = encode(value);
-        let text: String = stored.iter().map(|byte| format!("{byte:02x}")).collect();
-        assert_eq!(text, bytes, "{value:?}");
+        assert_eq!(hex::encode(&stored), bytes, "{value:?}");
         assert_eq!(decode::<T>(&stored).as_ref(), Ok(value));
     }
 
