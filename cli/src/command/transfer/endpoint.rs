@@ -10,7 +10,7 @@ use inspect::call::RawCall;
 use mail_model::Address;
 use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;
 use mail_transfer::protocol::{self, Reply, Request};
-use mail_transfer::{Endpoint, Error, ScriptStore};
+use mail_transfer::{Endpoint, Error, ScriptNames, ScriptStore};
 
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::sieve::{check_call, put_call, script_error};
@@ -93,7 +93,7 @@ impl Endpoint for RemoteEndpoint<'_> {
 }
 
 impl ScriptStore for RemoteEndpoint<'_> {
-    fn list_scripts(&self) -> BoxFuture<'_, Result<(Vec<String>, Option<String>), Error>> {
+    fn list_scripts(&self) -> BoxFuture<'_, Result<ScriptNames, Error>> {
         Box::pin(async move {
             let account = self.address.clone();
             let rows = self.call(ListScripts { account }).await?.scripts;

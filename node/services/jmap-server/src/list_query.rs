@@ -168,7 +168,7 @@ impl ListQuery {
         keyed.sort_by(|(one, _), (other, _)| {
             let orders = one.iter().zip(other).zip(&self.order);
             let mut orders = orders
-                .map(|((one, other), (_, is_descending))| if is_descending { other.cmp(one) } else { one.cmp(other) });
+                .map(|((one, other), (_, is_descending))| if *is_descending { other.cmp(one) } else { one.cmp(other) });
             orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
         });
         keyed.into_iter().map(|(_, object)| object).collect()

@@ -42,10 +42,13 @@ impl FetchedScripts {
     pub const NOT_COPIED: &str = "Sieve scripts are not copied";
 }
 
+/// The names of all scripts, and that of the active one.
+pub type ScriptNames = (Vec<String>, Option<String>);
+
 /// The scripts of an account: in this process for a node, over the admin API for the tool.
 pub trait ScriptStore: Send + Sync {
-    /// The names of the scripts, and that of the active one.
-    fn list_scripts(&self) -> BoxFuture<'_, Result<(Vec<String>, Option<String>), Error>>;
+    /// Lists the scripts.
+    fn list_scripts(&self) -> BoxFuture<'_, Result<ScriptNames, Error>>;
 
     /// The text of a script.
     fn get_script<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<u8>, Error>>;

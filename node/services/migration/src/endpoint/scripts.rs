@@ -2,7 +2,7 @@
 
 use futures::future::BoxFuture;
 use mail_model::ScriptName;
-use mail_transfer::{Error, ScriptStore};
+use mail_transfer::{Error, ScriptNames, ScriptStore};
 use mailstore::command::ScriptChange;
 use mailstore::front::Freshness;
 use mailstore::record::ObjectValue;
@@ -11,7 +11,7 @@ use tokio::task::spawn_blocking;
 use super::{LocalEndpoint, classify};
 
 impl ScriptStore for LocalEndpoint {
-    fn list_scripts(&self) -> BoxFuture<'_, Result<(Vec<String>, Option<String>), Error>> {
+    fn list_scripts(&self) -> BoxFuture<'_, Result<ScriptNames, Error>> {
         Box::pin(async move {
             let list = self.account.scripts(Freshness::Latest).await.map_err(classify)?;
             Ok((list.scripts.into_iter().map(|(name, _)| name).collect(), list.active))
