@@ -119,7 +119,7 @@ fn rows() -> impl Iterator<Item = (Option<&'static str>, Row)> {
 /// Reads the verbs from the parser's source, so that a new command fails this test until it has a row.
 #[test]
 fn every_command_has_a_row() {
-    let source = include_str!("../../../../../crates/protocols/imap-wire/src/command/mod.rs");
+    let source = include_str!("../../../../crates/protocols/imap-wire/src/command/mod.rs");
     let (plain, after_uid) = source.split_once("fn read_uid(").unwrap();
     let verbs = |text: &'static str| {
         let arms = text

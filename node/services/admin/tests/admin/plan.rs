@@ -23,7 +23,7 @@ fn time_left_is_estimated_from_completed_moves() {
 
 #[test]
 fn neither_a_change_of_pace_nor_a_start_without_all_sizes_switches_to_bytes() {
-    use RebalanceState::{Idle, Paused, Running};
+    use placement::RebalanceState::{Idle, Paused, Running};
     let fast = Some(Pace::Fast);
     let starts = [(Idle, fast), (Running, None), (Running, fast), (Paused, fast)];
     let switches = starts.map(|(state, pace)| switches_to_bytes(state, pace, Vec::new()).unwrap());

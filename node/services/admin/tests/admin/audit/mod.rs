@@ -2,8 +2,6 @@
 
 mod arguments;
 
-use std::sync::Arc;
-
 use admin::internals::audit::DONE;
 use admin::limits::{AUDIT_CHANGE_BYTES_MAX, AUDIT_REFUSAL_BURST_MAX};
 use admin::testing::{AdminNode, certificate, in_domain};
