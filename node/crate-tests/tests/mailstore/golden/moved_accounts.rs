@@ -9,7 +9,7 @@ use mailstore::command::{AnyCommand, ChangeMove, MoveStep, UploadPiece};
 use mailstore::query::{CheckAccount, CheckBodies, GetBody, GetHolding, GetMissingBodies, GetMovePage, MovedBody};
 use mailstore::record::{MoveCursor, MoveRow, MoveState, SubmissionRow, SubmissionStage};
 use mailstore::state::{body_of, owner_of, with_body};
-use mailstore::tables::{self, AccountTable};
+use mailstore::tables::AccountTable;
 use mailstore::testing::{MailReplica, ONE, Replica, TWO};
 use mailstore::{BodySource, Rejection, UploadId, codec, key};
 

@@ -4,6 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use dns_client::{Client, Config, Failure, Transport, limits};
+use futures::FutureExt;
 use hickory_resolver::proto::op::{Message, Query, ResponseCode};
 use hickory_resolver::proto::rr::rdata::{CNAME, NS, SOA};
 use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
@@ -70,13 +71,17 @@ async fn server(spec: Option<&'static str>) -> SocketAddr {
 }
 
 fn client(servers: &[SocketAddr]) -> Client {
-    Client::new(Config {
+    Client::new(config(servers))
+}
+
+fn config(servers: &[SocketAddr]) -> Config {
+    Config {
         servers: servers.to_vec(),
         transport: Transport::Any,
         is_recursive: true,
         wants_authentic_data: false,
         timeout: Duration::from_secs(100),
-    })
+    }
 }
 
 /// Queries the client, and returns the number of records in the answer.
@@ -146,7 +151,7 @@ async fn servfail_is_reported_before_other_failures() {
 async fn a_silent_server_ends_in_a_timeout() {
     let client = Client::new(Config {
         timeout: Duration::from_millis(10),
-        ..client(&[server(None).await]).0.config.clone()
+        ..config(&[server(None).await])
     });
     assert_eq!(answer_count(&client).await, Err(Failure::Timeout));
 }

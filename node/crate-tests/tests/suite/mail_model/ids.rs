@@ -1,6 +1,6 @@
 //! Tests of the module `mail_model::ids`.
 
-use mail_model::BlobId;
+use mail_model::{BlobId, GroupId, LogIndex, NodeId, ShelfId};
 
 #[test]
 fn random_id_round_trips_through_text() {

@@ -1,5 +1,7 @@
 //! Tests of the module `mail_model::message`.
 
+use mail_model::{EmailId, Uid};
+
 #[test]
 fn protocol_numbers_are_never_zero() {
     assert_eq!(Uid::new(0), None);

@@ -4,7 +4,9 @@ use mail_model::Rights;
 
 #[test]
 fn every_set_of_rights_round_trips_through_text() {
-    for rights in (0..=Rights::ALL.0).map(Rights) {
+    let all_bits: u16 = minicbor::decode(&minicbor::to_vec(Rights::ALL).unwrap()).unwrap();
+    for bits in 0..=all_bits {
+        let rights: Rights = minicbor::decode(&minicbor::to_vec(bits).unwrap()).unwrap();
         assert_eq!(rights.to_string().parse(), Ok(rights));
     }
     assert_eq!(Rights::ALL.to_string(), "lrswikxtea");
