@@ -139,7 +139,7 @@ impl Simulator {
             if is_fault_free {
                 run.run_clients().await
             } else {
-                drop(join(run.run_clients(), cluster.inject_faults(&run, seed)).await)
+                join(run.run_clients(), cluster.inject_faults(&run, seed)).await;
             }
             cluster.set_failing_calls(false);
             run.audit().await;

@@ -104,7 +104,7 @@ impl Load {
         for port in self.ports.iter().cycle().skip(user) {
             loop {
                 thread::sleep(PAUSE);
-                let Ok(generation) = self.generation.read() else { return };
+                let generation = self.generation.read();
                 if self.ends.load(Ordering::Relaxed) {
                     return;
                 }

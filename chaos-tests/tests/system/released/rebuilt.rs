@@ -5,59 +5,20 @@ use std::path::Path;
 use std::process::{Child, Command};
 
 use chaos_tests::clients::{Endpoint, Python};
-use chaos_tests::process::client::{Imap, retry_while_temporary};
-use chaos_tests::process::{Cluster, directory};
+use chaos_tests::process::client::Imap;
+use chaos_tests::process::{Cluster, directory, wait_until};
+use chaos_tests::released::{assert_success, back_up, raise_level, released_dir};
 use chaos_tests::sending::{Receiver, relay_to, send};
 use cluster_config::BootstrapPlan;
 use cluster_config::restored::SOURCE_FILE;
 use serde_json::{Value, json};
 
 use super::recorded::Recorded;
-use super::{
-    PASSWORD, assert_mail_intact, assert_still_queued, assert_success, assert_tool_output, raise_level,
-    reinstate_accounts,
-};
+use super::{PASSWORD, assert_mail_intact, assert_still_queued, assert_tool_output, reinstate_accounts};
 use crate::restore_point::restore_point;
 
 fn path_str(path: &Path) -> &str {
     path.to_str().expect("UTF-8")
-}
-
-/// Makes a backup beside the cluster's directory, and returns its location.
-fn back_up(cluster: &Cluster) -> String {
-    let destination = cluster.dir().with_file_name("backup");
-    fs::create_dir(&destination).expect("a directory can be made");
-    assert_success(&cluster.tool(&["backup", "run", "--to", path_str(&destination)]));
-    path_str(&destination).to_owned()
-}
-
-/// Recovers as an administrator who has also lost the recovery key.
-pub(super) fn on_one_node_with_the_backup_key(cluster: &mut Cluster) {
-    let destination = back_up(cluster);
-    let key = cluster.destroy_all_nodes(1, 3).join("admin/backup.key");
-    cluster.start_demo_with(&["--restore-from", &destination, "--key", path_str(&key)]);
-    assert!(
-        cluster
-            .output_line_starting_with("recovery key")
-            .contains("shown this once")
-    );
-}
-
-pub(super) fn is_restored(cluster: &Cluster) -> bool {
-    BootstrapPlan::load(&cluster.node_dir(1)).is_ok_and(|plan| plan.restored.is_some())
-}
-
-/// The part of a description of mail that a cluster must keep: all of it, except that a restore raises UIDNEXT.
-pub(super) fn comparable(description: &str, is_restored: bool) -> String {
-    if !is_restored {
-        return description.to_owned();
-    }
-    let parts = description.split(" UIDNEXT ");
-    Vec::from_iter(parts.map(|part| part.trim_start_matches(|c: char| c.is_ascii_digit()))).join(" UIDNEXT")
-}
-
-fn wait_for(what: &str, condition: impl Fn() -> bool) {
-    retry_while_temporary(|()| true, || condition().then_some(()).ok_or(())).expect(what);
 }
 
 /// Returns the Message-IDs of outbound mail that is queued for this reason.
@@ -94,7 +55,7 @@ fn assert_refused(former: &Path) {
         .args(["--node", "n3"])
         .stderr(File::create(&log).expect("a new file"));
     let _node = FormerNode(command.spawn().expect("it starts"));
-    wait_for("the handshake fails", || {
+    wait_until("the handshake fails", || {
         let log = fs::read_to_string(&log).expect("it is there");
         log.lines()
             .any(|line| line.contains("cannot connect") && line.contains("certificate"))
@@ -103,7 +64,7 @@ fn assert_refused(former: &Path) {
 
 #[test]
 fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
-    let released = super::released_dir();
+    let released = released_dir();
     let recorded = Recorded::read(&released.join("66f3db8.txt"));
     let (accounts, relay) = (recorded.accounts(), Receiver::start().expect("a port is free"));
     let mut cluster = Cluster::unpack(&released.join("66f3db8.tar.zst"));
@@ -118,10 +79,10 @@ fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
     relay.defer(true);
     (1..=2).for_each(|number| send(&cluster, 1, number));
     let message_ids = [json!("1@demo.test"), json!("2@demo.test")];
-    wait_for("both are deferred", || queued(&cluster, "deferred") == message_ids);
+    wait_until("both are deferred", || queued(&cluster, "deferred") == message_ids);
     let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &accounts);
     let dkim_keys = |cluster: &Cluster| cluster.tool_json(&["dkim", "show"])["keys"].clone();
-    wait_for("there are DKIM keys", || dkim_keys(&cluster)[0].is_object());
+    wait_until("there are DKIM keys", || dkim_keys(&cluster)[0].is_object());
     let keys = dkim_keys(&cluster);
     let destination = back_up(&cluster);
     let at = restore_point();
@@ -151,7 +112,7 @@ fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
 
     assert_eq!(queued(&cluster, "restored"), message_ids);
     let held = json!([{"charged_to": "", "deliveries": 2, "is_restored": true}]);
-    wait_for("the status tells of held mail", || cluster.status().0["held"] == held);
+    wait_until("the status tells of held mail", || cluster.status().0["held"] == held);
     drop(cluster.tool(&["queue", "retry", "--reason", "restored"]));
     send(&cluster, 2, 3);
     assert_eq!(relay.wait_for_arrival(3), [(1, 1), (3, 1)]);

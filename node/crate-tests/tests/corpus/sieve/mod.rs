@@ -12,6 +12,6 @@ mod generator;
 #[path = "../../suite/sieve/harness.rs"]
 mod harness;
 #[allow(dead_code, reason = "other tiers use the rest")]
-#[path = "../../system/sieve/part_generator.rs"]
+#[path = "../../suite/sieve/part_generator.rs"]
 mod part_generator;
 mod real_messages;

@@ -12,6 +12,7 @@ mod isolation;
 mod limits;
 mod notify;
 mod octets;
+mod part_generator;
 mod parts;
 mod programs;
 mod properties;

@@ -11,4 +11,5 @@ mod generator;
 #[allow(dead_code, reason = "other tiers use the rest")]
 #[path = "../../suite/sieve/harness.rs"]
 mod harness;
+#[path = "../../suite/sieve/part_generator.rs"]
 mod part_generator;

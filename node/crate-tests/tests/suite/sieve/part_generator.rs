@@ -1,4 +1,4 @@
-//! Generates messages with nested MIME parts, and scripts over those parts, the environment, notifications and header edits.
+//! Generates scripts over MIME parts, the environment, notifications and header edits.
 
 use crate::sieve::generator::Generator;
 
@@ -16,38 +16,7 @@ const CONTENT_TESTS: &str = concat!(
     r#":param ["filename", "NAME"] :matches FIELDS ["*.pdf", "*.txt"]|:param "filename" :regex FIELDS "^[a-m].*[.]""#
 );
 
-const LEAVES: &str = concat!(
-    "Content-Type: text/plain\r\n\r\nsome words|",
-    "Content-Type: TEXT/PLAIN;\r\n\tcharset=\"utf-8\"\r\nContent-Transfer-Encoding: base64\r\n\r\nbW9yZSB3b3Jkcw==|",
-    "Content-Transfer-Encoding: quoted-printable\r\nContent-Disposition: inline\r\n\r\nso=\r\nft =41|",
-    "Content-Type: text/html; charset=iso-8859-1 (western)\r\n\r\n<p>fresh</p>|",
-    "Content-Type: application/pdf; name=\"bill 1.pdf\"\r\nContent-Disposition: attachment; filename=bill.pdf\r\n\r\nx|",
-    "Content-Type: application/zip; name=\"=?utf-8?b?w6QudHh0?=\"\r\nX-Part: one\r\nX-Part: two\r\n\r\ny|",
-    "Content-Disposition: ATTACHMENT; filename*=utf-8'en'm%C3%A4rz.pdf\r\n\r\n|",
-    "Content-Disposition: attachment;\r\n filename*0=\"a long\"; filename*1=\" name.txt\"\r\n\r\nzebra"
-);
-
 impl Generator {
-    /// A MIME entity. Only the last part of a multipart has parts of its own if `is_regular`.
-    pub(crate) fn entity(&mut self, depth: usize, is_regular: bool) -> String {
-        match self.below(if depth == 0 { 1 } else { 6 }) {
-            0 => self.pick(LEAVES).to_owned(),
-            1 => {
-                let inner = self.entity(depth - 1, is_regular);
-                format!("Content-Type: message/rfc822\r\n\r\nFrom: cy@c.test\r\nSubject: inner\r\n{inner}")
-            }
-            _ => {
-                let (subtype, prologue) = (self.pick("mixed|alternative|related"), self.pick("|intro\r\n"));
-                let mut entity = format!("Content-Type: multipart/{subtype}; boundary=b{depth}\r\n\r\n{prologue}");
-                for parts_left in (0..=self.below(3)).rev() {
-                    let inner_depth = if is_regular && parts_left > 0 { 0 } else { depth - 1 };
-                    entity += &format!("--b{depth}\r\n{}\r\n", self.entity(inner_depth, is_regular));
-                }
-                entity + &format!("--b{depth}--{}", self.pick("|\r\nthe end"))
-            }
-        }
-    }
-
     /// A test with `:mime`.
     pub(crate) fn part_test(&mut self, allows_any_child: bool) -> String {
         let scope = Some(self.pick(":mime|:mime :anychild")).filter(|_| allows_any_child);
