@@ -187,7 +187,8 @@ test-corpus: with-corpus as-root deps-test build-all
 	.ci/test --test corpus
 
 test-long: as-root deps-test build-all
-	.ci/test --test long
+	.ci/test --test long $(if $(CORPUS_TIER),,-- --skip _of_the_corpus_)
+	$(if $(CORPUS_TIER),,@echo "The long test on real mail is left out, because there is no ../shared/corpus.")
 
 # These refuse before anything is installed or compiled.
 .PHONY: as-root with-corpus

@@ -158,10 +158,7 @@ async fn write(log: Arc<Log>, head: Bytes, blob: Bytes, deadline: Instant) -> an
         let started = Instant::now();
         let (sender, receiver) = oneshot::channel();
         {
-            let mut next = log
-                .next_index
-                .lock()
-                .map_err(|_| anyhow::anyhow!("a writer panicked"))?;
+            let mut next = log.next_index.lock();
             let entry = LogEntry::new(LogIndex(*next), head.clone(), Some(blob.clone()));
             *next += 1;
             // The writer awaits the receiver below, so the send cannot fail.

@@ -1,4 +1,4 @@
-//! Tests without a directory server, and the short notation for their entries. `chaos-tests/clients/ldap_source.py` has real servers.
+//! Tests without a directory server, and the short notation for their entries. `chaos-tests/scenarios/ldap_source.py` has real servers.
 
 mod copies;
 mod entries;
