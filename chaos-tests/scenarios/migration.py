@@ -1,4 +1,4 @@
-"""Scenarios in which mail moves in and out, for `tests/suite/migration.rs`. They need root.
+"""Scenarios in which mail moves in and out, for `tests/system/migration.rs`. They need root.
 
 migration.py PROGRAMS imports
 migration.py PROGRAMS merge PEOPLE
@@ -29,7 +29,7 @@ from rig.host import workplace
 from rig.mail import flags_in, log_in, message, messages_in, ok, quoted, subjects_in, uid_in
 from rig.wait import until
 
-SAMPLES = pathlib.Path(__file__).parents[3] / "shared" / "legacy"
+SAMPLES = pathlib.Path(__file__).resolve().parents[3] / "shared" / "legacy"
 ANN, BOB, CID, DAN = "ann@demo.test", "bob@demo.test", "cid@demo.test", "dan@demo.test"
 OFFICE = "office@demo.test"
 PASSWORDS = {ANN: "old password of ann", BOB: "old password of bob", CID: "old password of cid"}
@@ -44,8 +44,10 @@ def total(report, count):
 
 
 def imports(demo, work):
+    samples = sorted(SAMPLES.glob("*/expected.json"))
+    assert samples, f"there are no samples in {SAMPLES}"
     with demo.running():
-        for sample in sorted(SAMPLES.glob("*/expected.json")):
+        for sample in samples:
             i11_sample_is_served_as_its_old_server_did(demo, work, sample)
         demo.tool_json("check")
 

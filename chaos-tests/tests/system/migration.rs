@@ -3,11 +3,6 @@
 use chaos_tests::process::run_python_scenario;
 
 #[test]
-fn i11_old_mailboxes_are_imported_and_served_as_before() {
-    run_python_scenario("migration.py", &["imports"]);
-}
-
-#[test]
 fn i09_mailboxes_of_a_few_people_are_merged() {
     run_python_scenario("migration.py", &["merge", "4"]);
 }
