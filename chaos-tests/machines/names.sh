@@ -1,4 +1,4 @@
-# The steps of tests/suite/names.rs. They run outside the machines of world.sh. SOURCE, BUILT and SHARED are the
+# The steps of tests/system/names.rs. They run outside the machines of world.sh. SOURCE, BUILT and SHARED are the
 # directories that the machines see as /source, /built and /run/machines.
 set -E
 # At a terminal, holdfast init would ask for the recovery key.

@@ -1,4 +1,4 @@
-# The steps of tests/suite/senders.rs. They run as those of names.sh do, and use its helpers.
+# The steps of tests/system/senders.rs. They run as those of names.sh do, and use its helpers.
 . "$SOURCE/chaos-tests/machines/names.sh"
 
 key_of() { openssl genrsa -traditional -out "$1.pem" "$2" 2>/dev/null; }

@@ -1,4 +1,4 @@
-# The steps of tests/suite/signatures.rs and of `chaos strict-receiver`. They run as those of names.sh do, and use its helpers.
+# The steps of tests/system/signatures.rs and of `chaos strict-receiver`. They run as those of names.sh do, and use its helpers.
 . "$SOURCE/chaos-tests/machines/names.sh"
 
 receiver() { /usr/bin/python3 "$SOURCE/chaos-tests/clients/receiver.py" "$@"; }

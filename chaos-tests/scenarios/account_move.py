@@ -1,4 +1,4 @@
-"""Accounts move between groups while they are in use. For `tests/suite/account_move.rs`; needs root.
+"""Accounts move between groups while they are in use. For `tests/system/account_move.rs`; needs root.
 
 account_move.py PROGRAMS sessions    i02: an account and a list go there and back, with sessions open
 account_move.py PROGRAMS kill        the directory's leader is killed during a move

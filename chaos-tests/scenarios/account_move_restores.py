@@ -1,5 +1,5 @@
 """An account moves there and back while mail arrives and a backup runs. Then the account, and the whole cluster, are restored to
-moments of that time. For `tests/suite/account_move.rs`; needs root.
+moments of that time. For `tests/system/account_move.rs`; needs root.
 
 account_move_restores.py PROGRAMS few|all    three moments, or every second and several moments of each copy
 """

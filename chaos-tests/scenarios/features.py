@@ -2,7 +2,7 @@
 
 features.py PROGRAMS STEP...
 
-Each step starts with all nodes up, and may kill some. `tests/suite/features.rs` runs all but `opendmarc`, which
+Each step starts with all nodes up, and may kill some. `tests/system/features.rs` runs all but `opendmarc`, which
 `make routes` runs.
 """
 

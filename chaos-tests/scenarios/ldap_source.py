@@ -1,4 +1,4 @@
-"""People and groups are copied from another directory server, which changes and then fails. For `tests/suite/ldap.rs` and
+"""People and groups are copied from another directory server, which changes and then fails. For `tests/system/ldap.rs` and
 `make active-directory`. It needs root.
 
 ldap_source.py PROGRAMS slapd|samba

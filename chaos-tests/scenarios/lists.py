@@ -1,4 +1,4 @@
-"""Mailing lists on real processes. Needs root. `tests/suite/lists.rs` runs the first, and `make lists-test` the others.
+"""Mailing lists on real processes. Needs root. `tests/system/lists.rs` runs the first, and `make lists-test` the others.
 
 lists.py PROGRAMS mailman2 VAR_DIR URLS    each old URL leads to its post; URLS has lines of a path, a tab and a subject
 lists.py PROGRAMS kills [KILLS [SEED]]     i23: members here and behind Postfix get all posts, while nodes are killed

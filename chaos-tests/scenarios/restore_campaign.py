@@ -1,5 +1,5 @@
 """Accounts move while mail arrives and backups run. Then the cluster is restored many times: from the archive or from a copy
-that was made meanwhile, and mostly with one file damaged or removed. For `make restores` and `tests/suite/account_move.rs`; needs root.
+that was made meanwhile, and mostly with one file damaged or removed. For `make restores` and `tests/system/account_move.rs`; needs root.
 
 restore_campaign.py PROGRAMS SEED RUNS
 

@@ -1,4 +1,4 @@
-"""Sites are lost. For `tests/suite/sites.rs`; needs root.
+"""Sites are lost. For `tests/system/sites.rs`; needs root.
 
 sites.py PROGRAMS page    runs every command block of docs/admin/sites.md, with a ledger of messages and their UIDs
 sites.py PROGRAMS demo    kills a site of `holdfast demo --sites 3`
