@@ -38,4 +38,5 @@ mod signatures;
 mod simulation;
 mod sites;
 mod sync_before_reply;
+mod tour;
 mod upgrade;
