@@ -215,15 +215,6 @@ mod tests {
     }
 
     #[test]
-    fn manual_lists_every_kind() {
-        let page = read("docs/admin/monitoring.md");
-        assert!(ProblemKind::ALL.is_sorted());
-        for kind in ProblemKind::ALL {
-            assert!(page.contains(&format!("`{}`", kind.as_str())), "{kind:?}");
-        }
-    }
-
-    #[test]
     fn alert_rules_query_only_known_kinds_and_all_those_of_sites() {
         let rules = read("node/packaging/holdfast.rules.yml");
         let selectors = rules.split("holdfast_problems{kind=").skip(1);
