@@ -4,9 +4,7 @@ newcomer gets her address. A new kind fails this scenario until `give_everything
 usage: one_person.py PROGRAMS
 """
 
-import base64
 import csv
-import hashlib
 import imaplib
 import json
 import shlex
@@ -22,6 +20,7 @@ from typing import Any
 from rig.demo import ANN, BOB, CID, PASSWORD, Demo
 from rig.host import workplace
 from rig.mail import expunge, letter, log_in, message, send, subject_of, subjects_in
+from rig.passkey import add_passkey, base64url
 from rig.wait import until
 from rig.web import ACCOUNT_PAGE, Browser, JmapClient, https_opener, totp
 
@@ -41,10 +40,6 @@ JMAP_CALENDARS = [
 ]
 
 Items = dict[str, dict[str, str]]
-
-
-def base64url(data: bytes) -> str:
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
 
 
 def openssl(*arguments: str | Path, data: bytes = b"") -> bytes:
@@ -178,23 +173,6 @@ def send_like_a_thief(demo: Demo) -> None:
             server.sendmail(ANN, recipients, letter(ANN, recipients[0], f"offer {batch}"))
 
 
-def add_passkey(demo: Demo, browser: Browser) -> None:
-    """A registration without attestation has no signature, so the generator of P-256 can be its public key."""
-    form = {"action": "add-passkey", "passkey_name": "laptop", "token": browser.find('name="token" value="([^"]+)')[-1]}
-    assert browser.open("/account/passkey/challenge", form) == 200, browser.page
-    origin = f"https://localhost:{demo.port(1, 443)}"
-    client = {"type": "webauthn.create", "challenge": json.loads(browser.page)["challenge"], "origin": origin}
-    x = "6b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296"
-    y = "4fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5"
-    key, key_id = bytes.fromhex(f"a5010203262001215820{x}225820{y}"), bytes(range(16))
-    # Flags, counter, AAGUID and the length of the id (WebAuthn Level 3 section 6.1).
-    data = hashlib.sha256(b"localhost").digest() + b"\x45" + bytes(20) + b"\0\x10" + key_id + key
-    attestation = b"\xa3\x63fmt\x64none\x67attStmt\xa0\x68authData\x58" + bytes([len(data)]) + data
-    response = {"clientDataJSON": base64url(json.dumps(client).encode()), "attestationObject": base64url(attestation)}
-    credential = {"id": base64url(key_id), "rawId": base64url(key_id), "type": "public-key", "response": response}
-    assert browser.open("/account", form | {"credential": json.dumps(credential)}) == 200, browser.page
-
-
 def give_on_account_page(demo: Demo) -> str:
     """Returns an app password."""
     browser = Browser(demo, 1)
@@ -206,7 +184,7 @@ def give_on_account_page(demo: Demo) -> str:
     browser.submit("Scan this picture", action="begin-second-factor")
     [key] = browser.find('name="key" value="([^"]+)')
     browser.submit("Your second factor is on.", action="confirm-second-factor", key=key, code=totp(key))
-    add_passkey(demo, browser)
+    add_passkey(browser)
     browser.submit("This is the app password for phone:", action="make", name="phone", has_scopes="on", mail="on")
     return browser.secrets()[0]
 

@@ -20,6 +20,7 @@ from rig.wait import PATIENCE_S
 SIGN_IN_PAGE = 'action="/account/sign-in"'
 CODE_PAGE = 'action="/account/code"'
 ACCOUNT_PAGE = 'value="sign-out"'
+CONSOLE_HOST = "console.localhost"
 JMAP_MAIL = tuple(f"urn:ietf:params:jmap:{name}" for name in ["core", "mail", "submission"])
 
 
@@ -32,17 +33,24 @@ def https_opener(ca_file: Path, *handlers: urllib.request.BaseHandler) -> urllib
 class Browser:
     """Keeps its cookies, and the last page. All nodes have the same host name, so each gets the cookies."""
 
-    def __init__(self, demo: Demo, node: int) -> None:
+    def __init__(self, demo: Demo, node: int, host: str = "localhost") -> None:
         self.opener = https_opener(demo.ca_file, urllib.request.HTTPCookieProcessor())
         self.demo = demo
         self.node = node
+        self.host = host
         self.page = ""
+
+    def authority(self) -> str:
+        return f"{self.host}:{self.demo.port(self.node, 443)}"
 
     def open(self, path: str = "/account", form: dict[str, str] | None = None) -> int:
         """Returns the HTTP status."""
         url = f"https://localhost:{self.demo.port(self.node, 443)}{path}"
+        body = None if form is None else urllib.parse.urlencode(form).encode()
+        # Not every resolver knows the names below localhost, so the name is only sent in the Host header.
+        request = urllib.request.Request(url, body, {"Host": self.authority()})
         try:
-            response = self.opener.open(url, urllib.parse.urlencode(form).encode() if form else None, timeout=60)
+            response = self.opener.open(request, timeout=60)
         except urllib.error.HTTPError as refusal:
             response = refusal
         with response:

@@ -6,7 +6,6 @@
 import json
 import random
 import re
-import urllib.request
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -15,22 +14,12 @@ from typing import Any
 from rig.demo import CID, PASSWORD, Demo
 from rig.mail import expunge, log_in, message, messages_in, ok
 from rig.wait import until
-from rig.web import Browser
+from rig.web import CONSOLE_HOST, Browser
 
 ACCOUNTS = 1_000
 WORD = "harbour"
 COPIES = "Shared/case-tender@demo.test/"
 SEARCH_TIMEOUT_S = 600
-
-
-class ConsoleHost(urllib.request.BaseHandler):
-    """Not every resolver knows the console's name, so it is only sent in the Host header."""
-
-    handler_order = 100
-
-    def https_request(self, request: urllib.request.Request) -> urllib.request.Request:
-        request.add_unredirected_header("Host", "console.localhost")
-        return request
 
 
 def fill_and_scan(site: Demo, number: int, seed: int) -> list[tuple[str, bytes]]:
@@ -48,8 +37,7 @@ def fill_and_scan(site: Demo, number: int, seed: int) -> list[tuple[str, bytes]]
 
 def approve_in_console(site: Demo) -> None:
     """The demo's first account is an administrator, and another person than the holder of the certificate."""
-    browser = Browser(site, 1)
-    browser.opener.add_handler(ConsoleHost())
+    browser = Browser(site, 1, CONSOLE_HOST)
     browser.sign_in("Overview")
     assert browser.open("/do/approve-case?name=tender") == 200 and WORD in browser.page, browser.page
     browser.submit("The case is approved", "/do/approve-case", name="tender", confirmed="yes")
