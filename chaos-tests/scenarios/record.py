@@ -1,12 +1,13 @@
-"""Records what a release stores, for `tests/suite/released.rs`: every later release has to open it.
+"""Records what a release stores, for `tests/system/released.rs`: every later release has to open it.
 
 record.py PROGRAMS NAME [BASE_PORT]
 
 PROGRAMS is the directory with `holdfast` and `holdfast-node` of the release, NAME its commit or version. The script runs
-a demo with them, does there what `days.py` has, and writes two files to `chaos-tests/released`. It replaces none.
+a demo with them, stores what the package `recording` has, and writes three files to `chaos-tests/released`. It replaces none.
 
-  NAME.tar.zst  the data directory of the demo
-  NAME.txt      what has to be found in it, one fact a line
+  NAME.tar.zst       the data directory of the demo
+  NAME.txt           what has to be found in it, one fact a line
+  NAME.offices.json  the record for `check_recording.py`
 
 The demo runs three times, so that the databases have files of every kind.
 """
@@ -18,6 +19,7 @@ import sys
 import tempfile
 
 from recording import days
+from recording.office import Office
 from rig.demo import BASE_PORT, Demo
 from rig.mail import ok
 from rig.remember import remember
@@ -55,6 +57,8 @@ LEFT_OUT = ["log", "LOG*", "pid", "demo.lock"]
 def facts(demo):
     """What the administrator can remember, one row a line."""
     yield f"recovery key {demo.recovery_key}"
+    if demo.knows("upgrade status"):
+        yield f"level {json.loads(demo.attempt('upgrade', 'status').stdout)['level']}"
     for command, changing in ADMINISTRATOR.items():
         for row in demo.told(command) if demo.knows(command) else []:
             # An event without a number is not stored yet.
@@ -76,7 +80,8 @@ def searches(demo):
 
 def record(programs, name, base_port):
     archive, text = RELEASED / f"{name}.tar.zst", RELEASED / f"{name}.txt"
-    for path in (archive, text):
+    offices_file = RELEASED / f"{name}.offices.json"
+    for path in (archive, text, offices_file):
         if path.exists():
             sys.exit(f"{path} exists, and what is recorded stays as it is")
     RELEASED.mkdir(exist_ok=True)
@@ -86,6 +91,7 @@ def record(programs, name, base_port):
             # Nothing listens there.
             demo.options += ["--relay", f"127.0.0.1:{base_port}"]
         with demo.running():
+            offices = {"office": Office(demo, "office").store()} if demo.knows("hold add") else {}
             days.first(demo)
         demo.cluster_file.write_text(demo.cluster_file.read_text().replace("[limits]\n", f"[limits]\n{LIMITS}"))
         with demo.running():
@@ -103,6 +109,8 @@ def record(programs, name, base_port):
             check=True,
         )
     text.write_text("".join(f"{fact}\n" for fact in remembered))
+    if offices:
+        offices_file.write_text(json.dumps(offices, indent=1) + "\n")
     print(f"{archive}: {archive.stat().st_size} bytes\n{text}: {len(remembered)} facts")
 
 

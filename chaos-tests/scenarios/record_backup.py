@@ -1,9 +1,9 @@
-"""Records a backup of a release, for `tests/suite/released/backups.rs`: every later release has to replay it. Needs root.
+"""Records a backup of a release, for `tests/system/released/backups.rs`: every later release has to replay it. Needs root.
 
 record_backup.py PROGRAMS VERSION
 
 Writes `chaos-tests/released/backups/VERSION.tar.zst`, unless that exists. Whoever adds a level uses it in `change`, which runs once
-before the base and once in the log.
+before the base and once in the log. Likewise, one office is stored in the base and one in the log.
 """
 
 import json
@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import sys
 
+from recording.office import Office
 from rig.demo import ANN, BOB, PASSWORD, Demo
 from rig.host import workplace
 from rig.mail import expunge, log_in, message, ok
@@ -21,6 +22,8 @@ from support.moves import move
 RELEASED = pathlib.Path(__file__).parent.parent / "released"
 # What `change` leaves in an account.
 MESSAGES = 4
+# The messages of an office: invitations, answers, notices and shared mail.
+OFFICE_MESSAGES = 7
 
 
 def change(site, user):
@@ -47,22 +50,26 @@ def check(site, work):
 
 
 def is_complete(run):
-    return run.returncode == 0 and json.loads(run.stdout)["replayed"]["messages"] == 2 * MESSAGES
+    return run.returncode == 0 and json.loads(run.stdout)["replayed"]["messages"] == 2 * (MESSAGES + OFFICE_MESSAGES)
 
 
 def record(programs, work, packed):
     with Demo(programs, work / "demo", nodes=1, accounts=2).running() as site:
+        offices = {"base": Office(site, "base").store()}
         change(site, BOB)
         site.tool_json("backup", "run", "--to", work / "archive")
         site.tool_json("backup", "schedule", "--log-every", "1")
         shutil.copy(site.directory / "admin/backup.key", work)
+        offices["log"] = Office(site, "log").store()
         change(site, ANN)
         until("the archive has all mail", lambda: is_complete(check(site, work)))
     checked = check(site, work)
     assert is_complete(checked), checked
     (work / "checked.json").write_text(checked.stdout)
+    (work / "offices.json").write_text(json.dumps(offices))
+    files = ["archive", "backup.key", "checked.json", "offices.json"]
     options = ["--zstd", "--sort=name", "--owner=root:0", "--group=root:0", "--directory", work]
-    subprocess.run(["tar", *options, "--create", "--file", packed, "archive", "backup.key", "checked.json"], check=True)
+    subprocess.run(["tar", *options, "--create", "--file", packed, *files], check=True)
     print(f"{packed}: {packed.stat().st_size} bytes")
 
 

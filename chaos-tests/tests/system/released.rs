@@ -3,42 +3,26 @@
 //! record of what users and the administrator could see (`chaos-tests/scenarios/record.py`).
 
 mod backups;
-mod described;
 mod rebuilt;
 mod recorded;
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{ExitStatus, Output};
+use std::process::{Command, ExitStatus};
 use std::thread;
 
 use chaos_tests::clients::{Endpoint, Python};
-use chaos_tests::process::Cluster;
 use chaos_tests::process::client::{Appended, ClientError, Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
+use chaos_tests::process::{Cluster, directory};
+use chaos_tests::released::{self, archives, assert_success, raise_level, released_dir};
 use chaos_tests::sending::Receiver;
-use cluster_config::Inventory;
 use mail_model::Level;
 use serde_json::Value;
 
 use self::recorded::{Recorded, contains_recorded};
 
 const PASSWORD: &str = "demo";
-
-/// Archives in a directory.
-fn archives(dir: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(dir).unwrap_or_else(|error| panic!("{}: {error}", dir.display()));
-    let paths = entries.map(|entry| entry.expect("an entry of a directory").path());
-    let archives: Vec<_> = paths
-        .filter(|path| path.to_string_lossy().ends_with(".tar.zst"))
-        .collect();
-    assert!(!archives.is_empty(), "there are no archives in {}", dir.display());
-    archives
-}
-
-fn assert_success(output: &Output) {
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-}
 
 /// Issues new certificates to the nodes and the administrator. The certificates in the archive expire, but the archive's CA is
 /// valid for twenty years.
@@ -87,11 +71,11 @@ fn assert_tool_output(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) 
 
 /// Checks that every user finds all mail at every node.
 fn assert_mail_intact(cluster: &Cluster, accounts: &BTreeSet<&str>, facts: &BTreeSet<String>) {
-    let is_restored = rebuilt::is_restored(cluster);
+    let is_restored = released::is_restored(cluster);
     let comparable = |facts: &BTreeSet<String>| -> BTreeSet<String> {
         facts
             .iter()
-            .map(|fact| rebuilt::comparable(fact, is_restored))
+            .map(|fact| released::comparable(fact, is_restored))
             .collect()
     };
     let facts = comparable(facts);
@@ -244,25 +228,16 @@ fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
     session.quit().expect("an orderly end");
 }
 
-/// Raises the cluster to the highest level.
-fn raise_level(cluster: &Cluster) {
-    let keys = || {
-        let inventory = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
-        inventory.map_or(0, |inventory| inventory.keys.len())
-    };
-    let level = cluster.tool_json(&["upgrade", "status"])["level"].as_u64();
-    assert_eq!(keys() == 0, level < Some(Level::NODE_KEYS.0.into()));
-    if level < Some(Level::LARGE_CLUSTERS.0.into()) {
-        let is_refused = || {
-            let stderr = cluster.tool(&["group", "resize", "--groups", "1024"]).stderr;
-            let stderr = String::from_utf8_lossy(&stderr).into_owned();
-            stderr.contains("this needs level 21").then_some(()).ok_or(stderr)
-        };
-        retry_while_temporary(|_| true, is_refused).expect("the refusal names the level");
-    }
-    assert_eq!(cluster.finish_upgrade(), u64::from(Level::MAX_SUPPORTED.0));
-    let are_keys_registered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
-    retry_while_temporary(|()| true, are_keys_registered).expect("each node enters its key");
+/// Uses the calendars, shares, roles, passkey and legal hold that are recorded in the file `offices`.
+fn assert_offices_usable(cluster: &Cluster, offices: &str) {
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/check_recording.py");
+    let mut python = Command::new("python3");
+    python.args(["-B", script]).arg(directory()).arg("running");
+    python
+        .arg(cluster.dir())
+        .arg(cluster.port(0, 0).to_string())
+        .arg(offices);
+    assert_success(&python.output().expect("python3 runs"));
 }
 
 /// Starts a cluster from an archive and compares it with the record. Then raises the level and compares, exercises all recorded
@@ -284,6 +259,12 @@ fn assert_archive_usable(archive: &Path) {
     reinstate_accounts(&cluster, &recorded);
     assert_mail_intact(&cluster, &accounts, &recorded.facts);
     assert_exports_and_searches(&cluster, &recorded);
+
+    let has_offices = recorded.level >= Some(Level::HOLDS.0);
+    let offices = name.replace(".tar.zst", ".offices.json");
+    if has_offices {
+        assert_offices_usable(&cluster, &offices);
+    }
 
     // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
     assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
@@ -307,10 +288,9 @@ fn assert_archive_usable(archive: &Path) {
     assert!(cluster.stop().iter().all(ExitStatus::success));
     cluster.start_demo_with(&demo_options);
     assert_mail_intact(&cluster, &accounts, &facts);
-}
-
-fn released_dir() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("released")
+    if has_offices {
+        assert_offices_usable(&cluster, &offices);
+    }
 }
 
 /// Declares one test for each archive, so that they run in parallel, and a test that no archive is left out.
@@ -333,4 +313,5 @@ archive_tests! {
     data_of_0_1_0_is_intact_and_usable: "66f3db8",
     data_of_0_11_0_is_intact_and_usable: "c425f3e",
     data_of_0_22_0_is_intact_and_usable: "ed454933",
+    data_of_0_30_0_is_intact_and_usable: "382c68c1",
 }

@@ -4,18 +4,17 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::path::Path;
 use std::process::Command;
 
 use chaos_tests::process;
+use chaos_tests::released::{archives, assert_success, released_dir};
 use serde_json::Value;
 
 use super::recorded::contains_recorded;
-use super::{archives, assert_success};
 
 #[test]
 fn the_backup_of_each_release_decrypts_and_replays_as_it_did() {
-    for packed in archives(&Path::new(env!("CARGO_MANIFEST_DIR")).join("released/backups")) {
+    for packed in archives(&released_dir().join("backups")) {
         let dir = tempfile::tempdir().expect("a directory can be made");
         let run = |command: &mut Command| {
             let output = command.current_dir(dir.path()).output().expect("it runs");
@@ -35,6 +34,12 @@ fn the_backup_of_each_release_decrypts_and_replays_as_it_did() {
             packed.display()
         );
     }
+}
+
+#[test]
+fn backup_of_0_30_0_restores_calendars_shares_roles_passkeys_and_held_mail() {
+    let packed = released_dir().join("backups/0.30.0.tar.zst");
+    process::run_python_scenario("check_recording.py", &["backup", packed.to_str().expect("UTF-8")]);
 }
 
 /// A cluster file with 1,037 shelves.

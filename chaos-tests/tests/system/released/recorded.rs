@@ -10,6 +10,8 @@ use serde_json::Value;
 #[derive(Default)]
 pub(super) struct Recorded {
     pub(super) recovery_key: String,
+    /// The level of the cluster. Records before 0.30.0 do not have it.
+    pub(super) level: Option<u32>,
     /// Rows that the operator's tool printed, each with the command's arguments.
     pub(super) rows: Vec<(Vec<String>, Value)>,
     /// Commands that print scripts or cards, each with the lines that it printed.
@@ -28,6 +30,7 @@ impl Recorded {
             let row = |json: &str| serde_json::from_str(json).unwrap_or_else(|error| panic!("{error}: {line}"));
             match line.split_once(' ').expect("more than a word") {
                 ("recovery", rest) => recorded.recovery_key = rest.trim_start_matches("key ").to_owned(),
+                ("level", number) => recorded.level = Some(number.parse().expect(line)),
                 ("holdfast", rest) => {
                     let (command, json) = rest.split_at(rest.find(" {").expect("a row"));
                     let command = command.split(' ').map(str::to_owned).collect();
