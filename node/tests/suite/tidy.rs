@@ -1061,8 +1061,9 @@ fn no_file_names_a_machine_of_ours_or_a_registry() {
         ("pypi", ".org"),
         ("npmjs", ".com"),
     ]);
-    // Skip `Cargo.lock`, in which Cargo records the source of each package.
-    let checked_files = texts().filter(|(path, _)| !path.ends_with("Cargo.lock"));
+    // Skip `Cargo.lock`, in which Cargo records the source of each package. Recordings list their accounts' Unix home directories.
+    let is_exempt = |path: &str| path.ends_with("Cargo.lock") || path.starts_with("chaos-tests/released/");
+    let checked_files = texts().filter(|(path, _)| !is_exempt(path));
     assert_no_findings(
         "places that only one machine has",
         lines_with(checked_files, &host_names),

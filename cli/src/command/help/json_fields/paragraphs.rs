@@ -94,7 +94,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (
         &["status"],
-        "`problems`, the worst first: `kind` (see monitoring.md), `subject`, `description`, `advice`; `nodes`, \
+        "`problems`, the worst first: `kind` (see runbooks.md), `subject`, `description`, `advice`; `nodes`, \
          `groups`, `survives_now` (a sentence) and `survival`, as described below; `weakened`: each `node` with \
          several replicas of `groups` of which another node has none, and that `reason` in words; `resizing`, until \
          it is done: the `goal`, and what is `pending` in words; `held`: whose allowance mail is `charged_to`, and \
