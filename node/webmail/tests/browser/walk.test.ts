@@ -1,4 +1,4 @@
-// The short walk of `make test`: a newcomer's first minutes, on three nodes of which one dies.
+// The short walk of `make test-system`: a newcomer's first minutes, on three nodes of which one dies.
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { message } from '../support/mail';
