@@ -21,7 +21,7 @@ pub(super) async fn ensure_shelf_levels_supported(setup: &Setup) -> anyhow::Resu
         let read_task = spawn_blocking(move || read_level(&label, &dir));
         // Other shelf errors are left to the shelf's supervisor.
         let level_mark = timeout(SHELF_METADATA_TIMEOUT, read_task).await.ok()?.ok()?.ok()?;
-        (level_mark.level > setup.supported_level).then_some((name, level_mark))
+        (!level_mark.is_supported(setup.supported_level)).then_some((name, level_mark))
     });
     if let Some((name, level_mark)) = join_all(level_checks).await.into_iter().flatten().next() {
         let subject = format!("{name} of node {}", setup.node.name);

@@ -5,7 +5,9 @@
 //! records in its own state which level is active. `docs/developer/levels.md` describes the lifecycle of a level.
 //!
 //! Invariants
-//! - A level never changes once it is committed. The next change takes the next number.
+//! - A level never changes once it is released. The next change takes the next number.
+//! - A level whose release is a pre-release is a *draft*, and may still change. The name of the pre-release identifies the draft,
+//!   and a build reads only its own.
 //! - Level 0 is what release 66f3db8 does.
 
 use std::fmt;
@@ -157,6 +159,10 @@ const LEVELS: &[LevelInfo] = &[
     LevelInfo {
         release: "0.30.0",
         summary: "several sites, holds, DMARC and TLS reports, and passkeys",
+    },
+    LevelInfo {
+        release: "1.0.0-alpha.1",
+        summary: "more protection for the last copy of data, and more ways to recover from it",
     },
 ];
 
@@ -359,6 +365,9 @@ impl Level {
     /// From this level on, an account can have passkeys.
     pub const PASSKEYS: Self = Self(29);
 
+    /// The level of every format that is new in release 1.0.0. It is a draft until that release.
+    pub const ONE_ZERO: Self = Self(30);
+
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
     pub const MAX_SUPPORTED: Self = Self(LEVELS.len() as u32 - 1);
@@ -367,6 +376,12 @@ impl Level {
     #[must_use]
     pub fn info(self) -> Option<&'static LevelInfo> {
         LEVELS.get(usize::try_from(self.0).ok()?)
+    }
+
+    /// Whether this build has only a draft of the level.
+    #[must_use]
+    pub fn is_draft(self) -> bool {
+        LevelMark::of(self).is_draft()
     }
 
     /// The next level.
@@ -411,12 +426,31 @@ impl LevelMark {
             release: level_info.map_or_else(String::new, |info| info.release.to_owned()),
         }
     }
+
+    /// Whether the mark names a draft of its level, which is so if its release is a pre-release.
+    #[must_use]
+    pub fn is_draft(&self) -> bool {
+        self.release.contains('-')
+    }
+
+    /// Whether this build can read data with this mark, if it supports the levels up to `max_level`. A draft is compatible neither
+    /// with another draft nor with the released level.
+    #[must_use]
+    pub fn is_supported(&self, max_level: Level) -> bool {
+        let involves_draft = self.is_draft() || self.level.is_draft();
+        self.level <= max_level && (!involves_draft || *self == Self::of(self.level))
+    }
 }
 
 impl fmt::Display for LevelMark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.release.as_str() {
             "" => write!(f, "level {}", self.level),
+            program if self.is_draft() => write!(
+                f,
+                "a draft of level {}, which needs exactly holdfast {program}",
+                self.level
+            ),
             program => write!(f, "level {}, which needs holdfast {program} or later", self.level),
         }
     }

@@ -120,7 +120,7 @@ impl Reader {
             }
         }
         let (route, base) = best?;
-        if base.head.level.level > Level::MAX_SUPPORTED {
+        if !base.head.level.is_supported(Level::MAX_SUPPORTED) {
             return Err(ArchiveError::NewerLevel(base.head.level));
         }
         let reader = BaseReader {

@@ -275,6 +275,8 @@ pub fn mark(level: u32) -> LevelMark {
     let program = format!("0.{level}.0");
     match Level(level) {
         Level::FIRST => LevelMark::default(),
+        // A build supports only its own draft.
+        level if level.is_draft() => LevelMark::of(level),
         level => LevelMark {
             level,
             release: program,

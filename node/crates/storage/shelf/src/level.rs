@@ -33,10 +33,10 @@ pub fn read_level(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfErro
     read(label, dir)
 }
 
-/// Returns the mark of the shelf in `dir`, or an error if its level is too high for this release.
+/// Returns the mark of the shelf in `dir`, or an error if this release does not support it.
 pub(crate) fn check(label: &ShelfLabel, dir: &Path, max_level: Level) -> Result<LevelMark, ShelfError> {
     let mark = read(label, dir)?;
-    if mark.level > max_level {
+    if !mark.is_supported(max_level) {
         let detail = format_args!("the shelf is at {mark}");
         return Err(ShelfError::new(label, ErrorClass::Newer, "check level", detail));
     }

@@ -144,7 +144,7 @@ impl Replay {
         }
         if let Some(mark) = highest_level_in(&decoded)
             .map_err(inconsistent)?
-            .filter(|mark| mark.level > Level::MAX_SUPPORTED)
+            .filter(|mark| !mark.is_supported(Level::MAX_SUPPORTED))
         {
             return Err(ReplayError::Newer(mark));
         }

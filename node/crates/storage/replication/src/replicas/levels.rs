@@ -75,7 +75,7 @@ impl KnownLevels {
         let (task_store, max_level) = (store.clone(), self.max_level);
         let read = move || {
             let mark = level_of(&task_store.state_view()?).map_err(|error| error.into_shelf_error(&task_store))?;
-            if mark.level <= max_level {
+            if mark.is_supported(max_level) {
                 task_store.shelf().raise_level(&mark)?;
             }
             Ok(mark)
@@ -89,9 +89,9 @@ impl KnownLevels {
         Err(ShelfError::new(label, ErrorClass::Newer, "start replica", detail))
     }
 
-    /// Returns whether a level needs a later release, and records the level if so.
+    /// Returns whether a level needs another release, and records the level if so.
     pub(crate) fn record_if_unsupported(&self, mark: &LevelMark) -> bool {
-        if mark.level <= self.max_level {
+        if mark.is_supported(self.max_level) {
             return false;
         }
         self.unsupported.modify(|highest| {
