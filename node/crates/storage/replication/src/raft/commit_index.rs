@@ -20,6 +20,8 @@
 //!   commit is never undone.
 //! - An entry that a local caller waits for is applied immediately.
 //! - openraft receives a commit index only under the vote of the leader that announced it, or of a later leader.
+//! - A commit index whose entry is from a later leader than the request's vote is ignored. Releases up to 0.30.0 can send such a
+//!   request just after they lose the leadership, and the follower may still have entries that the later leader overwrote.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -105,6 +107,8 @@ impl CommitTracker {
     /// pause starts.
     pub(crate) fn on_request<C: GroupTypes>(&mut self, request: &mut AppendEntriesRequest<C>) -> bool {
         // A later leader's commit index must not appear in this leader's request: openraft would commit the wrong entries.
+        let sender = request.vote.leader_id;
+        request.leader_commit = request.leader_commit.filter(|committed| committed.leader_id <= sender);
         if self.is_outdated(request.vote) {
             return false;
         }
@@ -276,6 +280,21 @@ mod tests {
         );
         assert_eq!(tracker.record_waiter(8), Some((VOTE, log_id(8))));
         assert_eq!(tracker.record_waiter(8), None, "that was told");
+    }
+
+    #[test]
+    fn commit_index_of_a_later_leader_than_the_sender_is_ignored() {
+        let node_id = ReplicaId(2);
+        for leader_id in [LeaderId { term: 2, ..LEADER }, LeaderId { node_id, ..LEADER }] {
+            let mut tracker = CommitTracker::default();
+            forwarded(&mut tracker, 5);
+            tracker.after_pause();
+            let mut request = request((1, 10));
+            request.leader_commit = Some(LogId { leader_id, index: 10 });
+            tracker.on_request(&mut request);
+            assert_eq!(request.leader_commit, Some(log_id(5)));
+            assert_eq!(tracker.record_waiter(10), None, "it is not passed on later either");
+        }
     }
 
     #[test]
