@@ -235,6 +235,8 @@ async fn i20_scram_is_offered_once_logins_give_every_active_account_keys() {
 #[tokio::test]
 async fn unknown_name_gets_the_same_salt_at_every_node() {
     let node = node_with_scram(1).await;
+    // Test accounts begin with cheaper keys than real ones.
+    set_password(&node.services, "user1", PASSWORD, true).await;
     let other = OtherNode::sharing_groups_with(&node);
     other
         .services

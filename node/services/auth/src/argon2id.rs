@@ -17,7 +17,12 @@ const HASH_BYTES: usize = 32;
 
 /// Hashes with a fresh salt. Returns `None` if the system's random source fails.
 pub(super) fn hash_password(password: &[u8]) -> Option<String> {
-    let params = Params::new(ARGON2_MEMORY_KIB, ARGON2_PASSES, ARGON2_LANES, Some(HASH_BYTES)).ok()?;
+    hash_with_memory(password, ARGON2_MEMORY_KIB)
+}
+
+/// Like [`hash_password`], with another memory cost.
+pub(super) fn hash_with_memory(password: &[u8], memory_kib: u32) -> Option<String> {
+    let params = Params::new(memory_kib, ARGON2_PASSES, ARGON2_LANES, Some(HASH_BYTES)).ok()?;
     let mut salt = [0; SALT_BYTES];
     aws_lc_rs::rand::fill(&mut salt).ok()?;
     let hasher = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);

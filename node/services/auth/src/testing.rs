@@ -1,6 +1,7 @@
 //! Test support for authentication: an in-memory directory with one account.
 
 use std::net::{IpAddr, Ipv4Addr};
+use std::num::NonZeroU32;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster_directory::testing::{SystemGroup, address, empty_group_at};
@@ -15,6 +16,8 @@ use serde_json::{Value, json};
 
 use super::authenticator::{Authenticator, LoggedIn};
 use super::error::LoginError;
+use super::limits::SCRAM_ITERATIONS_MIN;
+use super::{argon2id, scram};
 
 /// The client address from which [`Cluster::log_in`] logs in.
 pub const HOME_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
@@ -23,6 +26,18 @@ pub const OTHER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
 
 pub(super) fn secret(text: &str) -> Secret {
     Secret::new(text.to_owned())
+}
+
+/// Valid credentials of an ASCII password at the lowest costs. Real costs would take most of the time of a test that logs in.
+pub fn cheap_credentials(password: &str) -> Vec<Credential> {
+    let mut credentials = vec![Credential {
+        scheme: argon2id::SCHEME.to_owned(),
+        value: argon2id::hash_with_memory(password.as_bytes(), argon2::Params::MIN_M_COST).expect("random bytes"),
+    }];
+    let mut salt = scram::Salt::for_account(&credentials);
+    salt.iterations = const { NonZeroU32::new(SCRAM_ITERATIONS_MIN).unwrap() };
+    credentials.extend(scram::make_credentials(password, &salt));
+    credentials
 }
 
 /// A wrong password that nobody has tried yet.

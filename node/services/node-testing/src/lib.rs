@@ -14,12 +14,14 @@ use std::time::Duration;
 use auth::{Access, Authenticator};
 use cluster_config::sending::Signatures;
 use cluster_config::{DkimConfig, InboundConfig, Networks, OutboundConfig, Smarthost, SmarthostTls};
-use cluster_directory::{AddDomain, BootstrapCluster, Directory, DirectoryMachine, NewNode, NewReplica, NewShelf};
+use cluster_directory::{
+    AddAccount, AddDomain, BootstrapCluster, Directory, DirectoryMachine, NewNode, NewReplica, NewShelf,
+};
 use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
 use dkim::Dkim;
 use futures::future::LocalBoxFuture;
-use mail_model::{Address, ClusterId, Domain, GroupId, Host, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
+use mail_model::{Address, ClusterId, Domain, GroupId, Host, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use mail_session::SessionContext;
 use mailstore::{MailMachine, Mailstore};
 use net::budget::Budgets;
@@ -437,8 +439,13 @@ fn node_at_level(
         let auth = Authenticator::new(directory.clone()).expect("random bytes");
         for number in 1..=accounts {
             let address = Address::of(&format!("user{number}"), domain.clone()).expect("an address");
-            let password = Secret::new(PASSWORD.to_owned());
-            accounts::create(&directory, &store, &auth, address, &password, None)
+            let command = AddAccount {
+                address,
+                credentials: auth::testing::cheap_credentials(PASSWORD),
+                quota_bytes: None,
+            };
+            let added = directory.add_account(command).await.expect("the account is added");
+            accounts::activate(&directory, &store, added.account, added.group, None)
                 .await
                 .expect("the account is created");
         }
