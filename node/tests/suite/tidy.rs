@@ -224,7 +224,6 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
 /// Dependencies that only certain crates may use, each with the list of those crates.
 const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("openraft", &["replication"]),
-    ("openraft-rt-sim", &["replication", "chaos-tests"]),
     ("quinn", &["replication"]),
     ("rocksdb", &["shelf"]),
     ("object_store", &["backup-archive"]),

@@ -57,7 +57,10 @@ impl<C: GroupTypes> Node<C> {
                 pre_vote,
             } => {
                 let mut request = VoteRequest::new(vote.into(), last.map(Into::into));
-                request.leadership_transfer = transfer;
+                if transfer {
+                    // The frame does not say which leader handed over, so it ends the lease of the receiver's leader.
+                    request.leadership_transfer_from = replicas.get(to).map(|replica| replica.current_vote());
+                }
                 Box::pin(replicas.vote(to, request, pre_vote)).await
             }
             RequestRow::Append { .. } => replicas.append(row, body).await,
@@ -127,6 +130,10 @@ impl<C: GroupTypes> Node<C> {
                 requests.answer_query(from, group, Token(at_least), body, timeout).await
             }
             RequestRow::Blob { blob } => Box::pin(requests.answer_blob(blob.group, blob.index)).await,
+            RequestRow::KeptBlob { blob, checksum } => Box::pin(replicas.answer_kept_blob(blob, checksum)).await,
+            RequestRow::VerifyBlobs { replica, from, upto } => {
+                Box::pin(requests.answer_verify(replica, from, upto)).await
+            }
             RequestRow::Follow {
                 group,
                 topic,

@@ -85,8 +85,8 @@ const _: () = assert!(
     4 * HEARTBEAT_BATCH_TIMEOUT_MS < HEARTBEAT_MS
         && HEARTBEAT_MS + 2 * HEARTBEAT_BATCH_TIMEOUT_MS < LEADER_SILENCE_TIMEOUT_MS
 );
-// A missing leader is noticed at the node's next heartbeat tick. openraft checks its timers within a quarter of that interval.
-const _: () = assert!(LEADER_SILENCE_TIMEOUT_MS + HEARTBEAT_MS + HEARTBEAT_MS / 4 < ELECTION_TIMEOUT_MS_MIN);
+// A missing leader is noticed at the node's next heartbeat tick.
+const _: () = assert!(LEADER_SILENCE_TIMEOUT_MS + HEARTBEAT_MS < ELECTION_TIMEOUT_MS_MIN);
 
 /// Heartbeats without a change after which a group becomes quiescent.
 pub const QUIESCE_DELAY_HEARTBEATS: u32 = 4;
@@ -295,6 +295,13 @@ const _: () = assert!(SITE_QUERY_TIMEOUT_MS + SITE_QUERY_INTERVAL_MS < SITE_LIST
 // A clearance that is still on its way must be remembered.
 const _: () = assert!(SITE_QUERY_TIMEOUT_MS < SITE_CLEARANCE_MEMORY_MS);
 
+/// How long a group may take to confirm its quorum before a copy is given up, in milliseconds. An election takes less.
+pub const SURVEY_QUORUM_TIMEOUT_MS: u64 = 5_000;
+/// How often a replica is asked whether it is complete, before a copy is given up.
+pub const SURVEY_ATTEMPTS_MAX: u32 = 5;
+/// The pause before a replica that is silent or behind is asked again, in milliseconds.
+pub const SURVEY_RETRY_DELAY_MS: u64 = 100;
+
 /// Number of quorum checks before an administrator may recover a group from a minority.
 pub const MAJORITY_CHECKS: u32 = 5;
 /// Interval between the quorum checks before a recovery, in milliseconds.
@@ -338,9 +345,14 @@ pub const LOG_STANDBY_RETENTION_FACTOR: u64 = 8;
 pub const NEARBY_COPY_STEP_MS: u64 = 2_000;
 /// Timeout for one request for such blobs, in milliseconds. The sender of the snapshot then sends them.
 pub const NEARBY_COPY_TIMEOUT_MS: u64 = 15_000;
+/// Time after which a replica that verifies its pieces reports how far it has come, in milliseconds.
+pub const VERIFY_STEP_MS: u64 = 2_000;
+/// Timeout for one such step, in milliseconds. The replica may also have to catch up, and to fetch a piece.
+pub const VERIFY_TIMEOUT_MS: u64 = 45_000;
 
 const _: () = assert!(SITE_TRANSFER_TIMEOUT_MS < ELECTION_TIMEOUT_MS_MIN && SITE_ROUND_TRIP_MS_MAX < HEARTBEAT_MS);
 const _: () = assert!(WATCH_INTERVAL_MS + SITE_ROUND_TRIP_MS_MAX < LIVENESS_TIMEOUT_MS);
+const _: () = assert!(VERIFY_STEP_MS + 3 * ATTEMPT_TIMEOUT_MS < VERIFY_TIMEOUT_MS);
 const _: () = assert!(NEARBY_COPY_STEP_MS + NEARBY_COPY_TIMEOUT_MS < SNAPSHOT_STEP_TIMEOUT_MS);
 
 mail_model::limits_table!("replication":
@@ -375,13 +387,14 @@ mail_model::limits_table!("replication":
     STARTUP_QUERY_TIMEOUT_MS as "ASK_SEEN_MS", READ_RETIRED_TIMEOUT_MS as "READ_GIVEN_UP_MS",
     READ_SHELVES_TIMEOUT_MS as "READ_SHELVES_MS", LEARNER_LAG_MAX as "BEHIND_MAX", DIGEST_TIMEOUT_MS as "DIGEST_MS",
     DIGEST_PAGE_BYTES, CACHED_DIGESTS_MAX as "DIGESTS_KEPT", MEMBER_CHANGE_TIMEOUT_MS as "MEMBERS_MS",
+    SURVEY_QUORUM_TIMEOUT_MS, SURVEY_ATTEMPTS_MAX, SURVEY_RETRY_DELAY_MS,
     MAJORITY_CHECKS as "MAJORITY_LOOKS", MAJORITY_CHECK_INTERVAL_MS as "MAJORITY_LOOK_MS",
     RECOVERY_TERM_GAP as "TERMS_SKIPPED", LEADER_BALANCE_DELAY_MS as "CALM_MS",
     LEADER_BALANCE_INTERVAL_MS as "SPREAD_EVERY_MS", TRANSFER_PROBE_TIMEOUT_MS as "PROOF_MS",
     HAND_OVER_TIMEOUT_MS as "HAND_OVER_MS",
     SITE_SHARED_FRAME_RTT_MS_MAX, SITE_ROUND_TRIP_MS_MAX, SITE_APPEND_BYTES_PER_SECOND_MIN, SITE_TRANSFER_TIMEOUT_MS,
     SITE_AWAKE_GROUPS_MAX, LOG_ENDS_INTERVAL_MS, LOG_ENDS_TIMEOUT_MS, PENDING_LOG_ENDS_MAX,
-    LOG_STANDBY_RETENTION_FACTOR, NEARBY_COPY_STEP_MS, NEARBY_COPY_TIMEOUT_MS,
+    LOG_STANDBY_RETENTION_FACTOR, NEARBY_COPY_STEP_MS, NEARBY_COPY_TIMEOUT_MS, VERIFY_STEP_MS, VERIFY_TIMEOUT_MS,
     SITE_QUERY_INTERVAL_MS, SITE_QUERY_TIMEOUT_MS, SITE_QUERY_NODES, SITE_CLEARANCE_MEMORY_MS, SITE_WAIT_LOG_ROUNDS,
     SITE_LISTEN_MS,
 );

@@ -226,6 +226,9 @@ impl TryFrom<MembershipRow> for Membership {
             // openraft's own default, before a group is initialised.
             return Ok(Self::default());
         }
+        if configs.iter().any(BTreeSet::is_empty) {
+            return Err(RecordError::malformed("membership", "a configuration has no voters"));
+        }
         Self::new(configs, replicas).map_err(|error| RecordError::malformed("membership", error))
     }
 }

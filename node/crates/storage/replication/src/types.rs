@@ -11,7 +11,7 @@ use bytes::Bytes;
 use mail_model::{LogIndex, NodeId, ReplicaId, Votes};
 use minicbor::{Decode, Encode};
 use openraft::impls::leader_id_adv::LeaderId as AdvLeaderId;
-use openraft::{AsyncRuntime, EntryPayload, RaftTypeConfig};
+use openraft::{AsyncRuntime, ChangeMembers, EntryPayload, RaftTypeConfig};
 pub(crate) use placement::ReplicaPlace;
 
 /// Identifies one run of a front node's process. A group rejects requests from older runs (DESIGN D5).
@@ -145,7 +145,7 @@ pub(crate) type LogId = openraft::LogId<LeaderId>;
 /// Voters and learners, possibly in a joint configuration.
 pub(crate) type Membership = openraft::Membership<ReplicaId, ReplicaPlace>;
 /// Voters and learners with the entry that set them.
-pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, ReplicaId, ReplicaPlace>;
+pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, Membership>;
 
 /// The configurations, old and new, in which a replica votes.
 pub(crate) fn votes_of(membership: &Membership, replica: &ReplicaId) -> Votes {
@@ -158,7 +158,7 @@ pub(crate) fn votes_of(membership: &Membership, replica: &ReplicaId) -> Votes {
 }
 
 /// What an entry carries.
-pub(crate) type Payload = EntryPayload<LogCommand, ReplicaId, ReplicaPlace>;
+pub(crate) type Payload = EntryPayload<LogCommand, Membership>;
 /// An entry.
 pub(crate) type Entry = openraft::Entry<LeaderId, Payload>;
 
@@ -172,6 +172,8 @@ pub trait GroupTypes:
         Term = u64,
         LeaderId = LeaderId,
         Vote = Vote,
+        Membership = Membership,
+        MembershipEdit = ChangeMembers<ReplicaId, ReplicaPlace>,
         Payload = Payload,
         Entry = Entry,
     >
@@ -187,6 +189,8 @@ impl<C> GroupTypes for C where
             Term = u64,
             LeaderId = LeaderId,
             Vote = Vote,
+            Membership = Membership,
+            MembershipEdit = ChangeMembers<ReplicaId, ReplicaPlace>,
             Payload = Payload,
             Entry = Entry,
         >

@@ -22,6 +22,7 @@
 //! - openraft receives a commit index only under the vote of the leader that announced it, or of a later leader.
 //! - A commit index whose entry is from a later leader than the request's vote is ignored. Releases up to 0.30.0 can send such a
 //!   request just after they lose the leadership, and the follower may still have entries that the later leader overwrote.
+//!   The system group has no [`CommitTracker`], and relies on the same check in openraft.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};

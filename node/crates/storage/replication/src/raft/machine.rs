@@ -32,14 +32,14 @@ use crate::api::{AppliedAt, StateMachine, Token};
 use crate::limits::{APPLY_BYTES_MAX, APPLY_ENTRIES_MAX, COPY_BYTES_MAX, COPY_ROWS_MAX};
 use crate::record::Record;
 use crate::types::{
-    CommandKind, Entry, GroupTypes, LeaderId, LogCommand, LogId, ReplicaPlace, RequestOutcome, StoredMembership,
+    CommandKind, Entry, GroupTypes, LeaderId, LogCommand, LogId, Membership, RequestOutcome, StoredMembership,
 };
 use crate::watched::Watched;
 
 /// openraft's snapshot metadata.
-pub(crate) type GroupSnapshotMeta = SnapshotMeta<LeaderId, mail_model::ReplicaId, ReplicaPlace>;
+pub(crate) type GroupSnapshotMeta = SnapshotMeta<LeaderId, Membership>;
 /// A snapshot with its metadata.
-pub(crate) type RaftSnapshot = Snapshot<LeaderId, mail_model::ReplicaId, ReplicaPlace, GroupSnapshot>;
+pub(crate) type RaftSnapshot = Snapshot<LeaderId, Membership, GroupSnapshot>;
 
 /// A snapshot of a group: a view on the sender, staged rows on the receiver.
 pub(crate) enum GroupSnapshot {

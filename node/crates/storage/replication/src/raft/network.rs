@@ -14,8 +14,7 @@ use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, VoteRequest, VoteResponse,
 };
 use openraft::type_config::TypeConfigExt;
 
@@ -200,13 +199,8 @@ impl<C: GroupTypes> Peer<C> {
 
 /// Records a peer's acknowledgements, which are durable on its disk (DESIGN D10).
 impl<C: GroupTypes> Peer<C> {
-    fn record_acknowledged(&self, rpc: &AppendEntriesRequest<C>, reply: &AppendEntriesResponse<C>) {
-        let upto = match reply {
-            AppendEntriesResponse::Success => rpc.entries.last().map(|entry| entry.log_id).or(rpc.prev_log_id),
-            AppendEntriesResponse::PartialSuccess(upto) => *upto,
-            AppendEntriesResponse::Conflict | AppendEntriesResponse::HigherVote(_) => return,
-        };
-        self.seen_table.record(self.target, rpc.vote.leader_id, upto);
+    fn record_acknowledged(&self, vote: &Vote, upto: Option<LogId>) {
+        self.seen_table.record(self.target, vote.leader_id, upto);
         self.acked_index
             .fetch_max(upto.map_or(0, |upto| upto.index), Ordering::Relaxed);
     }
@@ -228,7 +222,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         &mut self,
         rpc: AppendEntriesRequest<C>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<C>, RPCError<C>> {
+    ) -> Result<AppendResult<C>, RPCError<C>> {
         // A request without entries is a heartbeat, which must not wait behind bodies.
         let class = if rpc.entries.is_empty() {
             Class::Vote
@@ -244,8 +238,10 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         };
         match Self::decode_reply(call.await)? {
             (ReplyRow::Append { outcome }, _) => {
-                let reply = outcome.into();
-                self.record_acknowledged(&rpc, &reply);
+                let reply = rpc::append_result(&rpc, outcome).ok_or_else(unexpected_reply::<C>)?;
+                if let Ok(upto) = reply {
+                    self.record_acknowledged(&rpc.vote, upto);
+                }
                 Ok(reply)
             }
             _ => Err(unexpected_reply()),
@@ -256,7 +252,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         &'s mut self,
         input: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<C>, RPCError<C>>>, RPCError<C>>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<C>, RPCError<C>>>, RPCError<C>>>
     where
         S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
     {

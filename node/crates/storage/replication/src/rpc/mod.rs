@@ -14,7 +14,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, Level, ReplicaId};
 use minicbor::Encode;
 use openraft::EntryPayload;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, VoteRequest, VoteResponse};
 
 use crate::limits::SHARED_REQUEST_BYTES_MAX;
 use crate::record::{Record, RecordError, VoteRow, decode_record, encode_record, encode_record_parts};
@@ -64,7 +64,7 @@ pub(crate) fn vote_request<C: GroupTypes>(to: ReplicaId, rpc: &VoteRequest<C>, p
         to,
         vote: VoteRow::from(&rpc.vote),
         last: rpc.last_log_id.as_ref().map(Into::into),
-        transfer: rpc.leadership_transfer,
+        transfer: rpc.leadership_transfer_from.is_some(),
         pre_vote,
     };
     write_request(&row, &[])
@@ -144,14 +144,13 @@ pub(crate) fn take(body: &mut Bytes, len: u32) -> Result<Bytes, RecordError> {
     Ok(body.split_to(len))
 }
 
-pub(crate) fn append_reply<C: GroupTypes>(reply: &AppendEntriesResponse<C>) -> Bytes {
+/// The frame has no field for the hint of a conflict, so the leader finds the last common entry by bisection.
+pub(crate) fn append_reply<C: GroupTypes>(reply: &AppendResult<C>) -> Bytes {
     let outcome = match reply {
-        AppendEntriesResponse::Success => AppendRow::Success,
-        AppendEntriesResponse::PartialSuccess(upto) => AppendRow::Partial {
-            last_matching: upto.as_ref().map(Into::into),
-        },
-        AppendEntriesResponse::Conflict => AppendRow::Conflict,
-        AppendEntriesResponse::HigherVote(vote) => AppendRow::HigherVote { vote: vote.into() },
+        // openraft accepts all entries of a request or none.
+        Ok(_) => AppendRow::Success,
+        Err(AppendError::Conflict { .. }) => AppendRow::Conflict,
+        Err(AppendError::HigherVote(vote)) => AppendRow::HigherVote { vote: vote.into() },
     };
     write_reply(&ReplyRow::Append { outcome }, &[])
 }
@@ -175,15 +174,20 @@ pub(crate) fn shared_parts(lengths: &[u32], mut body: Bytes) -> Result<Vec<Bytes
     lengths.iter().map(|len| take(&mut body, *len)).collect()
 }
 
-impl<C: GroupTypes> From<AppendRow> for AppendEntriesResponse<C> {
-    fn from(row: AppendRow) -> Self {
-        match row {
-            AppendRow::Success => Self::Success,
-            AppendRow::Partial { last_matching: upto } => Self::PartialSuccess(upto.map(Into::into)),
-            AppendRow::Conflict => Self::Conflict,
-            AppendRow::HigherVote { vote } => Self::HigherVote(vote.into()),
-        }
-    }
+/// The result of `request`, or `None` if `outcome` cannot be an answer to it.
+pub(crate) fn append_result<C: GroupTypes>(
+    request: &AppendEntriesRequest<C>,
+    outcome: AppendRow,
+) -> Option<AppendResult<C>> {
+    Some(match outcome {
+        AppendRow::Success => Ok(request.last_log_id()),
+        AppendRow::Partial { last_matching } => Ok(last_matching.map(Into::into)),
+        AppendRow::Conflict => Err(AppendError::Conflict {
+            log_id: request.prev_log_id?,
+            hint: None,
+        }),
+        AppendRow::HigherVote { vote } => Err(AppendError::HigherVote(vote.into())),
+    })
 }
 
 /// `level` is the minimum group level for the command.

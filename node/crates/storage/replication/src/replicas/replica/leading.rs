@@ -1,6 +1,7 @@
 //! Leadership of a replica: heartbeats, leadership transfer, and permission to campaign.
 
 use std::cmp::Reverse;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use mail_model::ReplicaId;
@@ -41,13 +42,11 @@ impl<C: GroupTypes> Replica<C> {
         Some((voted_for, place, metrics.vote.committed))
     }
 
-    /// Updates the replica's timers. Call it every [`HEARTBEAT_MS`]. openraft checks the election timeout, ten times a second,
-    /// only while the replica has not heard from a leader. Returns the action that is due if the replica leads and has followers.
-    /// The members `absent` do not keep the group awake.
+    /// Updates the replica's timers. Call it every [`HEARTBEAT_MS`]. Returns the action that is due if the replica leads and has
+    /// followers. The members `absent` do not keep the group awake.
     pub(crate) fn tick(&self, absent: &[ReplicaId]) -> Option<LeaderTick> {
+        self.update_election_timer();
         let followers = self.follower_count();
-        let is_leader_silent = followers.is_none() && !self.has_recent_leader_contact() && !self.awaits_roll_call();
-        self.raft.runtime_config().tick(is_leader_silent);
         (followers? > 0).then(|| {
             self.quiescent_at(absent)
                 .map_or(LeaderTick::Heartbeat, LeaderTick::RollCall)
@@ -69,7 +68,20 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Enables or disables campaigning on election timeout.
     pub(crate) fn set_campaigns(&self, is_enabled: bool) {
-        self.raft.runtime_config().elect(is_enabled);
+        self.may_campaign.store(is_enabled, Ordering::Relaxed);
+        self.update_election_timer();
+    }
+
+    /// Stops openraft's election timer while this replica hears from a leader, because openraft knows nothing of roll calls. On a
+    /// leader the timer runs only during a transfer: the leader campaigns again if its successor does not take over.
+    fn update_election_timer(&self) {
+        let has_leader = self.has_recent_leader_contact() || self.awaits_roll_call();
+        let is_enabled = !has_leader && self.may_campaign.load(Ordering::Relaxed);
+        let config = self.raft.runtime_config();
+        // Each call of `elect` wakes openraft's core.
+        if config.is_elect_enabled() != is_enabled {
+            config.elect(is_enabled);
+        }
     }
 
     /// Transfers leadership to the fit voter with the longest log, if this replica leads. Does not wait for the result.

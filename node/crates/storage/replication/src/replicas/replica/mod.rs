@@ -10,8 +10,8 @@
 //! | the entry at which the members are compared | the leader's comparison | the next comparison |
 //!
 //! Invariants
-//! - A restarted leader has to win an election (`enable_leader_restore` is off): entries may have been committed on two
-//!   followers before its own disk had them.
+//! - A restarted leader has to win an election: entries may have been committed on two followers before its own disk had them.
+//!   It starts with a pre-vote (`enable_leader_restore` is off), so that it does not depose its successor.
 //! - A proposal is reported as not accepted only if openraft refused it before appending it.
 //! - Stopping waits for a hung disk only until its shelf is marked as failed (DESIGN D11).
 
@@ -25,7 +25,7 @@ mod reads;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId, Votes};
@@ -70,6 +70,8 @@ fn config(group: GroupId) -> Config {
         snapshot_policy: SnapshotPolicy::Never,
         // Building a snapshot purges nothing. `retention` decides that.
         max_in_snapshot_log_to_keep: u64::MAX,
+        // One timer of the node triggers the heartbeats of all groups (`heartbeats.rs`).
+        enable_tick: false,
         enable_pre_vote: Some(true),
         enable_leader_restore: Some(false),
         allow_log_reversion: Some(false),
@@ -141,6 +143,8 @@ pub(crate) struct Replica<C: GroupTypes> {
     running_comparison: Mutex<Option<(LogIndex, MemberList)>>,
     /// When a leader's message was last accepted.
     last_leader_contact: Mutex<Option<InstantOf<C>>>,
+    /// Whether an election timeout may make this replica a candidate.
+    may_campaign: AtomicBool,
     commit_tracker: Mutex<CommitTracker>,
     quiescence: Mutex<Quiescence>,
     proofs: Mutex<Proofs>,
@@ -175,6 +179,7 @@ impl<C: GroupTypes> Replica<C> {
             last_free_check: Mutex::default(),
             running_comparison: Mutex::default(),
             last_leader_contact: Mutex::default(),
+            may_campaign: AtomicBool::new(true),
             commit_tracker: Mutex::default(),
             quiescence: Mutex::default(),
             proofs: Mutex::default(),
@@ -431,13 +436,9 @@ mod tests {
         fn exit(&self, _: &Id) {}
     }
 
-    /// openraft's core runs on the thread of the test, and only while the test waits.
-    #[tokio::test]
-    async fn caller_that_stops_waiting_causes_no_error_in_the_log() {
-        let errors = Arc::new(AtomicU64::new(0));
-        let _subscriber = tracing::subscriber::set_default(ErrorCounter(errors.clone()));
+    /// An empty replica with the id 1 that reaches no other replica.
+    pub(super) async fn isolated_replica(group: GroupId) -> Arc<Replica<TokioTypes>> {
         let shelf = Shelf::start(ShelfLabel::new("s", 1), Arc::new(MemDisk::new("s").open())).unwrap();
-        let (group, other) = (GroupId(1), ReplicaId(2));
         let spec = ReplicaSpec {
             store: shelf.create_replica(ReplicaId(1), group).unwrap(),
             place: ReplicaPlace::default(),
@@ -451,7 +452,15 @@ mod tests {
             transport: Arc::new(Outgoing::<TokioTypes>(Weak::new())),
             seen_table: Arc::default(),
         };
-        let replica = Replica::<TokioTypes>::start(spec, context).await.unwrap();
+        Arc::new(Replica::start(spec, context).await.unwrap())
+    }
+
+    /// openraft's core runs on the thread of the test, and only while the test waits.
+    #[tokio::test]
+    async fn caller_that_stops_waiting_causes_no_error_in_the_log() {
+        let errors = Arc::new(AtomicU64::new(0));
+        let _subscriber = tracing::subscriber::set_default(ErrorCounter(errors.clone()));
+        let (replica, other) = (isolated_replica(GroupId(1)).await, ReplicaId(2));
 
         let votes = vec![(other, Vote::new_committed(1, other))];
         assert!(replica.confirm(votes.clone()).now_or_never().is_none());

@@ -2,15 +2,20 @@
 //!
 //! Lets a simulator run [`crate::Replicator`] on it without depending on openraft.
 
+mod runtime;
+mod scheduler;
+mod time;
+mod watch;
+
 use std::future::Future;
 use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, ReplicaId};
-use openraft::async_runtime::AsyncRuntime;
 use openraft::type_config::TypeConfigExt;
-use openraft_rt_sim::SimRuntime;
 
+use self::runtime::SimRuntime;
+use self::time::SimInstant;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::types::{LogCommand, ReplicaPlace, RequestOutcome};
 
@@ -29,7 +34,7 @@ openraft::declare_raft_types!(
 /// # Panics
 /// On deadlock: all tasks are waiting and nothing can wake them.
 pub fn run<T>(seed: u64, future: impl Future<Output = T>) -> T {
-    SimRuntime::with_seed(seed).block_on(future)
+    scheduler::block_on(seed, future)
 }
 
 /// Spawns `future` as a detached task.
@@ -50,7 +55,7 @@ pub async fn timeout<T>(limit: Duration, future: impl Future<Output = T> + Send)
 /// Virtual time since the run began.
 #[must_use]
 pub fn elapsed() -> Duration {
-    SimTypes::now().elapsed_since_start()
+    SimTypes::now() - SimInstant::START
 }
 
 /// Requests whose answers safety depends on. A simulator drops them to disable the corresponding safety rule.
