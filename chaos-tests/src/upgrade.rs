@@ -233,10 +233,11 @@ impl Upgrade<'_> {
             .expect("a level above the first needs a release");
         let file = self.cluster.file();
         let output = self.cluster.run_failing_node(node, &file);
-        let expected = format!("holdfast {needed} or later");
         assert!(
-            output.contains(&expected),
-            "{expected:?} is missing from the output: {output}"
+            ["needs", "needs exactly"]
+                .iter()
+                .any(|verb| output.contains(&format!("{verb} holdfast {needed}"))),
+            "the required release {needed} is missing from the output: {output}"
         );
     }
 

@@ -6,6 +6,7 @@
 
 use admin_api::{NextLevelRow, NodeVersionRow, UpgradeReport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
+use mail_model::{Level, LevelMark};
 use serde::Serialize;
 
 use crate::limits::LISTED_GROUPS_MAX;
@@ -252,7 +253,18 @@ impl NextLevel {
             .brings
             .as_deref()
             .map_or_else(String::new, |brings| format!(". Level {} brings {brings}", self.level));
-        format!("There is no way back to {older_releases} then{brings}")
+        let warning = format!("There is no way back to {older_releases} then{brings}");
+        let mark = LevelMark {
+            level: Level(self.level),
+            release: self.program.clone().unwrap_or_default(),
+        };
+        if !mark.is_draft() {
+            return warning;
+        }
+        format!(
+            "{warning}. Level {} is a draft and may still change: only holdfast {} will read this cluster and its new backups",
+            mark.level, mark.release
+        )
     }
 }
 
@@ -277,6 +289,19 @@ mod tests {
     use inspect::survival::Survival;
 
     use super::*;
+
+    #[test]
+    fn warning_says_when_a_level_is_a_draft() {
+        for (release, is_draft) in [("1.0.0-alpha.1", true), ("1.0.0", false)] {
+            let next = NextLevel {
+                level: 30,
+                program: Some(release.to_owned()),
+                brings: None,
+                waits_for: Vec::new(),
+            };
+            assert_eq!(next.irreversibility_warning().contains("Level 30 is a draft"), is_draft);
+        }
+    }
 
     /// A node as `holdfast status` shows it: up with the given release, or down.
     fn node(name: &str, running: Option<(&str, u32)>) -> NodeStatus {

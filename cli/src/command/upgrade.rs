@@ -45,6 +45,8 @@ pub(super) enum Upgrade {
     /// This cannot be undone. holdfast upgrade status shows beforehand what the level adds, and which release the level needs.
     /// The cluster must be healthy, and the replicas of every group are compared first. If the command is interrupted, run it
     /// again to resume.
+    ///
+    /// The highest level of a pre-release is a draft. No other release, not even a later one, reads a cluster at that level.
     #[command(after_help = "Example:\n  holdfast upgrade finish\n\n\
         Exit status: 0 done, or nothing was to be done; 1 not done, and nothing changed; 2 wrong usage; 3 begun, and not \
         every group or not every level is there yet; 5 the outcome is unknown")]

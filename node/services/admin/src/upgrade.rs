@@ -45,9 +45,29 @@ pub(super) async fn raise(node: CallContext, call: RaiseLevel) -> Result<Done, A
             "{name} runs holdfast {version}, which does not know level {to}"
         )));
     }
+    ensure_same_draft(&node, to).await?;
     node.directory.raise_level(LevelMark::of(to)).await?;
     tracing::info!(level = %to, "the groups of the cluster may adopt a higher level");
     Ok(Done {})
+}
+
+/// Refuses a level of which some node has another draft. The directory compares only numbers, and that node would exit.
+async fn ensure_same_draft(node: &CallContext, level: Level) -> Result<(), ApiError> {
+    let topology = node.directory.topology(Read::Fresh).await?;
+    for info in topology.into_iter().flat_map(|topology| topology.nodes) {
+        let release = info.record.release.unwrap_or_default();
+        let mark = LevelMark { level, release };
+        if info.record.supported_level == Some(level)
+            && mark.release != env!("CARGO_PKG_VERSION")
+            && !mark.is_supported(level)
+        {
+            return Err(ApiError::refused(format_args!(
+                "{} runs holdfast {}, which has another draft of level {level} than {}: install the same release on all nodes",
+                info.record.name, mark.release, node.local.name
+            )));
+        }
+    }
+    Ok(())
 }
 
 pub(super) async fn restart(node: CallContext, _: RestartNode) -> Result<Done, ApiError> {

@@ -112,6 +112,21 @@ fn shelf_at_an_unknown_level_is_untouched_and_opens_in_a_newer_release() {
 }
 
 #[test]
+fn shelf_of_another_draft_is_untouched() {
+    let rig = Rig::new();
+    let (shelf, _) = rig.open_trusted();
+    let draft = LevelMark {
+        level: Level::ONE_ZERO,
+        release: "1.0.0-alpha.0".to_owned(),
+    };
+    shelf.raise_level(&draft).expect("noted");
+    assert!(shelf.close(TIMEOUT));
+    let error_text = assert_unmodified(&rig, &rig.config());
+    let reason = "a draft of level 30, which needs exactly holdfast 1.0.0-alpha.0";
+    assert!(error_text.ends_with(reason), "{error_text}");
+}
+
+#[test]
 fn shelf_of_a_newer_format_is_untouched() {
     let rig = Rig::new();
     fs::write(rig.path("shelf/holdfast-shelf"), identity(3)).expect("written");

@@ -21,3 +21,23 @@ fn level_mark_names_the_required_release() {
     assert_eq!(minicbor::decode::<LevelMark>(&bytes).unwrap(), mark);
     assert_eq!(LevelMark::of(Level::FIRST).to_string(), "level 0");
 }
+
+#[test]
+fn build_reads_only_its_own_draft() {
+    let level = Level::ONE_ZERO;
+    let mark = |release: &str| LevelMark {
+        level,
+        release: release.to_owned(),
+    };
+    assert!(LevelMark::of(level).is_supported(level));
+    assert!(!LevelMark::of(level).is_supported(Level::SITES));
+    assert!(!mark("1.0.0-alpha.0").is_supported(level));
+    assert_eq!(mark("1.0.0").is_supported(level), !level.is_draft());
+}
+
+#[test]
+fn only_the_last_level_can_be_a_draft_and_the_version_names_it() {
+    assert!((0..Level::MAX_SUPPORTED.0).all(|number| !Level(number).is_draft()));
+    let last = LevelMark::of(Level::MAX_SUPPORTED);
+    assert!(!last.is_draft() || last.release == env!("CARGO_PKG_VERSION"), "{last}");
+}

@@ -31,5 +31,6 @@ mod statistics;
 mod team_members;
 mod teams;
 mod trace;
+mod upgrade;
 mod view;
 mod weak_passwords;
