@@ -263,11 +263,12 @@ profile.measures = yes
 profile.run = benches/profile $(DEBUG)/bench $(ARGS)
 
 SCENARIOS += chaos
-chaos.help = inject faults into real clusters on /dev/fuse while mail arrives; HARM="kill power-cut" selects faults
+chaos.help = inject faults into real clusters on /dev/fuse while mail arrives; HARM="kill power-cut" selects faults, \
+	and ARGS=--careless adds a careless administrator
 chaos.defaults = SEED=1 RUNS=1 ROUNDS=20 NODES=3
 chaos.build = build-all
 chaos.root = yes
-chaos.run = $(CHAOS) campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) --nodes $(NODES) $(addprefix --harm ,$(HARM))
+chaos.run = $(CHAOS) campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) --nodes $(NODES) $(addprefix --harm ,$(HARM)) $(ARGS)
 
 SCENARIOS += openings
 openings.help = open a shelf on /dev/fuse under each single fault of a read, a write, a listing or a file
@@ -404,7 +405,8 @@ unix-logins.root = yes
 unix-logins.run = python3 -B $(SCRIPTS)/unix_logins.py $(DEBUG)
 
 SCENARIOS += simulate
-simulate.help = simulate clusters under faults; ARGS=--moves moves accounts, ARGS="--scale 3,30,300" counts messages
+simulate.help = simulate clusters under faults; ARGS=--moves moves accounts, ARGS="--scale 3,30,300" counts messages, \
+	and ARGS=--careless adds a careless administrator
 simulate.defaults = SEED=1 RUNS=20
 simulate.build = build-all
 simulate.run = $(CHAOS) simulate --seed $(SEED) --runs $(RUNS) $(ARGS)

@@ -6,11 +6,14 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use chaos_tests::campaign::{self, FaultKind};
+use chaos_tests::command_counts::CommandCounts;
 use chaos_tests::imap_model::{self, Groups, Protocols, Simulator};
 use chaos_tests::machines;
 use chaos_tests::openings::{self, Sample};
 use chaos_tests::outage;
+use chaos_tests::process::PrivateNetwork;
 use chaos_tests::sending;
+use chaos_tests::sim::sites::Guard;
 use chaos_tests::sim::{self, Shape};
 use chaos_tests::upgrade;
 use clap::{Parser, Subcommand, ValueEnum};
@@ -40,6 +43,12 @@ enum Command {
         /// Instead, run clusters at several sites, and lose, switch and promote sites
         #[arg(long, value_enum, value_name = "MODE", conflicts_with_all = ["moves", "scale"])]
         sites: Option<sim::sites::Mode>,
+        /// Instead, let a careless administrator give up copies during faults, at one site, at three, and with a standby
+        #[arg(long, conflicts_with_all = ["moves", "scale", "sites"])]
+        careless: bool,
+        /// Take the guard of copies out, to show that these runs then find a loss
+        #[arg(long, requires = "careless")]
+        without_guard: bool,
         /// Instead, count the messages of clusters with these numbers of nodes, such as 3,30,300, and time a failover
         #[arg(long, value_name = "NODES", value_delimiter = ',', conflicts_with = "moves",
               value_parser = clap::value_parser!(u16).range(3..=i64::from(sim::scale::NODES_MAX)))]
@@ -64,6 +73,9 @@ enum Command {
         #[arg(long, default_value_t = campaign::NODES,
               value_parser = clap::value_parser!(u16).range(i64::from(campaign::NODES)..=i64::from(DEMO_NODES_MAX)))]
         nodes: u16,
+        /// Instead, let a careless administrator give commands during one or two faults in each round
+        #[arg(long, conflicts_with = "harms")]
+        careless: bool,
     },
     /// Check every IMAP response against a model, with concurrent clients at different nodes and injected faults
     #[command(after_help = "Example: chaos imap-model --runs 10000")]
@@ -180,7 +192,24 @@ fn main() -> ExitCode {
             runs,
             sites: Some(mode),
             ..
-        } => simulate_sites(mode, seed, runs),
+        } => {
+            let options = format!("--sites {mode:?}").to_lowercase();
+            simulate_sites(seed, runs, &options, |seed| sim::sites::run(mode, seed))
+        }
+        Command::Simulate {
+            seed,
+            runs,
+            careless: true,
+            without_guard,
+            ..
+        } => {
+            let (guard, options) = if without_guard {
+                (Guard::Off, "--careless --without-guard")
+            } else {
+                (Guard::On, "--careless")
+            };
+            simulate_sites(seed, runs, options, |seed| sim::sites::run_careless(seed, guard))
+        }
         Command::Simulate { seed, runs, moves, .. } => {
             if moves {
                 simulate_moves(seed, runs)
@@ -192,8 +221,17 @@ fn main() -> ExitCode {
             seed,
             runs,
             rounds,
+            nodes,
+            careless: true,
+            ..
+        } => careless_campaign(nodes, seed, runs, rounds),
+        Command::Campaign {
+            seed,
+            runs,
+            rounds,
             harms,
             nodes,
+            careless: false,
         } => campaign(nodes, seed, runs, rounds, &harms),
         Command::ImapModel {
             seed,
@@ -347,6 +385,27 @@ fn campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32, faults: &[Fault
     }
 }
 
+fn careless_campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32) -> ExitCode {
+    let network = PrivateNetwork::enter();
+    let (mut total, mut total_commands, mut failed) = (campaign::Counts::default(), CommandCounts::default(), 0);
+    for seed in first_seed..first_seed.saturating_add(runs) {
+        match campaign::careless::run(&network, nodes, seed, rounds) {
+            Ok((counts, commands)) => {
+                println!("seed {seed}: all holds: {counts}");
+                total += counts;
+                total_commands += commands;
+            }
+            Err(violation) => {
+                failed += 1;
+                println!("{violation}");
+                println!("run it again: make chaos SEED={seed} ROUNDS={rounds} NODES={nodes} ARGS=--careless");
+            }
+        }
+    }
+    println!("{runs} runs, {failed} failed: {total}\n{total_commands}");
+    ExitCode::from(u8::from(failed > 0))
+}
+
 fn imap_model(first_seed: u64, runs: u64, has_jmap: bool, is_real: bool, raft_every: u64) -> ExitCode {
     let (protocols, target) = if has_jmap {
         (Protocols::ImapAndJmap, "jmap-model")
@@ -426,16 +485,20 @@ fn simulate_moves(first_seed: u64, runs: u64) -> ExitCode {
     ExitCode::from(u8::from(failed > 0))
 }
 
-fn simulate_sites(mode: sim::sites::Mode, first_seed: u64, runs: u64) -> ExitCode {
+fn simulate_sites(
+    first_seed: u64,
+    runs: u64,
+    options: &str,
+    run: impl Fn(u64) -> Result<sim::sites::Report, String>,
+) -> ExitCode {
     let (mut total, mut failed) = (sim::sites::Report::default(), 0);
-    let mode_name = format!("{mode:?}").to_lowercase();
     for seed in first_seed..first_seed.saturating_add(runs) {
-        match sim::sites::run(mode, seed) {
+        match run(seed) {
             Ok(report) => total += report,
             Err(violation) => {
                 failed += 1;
                 println!("seed {seed}: {violation}");
-                println!("run it again: make simulate SEED={seed} RUNS=1 ARGS=\"--sites {mode_name}\"");
+                println!("run it again: make simulate SEED={seed} RUNS=1 ARGS=\"{options}\"");
             }
         }
     }
@@ -444,6 +507,9 @@ fn simulate_sites(mode: sim::sites::Mode, first_seed: u64, runs: u64) -> ExitCod
         "messages: {} acknowledged, {} lost after a recovery point; events: {:?}",
         total.acknowledged, total.lost, total.events
     );
+    if total.commands.refused() > 0 {
+        println!("{}", total.commands);
+    }
     ExitCode::from(u8::from(failed > 0))
 }
 

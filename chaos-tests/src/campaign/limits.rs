@@ -22,6 +22,13 @@ pub(super) const HANG_MS_MAX: u64 = 12_000;
 /// Accounts that are spot-checked in a round.
 pub(super) const SPOT_CHECKS_PER_ROUND: u32 = 3;
 
+/// Mail groups under a careless administrator. Few groups keep a run short.
+pub(super) const CARELESS_GROUPS: u32 = 3;
+/// The random commands of a careless administrator in one round.
+pub(super) const CARELESS_COMMANDS_MAX: u32 = 8;
+/// No random command starts later than this after the faults. Without a quorum, each command waits for its timeout.
+pub(super) const CARELESS_COMMANDS_TIMEOUT: Duration = Duration::from_secs(15);
+
 /// Sending clients for each protocol.
 pub(super) const SENDERS: u64 = 2;
 /// Clients that work on messages over IMAP.

@@ -9,6 +9,7 @@
 //!
 //! Must not know: the internals of a node.
 
+pub mod careless;
 mod fault_kind;
 #[doc(hidden)]
 pub mod ledger;
@@ -300,7 +301,7 @@ fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
     world.ledger.record_all_delivered();
     let stride = (cluster.nodes().count() / usize::from(NODES)).max(1);
     thread::scope(|scope| {
-        let scans = cluster.nodes().map(|node| {
+        let scans = cluster.nodes().filter(|node| world.is_up(*node)).map(|node| {
             scope.spawn(move || {
                 let mut accounts = (1..=ACCOUNTS).skip(usize::from(node) % stride).step_by(stride);
                 accounts.try_for_each(|account| verify::scan(world, NodeSession::at(world, node), account))
@@ -313,7 +314,8 @@ fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
         })
     })?;
     let check = cluster.tool(&["check"]);
-    if check.status.success() {
+    let is_partial = String::from_utf8_lossy(&check.stderr).contains("Nothing is wrong with the rest");
+    if check.status.success() || is_partial && world.may_lack_replicas() {
         Ok(())
     } else {
         Err(Violation(format!(

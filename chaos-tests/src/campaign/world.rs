@@ -168,6 +168,8 @@ pub struct World {
     nodes: Vec<Node>,
     round: AtomicU32,
     is_load_reduced: AtomicBool,
+    has_outage: AtomicBool,
+    may_lack_replicas: AtomicBool,
     /// Maximum pause between two messages of a client while the load is not reduced.
     pace_ms_max: AtomicU64,
     last_number: AtomicU32,
@@ -206,6 +208,8 @@ impl World {
             nodes,
             round: AtomicU32::new(0),
             is_load_reduced: AtomicBool::new(false),
+            has_outage: AtomicBool::new(false),
+            may_lack_replicas: AtomicBool::new(false),
             pace_ms_max: AtomicU64::new(PACE_MS_MAX),
             last_number: AtomicU32::new(0),
             stopped_at: Mutex::default(),
@@ -281,6 +285,32 @@ impl World {
         self.node(node).is_up.store(true, Ordering::SeqCst);
     }
 
+    pub(super) fn is_up(&self, node: u16) -> bool {
+        self.node(node).is_up.load(Ordering::SeqCst)
+    }
+
+    /// From now on groups may lack a quorum for any time, which may end sessions at any node.
+    pub(super) fn begin_outage(&self) {
+        self.has_outage.store(true, Ordering::SeqCst);
+    }
+
+    /// Sessions that begin from now on must be served again.
+    pub(super) fn end_outage(&self) {
+        for node in &self.nodes {
+            node.fault_count.fetch_add(1, Ordering::SeqCst);
+        }
+        self.has_outage.store(false, Ordering::SeqCst);
+    }
+
+    /// Lets the final check pass although lost replicas have no successors yet.
+    pub(super) fn allow_missing_replicas(&self) {
+        self.may_lack_replicas.store(true, Ordering::SeqCst);
+    }
+
+    pub(super) fn may_lack_replicas(&self) -> bool {
+        self.may_lack_replicas.load(Ordering::SeqCst)
+    }
+
     /// A number for a new message.
     pub(super) fn next_number(&self) -> u32 {
         self.last_number.fetch_add(1, Ordering::SeqCst) + 1
@@ -324,7 +354,7 @@ impl World {
     pub(super) fn choose_session(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<NodeSession> {
         // Create each session before checking that its node is up, so that a node that fails in between counts as failed.
         let sessions = (1..).zip(&self.nodes).map(|(node, _)| NodeSession::at(self, node));
-        let is_up = |session: &NodeSession| self.node(session.node).is_up.load(Ordering::SeqCst);
+        let is_up = |session: &NodeSession| self.is_up(session.node);
         let live_sessions: Vec<NodeSession> = sessions.filter(is_up).collect();
         let preferred_session = live_sessions.iter().find(|session| Some(session.node) == preferred);
         preferred_session.or_else(|| live_sessions.choose(rng)).copied()
@@ -345,10 +375,14 @@ impl World {
         operation: &str,
         error: &ClientError,
     ) -> Result<(), Violation> {
+        let has_outage = self.has_outage.load(Ordering::SeqCst);
+        if has_outage {
+            client.reset_wait();
+        }
         let had_fault =
             self.node(node_session.node).fault_count.load(Ordering::SeqCst) != node_session.fault_count_at_start;
         let is_tolerated = match error {
-            ClientError::Gone(_) | ClientError::Bye(_) => had_fault,
+            ClientError::Gone(_) | ClientError::Bye(_) => had_fault || has_outage,
             // The lock of a session whose node died expires after a while.
             ClientError::Refused(text) if text.contains(MAILDROP_LOCKED) => true,
             ClientError::Refused(_) => {

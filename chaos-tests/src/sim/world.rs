@@ -76,8 +76,8 @@ pub struct Machine {
     pub id: NodeId,
     /// The machine's disks. The machine uses those that the directory lists.
     pub disks: Vec<(ShelfId, MemDisk)>,
-    /// Disks that were destroyed and not replaced.
-    destroyed: Mutex<BTreeSet<ShelfId>>,
+    /// Disks that are unplugged, or were destroyed and not replaced.
+    absent: Mutex<BTreeSet<ShelfId>>,
     is_destroyed: AtomicBool,
     skew_ms: Arc<AtomicI64>,
     /// The highest level that the installed release supports.
@@ -134,7 +134,7 @@ impl Machine {
 
     /// Wipes and removes a disk. The node continues with its other disks.
     pub(super) fn destroy_disk(&self, id: ShelfId) {
-        lock(&self.destroyed).insert(id);
+        lock(&self.absent).insert(id);
         let disks = self.disks.iter().filter(|(shelf, _)| *shelf == id);
         disks.for_each(|(_, disk)| disk.wipe());
         if let Some(running) = &mut *lock(&self.running)
@@ -146,9 +146,27 @@ impl Machine {
         }
     }
 
+    /// Removes a disk with its data intact, and waits until its replicas have stopped.
+    pub(super) async fn unplug_disk(&self, id: ShelfId) {
+        lock(&self.absent).insert(id);
+        let shelf = lock(&self.running)
+            .as_mut()
+            .and_then(|running| running.shelves.remove(&id));
+        if let Some((shelf, (_, replicator))) = shelf.zip(self.replicator()) {
+            shelf.fail(ErrorClass::Link, "its disk is unplugged");
+            self.disk(id).crash(Crash::LoseUnsynced);
+            replicator.stop_replicas_on(id).await;
+        }
+    }
+
+    fn disk(&self, id: ShelfId) -> &MemDisk {
+        let disk = self.disks.iter().find(|(shelf, _)| *shelf == id);
+        &disk.expect("a disk of this machine").1
+    }
+
     /// Replaces a destroyed disk with an empty one.
     pub(super) fn replace_disk(&self, id: ShelfId) {
-        lock(&self.destroyed).remove(&id);
+        lock(&self.absent).remove(&id);
     }
 
     /// Skews the machine's clock by `ms`.
@@ -237,7 +255,7 @@ impl World {
                         (id, MemDisk::new(&format!("n{}-{}", node + 1, shelf + 1)))
                     })
                     .collect(),
-                destroyed: Mutex::default(),
+                absent: Mutex::default(),
                 is_destroyed: AtomicBool::new(false),
                 skew_ms: Arc::default(),
                 max_supported_level: Mutex::new(Level::MAX_SUPPORTED),
@@ -469,37 +487,52 @@ impl World {
             .plug_in(machine.id, start, machine.max_supported_level(), replicator.clone());
         let (mut shelves, mut starting) = (BTreeMap::new(), Vec::new());
         for (shelf_id, disk) in machine.disks.iter().filter(|(id, _)| rows.has_shelf(*id)) {
-            if lock(&machine.destroyed).contains(shelf_id) {
+            if lock(&machine.absent).contains(shelf_id) {
                 replicator.mark_shelf_unavailable(*shelf_id);
                 continue;
             }
             let shelf = self.open(*shelf_id, disk, &replicator)?;
-            let replicas = shelf.replicas().map_err(Violation::from_shelf)?;
-            for replica in replicas.iter().filter(|replica| replica.state == ReplicaState::Active) {
-                let place = ReplicaPlace {
-                    node: machine.id,
-                    shelf: *shelf_id,
-                };
-                starting.push(ReplicaSpec {
-                    store: shelf.replica(replica.id).map_err(Violation::from_shelf)?,
-                    place,
-                    app: self.state_machine_of(machine, replica.group),
-                });
-            }
+            starting.extend(self.active_replicas(machine, *shelf_id, &shelf)?);
             shelves.insert(*shelf_id, shelf);
         }
-        for started in replicator.start_replicas(starting).await {
-            match started {
-                // The nemesis checks whether that is correct.
-                Ok(())
-                | Err(StartError::LostData { .. } | StartError::ShelfLostData { .. } | StartError::GivenUp { .. }) => {}
-                Err(error) => return Err(Violation::DoesNotStart(error.to_string())),
-            }
-        }
+        start_replicas(&replicator, starting).await?;
         replicator.watch_peers();
         replicator.start_log_retention(LOG_KEEP_BYTES);
         replicator.bootstrap().await.map_err(Violation::DoesNotStart)?;
         *lock(&machine.running) = Some(Running { replicator, shelves });
+        Ok(())
+    }
+
+    fn active_replicas(&self, machine: &Machine, id: ShelfId, shelf: &Shelf) -> Result<Vec<ReplicaSpec>, Violation> {
+        let place = ReplicaPlace {
+            node: machine.id,
+            shelf: id,
+        };
+        let replicas = shelf.replicas().map_err(Violation::from_shelf)?;
+        let mut specs = Vec::new();
+        for replica in replicas.iter().filter(|replica| replica.state == ReplicaState::Active) {
+            specs.push(ReplicaSpec {
+                store: shelf.replica(replica.id).map_err(Violation::from_shelf)?,
+                place,
+                app: self.state_machine_of(machine, replica.group),
+            });
+        }
+        Ok(specs)
+    }
+
+    /// Brings an absent disk back. A running node opens it without a restart.
+    pub(super) async fn plug_in_disk(self: &Arc<Self>, machine: &Machine, id: ShelfId) -> Result<(), Violation> {
+        lock(&machine.absent).remove(&id);
+        let Some((_, replicator)) = machine.replicator() else {
+            return Ok(());
+        };
+        let shelf = self.open(id, machine.disk(id), &replicator)?;
+        let specs = self.active_replicas(machine, id, &shelf)?;
+        start_replicas(&replicator, specs).await?;
+        replicator.mark_shelf_available(id);
+        if let Some(running) = &mut *lock(&machine.running) {
+            running.shelves.insert(id, shelf);
+        }
         Ok(())
     }
 
@@ -519,7 +552,7 @@ impl World {
         for (id, disk) in &machine.disks {
             if !rows.has_shelf(*id) {
                 replicator.mark_shelf_available(*id);
-            } else if !shelves.contains_key(id) && !lock(&machine.destroyed).contains(id) {
+            } else if !shelves.contains_key(id) && !lock(&machine.absent).contains(id) {
                 shelves.insert(*id, self.open(*id, disk, replicator).expect("an empty disk opens"));
                 replicator.mark_shelf_available(*id);
             }
@@ -573,6 +606,18 @@ impl World {
             drop(running.shelves);
         });
     }
+}
+
+async fn start_replicas(replicator: &Replicator<SimTypes>, specs: Vec<ReplicaSpec>) -> Result<(), Violation> {
+    for started in replicator.start_replicas(specs).await {
+        match started {
+            // The nemesis checks whether that is correct.
+            Ok(())
+            | Err(StartError::LostData { .. } | StartError::ShelfLostData { .. } | StartError::GivenUp { .. }) => {}
+            Err(error) => return Err(Violation::DoesNotStart(error.to_string())),
+        }
+    }
+    Ok(())
 }
 
 /// Notifies the other nodes when a shelf fails, as a real node that monitors its shelves does.

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use chaos_tests::scenarios::simulation::{run_seeds, run_with_wrong_clocks};
+use chaos_tests::sim::sites::{self, Guard};
 use chaos_tests::sim::world::{Machine, World};
 use chaos_tests::sim::{Shape, client, nemesis};
 use mail_model::{GroupId, ReplicaId};
@@ -30,6 +31,27 @@ fn one_node_with_three_shelves_loses_and_duplicates_nothing() {
 #[test]
 fn wrong_clocks_do_not_lead_and_do_not_move_log_time() {
     run_with_wrong_clocks(300..301);
+}
+
+#[test]
+fn careless_administrator_loses_nothing_in_any_layout() {
+    let mut total = sites::Report::default();
+    for seed in 0..6 {
+        total += sites::run_careless(seed, Guard::On).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
+    }
+    let commands = &total.commands;
+    assert!(
+        total.acknowledged > 100 && commands.accepted() > 0 && commands.refused() > 0,
+        "{total:?}"
+    );
+}
+
+#[test]
+fn careless_replacement_of_the_last_copy_loses_mail_only_without_the_guard() {
+    let report = sites::run_replaced_last_copy(1, Guard::On).unwrap_or_else(|violation| panic!("{violation}"));
+    assert!(report.commands.refused() > 0, "{report:?}");
+    let violation = sites::run_replaced_last_copy(1, Guard::Off).expect_err("the last copy is wiped");
+    assert!(violation.contains("acknowledged mail is on no disk"), "{violation}");
 }
 
 /// Starts three nodes and lets them run healthy for a while.

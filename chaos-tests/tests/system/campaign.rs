@@ -2,6 +2,7 @@
 
 use chaos_tests::campaign::{self, FaultKind, Report};
 use chaos_tests::fault_fs::may_mount;
+use chaos_tests::process::PrivateNetwork;
 use chaos_tests::scenarios::campaign::{SEED, assert_all_operations_ran, run_campaign};
 
 /// Runs one round of each fault.
@@ -37,4 +38,13 @@ fn hanging_forbidden_and_rotting_shelves_lose_and_duplicate_no_acknowledged_mail
 #[test]
 fn i06_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
     run_campaign(FaultKind::LyingLink, 2);
+}
+
+#[test]
+fn careless_administrator_loses_no_acknowledged_mail() {
+    if let Some(network) = PrivateNetwork::enter_or_skip() {
+        let outcome = campaign::careless::run(&network, campaign::NODES, SEED, 1);
+        let (counts, commands) = outcome.unwrap_or_else(|violation| panic!("{violation}"));
+        assert!(counts.smtp > 0 && commands.refused() > 0, "{counts}; {commands}");
+    }
 }

@@ -32,11 +32,16 @@ pub(super) async fn watch(cluster: &Cluster) -> String {
     }
 }
 
+/// A careless administrator may have only one site, or remove one of three.
+fn must_stay_spread(cluster: &Cluster) -> bool {
+    cluster.layout.standby.is_none() && cluster.copy_guard.is_none()
+}
+
 fn check_replicas(cluster: &Cluster) -> Result<(), String> {
     if let Some(former) = cluster.former.get() {
         return check_leads_nothing(cluster, former);
     }
-    if cluster.layout.standby.is_some() {
+    if !must_stay_spread(cluster) {
         return Ok(());
     }
     for status in cluster.world.statuses() {
@@ -79,7 +84,7 @@ fn check_spread(cluster: &Cluster, group: GroupId, voters: &[NodeId], source: &s
 /// Checks the rows that the leader of the directory has.
 pub(super) fn check_rows(cluster: &Cluster, groups: &Groups) -> Result<(), String> {
     for (group, rows) in groups {
-        if cluster.layout.standby.is_none() {
+        if must_stay_spread(cluster) {
             let members = wanted_members(rows, *group).into_values();
             let voters = Vec::from_iter(members.filter(|(_, votes)| *votes).map(|(place, _)| place.node));
             check_spread(cluster, *group, &voters, "the directory")?;

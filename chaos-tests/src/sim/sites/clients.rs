@@ -204,6 +204,14 @@ impl<'a> Clients<'a> {
         point_ms.is_some_and(|point_ms| write.acknowledged_ms >= point_ms) && write.sent_ms <= self.disaster_ms.get()
     }
 
+    /// Returns how many of the messages that must not be lost are missing in `text`, and their total number.
+    pub(super) fn count_missing_in(&self, text: &str) -> (usize, usize) {
+        let mut writes = self.acknowledged.borrow().clone();
+        writes.retain(|write| !self.may_be_lost(write));
+        let missing = writes.iter().filter(|write| !text.contains(&message(write.number)));
+        (missing.count(), writes.len())
+    }
+
     /// Compares the inboxes with the acknowledgements. Returns the numbers of acknowledged and of lost messages.
     pub(super) async fn audit(&self) -> Result<(usize, usize), String> {
         let acknowledged = self.acknowledged.borrow().clone();
@@ -228,7 +236,7 @@ impl<'a> Clients<'a> {
             }
             if !stored.contains_key(&write.id) {
                 if !self.may_be_lost(write) {
-                    let (points, disaster_ms) = (self.recovery_points.take(), self.disaster_ms.get());
+                    let (points, disaster_ms) = (self.recovery_points.borrow().clone(), self.disaster_ms.get());
                     return Err(format!(
                         "{write:?} is lost; recovery points {points:?}, disaster at {disaster_ms}"
                     ));

@@ -13,14 +13,16 @@ use cluster_directory::{
     Topology,
 };
 use futures::future::{AbortHandle, Either, join_all, select};
-use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId};
+use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
 use parking_lot::Mutex;
 use placement::{Labels, ShelfLocation, Site, place, replication_default};
 use replication::simulation::{self, SimTypes};
 use replication::{BoxFuture, GroupClient, Replicator, SiteGuardStore, SiteLayout};
 
+use super::guard::Guard;
 use super::layout::Layout;
+use crate::command_counts::CommandCounts;
 use crate::sim::world::{Shape, World, lock};
 use crate::sim::{nemesis, sessions};
 
@@ -31,7 +33,7 @@ pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// How long the administrator repeats a command.
 pub(super) const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
 /// The events that a failure shows.
-const HISTORY_LINES_MAX: usize = 40;
+const HISTORY_LINES_MAX: usize = 80;
 
 /// A running node.
 pub(super) type Node = Replicator<SimTypes>;
@@ -77,6 +79,9 @@ pub(super) struct Cluster {
     pub(super) former: Cell<Option<&'static str>>,
     /// Whether a switch is under way.
     pub(super) is_switching: Cell<bool>,
+    /// The guard of copies that the nodes ask, in runs with a careless administrator.
+    pub(super) copy_guard: Option<Guard>,
+    pub(super) commands: RefCell<CommandCounts>,
     events: RefCell<Vec<(&'static str, String)>>,
 }
 
@@ -109,7 +114,7 @@ pub(super) fn locations(world: &World, sites: &BTreeMap<NodeId, Site>) -> Vec<Sh
 
 impl Cluster {
     /// Starts the nodes with the voters that a bootstrap gives them. The seat planner adds the learners later.
-    pub(super) async fn new(seed: u64, layout: Layout) -> Self {
+    pub(super) async fn new(seed: u64, layout: Layout, copy_guard: Option<Guard>) -> Self {
         let shape = Shape {
             nodes: layout.sites.len(),
             shelves: layout.shelves,
@@ -132,6 +137,8 @@ impl Cluster {
             states: Vec::from_iter(layout.sites.iter().map(|_| NodeState::default())),
             former: Cell::new(None),
             is_switching: Cell::new(false),
+            copy_guard,
+            commands: RefCell::default(),
             events: RefCell::default(),
         };
         for (index, node) in cluster.running(&cluster.all()) {
@@ -301,6 +308,23 @@ impl Cluster {
     pub(super) fn record(&self, kind: &'static str, detail: impl Display) {
         let line = format!("{:8.2} s  {kind} {detail}", simulation::elapsed().as_secs_f64());
         self.events.borrow_mut().push((kind, line));
+    }
+
+    pub(super) fn record_command(&self, name: &str, detail: &str, outcome: &Result<(), impl Display>) {
+        self.commands.borrow_mut().record(name, outcome.is_ok());
+        match outcome {
+            Ok(()) => self.record("command", format!("{name} {detail}: accepted")),
+            Err(error) => self.record("command", format!("{name} {detail}: {error}")),
+        }
+    }
+
+    /// The indexes of a shelf's node and of its disk there, such as `n0/1`.
+    pub(super) fn shelf_name(&self, shelf: ShelfId) -> String {
+        let name = self.world.machines.iter().enumerate().find_map(|(node, machine)| {
+            let disk = machine.disks.iter().position(|(id, _)| *id == shelf)?;
+            Some(format!("n{node}/{disk}"))
+        });
+        name.expect("a shelf of this cluster")
     }
 
     pub(super) fn event_counts(&self) -> BTreeMap<&'static str, usize> {

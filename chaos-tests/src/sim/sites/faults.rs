@@ -18,7 +18,7 @@ fn cut(cluster: &Cluster, senders: &[usize], receivers: &[usize]) {
     }
 }
 
-fn cut_both_ways(cluster: &Cluster, first: &[usize], second: &[usize]) {
+pub(super) fn cut_both_ways(cluster: &Cluster, first: &[usize], second: &[usize]) {
     cut(cluster, first, second);
     cut(cluster, second, first);
 }

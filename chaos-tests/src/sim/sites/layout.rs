@@ -16,6 +16,12 @@ pub(super) struct Layout {
     pub(super) standby: Option<&'static str>,
 }
 
+pub(super) const ONE_SITE: &[Layout] = &[
+    Layout::new("3 nodes with two shelves each", &["a", "a", "a"], 2, None),
+    Layout::new("1 node with four shelves", &["a"], 4, None),
+    Layout::new("4 nodes", &["a", "a", "a", "a"], 1, None),
+];
+
 pub(super) const STRETCHED: &[Layout] = &[
     Layout::new("1+1+1", &["a", "b", "c"], 2, None),
     Layout::new("2+2+1", &["a", "a", "b", "b", STORAGE_SITE], 2, None),
@@ -29,6 +35,9 @@ pub(super) const STANDBY: &[Layout] = &[
     Layout::new("3+1", &["a", "a", "a", "b"], 1, Some("b")),
     TWO_NODES,
 ];
+
+/// The standby layouts that survive the loss of a disk.
+pub(super) const REDUNDANT_STANDBY: &[Layout] = &[STANDBY[0], STANDBY[1], STANDBY[2]];
 
 impl Layout {
     const fn new(

@@ -52,7 +52,7 @@ pub(super) async fn return_after_promotion(cluster: &Cluster, clients: &Clients<
     Box::pin(faults::heal(cluster, clients)).await
 }
 
-fn first_promotion<'a>(cluster: &'a Cluster, clients: &'a Clients<'a>) -> Promotion<'a> {
+pub(super) fn first_promotion<'a>(cluster: &'a Cluster, clients: &'a Clients<'a>) -> Promotion<'a> {
     Promotion {
         cluster,
         clients,
@@ -126,7 +126,7 @@ async fn write_without_standby(promotion: &Promotion<'_>) -> Result<(), String> 
     Ok(())
 }
 
-fn switch_off_old_site(promotion: &Promotion<'_>) {
+pub(super) fn switch_off_old_site(promotion: &Promotion<'_>) {
     let cluster = promotion.cluster;
     cluster.record("site off", promotion.old_site);
     cluster.crash(&cluster.at(promotion.old_site));

@@ -16,7 +16,9 @@ use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
+use membership::guard::{self, Change};
 use membership::site_guard::layout_of;
+use membership::upkeep::{permitted_steps, retire};
 use placement::{
     Assignment, Groups, LocalStep, Planner, PlannerInput, SeatPlanner, SeatStep, SiteRole, Stage, StoredReplica,
     by_group, group_plan, is_sole_survivor, local_steps, wanted_members, wanted_votes,
@@ -115,11 +117,40 @@ impl Upkeep<'_> {
     }
 
     async fn retire(&self, replica: ReplicaId) -> bool {
+        if let Some(guard) = self.cluster.copy_guard {
+            return Box::pin(retire(&self.directory, guard.survey(&self.node), replica))
+                .await
+                .is_ok();
+        }
         let command = RetireReplicas {
             replicas: vec![replica],
             accept_data_loss: false,
         };
         self.change(command).await
+    }
+
+    async fn is_permitted(&self, topology: &Topology, step: &SeatStep) -> bool {
+        let (Some(copy_guard), SeatStep::Drop(replica)) = (self.cluster.copy_guard, step) else {
+            return true;
+        };
+        let change = Change::Retire([*replica].into());
+        Box::pin(guard::check(copy_guard.survey(&self.node), topology, change))
+            .await
+            .is_ok()
+    }
+
+    async fn permitted(&self, replicas: &[shelf::StoredReplica], mut steps: Vec<LocalStep>) -> Vec<LocalStep> {
+        let gives_up = |step: &LocalStep| matches!(step, LocalStep::GiveUp(_) | LocalStep::Remove(_));
+        if let Some(guard) = self.cluster.copy_guard
+            && steps.iter().any(gives_up)
+        {
+            if let Some(topology) = self.read_fresh().await {
+                let (survey, node) = (guard.survey(&self.node), self.cluster.id(self.index));
+                return Box::pin(permitted_steps(survey, &topology, node, replicas, steps)).await;
+            }
+            steps.retain(|step| !gives_up(step));
+        }
+        steps
     }
 
     async fn watch_directory(&self) -> String {
@@ -182,7 +213,8 @@ impl Upkeep<'_> {
 
     async fn plan(&self, view: &View, planner: &mut Planner, seat_planner: &mut SeatPlanner) {
         let (topology, now) = (&view.topology, simulation::elapsed());
-        let shelves = locations(&self.cluster.world, &topology.sites());
+        let mut shelves = locations(&self.cluster.world, &topology.sites());
+        shelves.retain(|location| topology.shelves.iter().any(|info| info.id == location.shelf));
         let input = PlannerInput {
             sites: &shelves,
             groups: &view.groups,
@@ -194,6 +226,9 @@ impl Upkeep<'_> {
         seat_planner.set_long_unavailable(planner.long_unavailable_shelves(now));
         let mut changed = BTreeSet::new();
         for (group, step) in seat_planner.plan(&input, &topology.seats, topology.cluster.next_group, now, wall_ms()) {
+            if !self.is_permitted(topology, &step).await {
+                continue;
+            }
             if !self.change(ChangeSeats { group, step }).await {
                 break;
             }
@@ -241,7 +276,8 @@ impl Upkeep<'_> {
             }
             let mut steps = local_steps(&view.rows, id, &stored);
             steps.extend(view.topology.deleted_replicas.local_steps(&stored));
-            for step in steps {
+            steps.retain(|step| !matches!(step, LocalStep::Remove(replica) if removed.contains(replica)));
+            for step in Box::pin(self.permitted(&replicas, steps)).await {
                 if let LocalStep::Remove(replica) = step
                     && (self.is_at(machine.id, SiteRole::Former) || !removed.insert(replica))
                 {

@@ -1,5 +1,6 @@
 //! Tests of the harness itself: its checkers must detect violations, and its faults must do what they promise.
 
+mod campaign_advice;
 mod campaign_failures;
 mod campaign_ledger;
 mod campaign_messages;
