@@ -5,6 +5,7 @@ sites.py PROGRAMS demo    kills a site of `holdfast demo --sites 3`
 """
 
 import contextlib
+import json
 import os
 import re
 import signal
@@ -20,10 +21,13 @@ from rig.host import workplace
 from rig.mail import log_in, messages_in, subject_of, uid_in
 from rig.sites import Sites
 from rig.wait import PATIENCE_S, until
+from rig.web import JmapClient
 
 HERE = Path(__file__).resolve().parent
 OSLO, BERGEN = 1, 2
 OUTSIDE = "zoe@example.net"
+# It is not in the ledger, because it gets a notice.
+SCHEDULER = "scheduler@demo.test"
 OUTBOUND = '[outbound]\ndkim = "none"\n[[outbound.smarthost]]\nhost = "127.0.0.1"\ntls = "optional"\n'
 # Longer than a node without the guard needs to elect its leaders and to accept mail.
 REFUSAL_S = 5
@@ -123,9 +127,29 @@ def assert_accepts_nothing(cluster: Sites, node: int) -> None:
     until("the time is over", has_refused_long_enough)
 
 
+def schedule_a_message(cluster: Sites, node: int) -> None:
+    client = JmapClient(cluster, node, user=SCHEDULER)
+    [sent] = client.call("Mailbox/query", filter={"role": "sent"})["ids"]
+    blob = json.load(client.open("uploadUrl", f"From: {SCHEDULER}\r\n\r\nlater\r\n".encode()))["blobId"]
+    email = client.call("Email/import", emails={"a": {"blobId": blob, "mailboxIds": {sent: True}}})["created"]["a"]["id"]
+    envelope = {"mailFrom": {"email": SCHEDULER, "parameters": {"HOLDFOR": "86400"}}, "rcptTo": [{"email": OUTSIDE}]}
+    identity = client.call("Identity/get")["list"][0]["id"]
+    client.call("EmailSubmission/set", create={"a": {"emailId": email, "identityId": identity, "envelope": envelope}})
+
+
+def release_the_scheduled_message(cluster: Sites) -> None:
+    assert [row["sender"] for row in cluster.told("queue list --reason restored")] == [SCHEDULER]
+    until("its sender has a notice", lambda: cluster.inbox(BERGEN, SCHEDULER))
+    until("status reports it", lambda: "--reason restored" in cluster.run("status").stdout)
+    cluster.tool("queue release --reason restored")
+    assert [row["reason"] for row in cluster.told("queue list --scheduled")] == ["scheduled"]
+    until("status no longer reports it", lambda: "--reason restored" not in cluster.run("status").stdout)
+
+
 def lose_the_primary(cluster: Sites, ledger: Ledger, safe_ms: float) -> None:
     ledger.deliver(OSLO, "only in Oslo")
     lost_ms = time.time() * 1000
+    schedule_a_message(cluster, OSLO)
     refusal = cluster.tool_json("site", "promote", "bergen", "--is-off", "oslo", status=1)
     assert "site oslo is not off" in str(refusal), refusal
     cluster.kill(OSLO)
@@ -158,6 +182,7 @@ def go_back(cluster: Sites, page: Page, ledger: Ledger) -> None:
     assert "site merge" in str(cluster.tool_json("site", "standby", "oslo", status=1))
     ledger.check(BERGEN)
     page.run_next("The way back")
+    release_the_scheduled_message(cluster)
     ledger.subjects.append("only in Oslo")
     ledger.check(BERGEN)
     page.run_next("The way back")
@@ -180,6 +205,7 @@ def follow_the_page(programs: str, work: Path) -> None:
     cluster.settings = OUTBOUND
     page, ledger = Page(cluster), Ledger(cluster)
     with cluster.running():
+        cluster.tool(f"account add {SCHEDULER} --password-stdin", PASSWORD)
         ledger.deliver(OSLO, "before the standby")
         page.run_next("Standby")
         assert_roles(cluster, oslo="primary", bergen="standby")

@@ -20,7 +20,9 @@ name = "sites"
 groups = {groups}
 
 [service]
-names = ["mail.demo.test"]
+names = ["mail.demo.test", "localhost"]
+web = true
+jmap = true
 
 [limits]
 shelf_full_percent = 99

@@ -21,7 +21,7 @@ use super::Global;
 #[command(
     after_help = "Examples:\n  holdfast queue\n  holdfast queue summary\n  holdfast queue retry --domain example.net\n\n\
     Without a command it lists the queue. Undeliverable forwarded mail is selected only by its id, or by --reason undeliverable.\n\
-    Mail that users have scheduled is selected only by --scheduled, --from, its id, or --reason scheduled or password."
+    Mail that users have scheduled is selected only by --scheduled, --from, its id, or --reason scheduled, password or restored."
 )]
 pub(super) struct Queue {
     #[command(subcommand)]
@@ -161,6 +161,10 @@ impl FilterArgs {
         }
     }
 }
+
+/// For a restore or a promotion below level 30.
+pub(super) const CANCELLED_MAIL_WARNING: &str = "warning: below level 30, scheduled messages that fell due during the outage are \
+    cancelled without a notice, and stay in Sent. That includes the last messages from webmail: ask users to send them again";
 
 const NO_SUCH_MAIL: &str =
     "no such mail waits: holdfast queue shows what does, and holdfast trace what became of a message";

@@ -21,6 +21,7 @@ use super::replay::run_node_binary;
 use crate::bootstrap::{ClusterDraft, NodeLocations, PlannedCluster, RecoveryKey};
 use crate::command::config::too_many_groups_warning;
 use crate::command::mailbox::deleted::counted;
+use crate::command::queue::CANCELLED_MAIL_WARNING;
 use crate::command::{Global, init, moment, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output;
@@ -202,6 +203,9 @@ impl RestoreSource<'_> {
                 "warning: holds that were added after the restore point are lost: compare holdfast hold list with your records, \
                  and add them again before anybody logs in",
             );
+        }
+        if config.service.jmap && (Level::JMAP..Level::ONE_ZERO).contains(&Level(survey.level)) {
+            note(CANCELLED_MAIL_WARNING);
         }
         // Another copy of the archive may have what this copy has lost. No copy has data that the former cluster had already
         // lost.

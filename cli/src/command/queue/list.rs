@@ -37,8 +37,7 @@ pub(super) fn list(
         truncated_groups: truncated,
         undeliverable,
     } = global.block_on(fetch(client, filter, scope, all))??;
-    // Programs that read JSON expect only queued mail, unless they ask for scheduled mail.
-    let is_shown = scope == Scope::Scheduled || (scope == Scope::Both && !global.json);
+    let is_shown = scope.has_scheduled_in_json(filter) || (scope == Scope::Both && !global.json);
     let mut later = if scope == Scope::Queued && global.json {
         ScheduledMail::default()
     } else {

@@ -26,20 +26,26 @@ impl Scope {
         let is_scheduled = |id: &&String| SubmissionId::parse(id).is_some();
         let scheduled_ids = filter.ids.iter().filter(is_scheduled).count();
         let has_reason = matches!(filter.reason, Some(QueueReason::Scheduled | QueueReason::Password));
+        let is_restored = filter.reason == Some(QueueReason::Restored);
         if has_option || has_reason || (scheduled_ids > 0 && scheduled_ids == filter.ids.len()) {
             Self::Scheduled
-        } else if may_select(filter) && (scheduled_ids > 0 || filter.from.is_some()) {
+        } else if may_select(filter) && (scheduled_ids > 0 || filter.from.is_some() || is_restored) {
             Self::Both
         } else {
             Self::Queued
         }
     }
+
+    /// Programs that read JSON expect only queued mail, unless they ask for scheduled mail or for all that a restore has held.
+    pub(super) fn has_scheduled_in_json(self, filter: &QueueFilter) -> bool {
+        self == Self::Scheduled || (self == Self::Both && filter.reason == Some(QueueReason::Restored))
+    }
 }
 
 /// Whether any scheduled mail can pass the filter.
 fn may_select(filter: &QueueFilter) -> bool {
-    use QueueReason::{Held, Password, Scheduled};
-    matches!(filter.reason, None | Some(Held | Password | Scheduled))
+    use QueueReason::{Held, Password, Restored, Scheduled};
+    matches!(filter.reason, None | Some(Held | Password | Restored | Scheduled))
         && filter.said.is_none()
         && (filter.ids.is_empty() || filter.ids.iter().any(|id| SubmissionId::parse(id).is_some()))
 }
@@ -136,6 +142,7 @@ mod tests {
             ),
             (r#""ids": ["4f2a"]"#.to_owned(), Scope::Queued),
             (r#""ids": [], "from": "a@b.c""#.to_owned(), Scope::Both),
+            (r#""ids": [], "reason": "restored""#.to_owned(), Scope::Both),
             (format!(r#""ids": ["4f2a", "{id}"]"#), Scope::Both),
             (format!(r#""ids": ["{id}"]"#), Scope::Scheduled),
             (r#""ids": [], "reason": "password""#.to_owned(), Scope::Scheduled),

@@ -32,8 +32,7 @@ pub(super) fn run(
         Scope::Scheduled => (BTreeMap::new(), None),
         Scope::Both | Scope::Queued => global.block_on(fetch_sums(client, filter, group_by))??,
     };
-    // Programs that read JSON expect only queued mail, unless they ask for scheduled mail.
-    if scope == Scope::Scheduled || !global.json {
+    if scope.has_scheduled_in_json(filter) || !global.json {
         let later = global.block_on(scheduled::fetch(client, filter, scope, true))??;
         failure_status = failure_status.or(later.failure_status);
         for row in later.rows {

@@ -201,6 +201,15 @@ fn show(global: &Global, report: &Report) -> anyhow::Result<()> {
                 "queued for local accounts: {queued}; outgoing and held: {held}"
             ))?;
         }
+        if held > 0 {
+            output::line("held mail leaves only after holdfast queue release --reason restored")?;
+        }
+        let repaired: u64 = report.groups.iter().map(|group| group.repaired_pieces).sum();
+        if repaired > 0 {
+            output::line(&format!(
+                "damaged pieces of older messages that were repaired: {repaired}"
+            ))?;
+        }
         if held > 0 && !report.dry_run {
             say("the old site may have sent the held mail already: see holdfast queue list");
         }

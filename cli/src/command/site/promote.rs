@@ -12,18 +12,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
 use admin_api::{
-    FenceSite, GetNode, PreviewPromotion, PromoteDirectory, PromoteGroups, PromotionPreview, PromotionReplica,
-    ReplicaRow,
+    FenceSite, GetNode, GetUpgrade, PreviewPromotion, PromoteDirectory, PromoteGroups, PromotionPreview,
+    PromotionReplica, ReplicaRow,
 };
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 use cluster_config::NodeConfig;
 use futures::future::join_all;
+use mail_model::Level;
 use serde::Serialize;
 use tokio::time::{sleep, timeout};
 
 use super::guards;
 use crate::admin_client::AdminClient;
+use crate::command::queue::CANCELLED_MAIL_WARNING;
 use crate::command::{Global, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{
@@ -154,6 +156,12 @@ pub(super) fn run(global: &Global, args: &Promote) -> anyhow::Result<ExitCode> {
     global.block_on(recover(&client, &nodes, &mut survey, &mut report))??;
     global.block_on(wait_until_visible(&client, &nodes, &survey, &report))?;
     show_outcome(global, &report)?;
+    if client.config().service.jmap
+        && let Ok(levels) = global.block_on(client.call_in_order(nodes.iter().copied(), &GetUpgrade {}))?
+        && Level(levels.allowed.level) < Level::ONE_ZERO
+    {
+        note(CANCELLED_MAIL_WARNING);
+    }
     let is_complete = report.groups_without_replica.is_empty() && report.failed_groups.is_empty();
     Ok(if is_complete {
         ExitCode::SUCCESS

@@ -22,7 +22,7 @@ export function scheduleOf(account: MailAccount, emails: { id: Id }[]): Submissi
   return scheduled.value?.find(({ emailId }) => emails.some(({ id }) => id === emailId));
 }
 
-/** Whether the server keeps a scheduled message back: after a new password, or by an administrator's decision. */
+/** Whether the server keeps a scheduled message back: after a restore or a new password, or for an administrator. */
 export function isHeld({ undoStatus, deliveryStatus }: Submission): boolean {
   const statuses = Object.values(deliveryStatus ?? {});
   return undoStatus === 'pending' && statuses.some(({ smtpReply }) => smtpReply.startsWith('450 '));

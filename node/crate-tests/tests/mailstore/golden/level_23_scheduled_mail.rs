@@ -15,7 +15,7 @@ use crate::objects::builders::{submission_id, submit, submit_under};
 
 pub(super) const SCRIPTS: &[Script] = &[("level-23/mail-held-submissions", Mail, held_submissions)];
 
-fn held_submissions(log: &mut Recorder) {
+pub(super) fn held_submissions(log: &mut Recorder) {
     let email = log.start_with_email(&[DRAFTS]);
     let advance = |request, step| Operation::AdvanceSubmission(submission_id(request, 0), step);
     let later_ms = log.now_ms() + SUBMISSION_TTL_MS;
@@ -41,7 +41,7 @@ fn held_submissions(log: &mut Recorder) {
     log.operate(advance(2, Cancel));
     log.operate(advance(3, Hide));
     log.operate(advance(3, Remove));
-    log.describe("a restored cluster cancels only the overdue one that is not held");
+    log.describe("a restored cluster stops only the overdue one that is not held");
     log.operate(advance(4, Hold(Administrator)));
     log.wait(2 * SUBMISSION_TTL_MS);
     log.expect_ok(Reopen {

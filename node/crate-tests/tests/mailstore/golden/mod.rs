@@ -73,6 +73,8 @@ mod level_29_passkeys;
 mod level_29_reports;
 mod level_29_sites;
 mod level_3;
+mod level_30_cases;
+mod level_30_submissions;
 mod level_4;
 mod level_5;
 mod level_6_orders;
@@ -305,6 +307,8 @@ fn every_script_has_its_log() {
         level_29_passkeys::SCRIPTS,
         level_29_reports::SCRIPTS,
         level_29_sites::SCRIPTS,
+        level_30_cases::SCRIPTS,
+        level_30_submissions::SCRIPTS,
     ];
     let lists = lists
         .into_iter()

@@ -5,7 +5,7 @@ use mailstore::Rejection;
 use mailstore::command::SubmissionStep::{
     self, Cancel, CheckPassword, Claim, Hide, Hold, MarkReported, Release, Remove, Withdraw,
 };
-use mailstore::command::{ChangeObjects, EraseAccount, GroupCommand, Operation, Outcome, Reopen};
+use mailstore::command::{ChangeObjects, EraseAccount, GroupCommand, Operation, Outcome, Reopen, ResumeAfterRecovery};
 use mailstore::limits::{
     SUBMISSION_HELD_BYTES_MAX, SUBMISSION_LEASE_MS, SUBMISSION_RETRY_WINDOW_MS, SUBMISSION_TTL_MS,
     SUBMISSIONS_PER_ACCOUNT, TOMBSTONE_TTL_MS,
@@ -185,18 +185,21 @@ fn an_account_has_a_limited_number_and_size_of_submissions() {
 }
 
 #[test]
-fn a_restored_cluster_cancels_only_what_was_due() {
+fn a_recovered_group_sends_what_was_due_and_a_restored_one_holds_it() {
     let (mut group, email) = Group::with_draft();
     let ids = [0, 1, 2].map(|delay_ms| group.submit(submission_id(delay_ms, 0), email, delay_ms));
     group.replica.now_ms += 1;
+    let stages = ids.map(|id| group.stage(id));
+    group.run(ResumeAfterRecovery);
+    assert_eq!(ids.map(|id| group.stage(id)), stages);
     group.run(Reopen {
         skip_count: 10,
         accounts: vec![ensure(ANN, None)],
     });
-    assert_eq!(
-        ids.map(|id| group.stage(id) == Some(Stage::Cancelled)),
-        [true, true, false]
-    );
+    let rows = ids.map(|id| submission_row(&group.replica.view(), ANN, id).unwrap().unwrap());
+    assert!(rows[0].is_held_as_restored() && rows[1].is_held_as_restored() && rows[2].is_scheduled());
+    let interrupted = rows[0].progress.as_ref().unwrap();
+    assert_eq!(interrupted.unconfirmed.len(), rows[0].request.recipients.len());
     group.check();
 }
 

@@ -189,6 +189,7 @@ fn item((id, submission): &(SubmissionId, SubmissionRow)) -> Item {
     let state = match submission.hold().map(|hold| hold.reason) {
         Some(SubmissionHoldReason::Administrator) => ", held",
         Some(SubmissionHoldReason::NewPassword) => ", held after a new password",
+        Some(SubmissionHoldReason::Restored) => ", held after a restore",
         None if submission.is_scheduled() => "",
         None => ", being sent",
     };

@@ -77,6 +77,7 @@ impl Worker for HeldMailMonitor {
     fn work(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let mut counts = BTreeMap::new();
+            let mut found_none_at = BTreeMap::new();
             loop {
                 let groups = self.context.store.led_groups_with(QueueKind::Outbound).await;
                 counts.retain(|group, _| groups.binary_search(group).is_ok());
@@ -85,7 +86,8 @@ impl Worker for HeldMailMonitor {
                         tracing::debug!(%group, %error, "failed to count held mail, will retry");
                     }
                 }
-                let rows = counts.values().flat_map(HeldCounts::rows).collect();
+                let mut rows = Vec::from_iter(counts.values().flat_map(HeldCounts::rows));
+                rows.extend(self.restored_submissions(&mut found_none_at).await);
                 *self.held.0.lock() = rows;
                 next_poll(HELD_MAIL_CHECK_INTERVAL).await;
             }
@@ -94,6 +96,33 @@ impl Worker for HeldMailMonitor {
 }
 
 impl HeldMailMonitor {
+    /// The scheduled mail that a restore, a promotion or a merge has put on hold. A group that had none at the time in
+    /// `found_none_at` is read again only after an interval.
+    async fn restored_submissions(&self, found_none_at: &mut BTreeMap<GroupId, Instant>) -> Option<HeldRow> {
+        let store = &self.context.store;
+        let groups = store.led_groups_with(QueueKind::Scheduled).await;
+        found_none_at
+            .retain(|group, at| groups.binary_search(group).is_ok() && at.elapsed() < HELD_MAIL_RESCAN_INTERVAL);
+        let mut deliveries = 0;
+        for group in groups {
+            if found_none_at.contains_key(&group) || !store.supports_restored_submissions(group) {
+                continue;
+            }
+            match count_restored_submissions(&self.context, group).await {
+                Ok(0) => {
+                    found_none_at.insert(group, Instant::now());
+                }
+                Ok(count) => deliveries += count,
+                Err(error) => tracing::debug!(%group, %error, "failed to count held scheduled mail, will retry"),
+            }
+        }
+        (deliveries > 0).then(|| HeldRow {
+            charged_to: String::new(),
+            deliveries,
+            is_restored: true,
+        })
+    }
+
     async fn scan_group(&self, group: GroupId, counts: &mut BTreeMap<GroupId, HeldCounts>) -> Result<(), StoreError> {
         let summary = self.context.store.outbound(group).summary().await?;
         let held = summary.held;
@@ -146,6 +175,24 @@ async fn count_held(context: &DeliveryContext, group: GroupId) -> Result<(BTreeM
         }
     }
     Ok((deliveries, restored))
+}
+
+/// Counts the recipients of a group's submissions that are held as restored.
+async fn count_restored_submissions(context: &DeliveryContext, group: GroupId) -> Result<u64, StoreError> {
+    let queue = context.store.outbound(group);
+    let (mut count, mut after) = (0, None);
+    loop {
+        let page = queue.unfinished_submissions(after).await?;
+        if page.is_empty() {
+            return Ok(count);
+        }
+        for (account, id, row) in page {
+            after = Some((account, id));
+            if row.is_held_as_restored() {
+                count += row.request.recipients.len() as u64;
+            }
+        }
+    }
 }
 
 /// Whether the administrator is told about this queued message.

@@ -106,6 +106,7 @@ impl<'d> RowBuilder<'d> {
                 None => QueueReason::Scheduled,
                 Some(SubmissionHoldReason::Administrator) => QueueReason::Held,
                 Some(SubmissionHoldReason::NewPassword) => QueueReason::Password,
+                Some(SubmissionHoldReason::Restored) => QueueReason::Restored,
             }),
             charged_to: self.charged_to(&Originator::Account(account)).await,
             send_at_ms: Some(submission.send_at_ms),

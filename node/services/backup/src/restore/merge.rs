@@ -7,7 +7,10 @@
 //! - The quota does not apply, because the mail was accepted.
 //! - A group is recorded as merged only if the comparison finds nothing missing in any of its accounts (DESIGN D43).
 //!   An account that has lost its hold lacks what that hold kept.
+//! - Nor is it recorded as merged before every piece of the running group is verified or repaired.
 //! - A failure in one account or group does not stop the others.
+
+mod submissions;
 
 use anyhow::{Context, anyhow, ensure};
 use cluster_config::admin::{LeftOut, LostAccount, MergedGroup, RestoredAccount, StartMerge};
@@ -17,6 +20,7 @@ use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreSelection};
 use mailstore::query::OutboundEntry;
 use mailstore::record::{ListFolder, MoveState, Originator};
 use mailstore::{Account, Mailstore};
+use node_base::replicator::NodeReplicator;
 use scheduling::Scheduling;
 
 use super::JobProgress;
@@ -25,6 +29,7 @@ use super::gauge::ClusterGauge;
 use super::held::copy_held;
 use super::job::{copy_mail, copy_objects, fill_report_row, format_time};
 use super::kept_replicas::KeptReplica;
+use super::merge_pieces::verify_pieces;
 use super::sources::find_account;
 use super::space::SpaceGuard;
 
@@ -39,6 +44,8 @@ pub struct Merge {
     pub store: Mailstore,
     /// Receives the events.
     pub scheduling: Scheduling,
+    /// Verifies and repairs the older mail of the running groups.
+    pub replicator: NodeReplicator,
     /// The forks, and the groups that are merged already.
     pub state: SiteMerge,
     /// One replica of each mail group to merge.
@@ -115,7 +122,11 @@ impl Merge {
             let old = OldGroup { group, store, fork };
             for (id, _) in old.store.account_sizes(group).await? {
                 let mut row = RestoredAccount::default();
-                let outcome = Box::pin(self.merge_account(&old, id, space, &mut row, progress)).await;
+                let mut outcome = Box::pin(self.merge_account(&old, id, space, &mut row, progress)).await;
+                match Box::pin(self.merge_submissions(&old, id, &mut row)).await {
+                    Ok(count) => result.held += count,
+                    Err(error) => outcome = outcome.and(Err(error)),
+                }
                 row.trouble = outcome.as_ref().err().map(|error| format!("{error:#}"));
                 is_whole &= outcome.unwrap_or(false);
                 if row != RestoredAccount::default() {
@@ -133,6 +144,10 @@ impl Merge {
             );
             incoming.context("queue its deliveries again")?;
             outgoing.context("queue its outgoing mail again")?;
+        }
+        if is_whole && !self.spec.dry_run {
+            progress.set_activity(format!("verifying all messages of group {group}"));
+            Box::pin(verify_pieces(&self.replicator, kept, fork.index, result)).await?;
         }
         if is_whole && self.spec.is_final {
             self.record(group, MergeStep::Merged(self.state.epoch)).await?;

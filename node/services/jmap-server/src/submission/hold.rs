@@ -22,6 +22,7 @@ pub(super) fn describe(language: Language, row: &SubmissionRow, reason: Submissi
         SubmissionHoldReason::Administrator if row.request.delegate.is_some() => "mail-held-reason-delegate",
         SubmissionHoldReason::Administrator => "mail-held-reason-administrator",
         SubmissionHoldReason::NewPassword => "mail-held-reason-password",
+        SubmissionHoldReason::Restored => "mail-held-reason-restored",
     })
 }
 

@@ -144,7 +144,7 @@ export const compose = {
         one: 'Damit löschen Sie eine geplante Nachricht. Sie wird nicht gesendet.',
         other: `Damit löschen Sie ${n} geplante Nachrichten. Sie werden nicht gesendet.`,
       })),
-    held: 'Nach einer Passwortänderung oder von einem Administrator zurückgehalten. Um die Nachricht zu senden, brechen Sie das Senden ab und senden Sie den Entwurf.',
+    held: 'Nach einem Serverausfall, einer Passwortänderung oder von einem Administrator zurückgehalten. Um die Nachricht zu senden, brechen Sie das Senden ab und senden Sie den Entwurf.',
     copyDeleted: '(Kopie wurde gelöscht)',
     cancel: 'Senden abbrechen',
     cancelQuestion: 'Die Kopie dieser Nachricht wurde gelöscht, daher kann sie nicht wieder zum Entwurf werden.',

@@ -142,7 +142,7 @@ export const compose = {
         one: 'This deletes a scheduled message. It will not be sent.',
         other: `This deletes ${n} scheduled messages. They will not be sent.`,
       })),
-    held: 'Held after a new password or by an administrator. To send it, cancel it and send the draft.',
+    held: 'Held after a server outage, after a new password or by an administrator. To send it, cancel it and send the draft.',
     copyDeleted: '(its copy was deleted)',
     cancel: 'Cancel sending',
     cancelQuestion: 'The copy of this message was deleted, so it cannot become a draft again.',

@@ -143,7 +143,7 @@ export const compose = {
         one: 'Se eliminará un mensaje programado. No se enviará.',
         other: `Se eliminarán ${n} mensajes programados. No se enviarán.`,
       })),
-    held: 'Retenido tras un cambio de contraseña o por un administrador. Para enviarlo, cancela el envío y envía el borrador.',
+    held: 'Retenido tras una interrupción del servidor, un cambio de contraseña o por un administrador. Para enviarlo, cancela el envío y envía el borrador.',
     copyDeleted: '(su copia se eliminó)',
     cancel: 'Cancelar envío',
     cancelQuestion: 'La copia de este mensaje se eliminó, así que no puede volver a ser un borrador.',

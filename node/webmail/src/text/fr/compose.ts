@@ -144,7 +144,7 @@ export const compose = {
         one: 'Un message programmé va être supprimé. Il ne sera pas envoyé.',
         other: `${n} messages programmés vont être supprimés. Ils ne seront pas envoyés.`,
       })),
-    held: 'Retenu après un changement de mot de passe ou par un administrateur. Pour l’envoyer, annulez l’envoi, puis envoyez le brouillon.',
+    held: 'Retenu après une panne du serveur, un changement de mot de passe ou par un administrateur. Pour l’envoyer, annulez l’envoi, puis envoyez le brouillon.',
     copyDeleted: '(sa copie a été supprimée)',
     cancel: 'Annuler l’envoi',
     cancelQuestion: 'La copie de ce message a été supprimée\u00a0: il ne peut donc pas redevenir un brouillon.',

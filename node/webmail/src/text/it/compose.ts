@@ -144,7 +144,7 @@ export const compose = {
         one: 'Verrà eliminato un messaggio programmato. Non sarà inviato.',
         other: `Verranno eliminati ${n} messaggi programmati. Non saranno inviati.`,
       })),
-    held: 'Trattenuto dopo un cambio di password o da un amministratore. Per inviarlo, annulla l’invio e invia la bozza.',
+    held: 'Trattenuto dopo un guasto del server, un cambio di password o da un amministratore. Per inviarlo, annulla l’invio e invia la bozza.',
     copyDeleted: '(la sua copia è stata eliminata)',
     cancel: 'Annulla invio',
     cancelQuestion: 'La copia di questo messaggio è stata eliminata, quindi non può tornare a essere una bozza.',

@@ -143,7 +143,7 @@ export const compose = {
         one: 'Hiermee verwijder je een gepland bericht. Het wordt niet verzonden.',
         other: `Hiermee verwijder je ${n} geplande berichten. Ze worden niet verzonden.`,
       })),
-    held: 'Vastgehouden na een nieuw wachtwoord of door een beheerder. Wil je het toch verzenden, annuleer het dan en verzend het concept.',
+    held: 'Vastgehouden na een serverstoring, een nieuw wachtwoord of door een beheerder. Wil je het toch verzenden, annuleer het dan en verzend het concept.',
     copyDeleted: '(de kopie is verwijderd)',
     cancel: 'Verzenden annuleren',
     cancelQuestion: 'De kopie van dit bericht is verwijderd, dus het kan niet opnieuw een concept worden.',

@@ -145,7 +145,7 @@ export const compose = {
         many: `Usuniesz ${n} zaplanowanych wiadomości. Nie zostaną wysłane.`,
         other: `Usuniesz ${n} zaplanowanej wiadomości. Nie zostaną wysłane.`,
       })),
-    held: 'Wstrzymana po zmianie hasła lub przez administratora. Aby ją wysłać, anuluj wysyłanie i wyślij wersję roboczą.',
+    held: 'Wstrzymana po awarii serwera, zmianie hasła lub przez administratora. Aby ją wysłać, anuluj wysyłanie i wyślij wersję roboczą.',
     copyDeleted: '(kopia została usunięta)',
     cancel: 'Anuluj wysyłanie',
     cancelQuestion: 'Kopia tej wiadomości została usunięta, więc wiadomość nie może znów stać się wersją roboczą.',

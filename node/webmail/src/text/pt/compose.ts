@@ -143,7 +143,7 @@ export const compose = {
         one: 'Isto exclui uma mensagem agendada. Ela não será enviada.',
         other: `Isto exclui ${n} mensagens agendadas. Elas não serão enviadas.`,
       })),
-    held: 'Retida após uma troca de senha ou por um administrador. Para enviá-la, cancele o envio e envie o rascunho.',
+    held: 'Retida após uma falha do servidor, uma troca de senha ou por um administrador. Para enviá-la, cancele o envio e envie o rascunho.',
     copyDeleted: '(a cópia foi excluída)',
     cancel: 'Cancelar envio',
     cancelQuestion: 'A cópia desta mensagem foi excluída, por isso ela não pode voltar a ser um rascunho.',

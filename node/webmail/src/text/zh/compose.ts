@@ -136,7 +136,7 @@ export const compose = {
     heldMark: '已暂扣',
     cancelAndDelete: '取消发送并删除',
     deleteQuestion: (count: number) => `这将删除 ${formatNumber(count)} 封定时邮件，删除后不会再发送。`,
-    held: '因密码已更改或管理员的操作而被暂扣。如需发送，请先取消发送，再发送草稿。',
+    held: '因服务器故障、密码已更改或管理员的操作而被暂扣。如需发送，请先取消发送，再发送草稿。',
     copyDeleted: '（副本已删除）',
     cancel: '取消发送',
     cancelQuestion: '此邮件的副本已被删除，因此无法恢复为草稿。',

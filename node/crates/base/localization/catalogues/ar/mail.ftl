@@ -265,6 +265,7 @@ mail-held-message =
     السبب: { $reason }
     المعرّف: { $id }
 mail-held-reason-password = غُيّرت كلمة المرور بعد جدولة الرسالة
+mail-held-reason-restored = تعطّل الخادم، وربما لم تُرسل الرسالة
 mail-held-reason-administrator = احتجز أحد المسؤولين الرسالة
 mail-held-reason-delegate = فقد كاتبها حق الوصول إلى هذا الحساب، أو احتجز أحد المسؤولين الرسالة
 mail-held-more-recipients = { $recipients } و{ $count } غيرهم

@@ -228,6 +228,7 @@ mail-held-message =
     Grund:   { $reason }
     ID:      { $id }
 mail-held-reason-password = Das Passwort wurde geändert, nachdem die Nachricht geplant wurde
+mail-held-reason-restored = Der Server war ausgefallen, und die Nachricht wurde möglicherweise nicht gesendet
 mail-held-reason-administrator = Ein Administrator hält die Nachricht zurück
 mail-held-reason-delegate = Der Verfasser hat keinen Zugriff mehr auf dieses Konto, oder ein Administrator hält die Nachricht zurück
 mail-held-more-recipients = { $count ->

@@ -276,6 +276,7 @@ mail-held-message =
     Reason:  { $reason }
     Id:      { $id }
 mail-held-reason-password = the password was changed after the message was scheduled
+mail-held-reason-restored = the server had an outage, and the message may not have been sent
 mail-held-reason-administrator = an administrator has put the message on hold
 mail-held-reason-delegate = its author has lost access to this account, or an administrator has put the message on hold
 # $recipients are the first few addresses.

@@ -245,6 +245,7 @@ mail-held-message =
     Motivo:        { $reason }
     Identificador: { $id }
 mail-held-reason-password = la contraseña se cambió después de programar el mensaje
+mail-held-reason-restored = el servidor sufrió una interrupción y puede que el mensaje no se haya enviado
 mail-held-reason-administrator = un administrador retuvo el mensaje
 mail-held-reason-delegate = su autor perdió el acceso a esta cuenta, o un administrador retuvo el mensaje
 mail-held-more-recipients = { $recipients } y { $count } más

@@ -249,6 +249,7 @@ mail-held-message =
     Motif :       { $reason }
     Identifiant : { $id }
 mail-held-reason-password = le mot de passe a été modifié après la programmation du message
+mail-held-reason-restored = le serveur a subi une panne, et le message n’a peut-être pas été envoyé
 mail-held-reason-administrator = un administrateur a retenu le message
 mail-held-reason-delegate = son auteur n’a plus accès à ce compte, ou un administrateur a retenu le message
 mail-held-more-recipients = { $count ->

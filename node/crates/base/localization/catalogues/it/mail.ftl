@@ -249,6 +249,7 @@ mail-held-message =
     Motivo:  { $reason }
     ID:      { $id }
 mail-held-reason-password = la password è stata cambiata dopo la programmazione del messaggio
+mail-held-reason-restored = il server ha avuto un guasto e il messaggio potrebbe non essere stato inviato
 mail-held-reason-administrator = un amministratore ha trattenuto il messaggio
 mail-held-reason-delegate = il suo autore non ha più accesso a questo account, oppure un amministratore ha trattenuto il messaggio
 mail-held-more-recipients = { $count ->

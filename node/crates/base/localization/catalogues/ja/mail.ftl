@@ -217,6 +217,7 @@ mail-held-message =
     理由：{ $reason }
     ID：{ $id }
 mail-held-reason-password = 送信予約の後にパスワードが変更されました
+mail-held-reason-restored = サーバー障害のため、メールが送信されていない可能性があります
 mail-held-reason-administrator = 管理者がメールを保留にしました
 mail-held-reason-delegate = 作成者がこのアカウントへのアクセス権を失ったか、管理者がメールを保留にしました
 mail-held-more-recipients = { $recipients }ほか{ $count }件

@@ -242,6 +242,7 @@ mail-held-message =
     Reden:     { $reason }
     Id:        { $id }
 mail-held-reason-password = het wachtwoord is gewijzigd nadat het bericht was gepland
+mail-held-reason-restored = de server had een storing en het bericht is mogelijk niet verzonden
 mail-held-reason-administrator = een beheerder heeft het bericht vastgehouden
 mail-held-reason-delegate = de auteur heeft geen toegang meer tot dit account, of een beheerder heeft het bericht vastgehouden
 mail-held-more-recipients = { $recipients } en nog { $count }

@@ -252,6 +252,7 @@ mail-held-message =
     Powód:  { $reason }
     ID:     { $id }
 mail-held-reason-password = hasło zmieniono po zaplanowaniu wiadomości
+mail-held-reason-restored = serwer miał awarię i wiadomość mogła nie zostać wysłana
 mail-held-reason-administrator = administrator wstrzymał wiadomość
 mail-held-reason-delegate = jej autor nie ma już dostępu do tego konta lub administrator wstrzymał wiadomość
 mail-held-more-recipients = { $recipients } i jeszcze { $count }

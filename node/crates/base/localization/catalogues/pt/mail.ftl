@@ -242,6 +242,7 @@ mail-held-message =
     Motivo:  { $reason }
     ID:      { $id }
 mail-held-reason-password = a senha foi alterada depois que a mensagem foi agendada
+mail-held-reason-restored = o servidor teve uma falha, e a mensagem pode não ter sido enviada
 mail-held-reason-administrator = um administrador reteve a mensagem
 mail-held-reason-delegate = o autor perdeu o acesso a esta conta, ou um administrador reteve a mensagem
 mail-held-more-recipients = { $recipients } e mais { $count }

@@ -216,6 +216,7 @@ mail-held-message =
     原因：{ $reason }
     ID：{ $id }
 mail-held-reason-password = 邮件设为定时发送后，密码已被更改
+mail-held-reason-restored = 服务器曾发生故障，此邮件可能尚未发出
 mail-held-reason-administrator = 管理员暂扣了此邮件
 mail-held-reason-delegate = 其作者已失去此账户的访问权限，或管理员暂扣了此邮件
 mail-held-more-recipients = { $recipients } 及另外 { $count } 位

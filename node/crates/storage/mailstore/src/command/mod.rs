@@ -51,6 +51,7 @@ mod remove_messages;
 mod rename_mailbox;
 mod reopen;
 mod restore;
+mod restore_submission;
 mod resume_after_recovery;
 mod retaining;
 mod routing;
@@ -124,6 +125,7 @@ pub use remove_messages::RemoveMessages;
 pub use rename_mailbox::RenameMailbox;
 pub use reopen::{Reopen, Reopened};
 pub use restore::{RestoreMailbox, RestoreMessages, RestoredFolderOptions, RestoredItem};
+pub use restore_submission::RestoreSubmission;
 pub use resume_after_recovery::ResumeAfterRecovery;
 pub use retaining::{DeleteCommand, Retaining};
 use retaining::{DeleteMailboxRetaining, ExpungeRetaining, Pop3QuitRetaining};
@@ -258,6 +260,7 @@ impl AnyCommand {
             | Self::PrepareImport(_)
             | Self::ImportMessages(_)
             | Self::StartChangeLog(_)
+            | Self::RestoreSubmission(_)
             | Self::HoldMessage(_)
             | Self::HoldItem(_)
             | Self::Enqueue(_) => true,
@@ -403,4 +406,5 @@ commands! {
     950 SetHolds
     951 HoldMessage
     952 HoldItem
+    1050 RestoreSubmission
 }

@@ -42,6 +42,7 @@ impl AnyCommand {
             | Self::UnlockMaildrop(_)
             | Self::SetQuota(_)
             | Self::SetHolds(_)
+            | Self::RestoreSubmission(_)
             | Self::HoldMessage(_)
             | Self::HoldItem(_)
             | Self::Sweep(_)

@@ -1,7 +1,7 @@
 //! Reopen: the first command of a group that a new cluster has restored from a backup. See `docs/developer/backup.md`.
 //!
-//! The former cluster may have kept running after the backup. So the counters jump ahead, as with [`super::ResumeAfterRecovery`]. Outbound mail
-//! and the posts of mailing lists are held for an administrator, because they may already have been sent.
+//! The former cluster may have kept running after the backup. So the counters jump ahead, as with [`super::ResumeAfterRecovery`]. Outbound mail,
+//! overdue submissions and the posts of mailing lists are held for an administrator, because they may already have been sent.
 
 use bytes::Bytes;
 use mail_model::{AccountId, Level};
@@ -12,7 +12,7 @@ use crate::command::{Answer, AnyCommand, EnsureAccount, GroupCommand};
 use crate::record::{Hold, OutboundRow, QueuedRow};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{
-    AccountTxn, OutboundTxn, cancel_overdue_submissions, clear_outboxes, interrupt_moves, move_row, move_rows,
+    AccountTxn, OutboundTxn, clear_outboxes, interrupt_moves, move_row, move_rows, stop_overdue_submissions,
 };
 use crate::{codec, key};
 
@@ -88,7 +88,7 @@ impl GroupCommand for Reopen {
             hold_list_tasks(buffer, ensure.account)?;
         }
         advance_counters(buffer, self.skip_count, SkipVisibility::WithNextMessage)?;
-        cancel_overdue_submissions(buffer)?;
+        stop_overdue_submissions(buffer)?;
         for (row_key, bytes) in buffer.rows(&key::all_queued(), usize::MAX)? {
             let mut row: QueuedRow = codec::decode("queued row", &bytes)?;
             // Time spent in the backup does not count toward the queue lifetime.

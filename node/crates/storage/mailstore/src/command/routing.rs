@@ -24,6 +24,7 @@ impl AnyCommand {
             Self::LockMaildrop(command) => command.account,
             Self::UnlockMaildrop(command) => command.account,
             Self::SetQuota(command) => command.account,
+            Self::RestoreSubmission(command) => command.account,
             Self::HoldMessage(command) => command.account,
             Self::HoldItem(command) => command.account,
             Self::RecordSending(command) => command.account,
@@ -106,6 +107,7 @@ impl AnyCommand {
                     || command.step.added.iter().any(|message| message.body.is_some())
                     || command.step.copies.iter().any(|copies| copies.body.is_some())
             }
+            Self::RestoreSubmission(command) => is_stored(&command.source),
             Self::HoldMessage(command) => is_stored(&command.source),
             Self::RestoreMessages(_) | Self::ScheduleList(_) => true,
             _ => self.account().is_none(),

@@ -30,6 +30,17 @@ impl Account {
             .await
     }
 
+    /// All submissions, by id, with those that the owner has removed from the list. Asks the leader.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn all_submissions(&self) -> Result<Vec<(SubmissionId, SubmissionRow)>, StoreError> {
+        if !self.store().supports_change_log(self.group()) {
+            return Ok(Vec::new());
+        }
+        self.submissions_where(Freshness::Latest, |_| true).await
+    }
+
     async fn submissions_where(
         &self,
         mut freshness: Freshness,
@@ -74,6 +85,12 @@ impl Mailstore {
     #[must_use]
     pub fn supports_submission_progress(&self, group: GroupId) -> bool {
         self.client().level(group) >= Level::SUBMISSION_PROGRESS
+    }
+
+    /// Whether a group is known to have the level at which submissions are restored, and held instead of cancelled.
+    #[must_use]
+    pub fn supports_restored_submissions(&self, group: GroupId) -> bool {
+        self.client().level(group) >= Level::ONE_ZERO
     }
 
     /// The unfinished submissions of a group that are due first, each with that time.

@@ -3,15 +3,19 @@
 //! | stage | keeps the body | a node takes it | can be cancelled | next stages |
 //! |---|---|---|---|---|
 //! | `Scheduled` | yes | at its time | yes | `Sending`, `Held`, `Cancelled` |
-//! | `Held`, not reported | yes | to notify the owner: at once after a new password, otherwise at its time | yes | `Held` and reported, `Scheduled`, `Cancelled` |
+//! | `Held`, not reported | yes | to notify the owner: at its time if an administrator holds it, otherwise at once | yes | `Held` and reported, `Scheduled`, `Cancelled` |
 //! | `Held`, reported | yes | never | yes | `Scheduled`, `Cancelled` |
 //! | `Sending` | yes | when the lease ends | no | `Sending`, `Finished` |
 //! | `Finished`, `Cancelled` | no | never | no | deleted after some days |
 //!
+//! From level 30 on, a restore or a promotion takes each overdue submission from `Scheduled` or `Sending` to `Held`, with the reason
+//! `Restored`. If a merge of sites then finds that the former primary has sent it, it becomes `Finished`.
+//!
 //! Invariants
 //! - Every attempt delivers under the id of the submission, so a repeated attempt duplicates nothing (DESIGN M14).
 //! - A recipient counts as refused only if no attempt can have reached it. From level 24 on.
-//! - A held submission has reached no recipient, and never expires. Only an administrator releases it. From level 23 on.
+//! - A held submission never expires, and only an administrator releases it. From level 23 on.
+//! - A held submission has reached no recipient, unless it was restored.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -137,6 +141,9 @@ pub enum SubmissionHoldReason {
     /// The account has got another password since it was scheduled.
     #[n(1)]
     NewPassword,
+    /// It comes from a backup or from a former primary site, which may have sent it. From level 30 on.
+    #[n(2)]
+    Restored,
 }
 
 /// A stored submission.
@@ -190,6 +197,26 @@ impl SubmissionRow {
                 ..SubmissionProgress::default()
             });
         }
+    }
+
+    /// Puts an unfinished submission on hold after a restore. One that is held already keeps its reason.
+    pub(crate) fn hold_as_restored(&mut self, body: LogIndex) {
+        if matches!(self.stage, SubmissionStage::Sending(_)) {
+            self.begin_retry();
+        }
+        let restored = SubmissionHold {
+            reason: SubmissionHoldReason::Restored,
+            is_reported: false,
+        };
+        self.stage = SubmissionStage::Held(body, self.hold().unwrap_or(restored));
+        // The notice tells the owner how to cancel it, and only a listed submission can be cancelled.
+        self.is_hidden = false;
+    }
+
+    /// Whether it is held for the reason [`SubmissionHoldReason::Restored`].
+    #[must_use]
+    pub fn is_held_as_restored(&self) -> bool {
+        self.hold().map(|hold| hold.reason) == Some(SubmissionHoldReason::Restored)
     }
 
     /// Whether it waits for its time and is not held.

@@ -106,7 +106,7 @@ pub(crate) use special::{is_in_trash, special_use_holders, uses_of};
 pub(crate) use special_names::{SpecialName, brings_use, check_special_name, exposes_mail};
 pub(crate) use stored_senders::store_sender;
 pub use submissions::submission_row;
-pub(crate) use submissions::{cancel_overdue_submissions, expire_submission, lease_submission, replace_submission};
+pub(crate) use submissions::{expire_submission, lease_submission, replace_submission, stop_overdue_submissions};
 pub(crate) use threads::thread_of;
 pub use tombstones::deletion_counters_row;
 pub(crate) use tombstones::{drop_tombstone, release_retained_body};

@@ -1,6 +1,6 @@
 //! Writes [submissions](crate::record::SubmissionRow), together with their body references, due rows and totals.
 
-use mail_model::{AccountId, SubmissionId};
+use mail_model::{AccountId, Level, SubmissionId};
 
 use crate::key;
 use crate::limits::{SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS};
@@ -81,7 +81,7 @@ fn schedule(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, id: Submission
             let notice_ms = match hold.reason {
                 _ if hold.is_reported => u64::MAX,
                 SubmissionHoldReason::Administrator => row.send_at_ms,
-                SubmissionHoldReason::NewPassword => now_ms,
+                SubmissionHoldReason::NewPassword | SubmissionHoldReason::Restored => now_ms,
             };
             buffer.put(key::submission_due(account, id), &notice_ms);
         }
@@ -93,9 +93,9 @@ fn schedule(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, id: Submission
     }
 }
 
-/// Cancels the overdue submissions of a group that was restored from a backup. The former cluster has probably sent them.
-/// Held ones stay held.
-pub(crate) fn cancel_overdue_submissions(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+/// Holds the overdue submissions of a restored or promoted group, because the former cluster may have sent them. Below level 30
+/// they are cancelled. Held ones stay as they are.
+pub(crate) fn stop_overdue_submissions(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
     for (row_key, _) in buffer.rows(&key::whole_table(AccountTable::SubmissionDue), usize::MAX)? {
         let ids = key::account_of(&row_key).zip(key::id_of(&row_key).map(SubmissionId));
         let (account, id) = ids.ok_or_else(|| missing("id of a submission"))?;
@@ -104,7 +104,10 @@ pub(crate) fn cancel_overdue_submissions(buffer: &mut WriteBuffer<'_, '_>) -> Re
         }
         let is_overdue = |row: &SubmissionRow| row.hold().is_none() && row.send_at_ms <= buffer.now_ms();
         if let Some(mut row) = submission_row(buffer, account, id)?.filter(is_overdue) {
-            row.stage = SubmissionStage::Cancelled;
+            match row.body() {
+                Some(body) if buffer.level() >= Level::ONE_ZERO => row.hold_as_restored(body),
+                _ => row.stage = SubmissionStage::Cancelled,
+            }
             replace_submission(buffer, account, id, Some(&row))?;
         }
     }

@@ -187,3 +187,27 @@ async fn restored_account_does_not_send_what_was_scheduled_before_its_removal() 
     pass_the_time(&node, &owner).await;
     assert!(is_held(&owner, &id).await && recipient.inbox_sources().await.is_empty());
 }
+
+#[tokio::test]
+async fn restored_mail_is_reported_at_once_and_its_release_approves_no_earlier_password() {
+    for has_new_password in [false, true] {
+        let (node, owner, recipient) = start().await;
+        let (_, id) = owner.schedule_draft(&[TO]).await;
+        advance(&owner, &id, SubmissionStep::Hold(SubmissionHoldReason::Restored)).await;
+        run_worker(&node.services, &owner).await;
+        let notices = owner.inbox_sources().await;
+        assert!(
+            notices.len() == 1 && notices[0].contains("had an outage"),
+            "{notices:?}"
+        );
+        if has_new_password {
+            set_password(&node, &owner).await;
+        }
+        let record = node.services.directory.account(owner.user.account, Read::Fresh).await;
+        let version = record.unwrap().unwrap().password_set_at();
+        advance(&owner, &id, SubmissionStep::Release(version)).await;
+        pass_the_time(&node, &owner).await;
+        assert_eq!(is_held(&owner, &id).await, has_new_password);
+        assert_eq!(recipient.inbox_sources().await.len(), usize::from(!has_new_password));
+    }
+}

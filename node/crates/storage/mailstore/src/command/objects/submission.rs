@@ -43,13 +43,13 @@ pub enum SubmissionStep {
     /// A node takes the lease, if the submission is due. A held one stays held, and the node notifies its owner.
     #[n(2)]
     Claim,
-    /// A node has sent it, or has given up.
+    /// A node has sent it, or has given up. For one that is held as restored, that node was at the former primary site.
     #[n(3)]
     Finish(#[n(0)] SubmissionResult),
     /// The first attempt was refused, and its client learns that. Nothing was sent.
     #[n(4)]
     Withdraw,
-    /// Holds a scheduled submission. This step and the following ones need level 23.
+    /// Holds a scheduled submission, or changes the reason of a restored one. This step and the following ones need level 23.
     #[n(5)]
     Hold(#[n(0)] SubmissionHoldReason),
     /// Holds a scheduled submission if it has another password version than this one, which is the account's. One from an earlier
@@ -134,6 +134,7 @@ impl NewSubmission {
 impl SubmissionStep {
     pub(super) fn level(&self) -> Level {
         match self {
+            Self::Hold(SubmissionHoldReason::Restored) => Level::ONE_ZERO,
             Self::RecordProgress(_) => Level::SUBMISSION_PROGRESS,
             Self::Finish(result) if !result.unconfirmed.is_empty() => Level::SUBMISSION_PROGRESS,
             Self::Cancel | Self::Hide | Self::Claim | Self::Finish(_) | Self::Withdraw => Level::JMAP,
@@ -153,6 +154,7 @@ impl SubmissionStep {
         let mut row = submission_row(buffer, account, id)?.ok_or(Rejection::NoSuchObject)?;
         let due_ms: Option<u64> = buffer.row("due time of a submission", &key::submission_due(account, id))?;
         let is_due = due_ms.is_some_and(|due_ms| due_ms <= buffer.now_ms());
+        let is_restored = row.is_held_as_restored();
         match (self, &row.stage) {
             (Self::Cancel | Self::Hide, _) if row.is_hidden => return Err(Rejection::NoSuchObject.into()),
             (Self::Cancel, Stage::Cancelled) => return Ok(Outcome::Submission(id, Box::new(row))),
@@ -168,8 +170,10 @@ impl SubmissionStep {
             }
             (Self::Claim, Stage::Scheduled(body) | Stage::Sending(body)) if is_due => row.stage = Stage::Sending(*body),
             (Self::Finish(result), Stage::Sending(_)) => row.stage = Stage::Finished(result.clone()),
+            (Self::Finish(result), _) if is_restored => row.stage = Stage::Finished(result.clone()),
             (Self::Withdraw, Stage::Sending(_)) => (row.stage, row.is_hidden) = (Stage::Cancelled, true),
             (Self::Hold(reason), Stage::Scheduled(body)) => row.stage = held(*body, *reason, false),
+            (Self::Hold(reason), Stage::Held(body, _)) if is_restored => row.stage = held(*body, *reason, false),
             (Self::CheckPassword(version), Stage::Scheduled(body)) if row.password_version != Some(*version) => {
                 match row.password_version {
                     Some(_) => row.stage = held(*body, SubmissionHoldReason::NewPassword, false),
@@ -184,7 +188,10 @@ impl SubmissionStep {
             (Self::MarkReported, Stage::Held(body, hold)) => row.stage = held(*body, hold.reason, true),
             (Self::Release(version), Stage::Held(body, _)) => {
                 row.stage = Stage::Scheduled(*body);
-                row.password_version = Some(*version);
+                // Restored mail is released in bulk, which must not approve what was scheduled under an earlier password.
+                if !is_restored {
+                    row.password_version = Some(*version);
+                }
                 // The period of retries counts from this time.
                 row.send_at_ms = row.send_at_ms.max(buffer.now_ms());
             }

@@ -1,21 +1,52 @@
 //! Copies mail that waits in the queues of another state of a group into the queues of a live group.
 //!
 //! Invariants
-//! - Each copy has a key for duplicate detection that derives from its row, so a repetition within five days adds nothing.
-//! - Outbound mail is held for an administrator, because it may have been sent already.
+//! - Each copy has a key for duplicate detection that derives from its row, so a repetition within five days adds nothing. A
+//!   submission keeps its id instead, which the account remembers for three days after its end.
+//! - Outbound mail and submissions are held for an administrator, because they may have been sent already.
 
 use bytes::Bytes;
 use mail_message::Received;
-use mail_model::{AccountId, GroupId};
+use mail_model::{AccountId, GroupId, SubmissionId};
 
-use crate::command::{Enqueue, EnqueueOutbound, Enqueued, QueuedRecipient, RemoteRecipient};
+use crate::command::{Enqueue, EnqueueOutbound, Enqueued, QueuedRecipient, RemoteRecipient, RestoreSubmission};
 use crate::front::queued::{copy_body, key_of};
-use crate::front::{BatchError, Body, BodyReader, GroupQueue, Mailstore, OutboundQueue, QueuedDelivery, StoreError};
+use crate::front::{
+    Account, BatchError, Body, BodyReader, Freshness, GroupQueue, Mailstore, OutboundQueue, QueuedDelivery, StoreError,
+};
 use crate::id::DeliveryId;
 use crate::limits::COMMAND_TIMEOUT;
 use crate::query::OutboundEntry;
-use crate::record::{Hold, Originator, OutboundRecipient};
+use crate::record::{Hold, Originator, OutboundRecipient, SubmissionRow};
 use crate::state::Allowance;
+
+impl Account {
+    /// Adds an unfinished submission of `past`, on hold. Returns whether the account lacked it. Needs
+    /// [`Mailstore::supports_restored_submissions`].
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn restore_submission(
+        &self,
+        past: &Self,
+        id: SubmissionId,
+        row: &SubmissionRow,
+    ) -> Result<bool, StoreError> {
+        let Some(past_body) = row.body() else { return Ok(false) };
+        // This starts the change log, if the account's first use of JMAP is lost too.
+        self.states(Freshness::Latest).await?;
+        let reader = past.read_by_id(past_body).await?;
+        let body = self.store().copy_into(self.group(), reader, false).await?;
+        let (source, blob) = body.source_for_account()?;
+        let command = RestoreSubmission {
+            account: self.id(),
+            id,
+            row: Box::new(row.clone()),
+            source,
+        };
+        self.run_with(command, blob, &[&body], COMMAND_TIMEOUT).await
+    }
+}
 
 impl Mailstore {
     /// Queues a delivery of `source` in `group`, for an account in its present group. Returns whether that queue lacked it.
