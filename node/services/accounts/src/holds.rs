@@ -4,6 +4,7 @@
 //! - The directory is written first. A group gets an account's terms with their version, and ignores an older version.
 //! - A group keeps less only after a release. If it has a hold that the directory has lost, the directory gets a recovered hold.
 //! - An account becomes active only after its group has the holds of its domain.
+//! - Whatever adds an account to a team or gives it an address reports success only after [`confirm_joined`].
 //! - Every step may be repeated, by any node.
 
 #[cfg(test)]
@@ -14,7 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_directory::limits::PAGE_ROWS_MAX;
 use cluster_directory::{
-    AccountHolds, AccountState, ChangeError, ChangeHolds, Directory, HoldInGroup, Read, RemovedSummary, Unavailable,
+    AccountHolds, AccountState, ChangeError, ChangeHolds, Directory, HoldInGroup, Members, Read, RemovedSummary,
+    Unavailable,
 };
 use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, stream};
@@ -27,6 +29,7 @@ use mailstore::{Mailstore, Rejection, StoreError};
 
 pub use self::worker::HoldWorker;
 use crate::limits::{HOLD_GROUP_CONCURRENCY, HOLD_SINGLE_READS_MAX};
+use crate::teams;
 
 /// What some accounts have in their group.
 pub type Statuses = BTreeMap<AccountId, HoldStatus>;
@@ -47,6 +50,12 @@ pub enum HoldError {
     #[error(transparent)]
     Group(#[from] StoreError),
 }
+
+/// Accounts have joined a team or a domain, and their groups may still lack its holds. The text does not mention holds, because
+/// whoever manages teams and addresses may not be allowed to know of them.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("the change is saved, but is not in force in all mail groups yet ({0}); the cluster completes it by itself")]
+pub struct Unconfirmed(HoldError);
 
 /// The result of comparing groups with the directory.
 #[derive(Debug, Default)]
@@ -144,6 +153,26 @@ pub fn apply<'a>(
 pub async fn apply_to_account(directory: &Directory, store: &Mailstore, account: AccountId) -> Result<(), HoldError> {
     let mut pending = apply_to_accounts(directory, store, &[account]).await?;
     pending.remove(&account).map_or(Ok(()), Err)
+}
+
+/// Waits until the groups enforce the holds that `joined` have just got from a team, or from the domain of a new address.
+///
+/// # Errors
+/// When a group may still lack them. The [`HoldWorker`] then sends them later.
+pub async fn confirm_joined(directory: &Directory, store: &Mailstore, joined: Members) -> Result<(), Unconfirmed> {
+    let applying = Box::pin(apply_to_members(directory, store, joined));
+    applying.await.map_err(Unconfirmed)
+}
+
+async fn apply_to_members(directory: &Directory, store: &Mailstore, members: Members) -> Result<(), HoldError> {
+    // This read is fresh, so the local reads of the teams are too.
+    if members == Members::default() || !directory.holds_version(Read::Fresh).await?.is_in_use() {
+        return Ok(());
+    }
+    let mut ids = teams::members(directory, Vec::from_iter(members.teams)).await?;
+    ids.extend(members.accounts);
+    let pending = apply_to_accounts(directory, store, &Vec::from_iter(ids)).await?;
+    pending.into_values().next().map_or(Ok(()), Err)
 }
 
 /// Like [`apply`] for those of `ids` that have or had a hold. Returns the accounts that are pending.

@@ -15,6 +15,7 @@ pub mod limits;
 mod persons;
 mod scan_interval;
 pub mod shares;
+mod teams;
 pub mod web_sessions;
 
 use auth::{Authenticator, CredentialError};

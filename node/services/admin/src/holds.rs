@@ -12,8 +12,8 @@ use admin_api::{
 };
 use cluster_directory::text::{checked_text, entry_name};
 use cluster_directory::{
-    AccountHolds, AddHold as AddInDirectory, ChangeError, ChangeHolds, ExpiryRule, ExpiryScope, Hold, HoldRejection,
-    HoldScope, Read, Rejection, Unavailable,
+    AccountHolds, AddHold as AddInDirectory, ChangeError, ChangeHolds, Directory, ExpiryRule, ExpiryScope, Hold,
+    HoldRejection, HoldScope, Members, Read, Rejection, Unavailable,
 };
 use futures::FutureExt;
 use mail_model::{AccountId, GroupId};
@@ -49,7 +49,7 @@ pub(super) async fn add(node: CallContext, call: AddHold) -> Result<HoldChanged,
 }
 
 pub(super) async fn release(node: CallContext, call: ReleaseHold) -> Result<HoldChanged, ApiError> {
-    let (hold, mut texts) = (find(&node, &call.name).await?, BTreeMap::new());
+    let (hold, mut texts) = (find(&node.directory, &call.name).await?, BTreeMap::new());
     for text in &call.accounts {
         texts.insert(Box::pin(find_account(&node, text)).await?, text.clone());
     }
@@ -85,6 +85,21 @@ fn with_address(error: ChangeError, texts: &BTreeMap<AccountId, String>) -> ApiE
         return ApiError::refused(rejection.to_string().replacen(&format!("account {account}"), text, 1));
     }
     error.into()
+}
+
+/// See [`holds::confirm_joined`].
+pub(crate) async fn confirm_joined(node: &CallContext, joined: Members) -> Result<(), ApiError> {
+    let outcome = holds::confirm_joined(&node.directory, &node.store, joined).await;
+    outcome.map_err(ApiError::uncertain)
+}
+
+/// Like [`confirm_joined`], for an account that has got an address.
+pub(crate) async fn confirm_new_address(node: &CallContext, account: AccountId) -> Result<(), ApiError> {
+    let joined = Members {
+        accounts: BTreeSet::from([account]),
+        ..Members::default()
+    };
+    confirm_joined(node, joined).await
 }
 
 fn unfinished(error: Unavailable) -> ApiError {
@@ -136,9 +151,9 @@ async fn find_account(node: &CallContext, text: &str) -> Result<AccountId, ApiEr
     }
 }
 
-async fn find(node: &CallContext, name: &str) -> Result<Hold, ApiError> {
+pub(super) async fn find(directory: &Directory, name: &str) -> Result<Hold, ApiError> {
     let name = entry_name(name)?;
-    let hold = node.directory.hold(&name, Read::Fresh).await?;
+    let hold = directory.hold(&name, Read::Fresh).await?;
     hold.ok_or_else(|| ApiError::not_found(HoldRejection::NoSuchHold { name }))
 }
 
@@ -167,7 +182,7 @@ pub(super) async fn list(node: CallContext, call: ListHolds) -> Result<Vec<HoldR
 }
 
 pub(super) async fn show(node: CallContext, call: GetHold) -> Result<HoldReport, ApiError> {
-    let hold = find(&node, &call.name).await?;
+    let hold = find(&node.directory, &call.name).await?;
     // The read above was fresh, so the local ones are too.
     let mut held = Box::pin(node.directory.held_accounts(std::slice::from_ref(&hold), Read::Local)).await?;
     let account_count = held.len() as u64;

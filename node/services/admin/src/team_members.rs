@@ -9,7 +9,7 @@ use mail_model::{AccountId, Address};
 
 use super::failure::ApiError;
 use super::limits::TEAM_LOOKUP_CONCURRENCY;
-use super::{CallContext, teams};
+use super::{CallContext, holds, teams};
 
 /// What a call does with the members that it names.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -21,15 +21,18 @@ pub enum Action {
 }
 
 pub(super) async fn add(node: CallContext, call: AddTeamMembers) -> Result<Done, ApiError> {
-    change(&node.directory, Action::Add, call.0).await
+    let joined = change(&node.directory, Action::Add, call.0).await?;
+    holds::confirm_joined(&node, joined).await?;
+    Ok(Done {})
 }
 
 pub(super) async fn remove(node: CallContext, call: RemoveTeamMembers) -> Result<Done, ApiError> {
-    change(&node.directory, Action::Remove, call.0).await
+    change(&node.directory, Action::Remove, call.0).await?;
+    Ok(Done {})
 }
 
-/// Refuses to remove who is not a direct member, since that person would keep their access.
-pub async fn change(directory: &Directory, action: Action, named: NamedMembers) -> Result<Done, ApiError> {
+/// Refuses to remove who is not a direct member, since that person would keep their access. Returns the members that it has added.
+pub async fn change(directory: &Directory, action: Action, named: NamedMembers) -> Result<Members, ApiError> {
     let team = teams::find(directory, &named.name).await?.team;
     let advice = format!("is not a direct member: holdfast team show {:?} lists them", team.name);
     let mut members = Members::default();
@@ -57,9 +60,9 @@ pub async fn change(directory: &Directory, action: Action, named: NamedMembers) 
         Action::Add => command.add = members,
         Action::Remove => command.remove = members,
     }
-    directory.change(command).await?;
+    directory.change(command.clone()).await?;
     tracing::info!(team = team.name, "team changed");
-    Ok(Done {})
+    Ok(command.add)
 }
 
 /// Finds the person who has exactly this address. An alias or a mailing list cannot be a member.

@@ -19,6 +19,7 @@ use uuid::Uuid;
 
 use super::CallContext;
 use super::failure::{ApiError, new_address};
+use super::holds::confirm_joined;
 use super::level::ensure_level;
 use super::limits::TEAM_PEOPLE_ROWS_MAX;
 use super::persons::parse_uuid;
@@ -152,7 +153,10 @@ pub(super) async fn change(node: CallContext, call: ChangeTeam) -> Result<Done, 
     if call.gid_number.is_some() {
         ensure_level(&node, Level::POSIX_ACCOUNTS).await?;
     }
-    save(&node.directory, call).await
+    let joined = members(&call.add)?;
+    save(&node.directory, call).await?;
+    confirm_joined(&node, joined).await?;
+    Ok(Done {})
 }
 
 /// Changes a team, or creates it if the call says so.

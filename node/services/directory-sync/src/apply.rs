@@ -7,6 +7,7 @@
 //! | teams get their link and their people, and lose nested teams | finds them by their link |
 //! | teams get nested teams and addresses | adds what is missing |
 //! | the emptied teams of removed groups are removed | removes them |
+//! | the mail groups get the holds of new teams and domains | leaves that to the worker for holds |
 //!
 //! A command that the directory rejects is reported, and the copy goes on. Any other error ends it.
 
@@ -14,12 +15,13 @@ use std::collections::HashMap;
 
 use accounts::CreateError;
 use accounts::bulk::{Unfinished, activate_each, change_each, concurrently};
+use accounts::holds::confirm_joined;
 use anyhow::Context;
 use cluster_config::admin::SyncChange;
 use cluster_directory::{
     AccountState, AccountStep, AddAccount, AddAlias, ChangeError, ChangeReply, ChangeTeam, Directory, DirectoryCommand,
-    NumberChange, PersonChange, PosixRejection, Read, Rejection, RemoveAlias, RemoveTeam, SourceEntry, SourceStatus,
-    SyncAccount, Target,
+    Members, NumberChange, PersonChange, PosixRejection, Read, Rejection, RemoveAlias, RemoveTeam, SourceEntry,
+    SourceStatus, SyncAccount, Target,
 };
 use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, TryStreamExt, stream};
@@ -47,7 +49,8 @@ pub(crate) async fn apply(directory: &Directory, store: &Mailstore, plan: &Plan,
     }
     each(&plan.teams, |step| applier.copy_team(step)).await?;
     each(&plan.teams, |step| applier.add_teams_and_aliases(step)).await?;
-    each(&plan.teams, |step| applier.remove_team(step)).await
+    each(&plan.teams, |step| applier.remove_team(step)).await?;
+    Ok(confirm_joined(directory, store, applier.joined(plan)).await?)
 }
 
 /// Runs one stage for all steps, and stops at the first error.
@@ -68,6 +71,22 @@ struct Applier<'a> {
 }
 
 impl Applier<'_> {
+    /// Who may have joined a team or a domain in this copy.
+    fn joined(&self, plan: &Plan) -> Members {
+        let mut joined = Members::default();
+        joined.accounts.extend(self.created().values());
+        for step in &plan.people {
+            joined
+                .accounts
+                .extend(step.account.as_ref().map(|summary| summary.account));
+        }
+        for step in &plan.teams {
+            joined.accounts.extend(&step.command.add.accounts);
+            joined.teams.extend(step.new_teams.iter().cloned());
+        }
+        joined
+    }
+
     async fn release_addresses(&self, step: &PersonStep) -> anyhow::Result<()> {
         if let (Some(account), Some(entry)) = (&step.account, step.release.as_deref()) {
             let command = SyncAccount {

@@ -4,7 +4,7 @@
 //! - Age counts from the date of arrival, so moving a message does not renew it.
 //! - Of several rules for one account, the one with the most days applies. Mailing lists keep their archives.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use cluster_directory::{AccountSummary, Directory, ExpiryRule, ExpiryScope, Read, Unavailable};
 use mail_model::{AccountId, Domain, MailboxId};
@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep};
 
 use super::{Eligible, FolderExpiry, delete};
 use crate::limits::{RULE_EXPIRY_BATCH_MAX, RULE_EXPIRY_INTERVAL};
+use crate::teams::members;
 
 /// Runs a round each interval, and soon after the rules change.
 pub(super) async fn work(worker: &FolderExpiry) {
@@ -50,7 +51,7 @@ impl Rules {
                     of_domains.insert(domain, days);
                 }
                 ExpiryScope::Team(name) => {
-                    for member in members(directory, name).await? {
+                    for member in members(directory, vec![name]).await? {
                         let longest = of_members.entry(member).or_default();
                         *longest = days.max(*longest);
                     }
@@ -69,20 +70,6 @@ impl Rules {
         let days = self.of_domains.get(primary.domain());
         days.max(self.of_members.get(&summary.account)).copied()
     }
-}
-
-/// The direct and nested members of a team.
-async fn members(directory: &Directory, team: String) -> Result<BTreeSet<AccountId>, Unavailable> {
-    let (mut accounts, mut visited, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![team]);
-    while let Some(name) = pending.pop() {
-        if visited.insert(name.clone())
-            && let Some(summary) = directory.team(&name, Read::Local).await?
-        {
-            accounts.extend(summary.team.members.accounts);
-            pending.extend(summary.team.members.teams);
-        }
-    }
-    Ok(accounts)
 }
 
 pub(super) async fn run_round(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {

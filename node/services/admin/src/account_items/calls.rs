@@ -47,7 +47,9 @@ pub(crate) async fn rename(node: CallContext, call: RenameAccount) -> Result<Eve
     let (person, event) = rename_event(&node, &call).await?;
     let new = [new_address(&call.new_address)?];
     let _reservation = domain_limits::reserve(&node, &person.account.addresses, &new).await?;
-    apply(&node, &person, &event).await
+    let report = apply(&node, &person, &event).await?;
+    crate::holds::confirm_new_address(&node, person.id).await?;
+    Ok(report)
 }
 
 pub(crate) async fn preview_rename(node: CallContext, call: PreviewRename) -> Result<EventReport, ApiError> {

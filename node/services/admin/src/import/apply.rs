@@ -15,6 +15,7 @@ use crate::accounts::set_store_quota;
 use crate::aliases::parse_members;
 use crate::domain_limits;
 use crate::failure::ApiError;
+use crate::holds::confirm_new_address;
 use crate::limits::IMPORT_HASHED_ROWS_MAX;
 use crate::owner_notice::tell_owner;
 
@@ -133,6 +134,23 @@ impl Importer {
         let has_stale_quotas = Box::pin(self.activate(slots)).await;
         self.finish(slots, has_stale_quotas).await;
         drop(reservations);
+        Box::pin(self.confirm_aliases(slots)).await;
+    }
+
+    /// The stage for the holds that come with the domain of a new alias. A new account has got them at its activation.
+    async fn confirm_aliases(&self, slots: &mut [Slot]) {
+        let (mut indexes, mut confirmations) = (Vec::new(), Vec::new());
+        for (index, slot) in slots.iter().enumerate() {
+            if let Ok(Job { changes, .. }) = slot
+                && let Some(stored) = &changes.existing
+                && !changes.new_aliases.is_empty()
+            {
+                indexes.push(index);
+                confirmations.push(confirm_new_address(&self.node, stored.account).boxed());
+            }
+        }
+        let results = concurrently(confirmations).await;
+        record_errors(slots, indexes, results);
     }
 
     /// The stage for quotas, and for disabling and enabling.

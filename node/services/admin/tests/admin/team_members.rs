@@ -2,7 +2,7 @@
 
 use admin::internals::team_members::{Action, change, find_person};
 use admin::internals::teams;
-use admin_api::{Done, FailureKind, NamedMembers};
+use admin_api::{FailureKind, NamedMembers};
 use cluster_directory::testing::address;
 use cluster_directory::{AddAddress, AddAlias, ChangeTeam, Directory, Members, Target};
 use node_testing::{TestNode, node_at_ldap_level};
@@ -22,7 +22,7 @@ async fn node_with_teams() -> TestNode {
 }
 
 /// `line` has the team and then its members. The name of a nested team begins with `+`.
-async fn run(directory: &Directory, action: Action, line: &str) -> Result<Done, String> {
+async fn run(directory: &Directory, action: Action, line: &str) -> Result<Members, String> {
     let mut words = line.split(' ');
     let name = words.next().unwrap().to_owned();
     let (teams, addresses): (Vec<_>, Vec<_>) = words.partition(|word| word.starts_with('+'));

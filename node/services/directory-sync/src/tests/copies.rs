@@ -2,8 +2,9 @@
 
 use cluster_directory::testing::{address, set_share};
 use cluster_directory::{
-    AccountState, AddAccount, AddAlias, ChangeRoles, ConvertAccount, Directory, Person, PosixSettings, Read,
-    RemoveAccount, ResolveError, Role, RoleAssignment, RoleHolder, SetPosixSettings, SyncAccount, Target,
+    AccountState, AddAccount, AddAlias, AddHold, ChangeRoles, ConvertAccount, Directory, HoldScope, Person,
+    PosixSettings, Read, RemoveAccount, ResolveError, Role, RoleAssignment, RoleHolder, SetPosixSettings, SyncAccount,
+    Target,
 };
 use mail_model::{AccountId, Grantee, Level, Rights, SendRight};
 use node_base::clock::now_ms;
@@ -321,4 +322,23 @@ async fn rejected_number_is_reported_and_stops_nothing_else() {
         (&*person.uid, posix.gid_number, &*posix.shell),
         ("ann", 2_000, "/bin/false")
     );
+}
+
+#[tokio::test]
+async fn who_joins_a_held_team_has_its_hold_when_the_copy_ends() {
+    let site = Site(node_at_latest_level(1).await);
+    let inner = "cn=inner | id: 11 | cn: inner | member: uid=bob";
+    site.sync(&[ANN, BOB, inner, "cn=lab | id: 10 | cn: lab"]).await;
+    let hold = AddHold::legal("Smith", HoldScope::Team("lab".to_owned()));
+    site.directory().change(hold).await.unwrap();
+    let lab = "cn=lab | id: 10 | cn: lab | member: uid=ann | member: cn=inner | member: uid=new";
+    site.sync(&[ANN, BOB, "uid=new | id: 3 | mail: new", inner, lab]).await;
+    for local in ["ann", "bob", "new"] {
+        let id = site.owner(local).await;
+        let group = site.directory().account(id, Read::Fresh).await.unwrap().unwrap().group;
+        assert!(
+            site.0.services.store.account(id, group).has_hold().await.unwrap(),
+            "{local}"
+        );
+    }
 }

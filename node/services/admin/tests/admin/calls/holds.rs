@@ -6,11 +6,13 @@ use std::time::Duration;
 use account_move::{Mover, Outcome};
 use accounts::holds::HoldWorker;
 use admin::testing::{AdminNode, certificate, in_domain};
-use admin_api::{AddHold, GetHold, ListHolds, ReleaseHold, Role, Scope};
+use admin_api::{AddHold, ChangeTeam, FailureCode, GetHold, ImportRow, ListHolds, ReleaseHold, Role, Scope};
 use cluster_directory::{AccountMoveStep, ChangeAccountMove, ChangeHolds, HoldScope, Read};
 use mail_model::{AccountId, GroupId};
 use mailstore::record::SentEnvelope;
 use node_base::worker::Worker;
+use node_testing::OtherNode;
+use replication::testing::{Fault, FaultyGroups};
 use serde_json::json;
 
 const ANN: &str = "ann@demo.test";
@@ -114,9 +116,15 @@ async fn new_member_of_a_held_team_has_its_hold_before_anything_is_purged() {
         ("calendar/forget", "account", "dan@demo.test"),
     ] {
         let id = admin.account(address).await;
-        let member = json!({"name": "sales", "addresses": [address], "teams": []});
+        // As after a call that was interrupted before it reached the group.
+        let mut joining = cluster_directory::ChangeTeam {
+            name: "sales".to_owned(),
+            ..cluster_directory::ChangeTeam::default()
+        };
+        joining.add.accounts.insert(id);
+        admin.node.services.directory.change(joining).await.unwrap();
         let purge = json!({field: address, "filter": {}});
-        admin.set_up(&[("team/member/add", member), (path, purge)]).await;
+        admin.set_up(&[(path, purge)]).await;
         assert!(has_hold(&admin, id).await, "{path}");
     }
 }
@@ -210,4 +218,75 @@ async fn hold_is_shown_only_with_its_permission() {
         .send(&certificate(), "audit/list", &json!({"call": "hold/"}))
         .await;
     assert!(audit.unwrap().to_string().contains("lawsuit"));
+}
+
+/// No worker runs here, so only the call itself can bring the hold to the group.
+#[tokio::test]
+async fn hold_is_in_force_when_any_call_that_joins_its_team_or_domain_has_succeeded() {
+    let (admin, _) = with_hold().await;
+    admin.add_domain("held.test", None).await;
+    let mut ids = Vec::new();
+    for number in 0..6 {
+        ids.push(admin.account(&format!("p{number}@demo.test")).await);
+    }
+    let hold = json!({"name": "Smith", "reason": "", "accounts": [], "teams": [], "domains": ["held.test"]});
+    let nested = json!({"name": "inner", "addresses": ["p1@demo.test"], "teams": []});
+    let calls = [
+        ("hold/add", hold),
+        ("team/add", json!({"name": "inner", "addresses": []})),
+        ("team/member/add", nested),
+    ];
+    admin.set_up(&calls).await;
+    let mut by_id = ChangeTeam {
+        name: "inner".to_owned(),
+        ..ChangeTeam::default()
+    };
+    by_id.add.accounts.push(ids[2].0);
+    let row = ImportRow {
+        address: "p5@demo.test".to_owned(),
+        aliases: vec!["p5@held.test".to_owned()],
+        ..ImportRow::default()
+    };
+    let ways = [
+        (
+            "team/member/add",
+            json!({"name": "sales", "addresses": ["p0@demo.test"], "teams": []}),
+        ),
+        (
+            "team/member/add",
+            json!({"name": "sales", "addresses": [], "teams": ["inner"]}),
+        ),
+        ("team/set", json!(by_id)),
+        (
+            "account/address/add",
+            json!({"account": "p3@demo.test", "address": "p3@held.test"}),
+        ),
+        (
+            "account/rename",
+            json!({"address": "p4@demo.test", "new_address": "p4@held.test"}),
+        ),
+        ("account/import", json!({"rows": [row]})),
+    ];
+    for (id, call) in ids.into_iter().zip(ways) {
+        assert!(!has_hold(&admin, id).await, "{call:?}");
+        admin.set_up(std::slice::from_ref(&call)).await;
+        assert!(has_hold(&admin, id).await, "{call:?}");
+    }
+}
+
+#[tokio::test]
+async fn joining_a_held_team_fails_until_the_group_has_confirmed_the_hold() {
+    let (mut admin, _) = with_hold().await;
+    let bob = admin.account("bob@demo.test").await;
+    let place = admin.node.services.directory.account_place(bob, Read::Fresh).await;
+    let groups = Arc::new(FaultyGroups::new(admin.node.replicator.clone()));
+    groups.set(place.unwrap().group.unwrap(), Fault::Unreadable);
+    let other = OtherNode::with_group_client(&admin.node, groups);
+    admin.dispatcher.context_mut().store = other.services.store.clone();
+    let call = json!({"name": "sales", "addresses": ["bob@demo.test"], "teams": []});
+    let failure = admin.send(&certificate(), "team/member/add", &call).await.unwrap_err();
+    assert_eq!(failure.code, FailureCode::Uncertain, "{failure:?}");
+    admin.dispatcher.context_mut().store = admin.node.services.store.clone();
+    admin.set_up(&[("team/member/add", call)]).await;
+    assert!(has_hold(&admin, bob).await);
 }
