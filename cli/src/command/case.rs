@@ -97,7 +97,7 @@ pub(super) struct Open {
     #[arg(long, value_name = "ADDRESS")]
     auditor: String,
     /// Search every account, also removed ones
-    #[arg(long, conflicts_with_all = ["account", "team", "domain"])]
+    #[arg(long, conflicts_with_all = ["account", "team", "domain", "hold"])]
     all: bool,
     /// Search this account, also if it is removed; may be repeated
     #[arg(long, value_name = "ADDRESS")]
@@ -105,6 +105,9 @@ pub(super) struct Open {
     /// Search the present members of this team; may be repeated
     #[arg(long)]
     team: Vec<String>,
+    /// Search the accounts that this hold covers, also those that have left its teams or domains; may be repeated
+    #[arg(long, value_name = "NAME")]
+    hold: Vec<String>,
     /// Search the accounts of this domain; may be repeated
     #[arg(long)]
     domain: Vec<String>,
@@ -148,6 +151,15 @@ pub(super) fn run(global: &Global, command: &Case) -> anyhow::Result<ExitCode> {
         }
         Case::Open(open) => {
             let case = global.block_on(client.call_any(&open.request()))??;
+            anyhow::ensure!(
+                case.terms.holds.len() == open.hold.len(),
+                "a node of an older release has recorded the case without its holds: run holdfast case close {}, and open a \
+                 new case after holdfast upgrade finish",
+                open.name
+            );
+            if !open.team.is_empty() && open.hold.is_empty() {
+                note("former members of a team are not searched; if the team is under a hold, --hold includes them");
+            }
             let text = format!(
                 "case {0} waits for a second person: holdfast case approve {0}",
                 open.name
@@ -202,6 +214,7 @@ impl Open {
             all: self.all,
             accounts: self.account.clone(),
             teams: self.team.clone(),
+            holds: self.hold.clone(),
             domains: self.domain.clone(),
             words: self.word.clone(),
             any_words: self.any_word.clone(),

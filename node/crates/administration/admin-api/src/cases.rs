@@ -31,6 +31,9 @@ pub struct OpenCase {
     /// The domains whose accounts are searched.
     #[serde(default)]
     pub domains: Vec<String>,
+    /// The holds whose accounts are searched, with those that have left a team or a domain of the hold. Needs level 30.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub holds: Vec<String>,
     /// A hit contains all of these words or phrases.
     #[serde(default)]
     pub words: Vec<String>,
@@ -222,6 +225,14 @@ impl CaseRow {
             ),
             ("Teams", terms.teams.join(", ")),
             ("Domains", terms.domains.join(", ")),
+            ("Holds", terms.holds.join(", ")),
+            (
+                "Not in the scope",
+                only_if(
+                    !terms.teams.is_empty() && terms.holds.is_empty(),
+                    "former members of the teams; a case on a team's hold includes them".to_owned(),
+                ),
+            ),
             ("All of the words", quoted(&terms.words)),
             ("One of the words", quoted(&terms.any_words)),
             ("From or to", terms.addresses.join(", ")),

@@ -13,7 +13,7 @@
 use std::collections::BTreeSet;
 
 use mail_model::{AccountId, Address, Domain};
-use replication::{ShelfError, StateTxn};
+use replication::{KeyRange, ShelfError, StateTxn};
 
 use crate::record::{AppliedHolds, HoldScope, Members};
 use crate::rows::{self, Rows};
@@ -87,6 +87,17 @@ pub(crate) fn can_be_held(rows: &dyn Rows, account: AccountId) -> Result<bool, S
     }
     Ok(rows.row(&key::account(account))?.is_some()
         || rows::removed(rows, account)?.is_some_and(|removed| !removed.is_erased))
+}
+
+/// The accounts whose own row has this hold. These are all that it covers, except for accounts that are in one of its domains.
+pub(crate) fn accounts_with_row(rows: &dyn Rows, name: &str) -> Result<Vec<AccountId>, ShelfError> {
+    let mut accounts = Vec::new();
+    for (row, own) in rows::list::<AppliedHolds>(rows, &KeyRange::prefix(&key::holds_of_accounts()), usize::MAX)? {
+        if own.holds.contains_key(name) {
+            accounts.extend(key::last_u64(&row).map(AccountId));
+        }
+    }
+    Ok(accounts)
 }
 
 /// Gives the holds of a team or a domain to those of `accounts` that lack one of them.

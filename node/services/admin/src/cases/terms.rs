@@ -6,12 +6,13 @@ use admin_api::OpenCase;
 use cluster_directory::text::checked_text;
 use cluster_directory::{CaseCriteria, CaseScope, CaseTerms, Directory, Read};
 use mail_message::fold;
-use mail_model::{AccountId, Address};
+use mail_model::{AccountId, Address, Level};
 use node_base::time_zone::ClusterZone;
 
 use crate::failure::{ApiError, address, domain, new_address};
+use crate::level::ensure_level;
 use crate::limits::{CASE_ADDRESSES_MAX, CASE_NAME_BYTES_MAX, CASE_WORDS_MAX};
-use crate::{CallContext, teams};
+use crate::{CallContext, holds, teams};
 
 pub(super) async fn parse(node: &CallContext, call: &OpenCase) -> Result<CaseTerms, ApiError> {
     let (name, directory) = (call.name.clone(), &node.directory);
@@ -29,6 +30,9 @@ pub(super) async fn parse(node: &CallContext, call: &OpenCase) -> Result<CaseTer
     let record = directory.account(auditor, Read::Local).await?;
     let primary = record.and_then(|record| record.addresses.into_iter().next());
     let primary = primary.ok_or_else(|| no_account(&auditor_address))?;
+    if !call.holds.is_empty() {
+        ensure_level(node, Level::ONE_ZERO).await?;
+    }
     let scope = scope(directory, call).await?;
     let address = new_address(&format!("case-{name}@{}", primary.domain()))?;
     Ok(CaseTerms {
@@ -109,10 +113,10 @@ fn address_term(term: &str) -> Result<String, ApiError> {
 }
 
 async fn scope(directory: &Directory, call: &OpenCase) -> Result<CaseScope, ApiError> {
-    let has_names = call.accounts.len() + call.teams.len() + call.domains.len() > 0;
+    let has_names = call.accounts.len() + call.teams.len() + call.domains.len() + call.holds.len() > 0;
     if call.all == has_names {
         return Err(ApiError::invalid(
-            "a case searches either all accounts, or the accounts, teams and domains that it names",
+            "a case searches either all accounts, or the accounts, teams, domains and holds that it names",
         ));
     }
     let mut team_names = Vec::new();
@@ -121,11 +125,16 @@ async fn scope(directory: &Directory, call: &OpenCase) -> Result<CaseScope, ApiE
         let found = found.ok_or_else(|| ApiError::not_found(format_args!("there is no team {name:?}")))?;
         team_names.push(found.team.name);
     }
+    let mut hold_names = Vec::new();
+    for name in &call.holds {
+        hold_names.push(holds::find(directory, name).await?.name);
+    }
     let accounts = accounts(directory, &call.accounts).await?;
     Ok(CaseScope {
         is_all: call.all,
         accounts,
         teams: team_names,
+        holds: hold_names,
         domains: call.domains.iter().map(|name| domain(name)).collect::<Result<_, _>>()?,
     })
 }
@@ -173,6 +182,7 @@ pub(super) fn show(zone: &ClusterZone, terms: CaseTerms) -> OpenCase {
         all: scope.is_all,
         accounts: Vec::from_iter(accounts),
         teams: scope.teams,
+        holds: scope.holds,
         domains: scope.domains.iter().map(ToString::to_string).collect(),
         words: criteria.words,
         any_words: criteria.any_words,

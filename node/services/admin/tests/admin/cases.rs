@@ -640,3 +640,37 @@ fn folded_line_of_a_card_is_one_text() {
     assert!(criteria.matches_item("NOTE:Old Har\r\n bour\\, East\r\nEMAIL:zoe@example.net\r\n"));
     assert!(!criteria.matches_item("NOTE:Old Harbour\\, East\r\n"));
 }
+
+#[tokio::test]
+async fn case_on_a_hold_searches_who_has_left_its_team_and_the_accounts_of_its_domain() {
+    let site = Site::new().await;
+    site.admin.add_domain("held.test", None).await;
+    let mut expected = Hits::new();
+    for address in ["ann@demo.test", "bob@demo.test", "cy@held.test"] {
+        let (account, _) = site.user(address, &[hit(address)]).await;
+        expected.insert(account.id().0, vec![hit(address)]);
+    }
+    site.user("outside@demo.test", &[hit("outside")]).await;
+    let members = json!({"name": "sales", "addresses": ["ann@demo.test", "bob@demo.test"], "teams": []});
+    let hold =
+        json!({"name": "Smith", "reason": "lawsuit", "accounts": [], "teams": ["sales"], "domains": ["held.test"]});
+    let calls = [
+        ("team/add", json!({"name": "sales", "addresses": []})),
+        ("team/member/add", members),
+        ("hold/add", hold),
+        ("account/leave", json!({"address": "bob@demo.test"})),
+    ];
+    site.admin.set_up(&calls).await;
+    let on_hold = |name: &str| OpenCase {
+        all: false,
+        holds: vec![name.to_owned()],
+        ..request()
+    };
+    assert_eq!(
+        site.code(&site.opener, on_hold("Jones")).await,
+        Some(FailureCode::NotFound)
+    );
+    site.start(on_hold("smith")).await;
+    assert_eq!(site.search().await.terms.holds, ["Smith"]);
+    assert_eq!(site.hits().await.0, expected);
+}

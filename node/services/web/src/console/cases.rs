@@ -27,6 +27,7 @@ const FIELDS: &[Field] = &[
     Field::lines("accounts", "Or these accounts").hint("One address on each line. Removed accounts count too."),
     Field::lines("teams", "And these teams"),
     Field::lines("domains", "And these domains"),
+    Field::lines("holds", "And the accounts of these holds").hint("A hold on a team also covers its former members."),
     Field::lines("words", "All of these words").hint(
         "One word or phrase on each line, without quotes or wildcards. A phrase that spans quoted lines is missed. \
          PDF and office files are not read.",
@@ -164,6 +165,7 @@ fn open(input: &Input) -> Result<OpenCase, Fault> {
         all: input.has("all"),
         accounts: input.list("accounts"),
         teams: lines("teams"),
+        holds: lines("holds"),
         domains: input.list("domains"),
         words: lines("words"),
         any_words: lines("any_words"),

@@ -18,6 +18,7 @@ use mail_model::{AccountId, Grantee, Rights};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, ShelfError, StateTxn};
 
+use super::holds::existing_hold;
 use super::{
     AddSharedAccount, ChangeReply, DirectoryCommand, RemoveAccount, ensure_address_unused, ensure_entry_name,
     ensure_own_domain, existing_account, require_cluster,
@@ -26,7 +27,7 @@ use crate::limits::{CASE_BYTES_MAX, CASE_ERROR_CHARS_MAX, CASE_STEP_ACCOUNTS, CA
 use crate::record::{self, AccountState, Case, CaseParty, CaseProgress, CaseState, CaseTerms, Share, UnreadAccount};
 use crate::rejection::{CaseRejection, CommandError, Rejection};
 use crate::rows::{self, Rows};
-use crate::{key, shares};
+use crate::{holds, key, shares};
 
 /// A change to the cases.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -186,9 +187,19 @@ fn open(
         }
         members.extend(shares::members(txn, name)?);
     }
+    let mut stored_terms = terms.clone();
+    for name in &terms.scope.holds {
+        let hold = existing_hold(txn, name)?;
+        members.extend(holds::accounts_with_row(txn, &hold.name)?);
+        for domain in hold.domains {
+            if !stored_terms.scope.domains.contains(&domain) {
+                stored_terms.scope.domains.push(domain);
+            }
+        }
+    }
     make_room(txn)?;
     let case = Case {
-        terms: terms.clone(),
+        terms: stored_terms,
         opened_index: applied.index.0,
         opened_ms: applied.log_time_ms,
         next_account,

@@ -220,7 +220,7 @@ fn team_name(rows: &dyn Rows, name: &str) -> Result<String, CommandError> {
     Ok(team.name)
 }
 
-fn existing_hold(rows: &dyn Rows, name: &str) -> Result<Hold, CommandError> {
+pub(super) fn existing_hold(rows: &dyn Rows, name: &str) -> Result<Hold, CommandError> {
     let hold = rows::read::<Hold>(rows, &key::hold(name))?;
     Ok(hold.ok_or_else(|| HoldRejection::NoSuchHold { name: name.to_owned() })?)
 }

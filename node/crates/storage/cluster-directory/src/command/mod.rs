@@ -435,6 +435,12 @@ impl DirectoryCommand {
         super::record::encode(self)
     }
 
+    /// Decodes a log payload; `None` if it is no command of this release.
+    #[must_use]
+    pub fn from_payload(payload: &[u8]) -> Option<Self> {
+        super::record::decode(payload).ok()
+    }
+
     /// The lowest level at which the system group accepts the command.
     #[must_use]
     pub fn level(&self) -> Level {
@@ -493,6 +499,7 @@ impl DirectoryCommand {
             | Self::RecordAppPasswordUse(_) => Level::APP_PASSWORDS,
             Self::RevokeSessions(_) => Level::ACCOUNT_ITEMS,
             Self::TrackVersions(_) => Level::DIRECTORY_VERSIONS,
+            Self::ChangeCases(ChangeCases::Open(terms, _)) if !terms.scope.holds.is_empty() => Level::ONE_ZERO,
             Self::ChangeHolds(_) | Self::ChangeCases(_) => Level::HOLDS,
             Self::ChangeRoles(command) => command.level(),
             Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::OUTBOUND_MAIL,

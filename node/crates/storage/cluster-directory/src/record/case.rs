@@ -43,6 +43,10 @@ pub struct CaseScope {
     /// The accounts with an address in these domains.
     #[n(3)]
     pub domains: Vec<Domain>,
+    /// The accounts that these holds covered when the case was opened. The directory adds the domains of the holds to `domains`.
+    /// From level 30 on.
+    #[cbor(n(4), skip_if = "Vec::is_empty")]
+    pub holds: Vec<String>,
 }
 
 /// What a hit must have. An empty field is no condition.
