@@ -4,7 +4,7 @@
 
 use std::io::{IsTerminal, Write, stdin};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitCode, Stdio};
 
 use anyhow::{Context, bail, ensure};
 use backup_archive::destination::{Address, Credential, SshAddress, connect};
@@ -174,6 +174,22 @@ impl LocationOptions {
             ..Credential::default()
         })
     }
+}
+
+/// Passes on the outcome of a command that has read an archive. If that was a bucket and something is wrong, it first says how to
+/// read the older versions.
+pub(in crate::command) fn advise_versions(
+    place: &Address,
+    outcome: anyhow::Result<ExitCode>,
+) -> anyhow::Result<ExitCode> {
+    let is_fine = outcome.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS);
+    if !is_fine && matches!(place, Address::S3(_)) && !place.reads_versions() {
+        note(&format!(
+            "if files were overwritten or deleted, a bucket with versioning or Object Lock still has them: repeat the command with \
+             the location {place}@versions"
+        ));
+    }
+    outcome
 }
 
 fn read(file: &Path) -> anyhow::Result<String> {

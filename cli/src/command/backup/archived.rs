@@ -24,7 +24,7 @@ impl ArchivedPositions {
                 .await
                 .ok()?
                 .ok()?;
-            (report.place? == destination.to_string()).then_some(report.groups)
+            (report.place? == destination.without_versions().to_string()).then_some(report.groups)
         };
         Self(query.await.unwrap_or_default())
     }

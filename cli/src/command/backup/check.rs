@@ -37,8 +37,8 @@ Examples:
 
 Exit status: 0 the archive is whole; 1 it could not be read; 3 it has faults, lacks bodies, or a log ends early.")]
 pub(in crate::command) struct Check {
-    /// The location of the archive
-    place: Address,
+    /// The location of the archive; s3://BUCKET/PREFIX@versions reads the originals of overwritten and deleted files
+    pub(super) place: Address,
     #[command(flatten)]
     key: KeyOption,
     #[command(flatten)]

@@ -54,10 +54,10 @@ pub(super) fn run(global: &Global, backup: &Backup) -> anyhow::Result<ExitCode> 
         Backup::Schedule(schedule) => schedule::run(global, schedule).map(|()| ExitCode::SUCCESS),
         Backup::Stop(stop) => schedule::stop(global, stop).map(|()| ExitCode::SUCCESS),
         Backup::List(list) => list::run(global, list).map(|()| ExitCode::SUCCESS),
-        Backup::Check(check) => check::run(global, check),
+        Backup::Check(check) => access::advise_versions(&check.place, check::run(global, check)),
         Backup::Prune(prune) => prune::run(global, prune),
         Backup::Serve(serve) => serve::run(serve).map(|()| ExitCode::SUCCESS),
-        Backup::Restore(restore) => restore::run(global, restore),
+        Backup::Restore(restore) => access::advise_versions(&restore.place, restore::run(global, restore)),
         Backup::Key(key) => key::run(global, key).map(|()| ExitCode::SUCCESS),
     }
 }

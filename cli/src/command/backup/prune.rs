@@ -62,6 +62,10 @@ struct PruneFailure {
 }
 
 pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
+    anyhow::ensure!(
+        !prune.place.reads_versions(),
+        "older versions can only be read: the bucket's lifecycle rules delete them"
+    );
     let progress = global.progress();
     progress.set_message("reading the archive");
     let report = block_on(&progress, prune_all_groups(prune, &progress))??;

@@ -63,8 +63,8 @@ Examples:
 Exit status: 0 done; 1 nothing was done; 3 done in part, or something is missing; 5 the outcome is unknown"
 )]
 pub(in crate::command) struct Restore {
-    /// The location of the archive
-    place: Address,
+    /// The location of the archive; s3://BUCKET/PREFIX@versions reads the originals of overwritten and deleted files
+    pub(super) place: Address,
     /// A former or current address of the account; repeatable
     #[arg(long, value_name = "ADDRESS", value_parser = non_empty_text)]
     account: Vec<String>,

@@ -29,6 +29,10 @@ pub(super) fn set_up(
     key_file: Option<&Path>,
     (current_destination, is_confirmed): (Option<String>, bool),
 ) -> anyhow::Result<u64> {
+    anyhow::ensure!(
+        !address.reads_versions(),
+        "older versions can only be read: name a location without @"
+    );
     let (destination, secret) = (address.to_string(), BackupAccess(encode_secret(&credential.to_bytes())));
     if let Some(current_destination) = current_destination
         .as_ref()

@@ -90,14 +90,15 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         |text: &String| MailboxName::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")));
     let addresses = |texts: &Vec<String>| texts.iter().map(|text| address(text)).collect::<Result<_, _>>();
     let key = call.key_password.0.parse().map_err(ApiError::refused)?;
-    let (snapshot, destination) = (super::backup::current_state(&node).await?, Some(&call.archive.place));
+    let snapshot = super::backup::current_state(&node).await?;
+    let destination: Address = call.archive.place.parse().map_err(ApiError::refused)?;
     let is_own_archive = snapshot
         .state
         .backup
         .destination
         .as_ref()
         .map(|configured| &configured.address)
-        == destination;
+        == Some(&destination.without_versions().to_string());
     // A browser may be closed at any time. The results of one account are small enough to keep.
     let unattended = match (&node.caller.identity, order.accounts.as_deref()) {
         (Identity::Person { .. }, Some([address])) => Some(Unattended {
@@ -168,6 +169,12 @@ async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> 
     let destination: Address = call.place.parse().map_err(ApiError::refused)?;
     // Anybody else could make the node read its own files, connect anywhere, or restore from an archive that they have made.
     let is_free_to_choose = node.caller.is_certificate();
+    // Older versions include what `prune` has deleted.
+    if destination.reads_versions() && !is_free_to_choose {
+        return Err(ApiError::forbidden(
+            "reading the older versions in a bucket needs a certificate",
+        ));
+    }
     let credential = match (&call.place_password, &destination) {
         (Some(_), _) if !is_free_to_choose => {
             return Err(ApiError::forbidden(
@@ -182,7 +189,7 @@ async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> 
             let configured = backup::configured_destination(&node.local, &node.directory).await;
             let configured = configured
                 .map_err(ApiError::unavailable)?
-                .filter(|(configured_address, _)| *configured_address == destination);
+                .filter(|(configured_address, _)| *configured_address == destination.without_versions());
             let not_configured = || {
                 ApiError::refused(format_args!(
                     "the cluster does not write to {destination}: give the options of the place"

@@ -7,6 +7,8 @@ use std::net::Ipv6Addr;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
+use jiff::Timestamp;
+
 use crate::limits::DESTINATION_ADDRESS_BYTES_MAX;
 
 const ACCEPTED_FORMS: &str =
@@ -40,6 +42,27 @@ pub struct S3Address {
     pub(super) bucket: String,
     /// The key prefix, without a slash at either end. May be empty.
     pub(super) prefix: String,
+    /// Selects the original versions of overwritten files, and of the files that were deleted since this time. It is written as
+    /// `@TIME`, or as `@versions` for the start of 1970.
+    pub(super) versions_since: Option<Timestamp>,
+}
+
+impl Address {
+    /// The address of the current files at this location.
+    #[must_use]
+    pub fn without_versions(&self) -> Self {
+        let mut current = self.clone();
+        if let Self::S3(address) = &mut current {
+            address.versions_since = None;
+        }
+        current
+    }
+
+    /// Whether the address selects older versions in a bucket, which can only be read.
+    #[must_use]
+    pub fn reads_versions(&self) -> bool {
+        matches!(self, Self::S3(address) if address.versions_since.is_some())
+    }
 }
 
 /// The error of parsing an address.
@@ -158,14 +181,27 @@ impl SshAddress {
 
 impl S3Address {
     fn from_url(after_scheme: &str) -> Result<Self, InvalidAddress> {
-        let (bucket, prefix) = after_scheme.split_once('/').unwrap_or((after_scheme, ""));
+        let (path, versions_since) = match after_scheme.split_once('@') {
+            None => (after_scheme, None),
+            Some((path, "versions")) => (path, Some(Timestamp::UNIX_EPOCH)),
+            Some((path, time)) => {
+                let rule = "write the older versions of a bucket as s3://BUCKET/PREFIX@versions, or with a time such as \
+                            @2026-03-01T14:30:00Z";
+                (path, Some(time.parse().map_err(|_| InvalidAddress(rule))?))
+            }
+        };
+        let (bucket, prefix) = path.split_once('/').unwrap_or((path, ""));
         let prefix = prefix.trim_matches('/');
         require(
             is_safe_name(bucket) && (prefix.is_empty() || prefix.split('/').all(is_safe_name)),
             "a bucket and the parts of a prefix may contain only letters, digits, '.', '-' and '_'; the server is named by --s3-endpoint",
         )?;
         let (bucket, prefix) = (bucket.to_owned(), prefix.to_owned());
-        Ok(Self { bucket, prefix })
+        Ok(Self {
+            bucket,
+            prefix,
+            versions_since,
+        })
     }
 }
 
@@ -192,7 +228,12 @@ impl fmt::Display for SshAddress {
 impl fmt::Display for S3Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let slash = if self.prefix.is_empty() { "" } else { "/" };
-        write!(f, "s3://{}{slash}{}", self.bucket, self.prefix)
+        write!(f, "s3://{}{slash}{}", self.bucket, self.prefix)?;
+        match self.versions_since {
+            None => Ok(()),
+            Some(since) if since == Timestamp::UNIX_EPOCH => f.write_str("@versions"),
+            Some(since) => write!(f, "@{since}"),
+        }
     }
 }
 
@@ -209,6 +250,11 @@ mod tests {
             ("vault:/srv/a b;$(c)", "ssh://vault/srv/a b;$(c)"),
             ("ann@[2001:db8::1]:/srv", "ssh://ann@[2001:db8::1]/srv"),
             ("SSH://ann@[::1]:2222/srv/a:b", "ssh://ann@[::1]:2222/srv/a:b"),
+            ("s3://bucket/mail/@versions", "s3://bucket/mail@versions"),
+            (
+                "s3://bucket@2026-03-01T14:30:00+01:00",
+                "s3://bucket@2026-03-01T13:30:00Z",
+            ),
             ("s3://bucket/", "s3://bucket"),
             ("s3://bucket/site/mail/", "s3://bucket/site/mail"),
         ] {
@@ -224,7 +270,7 @@ mod tests {
     fn ambiguous_addresses_are_rejected() {
         let texts = "|backup|./a:b|/a\nb|https://a/b|s3:bucket|ssh:/a/b|vault:|vault:~|vault:a'b|-oX=y:a|-l@vault:a|a b@vault:a|\
             a@b@c:d|a@$(b):c|a@[b]:c|ssh://vault|ssh://a:secret@vault/b|ssh://vault:0/a|ssh://vault:70000/a|s3://|s3://a:9000/b|\
-            s3://a/../b|s3://a/b?c";
+            s3://a/../b|s3://a/b?c|s3://a/b@|s3://key@a/b";
         for text in texts.split('|') {
             assert!(text.parse::<Address>().is_err(), "{text}");
         }

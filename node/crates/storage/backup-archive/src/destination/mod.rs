@@ -36,7 +36,16 @@ pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Des
     Ok(match address {
         Address::Dir(dir) => Arc::new(Dir::new(dir.clone())),
         Address::Ssh(address) => Arc::new(ssh::Ssh::new(address, credential)?),
-        Address::S3(address) => Arc::new(s3::S3::new(address, credential)?),
+        Address::S3(address) => {
+            let bucket = s3::S3::new(address, credential)?;
+            match address.versions_since {
+                Some(since) => Arc::new(s3::Versions::new(
+                    bucket,
+                    since.as_millisecond().try_into().unwrap_or(0),
+                )),
+                None => Arc::new(bucket),
+            }
+        }
     })
 }
 

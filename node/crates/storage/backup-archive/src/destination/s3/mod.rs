@@ -9,6 +9,7 @@
 //!   checksum.
 
 mod transport;
+mod versions;
 
 use std::error::Error;
 use std::ops::Range;
@@ -28,6 +29,7 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use self::transport::{Transport, is_unsupported};
+pub(super) use self::versions::Versions;
 use super::address::is_safe_name;
 use super::{
     Credential, Destination, DestinationError, DestinationErrorKind, FileMetadata, Listing, Operation, S3Address,
@@ -40,21 +42,29 @@ use crate::limits::{
 /// A [`Destination`] in an S3 bucket.
 pub(super) struct S3 {
     address: S3Address,
-    store: AmazonS3,
-    /// The same bucket, for writes without a checksum.
-    store_without_checksum: AmazonS3,
+    clients: Clients,
     refuses_checksums: AtomicBool,
     call_permits: Semaphore,
 }
 
+/// The ways to send a request to one bucket.
+struct Clients {
+    store: AmazonS3,
+    /// The same bucket, for writes without a checksum.
+    store_without_checksum: AmazonS3,
+    /// This field and the following ones are for requests that the library does not have.
+    transport: Transport,
+    bucket_url: Url,
+    region: String,
+}
+
 impl S3 {
     pub(super) fn new(address: &S3Address, credential: &Credential) -> Result<Self, DestinationError> {
-        let (store, plain_store) = build_stores(&address.bucket, credential)
+        let clients = build_clients(&address.bucket, credential)
             .map_err(|cause| DestinationErrorKind::Other.with_cause(format!("reach {address}: {cause}")))?;
         Ok(Self {
             address: address.clone(),
-            store,
-            store_without_checksum: plain_store,
+            clients,
             refuses_checksums: AtomicBool::new(false),
             call_permits: Semaphore::new(DESTINATION_CALL_CONCURRENCY),
         })
@@ -63,6 +73,29 @@ impl S3 {
     /// The object key for a file name.
     fn path(&self, name: &str) -> Path {
         self.address.prefix.split('/').chain(name.split('/')).collect()
+    }
+
+    /// What the keys of a folder begin with. `None` for the root of the bucket.
+    fn folder_prefix(&self, folder: &str) -> Option<String> {
+        let path = self.path(folder);
+        (!path.as_ref().is_empty()).then(|| format!("{path}/"))
+    }
+
+    /// Reads one version of a file, or else the current one.
+    async fn read_version(
+        &self,
+        name: &str,
+        version: Option<String>,
+        range: Option<Range<u64>>,
+    ) -> Result<Bytes, DestinationError> {
+        let options = GetOptions {
+            range: range.map(Into::into),
+            version,
+            ..GetOptions::default()
+        };
+        let path = self.path(name);
+        let get = async { self.clients.store.get_opts(&path, options).await?.bytes().await };
+        self.call((Operation::Read, name), get).await
     }
 
     async fn call<T>(
@@ -87,6 +120,13 @@ impl S3 {
     }
 }
 
+fn store_error(cause: impl Into<Box<dyn Error + Send + Sync>>) -> object_store::Error {
+    object_store::Error::Generic {
+        store: "S3",
+        source: cause.into(),
+    }
+}
+
 /// Iterates over an error and its sources.
 fn causes<'e>(error: &'e (dyn Error + 'static)) -> impl Iterator<Item = &'e (dyn Error + 'static)> {
     std::iter::successors(Some(error), |&error| error.source())
@@ -94,7 +134,7 @@ fn causes<'e>(error: &'e (dyn Error + 'static)) -> impl Iterator<Item = &'e (dyn
 
 /// Builds one client that sends checksums and one that does not. Validates all settings first, because the library panics on text
 /// that is invalid in a URL or header.
-fn build_stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3), String> {
+fn build_clients(bucket: &str, credential: &Credential) -> Result<Clients, String> {
     let (Some(key_id), Some(secret_key)) = (credential.s3_key_id.clone(), credential.s3_secret.clone()) else {
         return Err("the credential has no access key".to_owned());
     };
@@ -127,7 +167,7 @@ fn build_stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, Amaz
     };
     let builder = AmazonS3Builder::new()
         .with_credentials(Arc::new(StaticCredentialProvider::new(key)))
-        .with_http_connector(transport)
+        .with_http_connector(transport.clone())
         .with_endpoint(endpoint.as_str())
         .with_region(region)
         .with_bucket_name(bucket)
@@ -136,10 +176,13 @@ fn build_stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, Amaz
         .with_disable_bulk_delete(true)
         .with_retry(retry);
     let build = |builder: AmazonS3Builder| builder.build().map_err(|error| error.to_string());
-    Ok((
-        build(builder.clone().with_checksum_algorithm(Checksum::SHA256))?,
-        build(builder)?,
-    ))
+    Ok(Clients {
+        store: build(builder.clone().with_checksum_algorithm(Checksum::SHA256))?,
+        store_without_checksum: build(builder)?,
+        transport,
+        bucket_url: endpoint.join(bucket).map_err(|error| error.to_string())?,
+        region: region.to_owned(),
+    })
 }
 
 /// Parses a server URL that has only scheme, host and port. The default scheme is HTTPS.
@@ -167,13 +210,13 @@ impl Destination for S3 {
                 self.call((Operation::Write, name), put).await.map(drop)
             };
             if self.refuses_checksums.load(Ordering::Relaxed) {
-                return put(&self.store_without_checksum).await;
+                return put(&self.clients.store_without_checksum).await;
             }
-            let checksum_error = match put(&self.store).await {
+            let checksum_error = match put(&self.clients.store).await {
                 Err(error) if is_unsupported(&error) => error,
                 outcome => return outcome,
             };
-            match put(&self.store_without_checksum).await {
+            match put(&self.clients.store_without_checksum).await {
                 Err(error) if error.kind != DestinationErrorKind::Exists => Err(checksum_error),
                 outcome => {
                     self.refuses_checksums.store(true, Ordering::Relaxed);
@@ -184,20 +227,13 @@ impl Destination for S3 {
     }
 
     fn read<'a>(&'a self, name: &'a str, range: Option<Range<u64>>) -> BoxFuture<'a, Result<Bytes, DestinationError>> {
-        Box::pin(async move {
-            let options = GetOptions {
-                range: range.map(Into::into),
-                ..GetOptions::default()
-            };
-            let get = async { self.store.get_opts(&self.path(name), options).await?.bytes().await };
-            self.call((Operation::Read, name), get).await
-        })
+        Box::pin(self.read_version(name, None, range))
     }
 
     fn list<'a>(&'a self, folder: &'a str) -> BoxFuture<'a, Result<Listing, DestinationError>> {
         Box::pin(async move {
             let path = self.path(folder);
-            let prefix = (!path.as_ref().is_empty()).then(|| format!("{path}/"));
+            let prefix = self.folder_prefix(folder);
             let pages = async {
                 let (mut listing, mut page_token) = (Listing::default(), None);
                 loop {
@@ -206,7 +242,7 @@ impl Destination for S3 {
                         page_token,
                         ..PaginatedListOptions::default()
                     };
-                    let page = self.store.list_paginated(prefix.as_deref(), options).await?;
+                    let page = self.clients.store.list_paginated(prefix.as_deref(), options).await?;
                     let files = page.result.objects.into_iter().map(|file| {
                         let written_ms = u64::try_from(file.last_modified.timestamp_millis()).unwrap_or(0);
                         let bytes = file.size;
@@ -216,10 +252,7 @@ impl Destination for S3 {
                     // Web consoles create an empty object with the name of the folder itself.
                     for (location, file) in files.chain(folders).filter(|(location, _)| *location != path) {
                         let added = listing.add(location.filename().unwrap_or_default().to_owned(), file);
-                        added.map_err(|error| object_store::Error::Generic {
-                            store: "S3",
-                            source: error.into(),
-                        })?;
+                        added.map_err(store_error)?;
                     }
                     page_token = page.page_token.filter(|token| !token.is_empty());
                     if page_token.is_none() {
@@ -234,7 +267,8 @@ impl Destination for S3 {
     fn delete<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<(), DestinationError>> {
         Box::pin(async move {
             let path = self.path(name);
-            self.call((Operation::Delete, name), self.store.delete(&path)).await
+            self.call((Operation::Delete, name), self.clients.store.delete(&path))
+                .await
         })
     }
 }

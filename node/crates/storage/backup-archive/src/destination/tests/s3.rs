@@ -25,6 +25,8 @@ const LIST_PAGE_SIZE: usize = 7;
 #[derive(Default)]
 struct Bucket {
     files: BTreeMap<String, Bytes>,
+    /// Every write and deletion. Its position is its version id, and its time in seconds since 1970.
+    versions: Vec<(String, Option<Bytes>)>,
     /// The HTTP status and S3 error code of each of the next responses.
     refusals: VecDeque<(u16, &'static str)>,
     /// Whether the server rejects a write without a checksum, as with a default retention of Object Lock.
@@ -55,8 +57,13 @@ impl Bucket {
         if let Some((status, code)) = self.refusals.pop_front() {
             return error_response(status, code);
         }
+        let url = Url::parse(&format!("http://localhost{}", head.uri)).unwrap();
+        let query: BTreeMap<_, _> = url.query_pairs().into_owned().collect();
+        if query.contains_key("versions") {
+            return Response::new(self.page_of_versions(&query).into());
+        }
         let Some(key) = head.uri.path().strip_prefix("/bucket/") else {
-            return Response::new(self.page(head).into());
+            return Response::new(self.page(&query).into());
         };
         let checksum = STANDARD.encode(digest(&SHA256, &body));
         if self.has_lock && head.method == "PUT" && header("x-amz-checksum-sha256") != Some(&checksum) {
@@ -70,7 +77,11 @@ impl Bucket {
         if condition.is_some() && self.conditions == ConditionalWriteSupport::Refuses {
             return error_response(501, "NotImplemented");
         }
-        match (head.method.as_str(), self.files.get(key), header("range")) {
+        let file = match query.get("versionId") {
+            Some(id) => self.versions[id.parse::<usize>().unwrap()].1.as_ref(),
+            None => self.files.get(key),
+        };
+        match (head.method.as_str(), file, header("range")) {
             ("PUT", Some(_), _) if condition == Some("*") => return error_response(412, "PreconditionFailed"),
             ("PUT", ..) => self.files.insert(key.to_owned(), body),
             ("DELETE", ..) => self.files.remove(key),
@@ -87,12 +98,35 @@ impl Bucket {
                 return part.body(file.slice(first..=last).into()).unwrap();
             }
         };
+        self.versions.push((key.to_owned(), self.files.get(key).cloned()));
         Response::builder().header("etag", "1").body(Full::default()).unwrap()
     }
 
-    fn page(&self, head: &Parts) -> String {
-        let url = Url::parse(&format!("http://localhost{}", head.uri)).unwrap();
-        let query: BTreeMap<_, _> = url.query_pairs().into_owned().collect();
+    /// Like some servers, it ignores the delimiter.
+    fn page_of_versions(&self, query: &BTreeMap<String, String>) -> String {
+        let mut ids = Vec::from_iter((0..self.versions.len()).rev());
+        ids.retain(|id| self.versions[*id].0.starts_with(&query["prefix"]));
+        ids.sort_by_key(|id| &self.versions[*id].0);
+        let marker = query.get("version-id-marker").map(|id| id.parse().unwrap());
+        let start = ids.iter().position(|id| Some(*id) == marker).map_or(0, |at| at + 1);
+        let end = ids.len().min(start + LIST_PAGE_SIZE);
+        let mut page = format!("<IsTruncated>{}</IsTruncated>", end < ids.len());
+        for id in &ids[start..end] {
+            let (key, file) = &self.versions[*id];
+            let time = jiff::Timestamp::from_second((*id).try_into().unwrap()).unwrap();
+            let fields = format!("<Key>{key}</Key><VersionId>{id}</VersionId><LastModified>{time}</LastModified>");
+            page += &match file {
+                Some(file) => format!("<Version>{fields}<Size>{}</Size></Version>", file.len()),
+                None => format!("<DeleteMarker>{fields}</DeleteMarker>"),
+            };
+            if *id == ids[end - 1] {
+                page += &format!("<NextKeyMarker>{key}</NextKeyMarker><NextVersionIdMarker>{id}</NextVersionIdMarker>");
+            }
+        }
+        format!("<ListVersionsResult>{page}</ListVersionsResult>")
+    }
+
+    fn page(&self, query: &BTreeMap<String, String>) -> String {
         let prefix = query.get("prefix").map_or("", String::as_str);
         let entry = |(key, file): (&String, &Bytes)| {
             Some(match key.strip_prefix(prefix)?.split_once('/') {
@@ -158,6 +192,61 @@ async fn bucket_with_object_lock_accepts_every_write() {
     let (credential, bucket) = server().await;
     bucket.lock().has_lock = true;
     assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
+}
+
+#[tokio::test]
+async fn older_versions_have_the_originals_of_overwritten_and_deleted_files() {
+    let (credential, bucket) = server().await;
+    bucket.lock().conditions = ConditionalWriteSupport::Ignores;
+    let current = connect_to("s3://bucket/mail", &credential).unwrap();
+    let write = async |name, text: &'static str| current.create(name, text.into()).await.unwrap();
+    for name in ["d/pruned", "d/rewritten"] {
+        write(name, "old").await;
+        current.delete(name).await.unwrap();
+    }
+    for name in ["d/rewritten", "d/overwritten", "d/deleted"] {
+        write(name, "good").await;
+    }
+    current.delete("d/deleted").await.unwrap();
+    for _ in 0..LIST_PAGE_SIZE {
+        write("d/overwritten", "garbage").await;
+    }
+    write("d/later", "good").await;
+
+    for (suffix, expected) in [
+        ("", "later=good overwritten=garbage rewritten=good"),
+        (
+            "@versions",
+            "deleted=good later=good overwritten=good pruned=old rewritten=old",
+        ),
+        (
+            "@1970-01-01T00:00:05Z",
+            "deleted=good later=good overwritten=good rewritten=good",
+        ),
+    ] {
+        let view = connect_to(&format!("s3://bucket/mail{suffix}"), &credential).unwrap();
+        let mut found = Vec::new();
+        for (name, file) in view.list("d").await.unwrap().files {
+            let bytes = view.read(&format!("d/{name}"), None).await.unwrap();
+            assert_eq!(file.bytes, bytes.len() as u64);
+            found.push(format!("{name}={}", String::from_utf8_lossy(&bytes)));
+        }
+        assert_eq!(found.join(" "), expected);
+        assert_eq!(view.list("").await.unwrap().folders, ["d"]);
+    }
+
+    let view = connect_to("s3://bucket/mail@versions", &credential).unwrap();
+    bucket
+        .lock()
+        .refusals
+        .extend([(503, "SlowDown"), (403, "AccessDenied")]);
+    assert_eq!(view.list("d").await.unwrap_err().kind, DestinationErrorKind::Denied);
+    assert_eq!(view.read("d/overwritten", Some(1..3)).await.unwrap(), "oo");
+    assert_eq!(
+        view.read("d/never", None).await.unwrap_err().kind,
+        DestinationErrorKind::NotFound
+    );
+    assert!(view.create("d/new", Bytes::new()).await.is_err() && view.delete("d/later").await.is_err());
 }
 
 #[tokio::test]
