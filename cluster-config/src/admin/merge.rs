@@ -37,13 +37,16 @@ pub struct KeptReplicaRow {
     pub index: u64,
 }
 
-/// Names the changes that only a kept replica of the directory has. It copies none of them.
+/// Names the changes that only a kept replica of the directory has, and ends the access that it had ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MergeDirectory {
     /// The replica.
     pub replica: u64,
     /// Whether to record that the changes were named. That completes a merge whose mail groups are all recorded.
     pub is_final: bool,
+    /// Whether to end that access, as a final call also does. Otherwise the reply only lists it.
+    #[serde(default)]
+    pub ends_access: bool,
 }
 
 /// The reply to [`MergeDirectory`].
@@ -51,7 +54,10 @@ pub struct MergeDirectory {
 pub struct DirectoryChanges {
     /// The accounts that only the old directory has.
     pub lost_accounts: Vec<LostAccount>,
-    /// All changes, by kind. They need no attention once a final call has named them.
+    /// The access that the old directory had ended, and that the cluster still gave before this call.
+    #[serde(default)]
+    pub ended_access: Vec<String>,
+    /// The other changes, by kind. They need no attention once a final call has named them.
     pub left_out: Vec<LeftOut>,
     /// Whether the former site's replicas may be deleted now.
     pub is_complete: bool,
@@ -90,6 +96,9 @@ pub struct MergedGroup {
     pub queued: u64,
     /// Outgoing messages that were queued again and held, counted once for each remote host.
     pub held: u64,
+    /// Damaged pieces of older messages that were replaced with intact copies.
+    #[serde(default)]
+    pub repaired_pieces: u64,
     /// Whether nothing is left to copy.
     pub is_merged: bool,
 }

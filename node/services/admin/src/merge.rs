@@ -76,6 +76,7 @@ pub(super) async fn start(node: CallContext, call: StartMerge) -> Result<u64, Ap
         directory: node.directory.clone(),
         store: node.store.clone(),
         scheduling: node.scheduling(),
+        replicator: node.local.replicator.clone(),
         state,
         replicas: replicas?,
         spec: call,

@@ -65,6 +65,8 @@ pub const SEGMENT_READAHEAD: usize = 4;
 pub const SEED_BLOB_BATCH_MAX: usize = 256;
 /// Blob batches that are read concurrently.
 pub const SEED_READ_CONCURRENCY: usize = 4;
+/// Pieces that a merge below level 30 reads from the promoted site concurrently.
+pub const MERGE_READ_CONCURRENCY: usize = 16;
 /// How long a restore waits for its scratch database to close, before it removes the files.
 pub const SCRATCH_CLOSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval at which a restore checks the free space on the disk of its scratch database.
@@ -116,6 +118,6 @@ mail_model::limits_table!("node: backup":
     BACKUP_READBACK_INTERVAL as "BACKUP_READBACK_EVERY", BACKUP_READBACK_RETRY_DELAY as "BACKUP_READBACK_RETRY",
     BACKUP_READBACK_CONCURRENCY as "BACKUP_READBACKS_AT_ONCE", BACKUP_READBACK_TIMEOUT,
     BASE_BLOB_BATCH_MAX as "BASE_BLOBS_AT_ONCE", SEGMENT_READAHEAD as "SEGMENTS_AHEAD",
-    SEED_BLOB_BATCH_MAX as "SEED_BLOBS_AT_ONCE", SEED_READ_CONCURRENCY as "SEED_READS_AT_ONCE",
+    SEED_BLOB_BATCH_MAX as "SEED_BLOBS_AT_ONCE", SEED_READ_CONCURRENCY as "SEED_READS_AT_ONCE", MERGE_READ_CONCURRENCY,
     SCRATCH_CLOSE_TIMEOUT as "SCRATCH_CLOSED_WITHIN",
 );

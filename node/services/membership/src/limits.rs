@@ -93,6 +93,10 @@ pub const SETTLED_GROUP_INTERVAL: Duration = Duration::from_secs(10);
 pub const MEMBERSHIP_STEP_DELAY: Duration = Duration::from_millis(100);
 /// Maximum number of concurrent scheduled group comparisons on one node. Shelves hold a view of each group until it is compared.
 pub const COMPARISON_CONCURRENCY: usize = 8;
+/// The most groups that are asked at once whether they can give up a copy.
+pub const SURVEY_CONCURRENCY: usize = 128;
+/// The most groups, and the most shelves, that a refusal to give up a copy lists.
+pub const REFUSAL_NAMES_MAX: usize = 32;
 /// Interval between comparisons of a group's replicas. Each comparison is made at one entry of the group's log.
 pub const COMPARISON_INTERVAL: Duration = Duration::from_secs(86_400);
 /// Delay before the first comparison after a node becomes the leader of a group. A new leader is busy.
@@ -101,6 +105,10 @@ pub const FIRST_COMPARISON_DELAY: Duration = Duration::from_secs(3_600);
 pub const COMPARISON_RETRY_DELAY: Duration = Duration::from_secs(600);
 /// Interval between checks for replicas that have stopped by themselves. Each is restarted.
 pub const REPLICA_RESTART_INTERVAL: Duration = Duration::from_secs(10);
+/// Delay before a group is asked again to verify its pieces, so that a retired replica can be deleted.
+pub const LAST_REPAIR_RETRY_DELAY: Duration = Duration::from_secs(10);
+/// The same delay after the group has read all its pieces, and has failed to repair one that the retired replica may have.
+pub const UNUSED_PIECE_RETRY_DELAY: Duration = Duration::from_secs(6 * 3_600);
 /// The free space that a shelf needs to keep working: for its log, for flushes and for compaction.
 pub const WORKING_SPACE_BYTES: u64 = 8 << 30;
 /// How far below the first watermark of a shelf the search index stops growing, in thousandths of the shelf.
@@ -186,6 +194,7 @@ mail_model::limits_table!("node":
     PLACEMENT_INTERVAL_MIN as "PLACEMENT_PAUSE", MEMBERSHIP_STEP_DELAY as "MENDED_AGAIN_AFTER",
     COMPARISON_CONCURRENCY as "COMPARED_AT_ONCE", COMPARISON_INTERVAL as "COMPARED_EVERY",
     FIRST_COMPARISON_DELAY as "COMPARED_FIRST_AFTER", COMPARISON_RETRY_DELAY as "COMPARED_AGAIN_AFTER",
+    LAST_REPAIR_RETRY_DELAY, UNUSED_PIECE_RETRY_DELAY,
     REPLICA_RESTART_INTERVAL as "RESTARTED_EVERY", WORKING_SPACE_BYTES as "WORKING_BYTES",
     DERIVED_DATA_MARGIN_PERMILLE, PEER_RESOLVE_INTERVAL_MIN, READINESS_READ_TIMEOUT, READINESS_GROUP_TIMEOUT,
     PEER_RESOLVE_INTERVAL as "PEERS_EVERY", WATCHED_NODES_INTERVAL as "WATCHED_NODES_EVERY",
@@ -196,5 +205,6 @@ mail_model::limits_table!("node":
     NODE_REPORT_TIMEOUT as "REPORT_WITHIN", CAPACITY_CHECK_INTERVAL, MEASUREMENT_INTERVAL, MEASUREMENT_INTERVAL_MIN,
     MEASUREMENT_TIMEOUT, MEASURED_GROUPS_CONCURRENCY, PURGE_INTERVAL, PURGE_CHECK_INTERVAL, PURGE_RESUME_DELAY,
     PURGE_POSTPONEMENT_MAX, PURGE_LOG_TIMEOUT, PURGE_READER_TIMEOUT, PURGE_POLL_INTERVAL,
+    SURVEY_CONCURRENCY, REFUSAL_NAMES_MAX,
     REQUESTED_PURGE_BYTES_PER_SECOND, SETTLED_GROUP_INTERVAL, ENCRYPTION_CHECK_INTERVAL,
 );

@@ -133,7 +133,8 @@ impl Drop for AbortOnDrop {
 }
 
 const NODE: NodeId = NodeId([1; 16]);
-const SHELF: ShelfId = ShelfId([2; 16]);
+/// The only shelf of the node in memory.
+pub const SHELF: ShelfId = ShelfId([2; 16]);
 
 fn group_plans(level: Level) -> Vec<GroupPlan> {
     let place = ReplicaPlace {
@@ -371,6 +372,7 @@ fn node_at_level(
         });
         let engine = MemDisk::new("test").open();
         let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("the shelf starts");
+        replicator.register_shelf(SHELF, shelf.clone());
         for plan in groups() {
             let (replica, place) = plan.voters[0];
             let store = shelf

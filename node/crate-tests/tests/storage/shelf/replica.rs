@@ -449,13 +449,23 @@ fn blobs_of_a_retired_replica_stay_readable_until_it_is_removed() {
     shelf.retire_replica(store.id()).expect("retired");
     let create_replica = |id, group| shelf.create_replica(ReplicaId(id), group).expect("created");
     let (successor, other_group_replica) = (create_replica(8, group), create_replica(9, GroupId(group.0 + 1)));
-    let views = successor.inactive_replica_views().expect("reads");
+    let views = shelf.inactive_replica_views(successor.group()).expect("reads");
     assert_eq!(views.len(), 1);
     assert_eq!(views[0].blob(LogIndex(0)).expect("reads"), Some(blob(0)));
-    assert!(other_group_replica.inactive_replica_views().expect("reads").is_empty());
+    assert!(
+        shelf
+            .inactive_replica_views(other_group_replica.group())
+            .expect("reads")
+            .is_empty()
+    );
     drop(views);
     shelf.remove_retired(store.id()).expect("removed");
-    assert!(successor.inactive_replica_views().expect("reads").is_empty());
+    assert!(
+        shelf
+            .inactive_replica_views(successor.group())
+            .expect("reads")
+            .is_empty()
+    );
 }
 
 #[test]

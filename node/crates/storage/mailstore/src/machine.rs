@@ -1,13 +1,16 @@
 //! The state machine of a mail group, as replication runs it.
 
+use std::ops::ControlFlow;
+
 use bytes::Bytes;
 use mail_model::{Level, LogIndex, ReplicaId};
-use replication::{AppliedAt, ShelfError, StateMachine, StateTxn, StateView};
+use replication::{AppliedAt, KeyRange, ShelfError, StateMachine, StateTxn, StateView};
 
 use crate::codec;
 use crate::command::{Answer, AnyCommand, ResumeAfterRecovery};
 use crate::key;
 use crate::query::AnyQuery;
+use crate::record::BodyRow;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{check_readable, check_writable, logged_step};
@@ -72,9 +75,38 @@ impl StateMachine for MailMachine {
         Ok(live)
     }
 
+    /// Only the row of a body has the checksums, so the pieces of an unfinished upload have none.
+    fn blob_checksum(&self, view: &StateView, index: LogIndex) -> Result<Option<[u8; 32]>, ShelfError> {
+        if self.live_blobs(view, index, 1)? != [index] {
+            return Ok(None);
+        }
+        // A body is named by its first piece, which is usually a little earlier in the log than its other pieces.
+        let next = LogIndex(index.0 + 1);
+        let earlier_bodies = KeyRange::new(key::body(LogIndex(0)), key::body(next));
+        let mut checksum = None;
+        view.scan_reverse(&earlier_bodies, &mut |_, row| find_checksum(row, index, &mut checksum))?;
+        if checksum.is_none() {
+            view.scan(&key::bodies_from(next), &mut |_, row| {
+                find_checksum(row, index, &mut checksum)
+            })?;
+        }
+        Ok(checksum)
+    }
+
     fn first_command_after_recovery(&self, _: ReplicaId) -> Option<Bytes> {
         Some(codec::encode(&AnyCommand::from(ResumeAfterRecovery)).into())
     }
+}
+
+/// Ends a scan of bodies at the one that has the piece `index`, and stores the checksum of that piece.
+fn find_checksum(row: &[u8], index: LogIndex, checksum: &mut Option<[u8; 32]>) -> ControlFlow<()> {
+    if let Ok(body) = codec::decode::<BodyRow>("body", row)
+        && let Some(piece) = body.pieces.iter().find(|piece| piece.blob == index)
+    {
+        *checksum = Some(piece.checksum);
+        return ControlFlow::Break(());
+    }
+    ControlFlow::Continue(())
 }
 
 fn rejected(rejection: Rejection) -> Vec<u8> {

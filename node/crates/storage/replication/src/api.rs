@@ -54,6 +54,15 @@ pub trait StateMachine: Send + Sync + 'static {
     /// Only shelf errors.
     fn live_blobs(&self, view: &StateView, from: LogIndex, limit: usize) -> Result<Vec<LogIndex>, ShelfError>;
 
+    /// The checksum ([`PieceSummary::value`]) of a blob that the state refers to. Without it, a damaged blob is repaired only from
+    /// the group's members.
+    ///
+    /// # Errors
+    /// Only shelf errors.
+    fn blob_checksum(&self, _view: &StateView, _index: LogIndex) -> Result<Option<[u8; 32]>, ShelfError> {
+        Ok(None)
+    }
+
     /// The payload that a group applies first after it is recovered from `replica` alone. The group may have lost its last
     /// acknowledged entries, and numbers issued in those entries must not be reused.
     fn first_command_after_recovery(&self, _replica: ReplicaId) -> Option<Bytes> {

@@ -92,6 +92,9 @@ impl<C: GroupTypes> Node<C> {
             } => Box::pin(replicas.fetch_nearby(to, last, source, blobs)).await,
             RequestRow::Blobs { replica, blobs } => Box::pin(replicas.answer_blobs(replica, blobs)).await,
             RequestRow::LogEnds { replicas: of } => Box::pin(replicas.answer_log_ends(of)).await,
+            RequestRow::RetiredCopies { group } => Box::pin(self.groups.answer_retired_copies(group)).await,
+            RequestRow::RetiredRows { copy } => Box::pin(self.groups.answer_retired_rows(copy, body)).await,
+            RequestRow::RetiredBlobs { copy, blobs } => Box::pin(self.groups.answer_retired_blobs(copy, blobs)).await,
             RequestRow::RecoveryPoints { group } => replicas.answer_recovery_points(group),
 
             RequestRow::Propose {

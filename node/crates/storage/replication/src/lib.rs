@@ -59,9 +59,12 @@ pub use api::{
 };
 pub use archiving::{
     BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, ReplicaSeeder,
-    StateSnapshot, retired_log_end, timeline_of,
+    StateSnapshot, retired_log_end, timeline_of, visit_retired_commands,
 };
-pub use members::{Candidate, Comparison, MemberChangeError, MemberProgress, RecoveryError, Survivor};
+pub use members::{
+    Candidate, Comparison, CopySource, CopySurvey, MemberChangeError, MemberProgress, RecoveryError, Refill,
+    RemainingCopies, Rows, Survivor,
+};
 pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};
 pub use raft::digest::Digest;
@@ -70,7 +73,8 @@ pub use replicas::{
     LogPurgeError, RecoveryPoint, ReplicaSpec, ReplicaStatus, SiteGuardError, SiteGuardStatus, SiteGuardStore,
     StartError,
 };
-pub use requests::RepairPieceError;
+pub use requests::{RepairPieceError, VerifiedPieces};
+pub use rpc::RetiredCopy;
 pub use site_layout::SiteLayout;
 pub use transport::{Class, Handler, Transport, TransportError};
 pub use types::{GroupTypes, Incarnation, TokioTypes};

@@ -304,6 +304,8 @@ pub const SURVEY_RETRY_DELAY_MS: u64 = 100;
 
 /// Number of quorum checks before an administrator may recover a group from a minority.
 pub const MAJORITY_CHECKS: u32 = 5;
+/// Timeout for asking a node which copies of a group it has, in milliseconds.
+pub const RECOVERY_SURVEY_TIMEOUT_MS: u64 = 6_000;
 /// Interval between the quorum checks before a recovery, in milliseconds.
 pub const MAJORITY_CHECK_INTERVAL_MS: u64 = 1_000;
 /// Terms that a replica skips when its group is recovered from it alone. It exceeds the number of terms that the replica can have
@@ -388,7 +390,7 @@ mail_model::limits_table!("replication":
     READ_SHELVES_TIMEOUT_MS as "READ_SHELVES_MS", LEARNER_LAG_MAX as "BEHIND_MAX", DIGEST_TIMEOUT_MS as "DIGEST_MS",
     DIGEST_PAGE_BYTES, CACHED_DIGESTS_MAX as "DIGESTS_KEPT", MEMBER_CHANGE_TIMEOUT_MS as "MEMBERS_MS",
     SURVEY_QUORUM_TIMEOUT_MS, SURVEY_ATTEMPTS_MAX, SURVEY_RETRY_DELAY_MS,
-    MAJORITY_CHECKS as "MAJORITY_LOOKS", MAJORITY_CHECK_INTERVAL_MS as "MAJORITY_LOOK_MS",
+    MAJORITY_CHECKS as "MAJORITY_LOOKS", MAJORITY_CHECK_INTERVAL_MS as "MAJORITY_LOOK_MS", RECOVERY_SURVEY_TIMEOUT_MS,
     RECOVERY_TERM_GAP as "TERMS_SKIPPED", LEADER_BALANCE_DELAY_MS as "CALM_MS",
     LEADER_BALANCE_INTERVAL_MS as "SPREAD_EVERY_MS", TRANSFER_PROBE_TIMEOUT_MS as "PROOF_MS",
     HAND_OVER_TIMEOUT_MS as "HAND_OVER_MS",

@@ -11,19 +11,23 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
 use parking_lot::Mutex;
-use placement::{FreeSpaceClass, GroupPlan, Members, Site, WantedVotes};
-use shelf::ReplicaStore;
+use placement::{Assignment, Evidence, FreeSpaceClass, GroupPlan, Members, Site, WantedVotes};
+use shelf::{ReplicaStore, Shelf};
 
 use crate::api::{
     Applied, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, GroupClient, ProposeError, QueryReply,
     ReadError, StateMachine, Token,
 };
 use crate::archiving::BackupReader;
-use crate::members::{Comparison, Groups, MemberChangeError, MemberProgress, RecoveryError, Survivor};
+use crate::members::{
+    Comparison, CopySource, CopySurvey, Groups, MemberChangeError, MemberProgress, RecoveryError, Refill,
+    RemainingCopies, Survivor,
+};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
 use crate::raft::feed::Activity;
 use crate::replicas::{LogPurgeError, Plans, RecoveryPoint, ReplicaSpec, ReplicaStatus, Replicas, StartError};
-use crate::requests::{RepairPieceError, Requests};
+use crate::requests::{RepairPieceError, Requests, VerifiedPieces};
+use crate::rpc::RetiredCopy;
 use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
 use crate::types::{GroupTypes, Incarnation, ReplicaPlace, TokioTypes};
@@ -225,6 +229,20 @@ impl<C: Runtime> Replicator<C> {
     /// Marks a failed local shelf as healthy again, with its replicas running.
     pub fn mark_shelf_available(&self, shelf: ShelfId) {
         self.node.replicas.mark_shelf_available(shelf);
+    }
+
+    /// Offers the retired and doubtful replicas of an open local shelf as a source for repairs. Call it after each opening.
+    pub fn register_shelf(&self, id: ShelfId, shelf: Shelf) {
+        self.node.replicas.register_shelf(id, shelf);
+    }
+
+    /// Makes each healthy voter of a group read all pieces that were acknowledged before the call, and repair the damaged ones.
+    /// This takes as long as reading the group's mail from a disk. Cancel safe.
+    ///
+    /// # Errors
+    /// The group has no majority or is below level 30, or one of those voters fails.
+    pub async fn verify_pieces(&self, group: GroupId) -> Result<VerifiedPieces, ReadError> {
+        Box::pin(self.node.requests.verify_pieces(group)).await
     }
 
     /// Replaces a local replica's damaged piece with an intact copy. Returns once the piece is replaced or no longer referenced.
@@ -446,11 +464,6 @@ impl<C: Runtime> Replicator<C> {
 
 /// Recovery after quorum loss.
 impl<C: Runtime> Replicator<C> {
-    /// Whether a majority answers in a group with a local replica. Doubtful replicas do not count.
-    pub async fn has_majority(&self, group: GroupId) -> bool {
-        self.node.groups.has_majority(group).await
-    }
-
     /// Finds the group's most complete remaining replica. Polls for a few seconds in case a majority answers after all. Changes
     /// nothing.
     ///
@@ -460,12 +473,37 @@ impl<C: Runtime> Replicator<C> {
         self.node.groups.find_survivor(group).await
     }
 
-    /// Makes a survivor the only member and the leader of its group.
+    /// Lets recoveries read the retired replicas on the registered shelves. `app` is the state machine of the mail groups.
+    pub fn offer_retired_replicas(&self, app: Arc<dyn StateMachine>) {
+        self.node.groups.mail_app.get_or_init(|| app);
+    }
+
+    /// Asks all nodes what they have of a mail group. Changes nothing.
+    pub async fn survey_copies(&self, group: GroupId) -> RemainingCopies {
+        Box::pin(self.node.groups.survey_copies(group)).await
+    }
+
+    /// Reads a retired replica that [`Self::survey_copies`] has found.
+    #[must_use]
+    pub fn read_retired(&self, group: GroupId, copy: RetiredCopy) -> Box<dyn CopySource + '_> {
+        self.node.groups.read_retired(group, copy)
+    }
+
+    /// Copies a state into a new replica, and stops that replica for [`Self::recover_alone`]. Also returns the number of pieces
+    /// that the source has lost.
+    ///
+    /// # Errors
+    /// The source or the shelf fails, or the shelf fills up.
+    pub async fn refill(&self, refill: Refill<'_>) -> Result<(Survivor, u64), RecoveryError> {
+        Box::pin(self.node.groups.refill(refill)).await
+    }
+
+    /// Makes a survivor the only member and the leader of its group, which applies `first_command` before all others.
     ///
     /// # Errors
     /// The survivor's shelf fails, or the survivor does not restart.
-    pub async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
-        C::recover_alone(&self.node, survivor).await
+    pub async fn recover_alone(&self, survivor: &Survivor, first_command: Option<Bytes>) -> Result<(), RecoveryError> {
+        C::recover_alone(&self.node, survivor, first_command).await
     }
 }
 
@@ -566,6 +604,12 @@ impl<C: Runtime> Handler for Node<C> {
 impl<C: Runtime> Handler for Replicator<C> {
     fn handle(&self, from: NodeId, request: Bytes) -> BoxFuture<'_, Bytes> {
         self.node.handle(from, request)
+    }
+}
+
+impl<C: Runtime> CopySurvey for Replicator<C> {
+    fn survey<'a>(&'a self, group: GroupId, rows: &'a [Assignment]) -> BoxFuture<'a, Evidence> {
+        Box::pin(self.node.groups.survey(group, rows))
     }
 }
 

@@ -17,7 +17,7 @@ use std::ops::{ControlFlow, Range};
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use mail_model::LogIndex;
+use mail_model::{GroupId, LogIndex};
 use parking_lot::MutexGuard;
 
 use crate::committer::Completion;
@@ -29,6 +29,7 @@ use crate::limits::STAGED_WRITE_BYTES;
 use crate::load;
 use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::ReplicaStore;
+use crate::shelf::Shelf;
 use crate::state::StateView;
 
 /// One step of staging a snapshot. The next step waits until this value is dropped. All calls block.
@@ -129,19 +130,21 @@ impl ReplicaStore {
             staging_tag,
         }
     }
+}
 
-    /// Returns views of the blobs that retired or doubtful replicas of the same group left on this shelf, latest replica first.
+impl Shelf {
+    /// Returns views of the blobs that retired or doubtful replicas of a group left on this shelf, latest replica first.
     /// Only its checksum shows whether such a blob is the group's blob for that entry. Blocks.
     ///
     /// # Errors
     /// If the engine fails.
-    pub fn inactive_replica_views(&self) -> Result<Vec<StateView>, ShelfError> {
-        let others = self.shelf.replicas()?.into_iter().rev();
-        let others = others.filter(|other| other.group == self.group() && other.state != ReplicaState::Active);
-        let snapshot = self.core.engine()?.snapshot()?;
+    pub fn inactive_replica_views(&self, group: GroupId) -> Result<Vec<StateView>, ShelfError> {
+        let others = self.replicas()?.into_iter().rev();
+        let others = others.filter(|other| other.group == group && other.state != ReplicaState::Active);
+        let snapshot = self.core().engine()?.snapshot()?;
         let mut views = Vec::new();
         for other in others {
-            let Some(row) = load::row(&self.core, other.id)? else {
+            let Some(row) = load::row(self.core(), other.id)? else {
                 continue;
             };
             let prefix = Prefix::new(other.id, row.generation);
@@ -164,7 +167,7 @@ impl Staging<'_> {
         Prefix::new(self.store.id(), self.generation)
     }
 
-    /// Whether there are [`ReplicaStore::inactive_replica_views`]. Finding out reads the records of all replicas of the shelf, so
+    /// Whether there are [`Shelf::inactive_replica_views`]. Finding out reads the records of all replicas of the shelf, so
     /// a negative answer is kept until staging begins again.
     ///
     /// # Errors
@@ -172,7 +175,8 @@ impl Staging<'_> {
     pub fn may_reuse_blobs(&self) -> Result<bool, ShelfError> {
         let has_nothing = &self.store.replica.has_nothing_to_reuse;
         if !has_nothing.load(Ordering::Relaxed) {
-            has_nothing.store(self.store.inactive_replica_views()?.is_empty(), Ordering::Relaxed);
+            let views = self.store.shelf().inactive_replica_views(self.store.group())?;
+            has_nothing.store(views.is_empty(), Ordering::Relaxed);
         }
         Ok(!has_nothing.load(Ordering::Relaxed))
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use mail_model::{EntryId, GroupId, ReplicaId};
+use mail_model::{EntryId, GroupId, LogIndex, ReplicaId};
 use membership::shelves::Shelves;
 use replication::{ShelfError, retired_log_end};
 use shelf::{ReplicaState, Shelf};
@@ -33,6 +33,12 @@ impl KeptReplica {
             last,
             shelf: shelf.clone(),
         }))
+    }
+
+    /// The blobs that its state refers to.
+    pub(super) async fn blobs(&self) -> anyhow::Result<Vec<LogIndex>> {
+        let past = PastGroup::of_retired(&self.shelf, self.group, self.replica).await?;
+        Ok(past.state().snapshot().await?.blobs().await?)
     }
 
     /// A read-only client of its state at the end of its log.

@@ -17,6 +17,7 @@ mod job;
 mod kept_replicas;
 mod merge;
 mod merge_directory;
+mod merge_pieces;
 mod moved;
 mod sources;
 mod space;

@@ -8,6 +8,7 @@
 //! - While the system group has no quorum, nothing changes. Groups continue with their current members.
 
 mod groups;
+mod last_repair;
 mod levels;
 mod moves;
 mod retire;
@@ -29,15 +30,17 @@ use node_base::poll::next_poll_at;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;
 use placement::{
-    Assignment, Capacity, Groups, Planner, RetiredReplicaIds, SeatGoal, SeatPlanner, Seats, by_group, group_plan,
+    Assignment, Capacity, Groups, Planner, RetiredReplicaIds, SeatGoal, SeatPlanner, Seats, SiteRole, by_group,
+    group_plan,
 };
 use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout_at};
 
 use self::levels::Levels;
-pub use self::retire::{RetireError, retire_all_but, retire_shelf};
+pub use self::retire::{RetireError, retire, retire_all_but, retire_shelf};
 use self::shelf_steps::Removal;
+pub use self::shelf_steps::permitted_steps;
 use crate::limits::{PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_MIN, WATCHED_NODES_INTERVAL};
 use crate::machines::Machines;
 use crate::shelves::Shelves;
@@ -89,6 +92,8 @@ pub struct DirectoryView {
     removal: Removal,
     /// The index up to which this node had applied the directory's log when the view was read.
     pub applied_index: u64,
+    /// The epoch of the sites' roles in which the merge of a former primary site was completed.
+    pub merged_epoch: Option<u64>,
 }
 
 impl DirectoryView {
@@ -180,12 +185,25 @@ impl Upkeep {
             if let Some(topology) = &topology {
                 self.report_version(topology).await;
                 self.track_versions().await;
+                Box::pin(self.publish_merge(topology, &view_tx)).await;
                 self.plan(&mut planner, &mut seat_planner, topology, started.elapsed())
                     .await;
             }
             if !self.replicator.leads(GroupId::SYSTEM) {
                 planner.reset_timers(started.elapsed());
             }
+        }
+    }
+
+    /// Publishes that a merge is complete, which changes no topology. After a failed read, the next pass tries again.
+    async fn publish_merge(&self, topology: &Topology, view_tx: &watch::Sender<DirectoryView>) {
+        if topology.site_roles.site_with(SiteRole::Former).is_some()
+            && let Ok(merge) = self.directory.site_merge(Read::Local).await
+        {
+            view_tx.send_if_modified(|view| {
+                view.merged_epoch = merge.is_complete().then_some(merge.epoch);
+                false
+            });
         }
     }
 
@@ -231,7 +249,9 @@ impl Upkeep {
             .map(|(group, rows)| group_plan(rows, *group, levels.group_level(*group)));
         self.replicator.set_placement(plans.collect(), topology.given_up());
         let reachable_goal = topology.active_site().limit(topology.seats.goal, &groups);
+        let merged_epoch = view_tx.borrow().merged_epoch;
         view_tx.send_replace(DirectoryView {
+            merged_epoch,
             reachable_goal,
             rows: rows.into(),
             groups: groups.into(),

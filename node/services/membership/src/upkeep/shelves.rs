@@ -1,17 +1,18 @@
 //! Creates, retires and removes replicas on the shelves of this node, as the directory specifies.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Instant;
 
 use cluster_directory::{AdvanceReplica, Read};
 use futures::stream::{FuturesUnordered, StreamExt};
-use mail_model::{GroupId, ReplicaId};
+use mail_model::ReplicaId;
 use placement::{LocalStep, ReplicaPlace, Stage};
-use shelf::{ReplicaState, Shelf};
+use shelf::{Shelf, StoredReplica};
 use tokio::sync::watch;
 
-use super::retire::retire;
-use super::shelf_steps::{Removal, ShelfSteps};
+use super::last_repair::LastRepairs;
+use super::retire::record_losses;
+use super::shelf_steps::{ShelfSteps, permitted_steps};
 use super::{DirectoryView, Upkeep};
 use crate::limits::REPLICA_RESTART_INTERVAL;
 use crate::shelves::{ShelfHandle, state_machine_for};
@@ -43,6 +44,7 @@ impl Upkeep {
     /// Reconciles the replicas on a shelf with the directory.
     async fn maintain_shelf(&self, handle: &ShelfHandle, mut view: watch::Receiver<DirectoryView>) {
         let mut shelf_steps = ShelfSteps::new(handle.id);
+        let mut last_repairs = LastRepairs::default();
         let mut last_restart = Instant::now();
         while view.changed().await.is_ok() {
             if handle.is_in_use() && last_restart.elapsed() >= REPLICA_RESTART_INTERVAL {
@@ -59,10 +61,7 @@ impl Upkeep {
             let Some(mut steps) = shelf_steps.plan(&current_view, &stored_replicas) else {
                 continue;
             };
-            let doubtful = stored_replicas
-                .iter()
-                .filter(|info| info.state == ReplicaState::Doubtful);
-            let doubtful: BTreeMap<ReplicaId, GroupId> = doubtful.map(|info| (info.id, info.group)).collect();
+            last_repairs.observe(&current_view.rows, |replica| self.replicator.is_running(replica));
             let place = ReplicaPlace {
                 node: self.node,
                 shelf: handle.id,
@@ -73,18 +72,12 @@ impl Upkeep {
                 let planned = self.planned_replicas().await;
                 steps.retain(|step| !matches!(step, LocalStep::Make(replica, _) if !planned.contains(replica)));
             }
-            let is_removal = |step: &LocalStep| matches!(step, LocalStep::Remove(_));
-            if current_view.removal == Removal::AfterFreshRead
-                && steps.iter().any(is_removal)
-                && !self.may_remove().await
-            {
-                steps.retain(|step| !is_removal(step));
-            }
-            for step in steps {
-                // A doubtful replica may be the best remaining copy of its group.
-                if let LocalStep::GiveUp(replica) = step
-                    && let Some(group) = doubtful.get(&replica)
-                    && !self.replicator.has_majority(*group).await
+            for step in self.guarded(steps, &stored_replicas).await {
+                if let LocalStep::Remove(replica) = step
+                    && let Some(info) = stored_replicas.iter().find(|info| info.id == replica)
+                    && !last_repairs
+                        .is_done(&self.replicator, &shelf, replica, info.group)
+                        .await
                 {
                     continue;
                 }
@@ -114,7 +107,7 @@ impl Upkeep {
                 .bootstrap_alone(replica)
                 .await
                 .map_err(anyhow::Error::msg)?,
-            LocalStep::GiveUp(replica) => retire(&self.directory, replica).await?,
+            LocalStep::GiveUp(replica) => record_losses(&self.directory, vec![replica]).await?,
             LocalStep::Retire(replica) => {
                 self.replicator.stop_replica(replica).await;
                 shelf.run_io(move || io_shelf.retire_replica(replica)).await?;
@@ -124,11 +117,17 @@ impl Upkeep {
         Ok(())
     }
 
-    /// Whether a fresh read of the newest directory shows that this node's site is not former.
-    async fn may_remove(&self) -> bool {
-        let topology = self.directory.shared_topology(Read::Fresh).await.ok().flatten();
-        topology
-            .is_some_and(|topology| self.is_newest(&topology) && Removal::on(self.node, &topology) != Removal::Refused)
+    /// Applies [`permitted_steps`]. Without a fresh read of the newest directory, no copy is given up.
+    async fn guarded(&self, mut steps: Vec<LocalStep>, on_shelf: &[StoredReplica]) -> Vec<LocalStep> {
+        let gives_up = |step: &LocalStep| matches!(step, LocalStep::GiveUp(_) | LocalStep::Remove(_));
+        if steps.iter().any(gives_up)
+            && let Ok(Some(topology)) = self.directory.shared_topology(Read::Fresh).await
+            && self.is_newest(&topology)
+        {
+            return permitted_steps(&self.replicator, &topology, self.node, on_shelf, steps).await;
+        }
+        steps.retain(|step| !gives_up(step));
+        steps
     }
 
     /// Returns the replicas that are still to be created, from a fresh read of the directory. Empty if that read fails.

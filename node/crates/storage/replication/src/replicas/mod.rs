@@ -18,6 +18,7 @@ mod doubtful;
 mod handlers;
 mod heartbeats;
 mod holds;
+mod kept_blobs;
 mod levels;
 mod nearby_blobs;
 mod plans;
@@ -38,7 +39,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 use parking_lot::{Mutex, MutexGuard, RwLock};
-use shelf::ShelfError;
+use shelf::{Shelf, ShelfError};
 use tokio::sync::mpsc::Sender;
 
 use self::doubtful::DoubtfulReplicas;
@@ -97,6 +98,8 @@ pub(crate) struct Replicas<C: GroupTypes> {
     pub(crate) holds: Arc<LogHolds>,
     /// Replicas that failed to start and will be retried.
     failed_to_start: Mutex<BTreeMap<ReplicaId, ReplicaSpec>>,
+    /// The last opening of each local shelf. Reads of a shelf that was closed since then fail.
+    shelves: Mutex<BTreeMap<ShelfId, Shelf>>,
     seen_table: Arc<SeenTable>,
     saved_points: SavedPoints,
 }
@@ -117,6 +120,7 @@ impl<C: GroupTypes> Replicas<C> {
             doubtful: DoubtfulReplicas::default(),
             holds: Arc::default(),
             failed_to_start: Mutex::default(),
+            shelves: Mutex::default(),
             seen_table: Arc::default(),
             saved_points: SavedPoints::default(),
         }
@@ -129,6 +133,11 @@ impl<C: GroupTypes> Replicas<C> {
 
     fn failed_to_start(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, ReplicaSpec>> {
         self.failed_to_start.lock()
+    }
+
+    /// The last opening of each local shelf.
+    pub(crate) fn registered_shelves(&self) -> BTreeMap<ShelfId, Shelf> {
+        self.shelves.lock().clone()
     }
 
     /// The replica with this id, if it runs on this node.

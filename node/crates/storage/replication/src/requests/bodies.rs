@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use mail_model::{BlobId, GroupId, LogIndex};
+use mail_model::{BlobId, GroupId, Level, LogIndex};
 use openraft::type_config::TypeConfigExt;
 use shelf::ErrorClass;
 use shelf::piece::{self, PieceError};
@@ -23,14 +23,18 @@ use crate::types::{GroupTypes, ReplicaPlace};
 /// The state of a blob at one location.
 enum BlobCopy {
     Intact(Bytes),
-    Damaged,
-    Absent,
+    Unusable {
+        /// False if the blob is absent.
+        is_damaged: bool,
+        /// What an intact copy would have.
+        checksum: Option<[u8; 32]>,
+    },
 }
 
 impl<C: GroupTypes> Requests<C> {
     /// Fetches and verifies a blob record from any replica with an intact copy. Retries until every member has reported a missing
-    /// or damaged copy, because a node that seems dead may answer again. A learner at the standby is only the last resort, and is
-    /// not waited for.
+    /// or damaged copy, because a node that seems dead may answer again. A learner at the standby is asked last, and is not
+    /// waited for. Retired replicas are asked once, after the members.
     pub(crate) async fn fetch_blob(
         &self,
         group: GroupId,
@@ -39,6 +43,8 @@ impl<C: GroupTypes> Requests<C> {
     ) -> Result<Bytes, ReadError> {
         let deadline = Deadline::<C>::after(timeout);
         let mut backoff = Backoff::new(index.0);
+        let blob = BlobId { group, index };
+        let (mut known_checksum, mut has_asked_retired) = (None, false);
         loop {
             let (mut members, sites) = (self.replicas.members(group), self.peers.sites());
             // Local replicas were already tried and may be stalled.
@@ -54,13 +60,23 @@ impl<C: GroupTypes> Requests<C> {
             for (_, place, votes) in members {
                 match self.request_blob(group, index, place, deadline).await {
                     Some(BlobCopy::Intact(record)) => return Ok(record),
-                    Some(BlobCopy::Damaged) => damaged_count += 1,
-                    Some(BlobCopy::Absent) => {}
+                    Some(BlobCopy::Unusable { is_damaged, checksum }) => {
+                        damaged_count += usize::from(is_damaged);
+                        known_checksum = known_checksum.or(checksum);
+                    }
                     None => have_all_answered &= sites.is_standby_learner(place, votes),
                 }
             }
+            if !has_asked_retired && let Some(checksum) = known_checksum {
+                has_asked_retired = true;
+                let kept = self
+                    .replicas
+                    .fetch_kept_blob(blob, checksum, deadline.attempt_timeout());
+                if let Some(record) = Box::pin(kept).await {
+                    return Ok(record);
+                }
+            }
             if have_all_answered {
-                let blob = BlobId { group, index };
                 return Err(match damaged_count {
                     0 => ReadError::NoSuchBlob(blob),
                     _ => ReadError::Damaged(blob),
@@ -95,8 +111,10 @@ impl<C: GroupTypes> Requests<C> {
             Ok((ReplyRow::Blob { found: true, .. }, record)) => {
                 piece::verify(&record).is_ok().then_some(BlobCopy::Intact(record))
             }
-            Ok((ReplyRow::Blob { is_damaged: true, .. }, _)) => Some(BlobCopy::Damaged),
-            Ok((ReplyRow::Blob { .. }, _)) => Some(BlobCopy::Absent),
+            Ok((ReplyRow::Blob { is_damaged, .. }, checksum)) => {
+                let checksum = checksum[..].try_into().ok();
+                Some(BlobCopy::Unusable { is_damaged, checksum })
+            }
             _ => None,
         }
     }
@@ -209,6 +227,18 @@ impl<C: GroupTypes> Requests<C> {
             return refused(format!("entry {index} is not applied here yet"));
         }
         let found = false;
-        rpc::write_reply(&ReplyRow::Blob { found, is_damaged }, &[])
+        let checksum = self.local_checksum(group, index).await.map(Vec::from);
+        rpc::write_reply(&ReplyRow::Blob { found, is_damaged }, &checksum.unwrap_or_default())
+    }
+
+    /// The checksum of a blob in the state of a local replica. `None` below the level at which retired replicas may be asked.
+    async fn local_checksum(&self, group: GroupId, index: LogIndex) -> Option<[u8; 32]> {
+        let machine = self.replicas.most_applied_first(group).first()?.machine().clone();
+        if machine.level() < Level::ONE_ZERO {
+            return None;
+        }
+        let shelf = machine.store().shelf().clone();
+        let read = move || machine.app().blob_checksum(&machine.store().state_view()?, index);
+        shelf.run_io(read).await.ok().flatten()
     }
 }

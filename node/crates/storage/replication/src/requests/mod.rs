@@ -24,6 +24,7 @@ mod rounds;
 mod routing;
 mod sessions;
 mod shared_reads;
+mod verify;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -45,6 +46,7 @@ use crate::replicas::{RemoteReplicas, Replicas};
 use crate::types::{CommandKind, GroupTypes, Incarnation, LogCommand, ReplicaPlace, RequestId};
 
 pub use self::repair::RepairPieceError;
+pub use self::verify::VerifiedPieces;
 
 /// Sends requests to groups, and answers them for local replicas.
 pub(crate) struct Requests<C: GroupTypes> {

@@ -4,12 +4,12 @@
 //! |---|---|
 //! | vote | `Vote`, `Transfer`, `ReadIndex`, `LogEnd`, `Liveness`, `Seen`, `SiteGuard`; `Append` and `Shared` without entries; from level 4 on, `Confirm` and `RollCall`; from `Level::BOUNDED_PROBES` on, `Probe` |
 //! | log | `Append`, `Shared` (to one shelf), `Propose`, `Query`, `Follow`, `SnapshotInstall`, `Digest`, `Admit` |
-//! | bulk | `Blob`, and all other steps of a snapshot |
+//! | bulk | `Blob`, and all other steps of a snapshot; from level 30 on, `KeptBlob` and `VerifyBlobs` |
 //!
 //! Only clusters with sites send `LogEnds` (vote), `RecoveryPoints` (log), `SnapshotFetch` and `Blobs` (bulk), and `Relay` and
 //! `Relayed` (in the class of the frame that they carry).
 
-use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
+use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
 use placement::FreeSpaceClass;
 
@@ -293,6 +293,24 @@ pub(crate) enum RequestRow {
         #[n(1)]
         blobs: Vec<LogIndex>,
     },
+    /// Requests a piece with this checksum from the receiver's retired and doubtful replicas (`replicas/kept_blobs.rs`).
+    #[n(1060)]
+    KeptBlob {
+        #[n(0)]
+        blob: BlobId,
+        #[cbor(n(1), with = "minicbor::bytes")]
+        checksum: [u8; 32],
+    },
+    /// Asks a replica to verify and repair the first of its pieces in this range (`requests/verify.rs`).
+    #[n(1061)]
+    VerifyBlobs {
+        #[n(0)]
+        replica: ReplicaId,
+        #[n(1)]
+        from: LogIndex,
+        #[n(2)]
+        upto: LogIndex,
+    },
     /// Asks the receiver to pass the request that follows on to another node (`peers/relay.rs`).
     #[n(854)]
     Relay {
@@ -308,6 +326,26 @@ pub(crate) enum RequestRow {
     Relayed {
         #[n(0)]
         from: NodeId,
+    },
+    /// Asks which retired replicas of a group still have data (`members/retired_copies.rs`). From level 30 on, like the next two.
+    #[n(1050)]
+    RetiredCopies {
+        #[n(0)]
+        group: GroupId,
+    },
+    /// Requests a page of the rows of a retired replica. The lowest key follows.
+    #[n(1051)]
+    RetiredRows {
+        #[n(0)]
+        copy: RetiredCopy,
+    },
+    /// Like [`RequestRow::Blobs`], for a retired replica.
+    #[n(1052)]
+    RetiredBlobs {
+        #[n(0)]
+        copy: RetiredCopy,
+        #[n(1)]
+        blobs: Vec<LogIndex>,
     },
     /// Asks the receiver to probe a node now: one that the sender suspects, or the sender itself (`peers/liveness.rs`).
     #[n(800)]
@@ -380,7 +418,8 @@ pub(crate) enum ReplyRow {
         #[n(0)]
         index: u64,
     },
-    /// Reply to a blob request. The blob's record follows if an intact copy exists.
+    /// Reply to a blob request. The blob's record follows if an intact copy exists. Otherwise, from level 30 on, its checksum
+    /// follows if the receiver's state refers to the blob.
     #[n(7)]
     Blob {
         #[n(0)]
@@ -524,15 +563,55 @@ pub(crate) enum ReplyRow {
         #[n(0)]
         lengths: Vec<u32>,
     },
+    /// Reply to [`RequestRow::VerifyBlobs`].
+    #[n(1061)]
+    Verified {
+        /// All requested pieces below this index have been read.
+        #[n(0)]
+        next: LogIndex,
+        #[n(1)]
+        repaired: Vec<LogIndex>,
+        #[n(2)]
+        unrepaired: Vec<LogIndex>,
+    },
     /// Reply to [`RequestRow::Relay`]. The other node's reply follows.
     #[n(854)]
     Relayed,
+    /// Reply to [`RequestRow::RetiredCopies`].
+    #[n(1050)]
+    RetiredCopies {
+        #[n(0)]
+        copies: Vec<RetiredCopy>,
+    },
+    /// Reply to [`RequestRow::RetiredRows`]. Keys and values follow, in order, with these lengths. An empty page is the last.
+    #[n(1051)]
+    RetiredRows {
+        #[n(0)]
+        lengths: Vec<(u32, u32)>,
+    },
     /// The receiver does not know whether the request took effect.
     #[n(10)]
     Unsettled {
         #[n(0)]
         reason: String,
     },
+}
+
+/// A retired replica that still has its data.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RetiredCopy {
+    /// The replica.
+    #[n(0)]
+    pub replica: ReplicaId,
+    /// Its node and shelf.
+    #[n(1)]
+    pub place: ReplicaPlace,
+    /// The last entry of its log, and the time of the last entry that it has applied.
+    #[n(2)]
+    pub last: LogPosition,
+    /// The highest level that its data can have.
+    #[n(3)]
+    pub level: LevelMark,
 }
 
 /// A [`crate::RecoveryPoint`] of the replying node.

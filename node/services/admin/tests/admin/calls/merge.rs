@@ -63,6 +63,7 @@ async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<Str
         directory: node.directory.clone(),
         store: node.store.clone(),
         scheduling: node.scheduling(),
+        replicator: node.local.replicator.clone(),
         state: SiteMerge {
             groups: groups.collect(),
             ..SiteMerge::default()

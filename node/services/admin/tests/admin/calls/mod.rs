@@ -13,6 +13,7 @@ mod other_features;
 mod other_nodes;
 mod passkeys;
 mod refusals;
+mod repair;
 mod requests;
 mod roles;
 

@@ -136,7 +136,8 @@ impl Machine {
         blobs: Vec<LogIndex>,
         mut checksums: Bytes,
     ) -> Result<MissingBlobs, SnapshotError> {
-        let (staging, retired_views) = (self.staging_for(last)?, self.store().inactive_replica_views()?);
+        let staging = self.staging_for(last)?;
+        let retired_views = self.store().shelf().inactive_replica_views(self.store().group())?;
         let shelf = self.store().shelf().label();
         let mut missing = MissingBlobs::default();
         for index in blobs {

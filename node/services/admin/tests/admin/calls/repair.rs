@@ -1,0 +1,158 @@
+//! Pieces that a running group has lost, and that a retired replica still has.
+
+use std::time::Duration;
+
+use admin::testing::AdminNode;
+use admin_api::{GetRestore, RestoredAccount, StartMerge};
+use backup::{KeptReplica, Merge};
+use bytes::Bytes;
+use cluster_directory::{Fork, GroupMerge, Read, SiteMerge};
+use mail_model::{BlobId, FlagSet, GroupId, Level, LogIndex, MailboxName, ReplicaId};
+use mailstore::MailMachine;
+use mailstore::front::{Freshness, NewMessage};
+use mailstore::testing::{DATE, message};
+use replication::piece::{self, PiecePosition};
+use replication::{GroupClient, PIECE_BYTES, ReadError, ReplicaStore, StateMachine};
+
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+type Pieces = Vec<(LogIndex, Bytes)>;
+
+/// Stores a message of two pieces. Returns its replica, and the pieces.
+async fn store_message(admin: &AdminNode) -> (ReplicaStore, Pieces) {
+    let (id, node) = (admin.account("ann@demo.test").await, &admin.node);
+    let record = node.services.directory.account(id, Read::Fresh).await.unwrap();
+    let account = node.services.store.account(id, record.unwrap().group);
+    let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
+    let mut writer = account.body_writer();
+    writer.push(&message(1)).await.unwrap();
+    writer.push(&b"a line\r\n".repeat(PIECE_BYTES / 8)).await.unwrap();
+    let new_message = NewMessage {
+        body: writer.finish().await.unwrap(),
+        flags: FlagSet::default(),
+        date: DATE,
+        pop3: None,
+    };
+    account.append(inbox.info.id, new_message).await.unwrap();
+    // The newest log entries have a copy of their pieces in memory.
+    let purged = node.replicator.purge_logs(node_testing::SHELF, TIMEOUT).await;
+    assert!(purged.values().all(Result::is_ok));
+    let mut replicas = node.shelf.replicas().unwrap().into_iter();
+    let replica = replicas.find(|stored| stored.group == account.group()).unwrap();
+    let store = node.shelf.replica(replica.id).unwrap();
+    let view = store.state_view().unwrap();
+    let indexes = MailMachine.live_blobs(&view, LogIndex(0), 9).unwrap().into_iter();
+    let pieces = Vec::from_iter(indexes.map(|index| (index, view.blob(index).unwrap().unwrap())));
+    assert_eq!(pieces.len(), 2);
+    (store, pieces)
+}
+
+fn lose(store: &ReplicaStore, pieces: &Pieces) {
+    for (index, _) in pieces {
+        store.restore_blob(*index, piece::lost()).unwrap();
+    }
+}
+
+fn add_retired(admin: &AdminNode, id: u64, group: GroupId, pieces: &Pieces) {
+    let store = admin.node.shelf.create_replica(ReplicaId(id), group).unwrap();
+    for (index, record) in pieces {
+        store.restore_blob(*index, record.clone()).unwrap();
+    }
+    admin.node.shelf.retire_replica(store.id()).unwrap();
+}
+
+/// The replica of a former primary site that has stored the same message, and nothing since the fork.
+async fn kept_replica(level: Level) -> KeptReplica {
+    let former = AdminNode::at_level(level).await;
+    let (store, _) = store_message(&former).await;
+    former.node.replicator.stop().await;
+    store.shelf().retire_replica(store.id()).unwrap();
+    KeptReplica::on(store.shelf(), store.group(), store.id())
+        .await
+        .unwrap()
+        .unwrap()
+}
+
+/// Returns the row of the group.
+async fn merge(live: &AdminNode, kept: &KeptReplica) -> RestoredAccount {
+    let node = live.dispatcher.context();
+    let row = GroupMerge {
+        fork: Fork {
+            index: kept.last.index,
+            ..Fork::default()
+        },
+        ..GroupMerge::default()
+    };
+    let job = node.restores.start_merge(Merge {
+        directory: node.directory.clone(),
+        store: node.store.clone(),
+        scheduling: node.scheduling(),
+        replicator: node.local.replicator.clone(),
+        state: SiteMerge {
+            groups: [(kept.group, row)].into(),
+            ..SiteMerge::default()
+        },
+        replicas: vec![kept.clone()],
+        spec: StartMerge::default(),
+    });
+    let call = GetRestore {
+        job: job.unwrap(),
+        known: 0,
+        known_members: 0,
+    };
+    loop {
+        let mut report = live.call(call).await;
+        if report.is_over {
+            return report.accounts.pop().unwrap();
+        }
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+}
+
+#[tokio::test]
+async fn retired_replica_supplies_only_pieces_whose_checksums_the_group_has() {
+    let admin = AdminNode::new().await;
+    let (store, pieces) = store_message(&admin).await;
+    let group = store.group();
+    let read = async |index| admin.node.replicator.read_blob(BlobId { group, index }, TIMEOUT).await;
+    lose(&store, &pieces);
+    let other = piece::encode(b"of another history", PiecePosition::Whole)
+        .unwrap()
+        .record;
+    let (first, unreferenced) = (pieces[0].0, LogIndex(1));
+    add_retired(&admin, 91, group, &vec![(first, other.clone()), (unreferenced, other)]);
+    assert!(matches!(read(first).await, Err(ReadError::Damaged(_))));
+    assert!(matches!(read(unreferenced).await, Err(ReadError::NoSuchBlob(_))));
+
+    add_retired(&admin, 90, group, &pieces);
+    for (index, record) in pieces {
+        assert_eq!(read(index).await.unwrap().record, record);
+    }
+}
+
+#[tokio::test]
+async fn merge_fails_until_every_piece_of_the_promoted_group_is_repaired() {
+    let (live, kept) = (AdminNode::new().await, kept_replica(Level::MAX_SUPPORTED).await);
+    let (store, pieces) = store_message(&live).await;
+    lose(&store, &pieces);
+    let trouble = merge(&live, &kept).await.trouble.unwrap();
+    assert!(trouble.contains("damaged pieces of messages remain (2)"), "{trouble}");
+
+    add_retired(&live, 90, store.group(), &pieces);
+    let row = merge(&live, &kept).await;
+    assert_eq!((row.trouble, row.merged_group.unwrap().repaired_pieces), (None, 2));
+    for (index, record) in pieces {
+        assert_eq!(store.blob(index).unwrap(), Some(record));
+    }
+}
+
+#[tokio::test]
+async fn merge_below_level_30_finds_the_damage_and_asks_for_the_upgrade() {
+    let (live, kept) = (AdminNode::at_level(Level(29)).await, kept_replica(Level(29)).await);
+    let (store, pieces) = store_message(&live).await;
+    assert_eq!(merge(&live, &kept).await.trouble, None);
+    lose(&store, &pieces);
+    add_retired(&live, 90, store.group(), &pieces);
+    let trouble = merge(&live, &kept).await.trouble.unwrap();
+    assert!(trouble.contains("holdfast upgrade finish"), "{trouble}");
+}
