@@ -131,7 +131,8 @@ def schedule_a_message(cluster: Sites, node: int) -> None:
     client = JmapClient(cluster, node, user=SCHEDULER)
     [sent] = client.call("Mailbox/query", filter={"role": "sent"})["ids"]
     blob = json.load(client.open("uploadUrl", f"From: {SCHEDULER}\r\n\r\nlater\r\n".encode()))["blobId"]
-    email = client.call("Email/import", emails={"a": {"blobId": blob, "mailboxIds": {sent: True}}})["created"]["a"]["id"]
+    imported = client.call("Email/import", emails={"a": {"blobId": blob, "mailboxIds": {sent: True}}})
+    email = imported["created"]["a"]["id"]
     envelope = {"mailFrom": {"email": SCHEDULER, "parameters": {"HOLDFOR": "86400"}}, "rcptTo": [{"email": OUTSIDE}]}
     identity = client.call("Identity/get")["list"][0]["id"]
     client.call("EmailSubmission/set", create={"a": {"emailId": email, "identityId": identity, "envelope": envelope}})

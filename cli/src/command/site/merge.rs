@@ -26,9 +26,9 @@ use crate::progress::Progress;
 /// Copy what only the former primary site has into the cluster, after a promotion
 ///
 /// The nodes of that site must run. Messages, folders, cards, events and queued mail of the lost seconds come back, whatever the
-/// quota. Outgoing mail is held. What users have deleted since the promotion stays deleted. Changes of flags, shares and list
-/// members are not merged, and changes of filters and of the directory are only named. The command can be repeated, and ends with 0
-/// only if nothing is missing.
+/// quota. Outgoing mail is held. What users have deleted since the promotion stays deleted. First the merge ends the access that the
+/// old site had ended, such as shares, passwords and roles. Changes of flags and list members are not merged, and other changes of
+/// filters and of the directory are only named. The command can be repeated, and ends with 0 only if nothing is missing.
 #[derive(Args)]
 #[command(after_help = "Examples:\n  holdfast site merge --dry-run\n  holdfast site merge")]
 pub(in crate::command) struct Merge {
@@ -45,6 +45,7 @@ struct Report {
     is_complete: bool,
     groups: Vec<MergedGroup>,
     accounts: Vec<RestoredAccount>,
+    ended_access: Vec<String>,
     left_out: Vec<LeftOut>,
     troubles: Vec<String>,
 }
@@ -81,9 +82,10 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
     let mut sources = find_sources(client, &mut report).await;
     anyhow::ensure!(
         !sources.is_empty() || report.troubles.is_empty(),
-        "no replica at site {} can be read, and nothing changed:\n{}",
+        "no replica at site {} can be read, and nothing changed:\n{}\n{}",
         report.site,
-        output::escaped(&report.troubles.join("; "))
+        output::escaped(&report.troubles.join("; ")),
+        backup_advice(state.promoted_ms)
     );
     let has_all_replicas = report.troubles.is_empty();
     for group in state
@@ -95,11 +97,18 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
             .troubles
             .push(format!("no old replica of group {group} was found"));
     }
+    if state.unmerged_groups.iter().any(|group| !sources.contains_key(group)) {
+        report.troubles.push(backup_advice(state.promoted_ms));
+    }
     let directory = sources.remove(&GroupId::SYSTEM.0);
     let mut changes = DirectoryChanges::default();
     if let Some((KeptReplicaRow { replica, .. }, node)) = directory {
-        let is_final = false;
-        changes = client.call(node, &MergeDirectory { replica, is_final }).await?;
+        let call = MergeDirectory {
+            replica,
+            is_final: false,
+            ends_access: !dry_run,
+        };
+        changes = client.call(node, &call).await?;
     }
     for node in &client.config().nodes {
         let own = sources.values().filter(|(_, holder)| holder.name == node.name);
@@ -116,13 +125,34 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
     }
     let is_final = report.troubles.is_empty() && !dry_run && report.groups.iter().all(|group| group.is_merged);
     if let Some((KeptReplicaRow { replica, .. }, node)) = directory.filter(|_| is_final) {
-        match client.call(node, &MergeDirectory { replica, is_final }).await {
-            Ok(last) => changes.is_complete = last.is_complete,
+        let call = MergeDirectory {
+            replica,
+            is_final,
+            ends_access: true,
+        };
+        match client.call(node, &call).await {
+            Ok(last) => {
+                changes.is_complete = last.is_complete;
+                changes.ended_access.extend(last.ended_access);
+            }
             Err(error) => report.troubles.push(error.to_string()),
         }
     }
     (report.left_out, report.is_complete) = (changes.left_out, changes.is_complete);
+    report.ended_access = changes.ended_access;
     Ok(report)
+}
+
+/// The archive has the old site's history only for times before the promotion.
+fn backup_advice(promoted_ms: Option<u64>) -> String {
+    let time = promoted_ms.map_or_else(
+        || "TIME OF THE DISASTER".to_owned(),
+        |ms| output::time(ms.saturating_sub(1)),
+    );
+    format!(
+        "if the old disks are lost, the backup may have their last mail: run holdfast backup restore with \
+         --all-accounts --in-place --at '{time}' --accept-gap --dry-run"
+    )
 }
 
 async fn find_sources<'c>(client: &'c AdminClient, report: &mut Report) -> Sources<'c> {
@@ -201,9 +231,6 @@ fn show(global: &Global, report: &Report) -> anyhow::Result<()> {
                 "queued for local accounts: {queued}; outgoing and held: {held}"
             ))?;
         }
-        if held > 0 {
-            output::line("held mail leaves only after holdfast queue release --reason restored")?;
-        }
         let repaired: u64 = report.groups.iter().map(|group| group.repaired_pieces).sum();
         if repaired > 0 {
             output::line(&format!(
@@ -211,9 +238,11 @@ fn show(global: &Global, report: &Report) -> anyhow::Result<()> {
             ))?;
         }
         if held > 0 && !report.dry_run {
-            say("the old site may have sent the held mail already: see holdfast queue list");
+            say("the held mail may have been sent already: see holdfast queue list --reason restored");
+            say("it leaves only after holdfast queue release --reason restored");
         }
     }
+    note_ended_access(report);
     for account in &report.accounts {
         let address = &account.address;
         if let Some(text) = &account.trouble {
@@ -260,6 +289,28 @@ fn cells(account: &RestoredAccount) -> Vec<Cell> {
         account.events.to_string(),
     ];
     fields.map(Cell::from).into()
+}
+
+fn note_ended_access(report: &Report) {
+    let mut lines = report.ended_access.clone();
+    for account in &report.accounts {
+        lines.extend(
+            account
+                .ended_access
+                .iter()
+                .map(|text| format!("{}: {text}", account.address)),
+        );
+    }
+    if !lines.is_empty() {
+        let verb = if report.dry_run { "would end" } else { "has ended" };
+        note(&format!(
+            "the merge {verb} this access, which site {} no longer gave:",
+            report.site
+        ));
+    }
+    for line in lines {
+        note(&output::escaped(&format!("  {line}")));
+    }
 }
 
 fn note_left_out(subject: &str, rows: &[LeftOut]) {

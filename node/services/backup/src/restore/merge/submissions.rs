@@ -6,7 +6,7 @@
 //! | unfinished, and made after the fork | absent | adds it on hold; below level 30 it only names it |
 //! | cancelled | scheduled or held | cancels it |
 //! | finished | held as restored | finishes it. What the old site has delivered or queued is merged like other mail |
-//! | held for another reason | held as restored | gives it that reason, so that it is not released with the restored mail |
+//! | held for another reason | scheduled, or held as restored | holds it for that reason, because a thief may have scheduled it |
 //!
 //! Invariant: a merge sends nothing.
 
@@ -107,6 +107,10 @@ impl Difference {
 fn lost_step(old: &SubmissionRow, live: &SubmissionRow) -> Option<SubmissionStep> {
     match &old.stage {
         SubmissionStage::Cancelled if live.is_scheduled() || live.hold().is_some() => Some(SubmissionStep::Remove),
+        // No row says whether an administrator has released it here since, unless that has changed the password version.
+        SubmissionStage::Held(_, hold) if live.is_scheduled() && !old.is_held_as_restored() => {
+            (live.password_version == old.password_version).then_some(SubmissionStep::Hold(hold.reason))
+        }
         _ if !live.is_held_as_restored() => None,
         SubmissionStage::Finished(result) => Some(SubmissionStep::Finish(result.clone())),
         SubmissionStage::Held(_, hold) if !old.is_held_as_restored() => Some(SubmissionStep::Hold(hold.reason)),

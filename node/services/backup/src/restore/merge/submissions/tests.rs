@@ -106,8 +106,12 @@ async fn mail_that_the_old_site_has_sent_cancelled_or_held_is_not_released_as_re
         submit(&live, number, FAR_FUTURE_MS).await;
         advance(&live, id, SubmissionStep::Hold(Restored)).await;
     }
+    let not_due = submit(&past, 4, FAR_FUTURE_MS).await;
+    advance(&past, not_due, SubmissionStep::Hold(NewPassword)).await;
+    submit(&live, 4, FAR_FUTURE_MS).await;
     let merged = merge(&past, &live, u64::MAX).await;
     assert_eq!(merged[0].stage, SubmissionStage::Finished(sent));
     assert_eq!(merged[1].stage, SubmissionStage::Cancelled);
     assert_eq!(merged[2].hold().unwrap().reason, NewPassword);
+    assert_eq!(merged[3].hold().unwrap().reason, NewPassword);
 }
