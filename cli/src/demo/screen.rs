@@ -383,6 +383,7 @@ mod tests {
             scrubbed_ms: None,
             used_percent: None,
             is_filling_up: false,
+            has_quarantine: false,
             encrypted: admin_api::Encrypted::Unknown,
         });
         assert_eq!(unhealthy_shelves(&status), ["shelf n2/a is link-down it is empty"]);
@@ -400,6 +401,7 @@ mod tests {
             down: Vec::new(),
             waiting: Vec::new(),
             fenced: Vec::new(),
+            is_merged: false,
         });
         assert_eq!(site_lines(&status), ["site a (primary): n1 n2"]);
     }

@@ -14,9 +14,12 @@ pub struct SiteReport {
     /// The site that is the standby.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub standby: Option<String>,
-    /// The site that was the primary before a promotion, and is not merged yet.
+    /// The site that was the primary before a promotion, and has no new role yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub former: Option<String>,
+    /// Whether the merge of that site is complete.
+    #[serde(default)]
+    pub is_merged: bool,
     /// Every node that has a site.
     pub nodes: Vec<NodeSiteRow>,
     /// At a standby node: the recovery points of its replicas that are not empty.

@@ -118,7 +118,9 @@ impl NodeContext {
 
     /// See [`NodeReport::sites`].
     pub fn site_report(&self) -> Option<SiteReport> {
-        site_report::report(&self.machines.current(), self.id, &self.replicator)
+        let mut report = site_report::report(&self.machines.current(), self.id, &self.replicator)?;
+        report.is_merged = self.directory_view.borrow().merged_epoch == Some(report.epoch);
+        Some(report)
     }
 
     /// Returns the status of one shelf of this node.

@@ -33,7 +33,7 @@ pub(super) fn from_status(status: &ClusterStatus) -> Vec<Problem> {
     problems.extend(no_serving_node(status));
     for site in &status.sites {
         if site.role == SiteRoleName::Former {
-            problems.extend((!is_promoting).then(|| former_site(site)));
+            problems.extend((!is_promoting).then(|| former_site(site, status)));
         } else if site.is_down() && lost_primary != Some(site) {
             problems.push(site_down(site, status));
         } else if site.role == SiteRoleName::Standby && status.all_groups_have_leader() {
@@ -113,11 +113,24 @@ fn waiting_nodes(status: &ClusterStatus) -> Option<Problem> {
     Some(Problem::new(Kind::SiteWaiting, &site.name, &description, advice))
 }
 
-fn former_site(site: &SiteStatus) -> Problem {
+fn former_site(site: &SiteStatus, status: &ClusterStatus) -> Problem {
     let name = &site.name;
-    let description = format!("the former primary site {name} may have mail that the promotion has lost");
+    let (state, merge) = if site.is_merged {
+        ("is merged, and the cluster has no standby", "")
+    } else {
+        (
+            "may have mail that the promotion has lost",
+            "holdfast site merge, and then ",
+        )
+    };
+    let description = format!("the former primary site {name} {state}");
     let start = if site.is_down() { "start it, " } else { "" };
-    let advice = format!("{start}run holdfast site merge, and then holdfast site standby {name}");
+    let recover = if status.all_groups_have_leader() {
+        ""
+    } else {
+        "end the outage, "
+    };
+    let advice = format!("{start}{recover}run {merge}holdfast site standby {name}");
     Problem::new(Kind::SiteFormer, name, &description, &advice)
 }
 

@@ -261,6 +261,12 @@ fn former_site_is_one_problem_and_its_replicas_are_ignored() {
         assert_eq!(kinds(&status), ["site-former"]);
         assert!(status.is_healthy() && status.groups[1].leader.as_deref() == Some("b1/s0"));
     }
+    for is_merged in [false, true] {
+        sites_of(&mut reports[3]).is_merged = is_merged;
+        let line = only_problem(&status(reports.clone(), None));
+        assert_eq!(line.contains("holdfast site merge"), !is_merged, "{line}");
+        assert!(line.ends_with("holdfast site standby a"), "{line}");
+    }
 }
 
 #[test]

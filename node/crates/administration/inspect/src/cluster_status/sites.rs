@@ -53,6 +53,8 @@ pub struct SiteStatus {
     pub waiting: Vec<String>,
     /// The nodes that have the fence of an unfinished promotion.
     pub fenced: Vec<String>,
+    /// Whether it is a former primary whose merge is complete.
+    pub is_merged: bool,
 }
 
 impl SiteStatus {
@@ -65,6 +67,7 @@ impl SiteStatus {
             down: Vec::new(),
             waiting: Vec::new(),
             fenced: Vec::new(),
+            is_merged: false,
         }
     }
 
@@ -177,6 +180,7 @@ impl<'a> SiteView<'a> {
     pub(super) fn sites(&self, nodes: &[NodeStatus]) -> Vec<SiteStatus> {
         let Some(newest) = self.newest else { return Vec::new() };
         let states = BTreeMap::from_iter(nodes.iter().map(|node| (node.name.as_str(), node.state)));
+        let is_merged = self.reports.values().any(|it| it.epoch == newest.epoch && it.is_merged);
         let new_site = |name: &str| {
             let role = match newest.role_of(name) {
                 SiteRole::Active if newest.standby.is_none() && newest.former.is_none() => SiteRoleName::Active,
@@ -184,7 +188,10 @@ impl<'a> SiteView<'a> {
                 SiteRole::Standby => SiteRoleName::Standby,
                 SiteRole::Former => SiteRoleName::Former,
             };
-            SiteStatus::new(name, role)
+            SiteStatus {
+                is_merged: is_merged && role == SiteRoleName::Former,
+                ..SiteStatus::new(name, role)
+            }
         };
         // A standby may be declared before it has nodes.
         let inactive = newest.standby.iter().chain(&newest.former);
