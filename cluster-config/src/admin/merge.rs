@@ -14,6 +14,9 @@ pub struct ListKeptReplicas {}
 pub struct KeptReplicas {
     /// The former site.
     pub site: String,
+    /// When the directory was last recovered, as the promotion did, in milliseconds since 1970.
+    #[serde(default)]
+    pub promoted_ms: Option<u64>,
     /// The groups that were promoted and are not merged yet.
     pub unmerged_groups: Vec<u32>,
     /// The node's replicas. Empty at another site.

@@ -161,6 +161,9 @@ pub struct RestoredAccount {
     /// What the archived state has and the result does not, apart from the messages that are `lacking` a body.
     #[serde(default)]
     pub left_out: Vec<LeftOut>,
+    /// The access to the account that a merge has ended, because the former primary site had.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ended_access: Vec<String>,
     /// Set if this row of a merge is about a group, and not about an account.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merged_group: Option<MergedGroup>,

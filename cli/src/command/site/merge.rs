@@ -28,7 +28,8 @@ use crate::progress::Progress;
 /// The nodes of that site must run. Messages, folders, cards, events and queued mail of the lost seconds come back, whatever the
 /// quota. Outgoing mail is held. What users have deleted since the promotion stays deleted. First the merge ends the access that the
 /// old site had ended, such as shares, passwords and roles. Changes of flags and list members are not merged, and other changes of
-/// filters and of the directory are only named. The command can be repeated, and ends with 0 only if nothing is missing.
+/// filters and of the directory are only named. The command can be repeated, and ends with 0 only if nothing is missing and no
+/// access had to be ended.
 #[derive(Args)]
 #[command(after_help = "Examples:\n  holdfast site merge --dry-run\n  holdfast site merge")]
 pub(in crate::command) struct Merge {
@@ -64,7 +65,9 @@ pub(super) fn run(global: &Global, merge: &Merge) -> anyhow::Result<ExitCode> {
     let needs_attention = !report.troubles.is_empty()
         || !(report.is_complete || report.dry_run)
         || report.left_out.iter().any(|row| row.needs_attention)
-        || report.accounts.iter().any(lacks_something);
+        || report.accounts.iter().any(lacks_something)
+        // Somebody may have given the same access again on purpose.
+        || !ended_access(&report).is_empty();
     Ok(if needs_attention {
         NEEDS_ATTENTION.into()
     } else {
@@ -101,6 +104,12 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
         report.troubles.push(backup_advice(state.promoted_ms));
     }
     let directory = sources.remove(&GroupId::SYSTEM.0);
+    anyhow::ensure!(
+        directory.is_some() || has_all_replicas,
+        "no old replica of the directory can be read, so merged mail could reach people whose access had ended. Nothing \
+         changed:\n{}",
+        output::escaped(&report.troubles.join("; "))
+    );
     let mut changes = DirectoryChanges::default();
     if let Some((KeptReplicaRow { replica, .. }, node)) = directory {
         let call = MergeDirectory {
@@ -291,7 +300,7 @@ fn cells(account: &RestoredAccount) -> Vec<Cell> {
     fields.map(Cell::from).into()
 }
 
-fn note_ended_access(report: &Report) {
+fn ended_access(report: &Report) -> Vec<String> {
     let mut lines = report.ended_access.clone();
     for account in &report.accounts {
         lines.extend(
@@ -301,6 +310,11 @@ fn note_ended_access(report: &Report) {
                 .map(|text| format!("{}: {text}", account.address)),
         );
     }
+    lines
+}
+
+fn note_ended_access(report: &Report) {
+    let lines = ended_access(report);
     if !lines.is_empty() {
         let verb = if report.dry_run { "would end" } else { "has ended" };
         note(&format!(

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use mail_model::{MailboxId, SystemFlags};
 use mailstore::command::{CollectionOperation, QueuedRecipient};
-use mailstore::front::{Freshness, NewMessage, RestoreFilter};
+use mailstore::front::{Freshness, LostCommands, NewMessage, RestoreFilter};
 use mailstore::record::Hold;
 use mailstore::state::INBOX;
 use mailstore::testing::{ANN, Cluster, DATE, ONE, flags, message, name, outgoing, uid};
@@ -42,7 +42,10 @@ impl Sites {
     /// Merges, and lists the folders that have mail or are named New, as in `INBOX:2`.
     async fn merge(&self) -> String {
         let (kept, live) = (account(&self.former), account(&self.promoted));
-        let mut lost = kept.writes_since(self.since_ms).await.unwrap();
+        let mut lost = kept
+            .writes_since(self.since_ms, &LostCommands::default())
+            .await
+            .unwrap();
         live.remove_known(&mut lost).await.unwrap();
         let filter = RestoreFilter {
             only_lost: Some(lost),
@@ -86,7 +89,10 @@ async fn change_cards(cluster: &Cluster, operation: impl Into<CollectionOperatio
 #[tokio::test]
 async fn an_unchanged_account_has_no_lost_writes() {
     let sites = Sites::new().await;
-    let lost = account(&sites.former).writes_since(sites.since_ms).await.unwrap();
+    let lost = account(&sites.former)
+        .writes_since(sites.since_ms, &LostCommands::default())
+        .await
+        .unwrap();
     assert!(lost.is_empty(), "{lost:?}");
 }
 

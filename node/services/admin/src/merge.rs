@@ -1,7 +1,9 @@
 //! Merges the replicas that this node keeps since its site was the primary. The tool chooses the most complete one of each group.
 
-use admin_api::{DirectoryChanges, KeptReplicaRow, KeptReplicas, ListKeptReplicas, MergeDirectory, StartMerge};
-use backup::{KeptReplica, Merge, directory_changes, kept_replicas};
+use admin_api::{
+    DirectoryChanges, KeptReplicaRow, KeptReplicas, ListKeptReplicas, MergeDirectory, Permission, Scope, StartMerge,
+};
+use backup::{KeptReplica, LOST_CALL_KIND, Merge, MergeMode, directory_changes, kept_replicas};
 use cluster_directory::{MergeStep, Read, RecordSiteMerge, SiteMerge};
 use mail_model::GroupId;
 use placement::SiteRole;
@@ -43,7 +45,9 @@ pub(super) async fn list(node: CallContext, _: ListKeptReplicas) -> Result<KeptR
         leader: kept.last.leader.0,
         index: kept.last.index.0,
     };
+    let cluster = node.directory.cluster(Read::Fresh).await?;
     Ok(KeptReplicas {
+        promoted_ms: cluster.and_then(|cluster| cluster.recovered_ms),
         unmerged_groups: unmerged.map(|(group, _)| group.0).collect(),
         site: state.former.unwrap_or_default(),
         replicas: replicas.iter().map(row).collect(),
@@ -55,10 +59,26 @@ pub(super) async fn directory(node: CallContext, call: MergeDirectory) -> Result
     let (mut state, replicas, _) = read_kept(&node).await?;
     let kept = find(&replicas, call.replica, true)?;
     let row = state.groups.get(&GroupId::SYSTEM).copied().unwrap_or_default();
-    let changes = Box::pin(directory_changes(&kept, &node.directory, row.fork)).await;
-    let mut changes = changes.map_err(ApiError::unavailable)?;
+    // After the merge, people may give the same access again.
+    let ends_access = (call.ends_access || call.is_final) && !row.is_merged;
+    let mode = if ends_access {
+        MergeMode::Apply
+    } else {
+        MergeMode::DryRun
+    };
+    let changes = Box::pin(directory_changes(&kept, &node.directory, row.fork, mode)).await;
+    let mut changes = changes.map_err(|error| match mode {
+        MergeMode::Apply => ApiError::uncertain(error),
+        MergeMode::DryRun => ApiError::unavailable(error),
+    })?;
+    if row.is_merged {
+        changes.ended_access.clear();
+    }
     for left_out in &mut changes.left_out {
         left_out.needs_attention = !row.is_merged;
+        if left_out.kind == LOST_CALL_KIND && node.privileges.scope(Permission::Audit) != Some(&Scope::Cluster) {
+            left_out.names.clear();
+        }
     }
     if call.is_final {
         let (group, step) = (GroupId::SYSTEM, MergeStep::Merged(state.epoch));

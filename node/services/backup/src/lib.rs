@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use cluster_config::limits::DELETED_TEXT_CHARS_MAX;
 use tokio::sync::watch;
+mod archived_copy;
 mod comparison;
 mod copy;
 mod group_state;
@@ -15,6 +16,7 @@ mod missing;
 mod past;
 mod plan;
 mod readback;
+pub mod recovery;
 mod relocations;
 mod replay;
 mod report;
@@ -27,11 +29,15 @@ mod survey;
 mod target;
 mod worker;
 
+pub use self::archived_copy::ArchivedCopy;
 pub use self::copy::{CopyError, archive_base, archive_entries};
 pub use self::past::{Past, PastError, PastGroup};
 pub use self::replay::check_by_replay;
 pub use self::report::{BackupSnapshot, without_absent_nodes};
-pub use self::restore::{Job, KeptReplica, LiveArchive, Merge, Restores, Unattended, directory_changes, kept_replicas};
+pub use self::restore::{
+    Job, KeptReplica, LOST_CALL_KIND, LiveArchive, Merge, MergeMode, Restores, Unattended, directory_changes,
+    kept_replicas,
+};
 pub use self::schedule::{BackupScheduler, next_run_ms};
 pub use self::seed::{Seeder, accounts_of};
 pub use self::survey::survey;

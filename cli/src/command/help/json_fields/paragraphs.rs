@@ -326,7 +326,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["site merge"],
         "The former `site`, `dry_run`, whether the merge `is_complete`; `groups`: `group`, `queued` and `held` mail, \
-         `is_merged`; `accounts` and the directory's `left_out` changes, as in `backup restore`; `troubles`.",
+         `repaired_pieces`, `is_merged`; `accounts` and the directory's `left_out` changes, as in `backup restore`; \
+         `ended_access`, for the directory and in each account; `troubles`.",
     ),
     (
         &["backup restore"],
@@ -510,7 +511,9 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["group recover"],
         "Array of `group`, the shelf `from` which it continues, `written_ms` (the last write there), what that \
-         replica `lacks`, as far as known, and the shelves whose replicas are `given_up`.",
+         replica `lacks`, as far as known, and the shelves whose replicas are `given_up`. `to` is the shelf of a new \
+         replica, `lost_pieces` counts what was damaged in every copy, and `copying` has the node and the bytes of a copy \
+         that still runs.",
     ),
     (
         &["config check"],

@@ -336,18 +336,13 @@ async fn a_restore_brings_back_held_data_with_its_times_and_only_once() {
 
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.advance_time(ONE, 2 * DAY);
-    let restore = async |since_ms: u64| {
-        ann.restore_held(&past, since_ms, &mut FreeSpace(u64::MAX))
-            .await
-            .unwrap()
-    };
-    assert_eq!(restore(0).await, RestoredHeld::default());
+    let restore = async || ann.restore_held(&past, &mut FreeSpace(u64::MAX)).await.unwrap();
+    assert_eq!(restore().await, RestoredHeld::default());
     assert_eq!(ann.count_missing_held(&past).await.unwrap(), 3);
     ann.set_hold(1, HoldTerms::for_days(3)).await.unwrap();
-    assert_eq!(restore(old_cluster.now_ms(ONE)).await.restored, 1);
-    assert_eq!(restore(0).await.restored, 2);
+    assert_eq!(restore().await.restored, 3);
     assert_eq!(ann.count_missing_held(&past).await.unwrap(), 0);
-    assert_eq!(restore(0).await, RestoredHeld::default());
+    assert_eq!(restore().await, RestoredHeld::default());
     assert_eq!(removed_bytes(&ann).await, [message(1), message(2)]);
     assert_eq!(
         removed_texts(&ann, CollectionKind::Books).await,
@@ -414,4 +409,32 @@ async fn the_check_finds_a_wrong_total() {
         replica.run_query(CheckAccount { account: ANN }).unwrap()
     });
     assert!(matches!(&report.findings[..], [finding] if finding.contains("as held")));
+}
+
+#[tokio::test]
+async fn lost_hold_keeps_what_was_deleted_or_replaced_without_it() {
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
+    for number in 1..=2 {
+        append(&cluster, &ann, INBOX, &message(number), DATE).await;
+    }
+    for (card, text) in [("a", "replaced"), ("b", "unchanged")] {
+        ann.books().run(cards::put(DEFAULT, card, text).into()).await.unwrap();
+    }
+    let former = cluster.fork(ONE);
+    let past = former.mailstore().account(ANN, ONE);
+    past.set_hold(1, HoldTerms::INDEFINITE).await.unwrap();
+    expunge(&ann, INBOX, &[uid(1)]).await;
+    ann.books().run(cards::put(DEFAULT, "a", "new").into()).await.unwrap();
+    ann.set_hold(1, HoldTerms::INDEFINITE).await.unwrap();
+
+    for expected in [2, 0] {
+        let held = ann.hold_vanished(&past, &mut FreeSpace(u64::MAX)).await.unwrap();
+        assert_eq!(held.restored, expected);
+    }
+    assert_eq!(removed_bytes(&ann).await, [message(1)]);
+    assert_eq!(
+        removed_texts(&ann, CollectionKind::Books).await,
+        [("replaced".to_owned(), true)]
+    );
+    cluster.check(ONE, &[ANN]);
 }

@@ -512,7 +512,7 @@ impl History {
         let (ann, filter, space) = (self.ann(), RestoreFilter::default(), &mut FreeSpace(u64::MAX));
         let selection = Box::pin(ann.select_to_restore(&backup, &filter, &mode)).await.unwrap();
         Box::pin(ann.restore(&backup, &selection, space, drop)).await.unwrap();
-        ann.restore_held(&backup, 0, space).await.unwrap();
+        ann.restore_held(&backup, space).await.unwrap();
     }
 
     /// Releases the account, and checks that the usual rules then remove all that was held.

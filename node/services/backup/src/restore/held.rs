@@ -3,19 +3,36 @@
 use anyhow::Context;
 use cluster_config::admin::{LeftOut, RestoredAccount};
 use mailstore::Account;
+use mailstore::front::RestoredHeld;
 
 use super::gauge::ClusterGauge;
 use super::space::SpaceGuard;
 
-/// Copies what `past` has deleted or sent at `since_ms` or later. Notes missing bodies in `row`, and returns their number.
+/// Copies what `past` has deleted or sent. Notes missing bodies in `row`, and returns their number.
 pub(super) async fn copy_held(
     (past, account): (&Account, &Account),
-    since_ms: u64,
     space: &mut SpaceGuard<ClusterGauge>,
     row: &mut RestoredAccount,
 ) -> anyhow::Result<u64> {
-    let held = account.restore_held(past, since_ms, space).await;
+    let held = account.restore_held(past, space).await;
     let held = held.context("restore the data that a hold keeps")?;
+    report(held, row);
+    Ok(held.missing_bodies)
+}
+
+/// Keeps as held data all that `past` has under a hold, and `account` lacks. The owner may have deleted it while that hold was lost.
+pub(super) async fn merge_held(
+    (past, account): (&Account, &Account),
+    space: &mut SpaceGuard<ClusterGauge>,
+    row: &mut RestoredAccount,
+) -> anyhow::Result<()> {
+    Box::pin(copy_held((past, account), space, row)).await?;
+    let held = Box::pin(account.hold_vanished(past, space)).await;
+    report(held.context("keep what was deleted while a hold was lost")?, row);
+    Ok(())
+}
+
+fn report(held: RestoredHeld, row: &mut RestoredAccount) {
     row.has_changed |= held.restored > 0;
     row.left_out.extend((held.missing_bodies > 0).then(|| LeftOut {
         kind: "held message".to_owned(),
@@ -24,7 +41,6 @@ pub(super) async fn copy_held(
         reason: "the source has no intact copy".to_owned(),
         needs_attention: true,
     }));
-    Ok(held.missing_bodies)
 }
 
 /// Reports the held data of `past` that `account` lacks after [`copy_held`], which has already reported `missing_bodies` of it.

@@ -370,7 +370,7 @@ impl Job {
             let restored_list = account.restore_list(&past, &selection, holders.origin(state_ms)).await;
             row.has_changed |= restored_list.context("restore the members of the mailing list")?;
             if selection.is_whole_account() {
-                let missing_bodies = Box::pin(copy_held((&past, &account), 0, space, row)).await?;
+                let missing_bodies = Box::pin(copy_held((&past, &account), space, row)).await?;
                 let left_out = Box::pin(compare_held(&past, &account, missing_bodies)).await?;
                 row.left_out.extend(left_out);
             }

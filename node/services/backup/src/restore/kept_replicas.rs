@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use mail_model::{EntryId, GroupId, LogIndex, ReplicaId};
 use membership::shelves::Shelves;
-use replication::{ShelfError, retired_log_end};
+use replication::{ShelfError, retired_log_end, visit_retired_commands};
 use shelf::{ReplicaState, Shelf};
 
 use crate::{Past, PastGroup};
@@ -39,6 +39,15 @@ impl KeptReplica {
     pub(super) async fn blobs(&self) -> anyhow::Result<Vec<LogIndex>> {
         let past = PastGroup::of_retired(&self.shelf, self.group, self.replica).await?;
         Ok(past.state().snapshot().await?.blobs().await?)
+    }
+
+    /// Calls `visit` with each command after an index. Returns false if the log no longer has all of them.
+    pub(super) async fn visit_commands(
+        &self,
+        after: LogIndex,
+        visit: &mut (dyn FnMut(&[u8]) + Send),
+    ) -> Result<bool, ShelfError> {
+        visit_retired_commands(&self.shelf, self.replica, after, visit).await
     }
 
     /// A read-only client of its state at the end of its log.

@@ -4,6 +4,7 @@
 //! Invariants
 //! - An erased account gets nothing, and nothing that it has sent is queued again. A removed account gets its mail.
 //! - The mail of an account that only the old directory has goes only to an account that was created after the promotion.
+//! - An account gets no mail before the access that the old site had ended is ended again.
 //! - The quota does not apply, because the mail was accepted.
 //! - A group is recorded as merged only if the comparison finds nothing missing in any of its accounts (DESIGN D43).
 //!   An account that has lost its hold lacks what that hold kept.
@@ -12,11 +13,13 @@
 
 mod submissions;
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context, anyhow, ensure};
 use cluster_config::admin::{LeftOut, LostAccount, MergedGroup, RestoredAccount, StartMerge};
 use cluster_directory::{Directory, Fork, MergeStep, Read, RecordSiteMerge, SiteMerge};
 use mail_model::{AccountId, Address, GroupId};
-use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreSelection};
+use mailstore::front::{Freshness, LostCommands, LostWrites, RestoreFilter, RestoreMode, RestoreSelection};
 use mailstore::query::OutboundEntry;
 use mailstore::record::{ListFolder, MoveState, Originator};
 use mailstore::{Account, Mailstore};
@@ -25,8 +28,9 @@ use scheduling::Scheduling;
 
 use super::JobProgress;
 use super::compare::{Comparison, Place, Side};
+use super::ended_access::{AccountAccess, MergeMode};
 use super::gauge::ClusterGauge;
-use super::held::copy_held;
+use super::held::merge_held;
 use super::job::{copy_mail, copy_objects, fill_report_row, format_time};
 use super::kept_replicas::KeptReplica;
 use super::merge_pieces::verify_pieces;
@@ -59,6 +63,35 @@ struct OldGroup {
     group: GroupId,
     store: Mailstore,
     fork: Fork,
+    /// What its entries after the fork have done to each account. `None` if its log no longer has all of them.
+    commands: Option<BTreeMap<AccountId, LostCommands>>,
+}
+
+impl OldGroup {
+    async fn open(kept: &KeptReplica, fork: Fork) -> anyhow::Result<Self> {
+        let mut commands = BTreeMap::new();
+        let mut collect = |payload: &[u8]| LostCommands::add_payload(&mut commands, payload);
+        let has_whole_log = kept.visit_commands(fork.index, &mut collect).await?;
+        let client = kept.open().await?;
+        Ok(Self {
+            group: kept.group,
+            store: Mailstore::of_backup(client),
+            fork,
+            commands: has_whole_log.then_some(commands),
+        })
+    }
+
+    /// `None` if no lost entry, apart from deliveries, is about the account.
+    async fn lost_commands(&self, id: AccountId) -> anyhow::Result<Option<LostCommands>> {
+        let holding = self.store.holding(id, self.group).await?;
+        // The earlier entries of an account that has moved here since the fork are in the log of another group.
+        let arrival = holding.marker.as_ref().and_then(|marker| marker.arrival);
+        let has_arrived = arrival.is_some() && holding.version() > self.fork.index;
+        Ok(match &self.commands {
+            Some(commands) if !has_arrived => commands.get(&id).cloned(),
+            _ => Some(LostCommands::unknown()),
+        })
+    }
 }
 
 /// Where the mail of an old account goes.
@@ -111,15 +144,17 @@ impl Merge {
                 return Ok(());
             }
             Some(_) => {}
+            // The recovery records the fork.
+            None if self.store.mail_groups().contains(&group) && self.store.account_sizes(group).await.is_err() => {
+                anyhow::bail!("the promotion has left it down: run holdfast group recover, which uses its old replicas")
+            }
             // Without a row, the merge could count as complete although this group has failed.
             None => self.record(group, MergeStep::Promoted(fork)).await?,
         }
         let mut is_whole = true;
         if kept.last.index > fork.index || self.spec.lost_accounts.iter().any(|lost| lost.group == group.0) {
             progress.set_activity(format!("reading the old replica of group {group}"));
-            let client = kept.open().await?;
-            let store = Mailstore::of_backup(client);
-            let old = OldGroup { group, store, fork };
+            let old = Box::pin(OldGroup::open(kept, fork)).await?;
             for (id, _) in old.store.account_sizes(group).await? {
                 let mut row = RestoredAccount::default();
                 let mut outcome = Box::pin(self.merge_account(&old, id, space, &mut row, progress)).await;
@@ -221,31 +256,73 @@ impl Merge {
         let Some((past, since_ms)) = self.old_account(old, id).await? else {
             return Ok(true);
         };
-        let mut lost = past.writes_since(since_ms).await?;
-        if lost.is_empty() && !past.has_hold().await? {
+        let commands = old.lost_commands(id).await?;
+        let (has_commands, commands) = (commands.is_some(), commands.unwrap_or_default());
+        let mut lost = past.writes_since(since_ms, &commands).await?;
+        let has_data = !lost.is_empty() || past.has_hold().await?;
+        // Without data to copy, an account that only the old site has need not be created.
+        if !(has_data || has_commands && self.directory.account_place(id, Read::Fresh).await?.group.is_some()) {
             return Ok(true);
         }
         let Target::Account(live_id, group) = self.target(id).await? else {
             return Ok(true);
         };
         let account = self.live_account(live_id, group).await?;
-        row.left_out.extend(lost_hold(&past, &account).await?);
-        if !self.spec.dry_run {
-            Box::pin(copy_held((&past, &account), since_ms, space, row)).await?;
-        }
-        account.remove_known(&mut lost).await?;
-        if lost.is_empty() && *row == RestoredAccount::default() {
-            return Ok(true);
-        }
         let record = self.directory.account(live_id, Read::Fresh).await?;
         let is_list = record.as_ref().is_some_and(|record| record.kind.is_list());
         let address = record.and_then(|record| record.primary().map(ToString::to_string));
-        let address = address.unwrap_or_else(|| format!("removed account {live_id}"));
-        row.address.clone_from(&address);
-        if lost.is_empty() {
-            return Ok(row.left_out.is_empty());
+        row.address = address.unwrap_or_else(|| format!("removed account {live_id}"));
+        let unchanged_row = row.clone();
+        account.remove_known(&mut lost).await?;
+        // An account that was created after the promotion gives no access from before it.
+        if live_id == id {
+            let access = AccountAccess {
+                directory: &self.directory,
+                past: &past,
+                live: &account,
+                fork_ms: since_ms,
+                mode: if self.spec.dry_run {
+                    MergeMode::DryRun
+                } else {
+                    MergeMode::Apply
+                },
+                ended: &mut row.ended_access,
+            };
+            let ended = Box::pin(access.end(&commands, &lost)).await;
+            ended.context("end the access that the old site had ended")?;
         }
-        let has_scripts = lost.has_scripts();
+        row.left_out.extend(lost_hold(&self.directory, &past, &account).await?);
+        let mut notes = Vec::from_iter(lost.has_scripts().then(filter_change));
+        if !lost.is_empty() {
+            let selection = Box::pin(self.copy_lost(old, (&past, &account), lost, space, row, progress)).await?;
+            if is_list {
+                notes.extend(unfinished_posts(&selection));
+            }
+        }
+        if !self.spec.dry_run {
+            Box::pin(merge_held((&past, &account), space, row)).await?;
+        }
+        notes.extend(Box::pin(lost_deleted_mail(&past, &account, since_ms)).await?);
+        // Repeating the merge would not bring what the notes name.
+        let is_whole = row.lacking == 0 && row.left_out.iter().all(|it| !it.needs_attention);
+        row.left_out.extend(notes);
+        if *row == unchanged_row {
+            row.address.clear();
+        }
+        Ok(is_whole)
+    }
+
+    /// Copies the lost writes of an account, and compares the result with the old replica.
+    async fn copy_lost(
+        &self,
+        old: &OldGroup,
+        (past, account): (&Account, &Account),
+        lost: LostWrites,
+        space: &mut SpaceGuard<ClusterGauge>,
+        row: &mut RestoredAccount,
+        progress: &JobProgress,
+    ) -> anyhow::Result<RestoreSelection> {
+        let address = row.address.clone();
         let filter = RestoreFilter {
             only_lost: Some(lost),
             ..RestoreFilter::default()
@@ -253,22 +330,22 @@ impl Merge {
         let activity = |text: &str| progress.set_activity(format!("{address}: {text}"));
         activity("selecting");
         let mode = RestoreMode::InPlace { with_copies: false };
-        let selection = Box::pin(account.select_to_restore(&past, &filter, &mode)).await?;
+        let selection = Box::pin(account.select_to_restore(past, &filter, &mode)).await?;
         fill_report_row(&selection, self.spec.dry_run, row);
         if !self.spec.dry_run {
-            let lacking = copy_mail((&past, &account), &selection, space, row, &activity).await?;
+            let lacking = copy_mail((past, account), &selection, space, row, &activity).await?;
             let title = format_time(old.fork.time_ms, "Merged %Y-%m-%d %H.%M.%S");
-            let copying = copy_objects(&self.scheduling, (&past, &account), &selection, &title, space, row);
+            let copying = copy_objects(&self.scheduling, (past, account), &selection, &title, space, row);
             let overlapping = Box::pin(copying).await?;
             activity("comparing the result with the old replica");
             let comparison = Comparison {
                 past: Side {
                     store: &old.store,
-                    account: &past,
+                    account: past,
                 },
                 live: Side {
                     store: &self.store,
-                    account: &account,
+                    account,
                 },
                 filter: &filter,
                 place: Place::AnyFolder,
@@ -278,19 +355,7 @@ impl Merge {
             let compared = Box::pin(comparison.run(row)).await;
             compared.map_err(|error| anyhow!("compare the result with the old replica: {error}"))?;
         }
-        let is_whole = row.lacking == 0 && row.left_out.iter().all(|it| !it.needs_attention);
-        if is_list {
-            row.left_out.extend(unfinished_posts(&selection));
-        }
-        row.left_out.extend(has_scripts.then(|| LeftOut {
-            kind: "filter change".to_owned(),
-            count: 1,
-            names: Vec::new(),
-            reason:
-                "the owner has to repeat the last change of a Sieve script, forwarding or vacation reply".to_owned(),
-            needs_attention: true,
-        }));
-        Ok(is_whole)
+        Ok(selection)
     }
 
     /// The promoted directory may have an account whose creation its group has lost.
@@ -386,14 +451,38 @@ impl Merge {
     }
 }
 
-/// Reports a hold that the old site has added and the cluster lacks. A hold that was released since has a later version.
-async fn lost_hold(past: &Account, account: &Account) -> anyhow::Result<Option<LeftOut>> {
+fn filter_change() -> LeftOut {
+    LeftOut {
+        kind: "filter change".to_owned(),
+        count: 1,
+        names: Vec::new(),
+        reason: "the owner has to repeat the last change of a Sieve script, forwarding or vacation reply".to_owned(),
+        needs_attention: true,
+    }
+}
+
+/// Reports the mail that only the old site's undelete has.
+async fn lost_deleted_mail(past: &Account, account: &Account, since_ms: u64) -> anyhow::Result<Option<LeftOut>> {
+    let count = account.count_lost_deleted(past, since_ms).await?;
+    Ok((count > 0).then(|| LeftOut {
+        kind: "deleted message".to_owned(),
+        count,
+        names: Vec::new(),
+        reason: "received and deleted at the old site, and cannot be undeleted here".to_owned(),
+        needs_attention: false,
+    }))
+}
+
+/// Reports a hold of the old site that keeps more than the account's present holds, unless a later release explains that.
+async fn lost_hold(directory: &Directory, past: &Account, account: &Account) -> anyhow::Result<Option<LeftOut>> {
     let old = past.hold_status(Freshness::Latest).await?.hold;
     if !old.terms.is_active() {
         return Ok(None);
     }
     let live = account.hold_status(Freshness::Latest).await?.hold;
-    let is_lost = !live.terms.is_active() && live.version < old.version;
+    let holds = directory.account_holds(&[account.id()], Read::Fresh).await?;
+    let is_released = holds.iter().any(|it| it.applied.released_version > old.version);
+    let is_lost = live.terms.union(old.terms) != live.terms && !is_released;
     Ok(is_lost.then(|| LeftOut {
         kind: "hold".to_owned(),
         count: 1,

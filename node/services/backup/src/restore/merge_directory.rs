@@ -1,51 +1,52 @@
-//! Names the changes that only the old directory of a former primary site has. None is copied: the promoted directory may have
-//! changed the same things since, so an administrator repeats them.
-
-use std::collections::BTreeMap;
+//! Names the changes that only the old directory of a former primary site has. Apart from those that ended access, none is made
+//! again: the promoted directory may have changed the same things since, so an administrator repeats them.
 
 use cluster_config::admin::{DirectoryChanges, LeftOut, LostAccount};
-use cluster_directory::{Account, AuditKind, AuditRecord, Directory, Fork, Read, Unavailable};
-use mail_model::AccountId;
+use cluster_directory::{AuditKind, AuditSummary, Directory, Fork, Read, Unavailable};
+use serde_json::Value;
 
+use super::ended_access::{DirectoryAccess, MergeMode};
 use super::job::format_exact_time;
 use super::kept_replicas::KeptReplica;
 use crate::limits::LEFT_OUT_NAMES_MAX;
 
+/// The kind of the changes that are named by their records in the audit log.
+pub const LOST_CALL_KIND: &str = "administrative change";
+
 const NEW_ACCOUNT: &str = "only the old directory has it; its mail goes to an account that you create with its address";
-const NEW_CREDENTIALS: &str =
-    "the password has changed or sessions were ended, and the earlier password is valid again";
-const CHANGED_APP_PASSWORD: &str = "one that was revoked is valid again, and a new one does not work";
+const REMAINING_ACCESS: &str = "the cluster may still give access that the old site had ended";
+const NEW_APP_PASSWORD: &str = "only the old directory has it, so the owner has to make a new one";
 const LOST_CALL: &str = "the cluster may lack its effect; repeat it if it is still needed";
 
-/// The names of app passwords, by their ids.
-type AppPasswords = BTreeMap<u64, String>;
-
-/// Compares a kept replica of the system group with the `live` directory, which has continued from `fork`.
+/// Compares a kept replica of the system group with the `live` directory, which has continued from `fork`, and ends the access
+/// that the replica had ended.
 ///
 /// # Errors
-/// If one of the two cannot be read.
-pub async fn directory_changes(kept: &KeptReplica, live: &Directory, fork: Fork) -> anyhow::Result<DirectoryChanges> {
+/// If one of the two cannot be read, or the live one cannot be changed.
+pub async fn directory_changes(
+    kept: &KeptReplica,
+    live: &Directory,
+    fork: Fork,
+    mode: MergeMode,
+) -> anyhow::Result<DirectoryChanges> {
     let client = kept.open().await?;
     let old = Directory::new(client);
-    let (mut lost_accounts, mut new_credentials, mut after) = (Vec::new(), Vec::new(), None);
-    let (live_app_passwords, mut app_passwords) = (app_passwords_at(live, fork).await?, Vec::new());
+    let access = Box::pin(DirectoryAccess::run(kept, (&old, live), fork, mode)).await?;
+    let (mut lost_accounts, mut app_passwords, mut after) = (Vec::new(), Vec::new(), None);
     loop {
         let page = old.account_records(after, Read::Fresh).await?;
         after = page.rows.last().map(|(id, _)| *id);
         for (id, account) in page.rows {
-            let has_new_credentials = account.credential_version > fork.index.0;
-            let changed = changed_app_passwords(&account, live_app_passwords.get(&id), fork);
-            if account.created_ms < fork.time_ms && !has_new_credentials && changed.is_empty() {
+            // The id of an app password is a log index.
+            let made = Vec::from_iter(account.app_passwords.iter().filter(|it| it.id > fork.index.0));
+            if account.created_ms < fork.time_ms && made.is_empty() {
                 continue;
             }
             let place = live.account_place(id, Read::Fresh).await?;
             let address = account.primary().map(ToString::to_string).unwrap_or_default();
             match place.group {
                 _ if place.is_erased => {}
-                Some(_) => {
-                    app_passwords.extend(changed.iter().map(|change| format!("{address}: {change}")));
-                    new_credentials.extend(has_new_credentials.then_some(address));
-                }
+                Some(_) => app_passwords.extend(made.iter().map(|it| format!("{address}: {:?}", it.name))),
                 None => lost_accounts.push(LostAccount {
                     account: id.0,
                     group: account.group.0,
@@ -62,9 +63,9 @@ pub async fn directory_changes(kept: &KeptReplica, live: &Directory, fork: Fork)
     let calls = calls_after((&old, live), fork.time_ms).await?;
     let kinds = [
         ("account", NEW_ACCOUNT, new_accounts),
-        ("password", NEW_CREDENTIALS, new_credentials),
-        ("app password", CHANGED_APP_PASSWORD, app_passwords),
-        ("administrative change", LOST_CALL, calls),
+        ("access change", REMAINING_ACCESS, access.remaining),
+        ("app password", NEW_APP_PASSWORD, app_passwords),
+        (LOST_CALL_KIND, LOST_CALL, calls),
     ];
     let found = kinds.into_iter().filter(|(_, _, names)| !names.is_empty());
     let left_out = found.map(|(kind, reason, names)| LeftOut {
@@ -76,41 +77,10 @@ pub async fn directory_changes(kept: &KeptReplica, live: &Directory, fork: Fork)
     });
     Ok(DirectoryChanges {
         lost_accounts,
+        ended_access: access.ended,
         left_out: left_out.collect(),
         is_complete: false,
     })
-}
-
-/// The ids and names of the app passwords from before the fork that each account still has.
-async fn app_passwords_at(live: &Directory, fork: Fork) -> Result<BTreeMap<AccountId, AppPasswords>, Unavailable> {
-    let (mut found, mut after) = (BTreeMap::<AccountId, AppPasswords>::new(), None);
-    loop {
-        let page = live.account_records(after, Read::Fresh).await?;
-        after = page.rows.last().map(|(id, _)| *id);
-        for (id, account) in page.rows {
-            for password in account.app_passwords {
-                if password.id <= fork.index.0 {
-                    found.entry(id).or_default().insert(password.id, password.name);
-                }
-            }
-        }
-        if !page.has_more {
-            return Ok(found);
-        }
-    }
-}
-
-/// Describes the app passwords that the `old` account has revoked or made since the fork. Their ids are log indexes.
-fn changed_app_passwords(old: &Account, live: Option<&AppPasswords>, fork: Fork) -> Vec<String> {
-    let mut changes = Vec::new();
-    for (id, name) in live.into_iter().flatten() {
-        if !old.app_passwords.iter().any(|password| password.id == *id) {
-            changes.push(format!("{name:?} was revoked"));
-        }
-    }
-    let made = old.app_passwords.iter().filter(|password| password.id > fork.index.0);
-    changes.extend(made.map(|password| format!("{:?} was made", password.name)));
-    changes
 }
 
 /// Adds the accounts that the old directory has both created and removed since the fork. An address stands for only one account.
@@ -156,15 +126,12 @@ async fn calls_after((old, live): (&Directory, &Directory), time_ms: u64) -> Res
             }
             let may_have_effect = matches!(row.record.outcome.as_deref(), None | Some("done" | "outcome-unknown"));
             if row.record.kind == AuditKind::Change && may_have_effect {
-                let mut text = describe_call(&row.record, row.logged_ms);
                 // Only the first calls are shown, and the others are counted.
-                if let [id] = row.record.accounts[..]
-                    && calls.len() < LEFT_OUT_NAMES_MAX
-                    && let Some(account) = live.account(id, Read::Fresh).await?
-                    && let Some(address) = account.primary()
-                {
-                    text = format!("{text} ({address})");
-                }
+                let text = if calls.len() < LEFT_OUT_NAMES_MAX {
+                    describe_call(row, live).await?
+                } else {
+                    String::new()
+                };
                 calls.push(text);
             }
         }
@@ -175,9 +142,44 @@ async fn calls_after((old, live): (&Directory, &Directory), time_ms: u64) -> Res
     }
 }
 
-/// The arguments of a call may be about an account that has been erased since, so this has only the ids of the accounts.
-fn describe_call(record: &AuditRecord, logged_ms: u64) -> String {
-    let accounts = Vec::from_iter(record.accounts.iter().map(|id| format!(", account {id}"))).concat();
-    let (time, call, actor) = (format_exact_time(logged_ms), &record.call, &record.actor);
-    format!("{time} {call} by {actor}{accounts}")
+/// Leaves out the arguments if one of the call's accounts has been erased since, as the audit log does.
+async fn describe_call(row: &AuditSummary, live: &Directory) -> Result<String, Unavailable> {
+    let (record, mut arguments) = (&row.record, row.arguments.as_deref());
+    let mut text = format!(
+        "{} {} by {}",
+        format_exact_time(row.logged_ms),
+        record.call,
+        record.actor
+    );
+    for id in &record.accounts {
+        text += &format!(", account {id}");
+        if live.account_place(*id, Read::Fresh).await?.is_erased {
+            arguments = None;
+        }
+    }
+    if let [id] = record.accounts[..]
+        && let Some(account) = live.account(id, Read::Fresh).await?
+        && let Some(address) = account.primary()
+    {
+        text += &format!(" ({address})");
+    }
+    if let Some(arguments) = arguments {
+        text += &format!(": {}", without_nulls(arguments));
+    }
+    Ok(text)
+}
+
+/// A request has a null for each setting that it leaves unchanged.
+fn without_nulls(json: &str) -> String {
+    fn prune(value: &mut Value) {
+        if let Value::Object(fields) = value {
+            fields.retain(|_, field| !field.is_null());
+            fields.values_mut().for_each(prune);
+        }
+    }
+    let Ok(mut value) = serde_json::from_str::<Value>(json) else {
+        return json.to_owned();
+    };
+    prune(&mut value);
+    value.to_string()
 }

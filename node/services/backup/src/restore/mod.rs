@@ -9,6 +9,7 @@
 mod account_page;
 mod archive_end;
 mod compare;
+mod ended_access;
 mod former_holders;
 mod former_owner;
 mod gauge;
@@ -26,7 +27,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use backup_archive::Reader;
 use cluster_config::admin::{FormerMember, GetRestore, RestoreReport, RestoredAccount};
+use mail_model::GroupId;
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
 use parking_lot::{Mutex, MutexGuard};
@@ -35,12 +38,14 @@ use tokio::task::{AbortHandle, JoinHandle};
 use tokio::time::{Instant, sleep_until};
 
 pub use self::archive_end::LiveArchive;
+pub use self::ended_access::MergeMode;
 use self::gauge::ClusterGauge;
 pub use self::job::Job;
 pub use self::kept_replicas::{KeptReplica, kept_replicas};
 pub use self::merge::Merge;
-pub use self::merge_directory::directory_changes;
+pub use self::merge_directory::{LOST_CALL_KIND, directory_changes};
 use self::space::SpaceGuard;
+use super::ArchivedCopy;
 use super::limits::{
     RESTORE_JOBS_MAX, RESTORE_POLL_TIMEOUT, RESTORED_FOLDERS_PER_REPLY, RESTORED_MEMBERS_PER_REPLY,
     UNATTENDED_RESULTS_MAX,
@@ -120,6 +125,15 @@ impl Restores {
     /// Like [`Self::start`], for a merge.
     pub fn start_merge(self: &Arc<Self>, merge: Merge) -> Option<u64> {
         self.spawn(Work::Merge(Box::new(merge)), None)
+    }
+
+    /// Replays the latest readable state of a group on a scratch shelf. It waits for no job, because the group is down.
+    ///
+    /// # Errors
+    /// If the archive cannot be read, or this node has no room.
+    pub async fn replay_latest(&self, reader: &Reader, group: GroupId) -> anyhow::Result<ArchivedCopy> {
+        let past = self.disks.open(reader, (group, u64::MAX), |_, _| {}).await?;
+        Ok(ArchivedCopy::new(past).await?)
     }
 
     fn spawn(self: &Arc<Self>, work: Work, unattended: Option<Unattended>) -> Option<u64> {

@@ -6,10 +6,10 @@
 //! - Unless the administrator accepts missing mail, the comparison has found every message that was there when that pass began.
 
 use cluster_directory::{ChangeTransfer, Directory, Stage, Transfer, TransferReport, TransferStep};
-use mail_model::{AccountId, ImportedRights, MailboxName};
+use mail_model::{AccountId, ImportedRights};
 use mail_transfer::source::SourceState;
 use mail_transfer::{
-    BackupFolder, Comparison, CopyOptions, Error, FetchedScripts, FolderMap, MISSING_RIGHTS, MirrorOutcome, Progress,
+    Comparison, CopyOptions, Error, FetchedScripts, FolderMap, MISSING_RIGHTS, MirrorOutcome, PassKind, Progress,
     Report, Verifier,
 };
 use tokio::time::{sleep, timeout};
@@ -17,17 +17,16 @@ use tokio::time::{sleep, timeout};
 use super::{Job, result};
 use crate::cursors::Cursors;
 use crate::limits::{
-    LOST_MAIL_LIFETIME_MS, MIGRATION_NOTES_MAX, SWITCH_GRACE_PERIOD, SWITCH_QUIET_PASSES, SWITCH_RESTART_TIMEOUT,
-    SWITCH_TIMEOUT,
+    MIGRATION_NOTES_MAX, SWITCH_GRACE_PERIOD, SWITCH_QUIET_PASSES, SWITCH_RESTART_TIMEOUT, SWITCH_TIMEOUT,
 };
 use crate::old_server::temporary;
 use crate::rights::migrate_rights;
+use crate::vanished::{backup_folder, note_on_backups};
 
 /// What the passes of one switch have done.
 #[derive(Default)]
 struct Switch {
-    /// Where mail goes that the old server has lost, if the administrator accepts missing mail.
-    accepted_loss: Option<BackupFolder>,
+    accepts_missing: bool,
     cursors: Cursors,
     merges: Vec<Report>,
     verifier: Verifier,
@@ -35,7 +34,7 @@ struct Switch {
 
 impl Switch {
     fn refuse_missing(&self, mut missing: impl Iterator<Item = String>) -> Result<(), Error> {
-        match missing.next().filter(|_| self.accepted_loss.is_none()) {
+        match missing.next().filter(|_| !self.accepts_missing) {
             Some(first) => Err(Error::Permanent(format!("mail would be missing ({first})"))),
             None => Ok(()),
         }
@@ -45,7 +44,7 @@ impl Switch {
 impl Job<'_> {
     pub(super) async fn switch(&mut self, accepts_missing: bool) -> Result<(), Error> {
         let mut switch = Switch {
-            accepted_loss: accepts_missing.then(lost_mail_folder).transpose()?,
+            accepts_missing,
             ..Switch::default()
         };
         let resuming = resume_logins(self.directory, self.account, self.transfer);
@@ -66,9 +65,11 @@ impl Job<'_> {
             missing: comparison.missing().take(MIGRATION_NOTES_MAX).collect(),
             ..Report::default()
         };
+        summary.notes.extend(note_on_backups(self.endpoint).await?);
+        summary.notes.extend(comparison.quota_hint.clone());
         let inactive = self.store_scripts(scripts, &mut summary).await?;
         self.store_rights(&mut summary, accepts_missing).await?;
-        let note = |name| format!("{name} was merged, so it still has what was deleted on the old server");
+        let note = |name| format!("{name} was merged, so it still has what was deleted or moved on the old server");
         last.report.notes.extend(last.to_merge.iter().map(note));
         for (name, (uid_validity, uid_next)) in &last.mirrored {
             switch.cursors.set(name, *uid_validity, uid_next.get());
@@ -119,7 +120,7 @@ impl Job<'_> {
         }
         self.compare(switch).await?;
         match self.source.scripts().await {
-            Err(error @ Error::Temporary(_)) if switch.accepted_loss.is_none() => Err(error),
+            Err(error @ Error::Temporary(_)) if !switch.accepts_missing => Err(error),
             scripts => Ok(scripts),
         }
     }
@@ -144,8 +145,15 @@ impl Job<'_> {
 
     /// Mirrors what can be mirrored, and merges the rest. There the old server decides on flags, and nothing is removed.
     async fn copy_once(&mut self, switch: &mut Switch) -> Result<MirrorOutcome, Error> {
-        let accepted_loss = switch.accepted_loss.as_ref();
-        let outcome = self.mirror.pass(self.source, self.endpoint, accepted_loss).await?;
+        let kind = if switch.accepts_missing {
+            PassKind::SwitchDespiteLoss
+        } else {
+            PassKind::Switch
+        };
+        let outcome = self
+            .mirror
+            .pass(self.source, self.endpoint, kind, &backup_folder()?)
+            .await?;
         let unmirrored = &outcome.to_merge | &outcome.views;
         if !unmirrored.is_empty() {
             let options = CopyOptions {
@@ -184,13 +192,4 @@ async fn resume_logins(directory: &Directory, account: AccountId, transfer: &Tra
         }
     }
     std::future::pending().await
-}
-
-/// Some mail clients take a dot or a colon for a separator.
-fn lost_mail_folder() -> Result<BackupFolder, Error> {
-    let name = format!("Before switch {}", jiff::Timestamp::now().strftime("%Y-%m-%d %H%M%S"));
-    Ok(BackupFolder {
-        name: MailboxName::new(&name).map_err(temporary)?,
-        lifetime_ms: LOST_MAIL_LIFETIME_MS,
-    })
 }

@@ -27,7 +27,7 @@ pub struct Acting {
 }
 
 impl Acting {
-    fn inner(&self) -> Option<AnyCommand> {
+    pub(crate) fn inner(&self) -> Option<AnyCommand> {
         let command = codec::decode::<AnyCommand>("command", &self.command).ok();
         command.filter(|command| !matches!(command, AnyCommand::Acting(_)))
     }

@@ -15,7 +15,7 @@ use shelf::{ShelfError, StateView};
 
 pub use self::backup_reader::{BackupReadError, BackupReader, CommittedEntries};
 pub use self::replay::{BaseLoader, Replay, ReplayError};
-pub use self::retired::retired_log_end;
+pub use self::retired::{retired_log_end, visit_retired_commands};
 pub use self::seed::{Rebootstrap, ReplicaSeeder};
 pub use self::state_snapshot::StateSnapshot;
 use crate::limits::RECOVERY_TERM_GAP;
@@ -29,7 +29,7 @@ pub fn timeline_of(entry: EntryId) -> u64 {
     entry.term / RECOVERY_TERM_GAP
 }
 
-fn entry_id(id: LogId) -> EntryId {
+pub(crate) fn entry_id(id: LogId) -> EntryId {
     EntryId {
         term: id.leader_id.term,
         leader: id.leader_id.node_id,

@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use mail_model::{EntryId, LogIndex, ReplicaId};
-use shelf::{Shelf, ShelfError};
+use openraft::EntryPayload;
+use shelf::{ReplicaStore, Shelf, ShelfError};
 
 use super::{Replay, entry_id, position_of};
 use crate::api::StateMachine;
@@ -14,7 +15,7 @@ use crate::limits::READ_BYTES_MAX;
 use crate::raft::machine::Machine;
 use crate::raft::state_rows::{self, damaged_row};
 use crate::record::Record;
-use crate::types::Entry;
+use crate::types::{CommandKind, Entry};
 
 /// The last entry of a retired replica; `None` if it has no data. The replica with the highest one is the most complete.
 ///
@@ -26,12 +27,56 @@ pub async fn retired_log_end(shelf: &Shelf, replica: ReplicaId) -> Result<Option
     Ok(shelf.run_io(read).await?.last.map(entry_id))
 }
 
+/// Calls `visit` with the payload of each application command that a retired replica has after an index, in order. Returns false if
+/// some of those entries have been purged from its log.
+///
+/// # Errors
+/// Shelf errors.
+pub async fn visit_retired_commands(
+    shelf: &Shelf,
+    replica: ReplicaId,
+    mut after: LogIndex,
+    visit: &mut (dyn FnMut(&[u8]) + Send),
+) -> Result<bool, ShelfError> {
+    let end = retired_log_end(shelf, replica).await?.map_or(after, |last| last.index);
+    let mut is_complete = true;
+    while after < end {
+        let (io_shelf, next) = (shelf.clone(), LogIndex(after.0 + 1));
+        let read = move || -> Result<Vec<Entry>, ShelfError> {
+            let store = io_shelf.retired_replica(replica)?;
+            let page = store.read_log(next..LogIndex(u64::MAX), READ_BYTES_MAX, false)?;
+            let entries: Result<Vec<Entry>, _> = page.iter().map(|stored| Entry::from_record(&stored.head)).collect();
+            entries.map_err(|error| damaged_row(&store, &error))
+        };
+        let entries = shelf.run_io(read).await?;
+        if entries.is_empty() {
+            return Ok(false);
+        }
+        for entry in entries {
+            is_complete &= entry.log_id.index == after.0 + 1;
+            after = LogIndex(entry.log_id.index);
+            if let EntryPayload::Normal(command) = entry.payload
+                && command.kind == CommandKind::App
+            {
+                visit(&command.payload);
+            }
+        }
+    }
+    Ok(is_complete)
+}
+
 impl Replay {
+    pub(crate) fn store(&self) -> &ReplicaStore {
+        self.machine.store()
+    }
+
     /// The state of a retired replica after all entries of its log.
     ///
     /// # Errors
     /// Shelf errors.
     pub async fn of_retired(shelf: &Shelf, replica: ReplicaId, app: Arc<dyn StateMachine>) -> Result<Self, ShelfError> {
+        // A merge and a recovery may open the same replica, and must not both apply an entry.
+        let _only_reader = shelf.bulk().lock_step().await;
         let io_shelf = shelf.clone();
         let open = move || Machine::open(io_shelf.retired_replica(replica)?, app, Arc::default());
         let machine = shelf.run_io(open).await?;

@@ -1,12 +1,12 @@
 //! A merge from the retired replicas of one node into the groups of another, which stands for the promoted site.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use admin::testing::{AdminNode, certificate};
-use admin_api::{FailureCode, GetRestore, RestoredAccount, StartMerge};
-use backup::{KeptReplica, Merge, directory_changes};
-use cluster_directory::testing::credential;
-use cluster_directory::{AddAppPassword, Fork, GroupMerge, Read, RecoverFromReplica, RemoveAppPasswords, SiteMerge};
+use admin_api::{DirectoryChanges, FailureCode, GetRestore, RestoredAccount, StartMerge};
+use backup::{KeptReplica, Merge, MergeMode, directory_changes};
+use cluster_directory::{Fork, GroupMerge, Read, RecoverFromReplica, SiteMerge};
 use mail_model::{AccountId, Address, FlagSet, GroupId, LogIndex, MailboxName, ReplicaId};
 use mailstore::Account;
 use mailstore::front::{Freshness, NewMessage};
@@ -15,28 +15,34 @@ use serde_json::json;
 
 const ANN: &str = "ann@demo.test";
 
-async fn handle(admin: &AdminNode, id: AccountId) -> Account {
+pub(super) async fn handle(admin: &AdminNode, id: AccountId) -> Account {
     let services = &admin.node.services;
     let account = services.directory.account(id, Read::Fresh).await.unwrap();
     services.store.account(id, account.unwrap().group)
 }
 
 async fn append(admin: &AdminNode, id: AccountId) {
-    let account = handle(admin, id).await;
-    let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
+    append_to(&handle(admin, id).await, "INBOX").await;
+}
+
+pub(super) async fn append_to(account: &Account, folder: &str) {
+    let folder = account
+        .mailbox(MailboxName::new(folder).unwrap(), Freshness::Latest)
+        .await
+        .unwrap();
     let mut writer = account.body_writer();
-    writer.push(&message(id.0)).await.unwrap();
+    writer.push(&message(account.id().0)).await.unwrap();
     let new_message = NewMessage {
         body: writer.finish().await.unwrap(),
         flags: FlagSet::default(),
         date: DATE,
         pop3: None,
     };
-    account.append(inbox.info.id, new_message).await.unwrap();
+    account.append(folder.info.id, new_message).await.unwrap();
 }
 
 /// Stops a node, and retires its replicas. The first is that of the directory.
-async fn retire(former: &AdminNode) -> Vec<KeptReplica> {
+pub(super) async fn retire(former: &AdminNode) -> Vec<KeptReplica> {
     former.node.replicator.stop().await;
     let (shelf, mut kept) = (&former.node.shelf, Vec::new());
     for stored in shelf.replicas().unwrap() {
@@ -48,17 +54,27 @@ async fn retire(former: &AdminNode) -> Vec<KeptReplica> {
 }
 
 /// Skips the ids that the former site may have given out, as a promotion does.
-async fn promote(live: &AdminNode) {
+pub(super) async fn promote(live: &AdminNode) {
     let command = RecoverFromReplica::of(ReplicaId(1));
     live.node.services.directory.change(command).await.unwrap();
 }
 
-/// Runs a merge. Returns, sorted, the accounts that got mail as `address messages`, those that failed as `address!`, and those
-/// that lack something as `address: kind`.
-async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<String> {
+/// Runs a merge. A group without a fork has lost its whole log.
+pub(super) async fn merge_from(
+    live: &AdminNode,
+    kept: &[KeptReplica],
+    forks: &BTreeMap<GroupId, Fork>,
+    dry_run: bool,
+) -> (DirectoryChanges, Vec<RestoredAccount>) {
     let node = live.dispatcher.context();
-    let changes = Box::pin(directory_changes(&kept[0], &node.directory, Fork::default())).await;
-    let groups = kept.iter().map(|replica| (replica.group, GroupMerge::default()));
+    let row_of = |group| GroupMerge {
+        fork: forks.get(&group).copied().unwrap_or_default(),
+        ..GroupMerge::default()
+    };
+    let mode = if dry_run { MergeMode::DryRun } else { MergeMode::Apply };
+    let changes = directory_changes(&kept[0], &node.directory, row_of(GroupId::SYSTEM).fork, mode);
+    let changes = Box::pin(changes).await.unwrap();
+    let groups = kept.iter().map(|replica| (replica.group, row_of(replica.group)));
     let job = node.restores.start_merge(Merge {
         directory: node.directory.clone(),
         store: node.store.clone(),
@@ -70,7 +86,7 @@ async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<Str
         },
         replicas: kept[1..].to_vec(),
         spec: StartMerge {
-            lost_accounts: changes.unwrap().lost_accounts,
+            lost_accounts: changes.lost_accounts.clone(),
             dry_run,
             ..StartMerge::default()
         },
@@ -86,6 +102,13 @@ async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<Str
         report = live.call(call).await;
     }
     assert_eq!(report.trouble, None);
+    (changes, report.accounts)
+}
+
+/// Runs a merge. Returns, sorted, the accounts that got mail as `address messages`, those that failed as `address!`, and those
+/// that lack something as `address: kind`.
+async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<String> {
+    let (_, rows) = merge_from(live, kept, &BTreeMap::new(), dry_run).await;
     let describe = |row: &RestoredAccount| {
         assert!(row.trouble.is_none() || row.merged_group.is_none(), "{row:?}");
         let messages: u64 = row.folders.iter().map(|folder| folder.messages).sum();
@@ -97,7 +120,7 @@ async fn merge(live: &AdminNode, kept: &[KeptReplica], dry_run: bool) -> Vec<Str
         }
         (messages > 0).then(|| format!("{} {messages}", row.address))
     };
-    let mut results = Vec::from_iter(report.accounts.iter().filter_map(describe));
+    let mut results = Vec::from_iter(rows.iter().filter_map(describe));
     results.sort();
     results
 }
@@ -207,25 +230,10 @@ async fn merge_names_the_posts_that_a_list_had_not_sent() {
 }
 
 #[tokio::test]
-async fn directory_changes_name_revoked_app_passwords_and_the_addresses_of_calls_with_an_effect() {
+async fn directory_changes_name_the_calls_with_an_effect_and_their_arguments_until_an_erasure() {
     let (former, live) = (AdminNode::new().await, AdminNode::new().await);
     let account = former.account(ANN).await;
     assert_eq!(live.account(ANN).await, account);
-    for site in [&former, &live] {
-        let directory = &site.node.services.directory;
-        let record = directory.account(account, Read::Fresh).await.unwrap().unwrap();
-        let command = AddAppPassword {
-            account,
-            version: record.credential_version,
-            name: "phone".to_owned(),
-            credentials: vec![credential("secret")],
-            scopes: None,
-            expires_ms: None,
-        };
-        directory.change(command).await.unwrap();
-    }
-    let revocation = RemoveAppPasswords { account, id: None };
-    former.node.services.directory.change(revocation).await.unwrap();
     // The second call fails, because its domain is unknown.
     for address in ["anna@demo.test", "bob@nowhere.test"] {
         let request = json!({"account": ANN, "address": address});
@@ -239,11 +247,56 @@ async fn directory_changes_name_revoked_app_passwords_and_the_addresses_of_calls
         index: LogIndex(u64::MAX),
         time_ms: 0,
     };
-    let changes = Box::pin(directory_changes(&kept[0], &live.node.services.directory, fork)).await;
-    let left_out = changes.unwrap().left_out;
-    assert_eq!(left_out[0].names, ["ann@demo.test: \"phone\" was revoked"]);
-    assert_eq!(left_out[1].count, 1, "{left_out:?}");
-    assert!(left_out[1].names[0].ends_with("(ann@demo.test)"), "{left_out:?}");
+    let calls = async || {
+        let changes = directory_changes(&kept[0], &live.node.services.directory, fork, MergeMode::DryRun);
+        Box::pin(changes).await.unwrap().left_out.pop().unwrap().names
+    };
+    let names = calls().await;
+    assert_eq!(names.len(), 1, "{names:?}");
+    assert!(names[0].contains("(ann@demo.test): {"), "{names:?}");
+    assert!(names[0].contains(r#""address":"anna@demo.test""#), "{names:?}");
+    let erasure = [
+        ("account/remove", json!({"address": ANN})),
+        ("account/erase", json!({"account": account.0})),
+    ];
+    live.set_up(&erasure).await;
+    assert!(!calls().await[0].contains("@demo.test"));
+}
+
+#[tokio::test]
+async fn lost_hold_keeps_older_mail_that_the_account_lacks_and_a_retention_rule_does_not_replace_it() {
+    let (former, live) = (AdminNode::new().await, AdminNode::new().await);
+    let ann = former.account(ANN).await;
+    assert_eq!(live.account(ANN).await, ann);
+    let hold = |name: &str, days: Option<u32>| {
+        (
+            "hold/add",
+            json!({"name": name, "reason": "law", "days": days, "accounts": [ANN]}),
+        )
+    };
+    append(&former, ann).await;
+    former.set_up(&[hold("week", Some(7)), hold("smith", None)]).await;
+    live.set_up(&[hold("week", Some(7))]).await;
+    let (kept, account) = (retire(&former).await, handle(&live, ann).await);
+    // The message is older than this fork, so the promoted site has deleted it.
+    let fork = Fork {
+        time_ms: node_base::clock::now_ms() + 1,
+        ..Fork::default()
+    };
+    let forks = BTreeMap::from([(account.group(), fork)]);
+    let left_out = async || {
+        let (_, rows) = merge_from(&live, &kept, &forks, false).await;
+        Vec::from_iter(rows.into_iter().flat_map(|row| row.left_out).map(|it| it.kind))
+    };
+
+    assert_eq!(left_out().await, ["hold"]);
+    live.set_up(&[hold("smith", None)]).await;
+    assert_eq!(left_out().await, Vec::<String>::new());
+    assert_eq!(
+        account.hold_status(Freshness::Latest).await.unwrap().messages.messages,
+        1
+    );
+    assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 0);
 }
 
 #[tokio::test]

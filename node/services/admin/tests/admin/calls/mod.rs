@@ -8,6 +8,7 @@ mod import;
 mod listings;
 mod malformed;
 mod merge;
+mod merge_access;
 mod notices;
 mod other_features;
 mod other_nodes;

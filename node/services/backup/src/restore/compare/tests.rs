@@ -405,7 +405,7 @@ async fn a_merge_is_compared_only_with_the_lost_writes() {
     scene.backup.fill(&scene.past(), scene.work, 1, 20);
     scene.ann.delete(name("Work")).await.unwrap();
     let filter = RestoreFilter {
-        only_lost: Some(scene.past().writes_since(since_ms).await.unwrap()),
+        only_lost: Some(scene.past().writes_since(since_ms, &Default::default()).await.unwrap()),
         ..RestoreFilter::default()
     };
     assert_eq!(

@@ -185,6 +185,11 @@ impl Collections<'_> {
             items.retain(|item| lost.has_item(item.id));
             past_items.retain(|item| lost.has_item(item.id));
             selected = past_items.iter().map(|item| item.place.collection).collect();
+            let created = past
+                .collections
+                .iter()
+                .filter(|row| lost.has_collection(self.kind, &row.settings.name));
+            selected.extend(created.map(|row| row.id));
         }
         items.retain(|item| selected.contains(&item.place.collection));
         past_items.retain(|item| selected.contains(&item.place.collection));

@@ -10,7 +10,7 @@ use super::{RestoreSpace, with_retries};
 use crate::command::{HoldItem, HoldMessage};
 use crate::front::{Account, Freshness, StoreError, now_ms};
 use crate::limits::RESTORED_ROW_BYTES;
-use crate::query::{Details, RemovedCursor};
+use crate::query::{Details, RemovedCursor, RemovedItem};
 use crate::record::{HeldId, HeldItem, HeldMessage};
 
 /// What [`Account::restore_held`] has done.
@@ -23,33 +23,21 @@ pub struct RestoredHeld {
 }
 
 /// One restore of held data.
-struct HeldRestore<'r> {
-    account: &'r Account,
-    backup: &'r Account,
-    since_ms: u64,
-    done: RestoredHeld,
+pub(super) struct HeldRestore<'r> {
+    pub(super) account: &'r Account,
+    pub(super) backup: &'r Account,
+    pub(super) done: RestoredHeld,
 }
 
 impl Account {
-    /// Restores what `backup` has deleted or sent at `since_ms` or later, as far as the account's present hold covers it. Does
-    /// nothing unless both have a hold. Cancel safe, and safe to repeat.
+    /// Restores what `backup` has deleted or sent, as far as the account's present hold covers it. Does nothing unless both have a
+    /// hold. Cancel safe, and safe to repeat.
     ///
     /// # Errors
     /// See [`StoreError`]; `NoSpace` if `space` refuses an entry.
-    pub async fn restore_held(
-        &self,
-        backup: &Self,
-        since_ms: u64,
-        space: &mut impl RestoreSpace,
-    ) -> Result<RestoredHeld, StoreError> {
-        if !backup.has_hold().await? || !self.has_hold().await? {
+    pub async fn restore_held(&self, backup: &Self, space: &mut impl RestoreSpace) -> Result<RestoredHeld, StoreError> {
+        let Some(mut restore) = HeldRestore::begin(self, backup).await? else {
             return Ok(RestoredHeld::default());
-        }
-        let mut restore = HeldRestore {
-            account: self,
-            backup,
-            since_ms,
-            done: RestoredHeld::default(),
         };
         Box::pin(restore.messages(space)).await?;
         for kind in CollectionKind::ALL {
@@ -80,7 +68,62 @@ impl Account {
     }
 }
 
-impl HeldRestore<'_> {
+impl<'r> HeldRestore<'r> {
+    /// `None` unless both accounts have a hold.
+    pub(super) async fn begin(account: &'r Account, backup: &'r Account) -> Result<Option<Self>, StoreError> {
+        let are_held = backup.has_hold().await? && account.has_hold().await?;
+        let done = RestoredHeld::default();
+        Ok(are_held.then_some(Self { account, backup, done }))
+    }
+
+    pub(super) async fn hold_message(
+        &mut self,
+        message: &HeldMessage,
+        details: &Details,
+        space: &mut impl RestoreSpace,
+    ) -> Result<(), StoreError> {
+        let (account, backup) = (self.account, self.backup);
+        let bytes = account.reopened().bytes_to_store(slice::from_ref(details)).await?;
+        space
+            .reserve(account.group(), bytes)
+            .await
+            .map_err(StoreError::NoSpace)?;
+        match with_retries(|| restore_message(account, backup, message, details)).await? {
+            Some(is_held) => self.done.restored += u64::from(is_held),
+            None => self.done.missing_bodies += 1,
+        }
+        Ok(())
+    }
+
+    pub(super) async fn hold_item(
+        &mut self,
+        kind: CollectionKind,
+        removed: RemovedItem,
+        space: &mut impl RestoreSpace,
+    ) -> Result<(), StoreError> {
+        let account = self.account;
+        let bytes = u64::from(removed.item.bytes) + RESTORED_ROW_BYTES;
+        space
+            .reserve(account.group(), bytes)
+            .await
+            .map_err(StoreError::NoSpace)?;
+        let command = HoldItem {
+            account: account.id(),
+            item: Box::new(HeldItem {
+                kind,
+                item: removed.item,
+                collection_title: removed.collection_title,
+                removed_ms: removed.removed_ms,
+                removed_by: removed.removed_by,
+                is_replaced: removed.is_replaced,
+            }),
+            text: removed.text,
+        };
+        let is_held = with_retries(|| account.run(command.clone(), None)).await?;
+        self.done.restored += u64::from(is_held);
+        Ok(())
+    }
+
     async fn messages(&mut self, space: &mut impl RestoreSpace) -> Result<(), StoreError> {
         let (account, backup) = (self.account, self.backup);
         let mut known = removed_message_ids(account).await?;
@@ -88,18 +131,10 @@ impl HeldRestore<'_> {
         while let Some(from) = next {
             let (page, rest) = with_retries(|| backup.removed_page(&from)).await?;
             for (message, details) in page {
-                if message.removed_ms < self.since_ms || !known.insert(message.id(&details.body.facts)) {
+                if !known.insert(message.id(&details.body.facts)) {
                     continue;
                 }
-                let bytes = account.reopened().bytes_to_store(slice::from_ref(&details)).await?;
-                space
-                    .reserve(account.group(), bytes)
-                    .await
-                    .map_err(StoreError::NoSpace)?;
-                match with_retries(|| restore_message(account, backup, &message, &details)).await? {
-                    Some(is_held) => self.done.restored += u64::from(is_held),
-                    None => self.done.missing_bodies += 1,
-                }
+                Box::pin(self.hold_message(&message, &details, space)).await?;
             }
             next = rest;
         }
@@ -113,28 +148,10 @@ impl HeldRestore<'_> {
         while let Some(from) = next {
             let (page, rest) = with_retries(|| backup.removed_items(kind, &from)).await?;
             for removed in page {
-                if removed.removed_ms < self.since_ms || !known.insert(HeldItem::id_of(&removed.item)) {
+                if !known.insert(HeldItem::id_of(&removed.item)) {
                     continue;
                 }
-                let bytes = u64::from(removed.item.bytes) + RESTORED_ROW_BYTES;
-                space
-                    .reserve(account.group(), bytes)
-                    .await
-                    .map_err(StoreError::NoSpace)?;
-                let command = HoldItem {
-                    account: account.id(),
-                    item: Box::new(HeldItem {
-                        kind,
-                        item: removed.item,
-                        collection_title: removed.collection_title,
-                        removed_ms: removed.removed_ms,
-                        removed_by: removed.removed_by,
-                        is_replaced: removed.is_replaced,
-                    }),
-                    text: removed.text,
-                };
-                let is_held = with_retries(|| account.run(command.clone(), None)).await?;
-                self.done.restored += u64::from(is_held);
+                Box::pin(self.hold_item(kind, removed, space)).await?;
             }
             next = rest;
         }

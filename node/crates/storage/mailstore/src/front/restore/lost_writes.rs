@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{CollectionKind, EmailId, ItemId, MailboxId, Uid, UidValidity};
 
+use super::LostCommands;
 use crate::front::{Account, Freshness, StoreError};
 use crate::limits::DETAILS_PER_QUERY;
 use crate::query::{ListExpunged, MailboxInfo, MailboxList};
@@ -17,10 +18,12 @@ use crate::query::{ListExpunged, MailboxInfo, MailboxList};
 pub struct LostWrites {
     since_ms: u64,
     messages: BTreeMap<(MailboxId, Uid), Identity>,
-    /// The newest folders, as far as they have never had an older message; the newest first. No row says when a folder was created.
+    /// The newest folders, as far as they have no older message; the newest first. No row says when a folder was created.
     folders: Vec<(MailboxId, UidValidity)>,
     /// The cards and events that were written, with their UIDs.
     items: BTreeMap<ItemId, (CollectionKind, String)>,
+    /// The names of the address books and calendars that may be new, and have no item to copy.
+    collections: Vec<(CollectionKind, String)>,
     has_scripts: bool,
 }
 
@@ -35,7 +38,11 @@ impl LostWrites {
     /// Whether there is nothing to copy or to report.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.messages.is_empty() && self.folders.is_empty() && self.items.is_empty() && !self.has_scripts
+        self.messages.is_empty()
+            && self.folders.is_empty()
+            && self.items.is_empty()
+            && self.collections.is_empty()
+            && !self.has_scripts
     }
 
     /// Whether it includes a message.
@@ -48,6 +55,12 @@ impl LostWrites {
     #[must_use]
     pub fn has_folder(&self, mailbox: MailboxId) -> bool {
         self.folders.iter().any(|(id, _)| *id == mailbox)
+    }
+
+    /// Whether it includes the creation of an address book or a calendar that has no item to copy.
+    #[must_use]
+    pub fn has_collection(&self, kind: CollectionKind, name: &str) -> bool {
+        self.collections.iter().any(|it| it.0 == kind && it.1 == name)
     }
 
     /// Whether it includes a card or an event.
@@ -73,10 +86,14 @@ impl LostWrites {
         messages.next().map(|((_, uid), _)| *uid)
     }
 
-    fn newest_folders(&self, list: &MailboxList) -> Vec<(MailboxId, UidValidity)> {
+    fn newest_folders(&self, list: &MailboxList, commands: &LostCommands) -> Vec<(MailboxId, UidValidity)> {
         // The folders of a new account share the lowest modseq until they are used.
         let lowest_modseq = list.mailboxes.iter().map(|info| info.highest_modseq).min();
         let may_be_new = |info: &&MailboxInfo| match self.first_uid_in(info.id) {
+            _ if commands.creates_folder => {
+                let lost = self.messages.range((info.id, Uid::MIN)..=(info.id, Uid::MAX));
+                lost.count() == info.messages as usize
+            }
             Some(first) => first.get() == 1,
             None => info.uid_next == 1 && Some(info.highest_modseq) > lowest_modseq,
         };
@@ -92,7 +109,7 @@ impl Account {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn writes_since(&self, since_ms: u64) -> Result<LostWrites, StoreError> {
+    pub async fn writes_since(&self, since_ms: u64, commands: &LostCommands) -> Result<LostWrites, StoreError> {
         let list = self.list(Freshness::Latest).await?;
         let mut writes = LostWrites {
             since_ms,
@@ -101,13 +118,18 @@ impl Account {
             has_scripts: self.scripts(Freshness::Seen).await?.version >= since_ms.max(1),
             ..LostWrites::default()
         };
-        writes.folders = writes.newest_folders(&list);
+        writes.folders = writes.newest_folders(&list, commands);
         for kind in CollectionKind::ALL {
             let collections = self.collections(kind);
             if !collections.is_supported() {
                 continue;
             }
             let list = collections.list(Freshness::Seen).await?;
+            for row in &list.collections {
+                if commands.creates_collection && (row.items == 0 || !row.has_own_items()) {
+                    writes.collections.push((kind, row.settings.name.clone()));
+                }
+            }
             for item in collections.own_item_rows(&list).await? {
                 if item.modified_ms >= since_ms {
                     writes.items.insert(item.id, (kind, item.uid));
@@ -140,6 +162,11 @@ impl Account {
                 .retain(|_, message| !expunged.contains(&message.email) && !repeated.contains(&message.content));
         }
         for kind in CollectionKind::ALL {
+            if !lost.collections.is_empty() {
+                let live = self.collections(kind).list(Freshness::Seen).await?;
+                lost.collections
+                    .retain(|(its_kind, name)| *its_kind != kind || live.named(name).is_none());
+            }
             if lost.items.values().any(|(its_kind, _)| *its_kind == kind) {
                 let deleted = self.items_deleted_since(kind, lost.since_ms).await?;
                 lost.items
@@ -147,6 +174,21 @@ impl Account {
             }
         }
         Ok(())
+    }
+
+    /// Counts the messages that `past` has both received and deleted since a log time, that its undelete still has, and that this
+    /// live account has nowhere.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn count_lost_deleted(&self, past: &Self, since_ms: u64) -> Result<u64, StoreError> {
+        let mut deleted = past.deleted_emails(since_ms).await?;
+        if deleted.is_empty() {
+            return Ok(0);
+        }
+        let (filed, stored) = (past.copies_below(None).await?, Box::pin(self.stored_emails()).await?);
+        deleted.retain(|email| !filed.contains_key(email) && !stored.contains(email));
+        Ok(deleted.len() as u64)
     }
 
     async fn expunged_since(&self, since_ms: u64) -> Result<BTreeSet<EmailId>, StoreError> {

@@ -154,9 +154,9 @@ impl RestoreSelection {
 }
 
 /// One message in one mailbox.
-struct MessageInstance {
-    email: EmailId,
-    uid: Uid,
+pub(super) struct MessageInstance {
+    pub(super) email: EmailId,
+    pub(super) uid: Uid,
     size: u32,
     body: LogIndex,
 }
@@ -303,7 +303,7 @@ impl Account {
     /// The messages below a restored top folder, or in all ordinary folders.
     ///
     /// A message may move concurrently into a mailbox that was already scanned, so this rescans newly added messages.
-    async fn copies_below(&self, top: Option<&str>) -> Result<Copies, StoreError> {
+    pub(super) async fn copies_below(&self, top: Option<&str>) -> Result<Copies, StoreError> {
         let (mut copies, mut scanned_uid_next) = (Copies::new(), BTreeMap::new());
         for _ in 0..COPY_SCAN_PASSES_MAX {
             let (list, mut has_new_messages) = (self.list(Freshness::Latest).await?, false);
@@ -333,7 +333,11 @@ impl Account {
     }
 
     /// The messages of a mailbox from a UID on.
-    async fn instances(&self, mailbox: MailboxId, from_uid: u64) -> Result<Vec<MessageInstance>, StoreError> {
+    pub(super) async fn instances(
+        &self,
+        mailbox: MailboxId,
+        from_uid: u64,
+    ) -> Result<Vec<MessageInstance>, StoreError> {
         let (mut messages, mut next) = (Vec::new(), u32::try_from(from_uid).ok());
         while let Some(from) = next {
             let page = self.hot_page(mailbox, from, u32::MAX).await?;
@@ -452,7 +456,7 @@ fn snapshot(backup: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
 }
 
 /// Returns a mailbox's current name. If it is gone, returns its old name under the nearest ancestor that still exists.
-fn current_name(info: &MailboxInfo, backup_list: &MailboxList, live_list: &MailboxList) -> String {
+pub(super) fn current_name(info: &MailboxInfo, backup_list: &MailboxList, live_list: &MailboxList) -> String {
     let ends = info.name.match_indices(SEPARATOR).map(|(at, _)| at);
     let name_below_ancestor = |end: usize| {
         let (ancestor_name, rest) = info.name.split_at(end);
