@@ -5,6 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use chaos_tests::process::client::{ClientError, Imap, Pop3, retry_while_temporary};
+use chaos_tests::process::run_python_scenario;
 use chaos_tests::process::{Cluster, Shape};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -367,4 +368,9 @@ fn assert_backup_lacks_bodies(cluster: &Cluster) {
     let page = std::process::Command::new("curl").args(["-sSf", &url]).output();
     let metrics = String::from_utf8(page.unwrap().stdout).unwrap();
     assert!(metrics.contains(&format!("\nholdfast_backup_missing_pieces {pieces}\n")));
+}
+
+#[test]
+fn lost_group_is_recovered_from_the_backup_and_repaired_from_the_disk_that_returns() {
+    run_python_scenario("lost_group.py", &[]);
 }

@@ -182,18 +182,26 @@ impl Restore {
         let is_whole = self.folder.is_empty() && self.from.is_none() && self.subject.is_none();
         self.to.is_some() && self.in_place && is_whole && self.only_kind().is_none() && !self.dry_run
     }
+}
 
-    /// Builds the request that names the archive. Without location options, the node uses its own credential for the location.
-    fn label_request(&self) -> anyhow::Result<GetLabel> {
-        let credential = match self.options.credential(&self.place) {
-            Err(_) if !self.options.is_specified() => None,
-            credential => Some(serde_json::to_string(&credential?)?),
-        };
-        Ok(GetLabel {
-            place: self.place.to_string(),
-            place_password: credential.map(Password),
-        })
-    }
+/// Finds a node that can read an archive, and reads the key. Also returns the request that names the archive. Without location
+/// options, the node uses its own credential for the location.
+pub(in crate::command) fn reach_archive<'c>(
+    global: &Global,
+    client: &'c AdminClient,
+    (place, options): (&Address, &LocationOptions),
+    key: &KeyOption,
+) -> anyhow::Result<(&'c NodeConfig, GetLabel, Password)> {
+    let credential = match options.credential(place) {
+        Err(_) if !options.is_specified() => None,
+        credential => Some(serde_json::to_string(&credential?)?),
+    };
+    let archive = GetLabel {
+        place: place.to_string(),
+        place_password: credential.map(Password),
+    };
+    let (node, label) = global.block_on(find_node_for_archive(client, &archive))??;
+    Ok((node, archive, Password(key.key(global, &label)?.to_string())))
 }
 
 pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode> {
@@ -219,11 +227,12 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
             file.display()
         );
     }
-    let (client, archive) = (global.strict_client()?, restore.label_request()?);
-    let (node, label) = global.block_on(find_node_for_archive(&client, &archive))??;
+    let client = global.strict_client()?;
+    let (node, archive, key_password) =
+        reach_archive(global, &client, (&restore.place, &restore.options), &restore.key)?;
     let call = StartRestore {
         archive,
-        key_password: Password(restore.key.key(global, &label)?.to_string()),
+        key_password,
         order: restore.to_request(),
     };
     if let Some(at_ms) = restore.at.filter(|_| !global.quiet) {

@@ -10,11 +10,11 @@ use crate::registry::Handlers;
 use crate::{
     CallContext, account_items, account_moves, accounts, aliases, announcements, applications, audit_calls, authority,
     backup, calendars, capacity, cases, certificates, check, config, contacts, default_quota, deleted, deleted_items,
-    dkim, dns, domain_limits, domains, drain, events, filter_test, groups, grow, help_desk, holds, identities, import,
+    dkim, dns, domain_limits, domains, drain, events, filter_test, grow, help_desk, holds, identities, import,
     incoming_reports, index, inventory, ldap_source, lists, mailing_lists, merge, messages, migrate, moved, outbound,
     outgoing_reports, passkeys, passwords, patterns, personal_data, persons, plan, policy, posix, promotion, purge,
-    queue, removed, resize, restore, roles, rooms, scripts, search, send_as, sessions, shares, shelves, shrink, sites,
-    special_use, statistics, team_members, teams, tokens, trace, transfer, upgrade, usage,
+    queue, recovery, removed, resize, restore, roles, rooms, scripts, search, send_as, sessions, shares, shelves,
+    shrink, sites, special_use, statistics, team_members, teams, tokens, trace, transfer, upgrade, usage,
 };
 
 /// The handlers of all calls.
@@ -188,7 +188,9 @@ pub fn all() -> Handlers {
         .call(shelves::probe)
         .call(check::compare_group)
         .call(shelves::trust)
-        .call(groups::recover)
+        .call(recovery::recover)
+        .call(recovery::recover_from_backup)
+        .call(recovery::reconcile_groups)
         .call(promotion::get_guard)
         .call(promotion::start)
         .call(promotion::preview)

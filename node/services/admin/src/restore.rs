@@ -165,7 +165,7 @@ fn no_such_job() -> ApiError {
 }
 
 /// Opens the archive. Another node may be able to reach a backup destination that this node cannot.
-async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
+pub(super) async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
     let destination: Address = call.place.parse().map_err(ApiError::refused)?;
     // Anybody else could make the node read its own files, connect anywhere, or restore from an archive that they have made.
     let is_free_to_choose = node.caller.is_certificate();

@@ -26,16 +26,24 @@ pub(super) struct Records {
     has_fault: bool,
 }
 
-/// Reads and checks the records of blobs.
-pub(super) async fn intact_records(past: &PastGroup, indexes: &[LogIndex]) -> Result<Records, PastError> {
-    let read = async |indexes: &[LogIndex]| match past.records(indexes).await {
+/// Returns `None` if a file of the archive has a fault.
+async fn read_unless_damaged(past: &PastGroup, indexes: &[LogIndex]) -> Result<Option<Vec<Option<Bytes>>>, PastError> {
+    match past.records(indexes).await {
         Err(PastError::Archive(ArchiveError::Fault(_))) => Ok(None),
         other => other.map(Some),
-    };
-    let mut records = read(indexes).await?.unwrap_or_default();
+    }
+}
+
+/// Reads and checks the records of blobs.
+pub(super) async fn intact_records(past: &PastGroup, indexes: &[LogIndex]) -> Result<Records, PastError> {
+    let mut records = read_unless_damaged(past, indexes).await?.unwrap_or_default();
     let has_fault = records.len() < indexes.len();
     for index in &indexes[records.len()..] {
-        records.push(read(&[*index]).await?.and_then(|mut batch| batch.pop().flatten()));
+        records.push(
+            read_unless_damaged(past, &[*index])
+                .await?
+                .and_then(|mut batch| batch.pop().flatten()),
+        );
     }
     let intact = |record: Option<Bytes>| record.filter(|record| piece::verify(record).is_ok());
     let records = indexes.iter().copied().zip(records.into_iter().map(intact)).collect();

@@ -249,6 +249,9 @@ calls! {
     read CheckGroup, "check/group" -> GroupCheckRow, needs Operate;
     read CompareGroup, "check/copies" -> CopiesRow, needs Operate, at named;
     change RecoverGroup, "group/recover" -> GroupRecoveryReport, needs Certificate;
+    change RecoverGroupFromBackup, "group/recover-from-backup" -> GroupRecoveryReport,
+        needs Certificate, level ONE_ZERO;
+    change ReconcileGroups, "group/reconcile" -> ReconciledGroups, needs Certificate, retry safe;
 
     read GetConfig, "config" -> NodeSettings, needs ViewSettings, at each;
     read CheckConfig, "config/check" -> ConfigCheck, needs Certificate;

@@ -85,22 +85,28 @@ pub struct CopiesRow {
     pub findings: Vec<String>,
 }
 
-/// Recovers a group that has permanently lost its quorum, using this node's replica. Without `accept_data_loss`, only reports
-/// what the recovery would lose.
+/// Recovers a group that has permanently lost its quorum, from this node's replica, or from a more complete retired replica on any
+/// node. Without `accept_data_loss`, only reports what the recovery would lose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RecoverGroup {
     /// The group.
     pub group: u32,
     /// Whether to perform the recovery: the administrator accepts the possible data loss.
     pub accept_data_loss: bool,
+    /// Whether a mail group of which no copy answers starts again without any mail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_empty: bool,
+    /// Whether the node replies before a long copy has ended. The caller then repeats the call at the node in `copying`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reports_progress: bool,
 }
 
 /// The reply to [`RecoverGroup`]: the surviving state of the group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GroupRecoveryReport {
     /// The group.
     pub group: u32,
-    /// The shelf of the replica that the group is recovered from, as `node/shelf`.
+    /// The shelf of the replica that the group is recovered from, as `node/shelf`, or `backup`. Empty if the group starts without mail.
     pub from: String,
     /// The last write to that replica, in milliseconds since 1970. Changes acknowledged later are lost.
     pub written_ms: u64,
@@ -109,4 +115,35 @@ pub struct GroupRecoveryReport {
     pub lacks: Option<String>,
     /// Shelves of the replicas that are permanently abandoned.
     pub given_up: Vec<String>,
+    /// The shelf that gets a new replica, unless the group continues on the replica in `from`. Its outgoing mail is then held.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// The pieces of messages that were damaged in every copy.
+    #[serde(default)]
+    pub lost_pieces: u64,
+    /// Where a more complete copy may be, one sentence each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub alternatives: Vec<String>,
+    /// Present while the copy runs: the node that copies, and the bytes so far.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copying: Option<(String, u64)>,
+}
+
+/// Makes a mail group that runs agree with the directory, as it may not after a recovery. It erases the accounts again that were
+/// erased, and gives each account that the group lacks empty mailboxes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ReconcileGroups {
+    /// The groups.
+    pub groups: Vec<u32>,
+}
+
+/// The reply to [`ReconcileGroups`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ReconciledGroups {
+    /// The addresses of the accounts that got empty mailboxes.
+    pub created: Vec<String>,
+    /// The number of accounts that were erased again.
+    pub erased: u64,
+    /// What is left to do, one sentence each.
+    pub troubles: Vec<String>,
 }

@@ -118,7 +118,7 @@ pub use cases::{
 pub use certificates::{ListCertificates, RenewCertificates};
 pub use check::{
     CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupRecoveryReport,
-    MailCheckRow, RecoverGroup,
+    MailCheckRow, ReconcileGroups, ReconciledGroups, RecoverGroup,
 };
 pub use cluster_config::admin::*;
 pub use config::{CheckConfig, ConfigCheck, GetConfig};
@@ -204,7 +204,8 @@ pub use queue::{
 pub use removed::{EraseAccount, FindRemoved, ListRemoved, PreviewRemove, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};
 pub use restore::{
-    LabelRow, ListRestores, RestoreRow, StartCalendarsRestore, StartContactsRestore, StartRestore, StopRestore,
+    LabelRow, ListRestores, RecoverGroupFromBackup, RestoreRow, StartCalendarsRestore, StartContactsRestore,
+    StartRestore, StopRestore,
 };
 pub use roles::{
     AssignRole, DomainLimitsRow, ListDomainLimits, ListRoles, RevokeRole, RoleChanged, RoleHolder, RoleRow,

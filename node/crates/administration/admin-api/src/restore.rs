@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{GetLabel, Password, RestoreSpec};
+use crate::{GetLabel, Password, RecoverGroup, RestoreSpec};
 
 /// The fields of `backup_archive::Label`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -16,6 +16,21 @@ pub struct LabelRow {
     pub sealed_key: Vec<u8>,
     /// The key of the CA, sealed under the recovery key.
     pub sealed_authority_key: String,
+}
+
+/// Like [`RecoverGroup`], but uses the backup of a mail group if that is newer than every copy that answers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RecoverGroupFromBackup {
+    /// The group, and whether to perform the recovery.
+    #[serde(flatten)]
+    pub recover: RecoverGroup,
+    /// An archive of this cluster.
+    #[serde(flatten)]
+    pub archive: GetLabel,
+    /// The backup key. The node keeps the key in memory until the recovery ends.
+    pub key_password: Password,
+    /// Whether an older state is used if the archive has lost its newest changes.
+    pub accept_gap: bool,
 }
 
 /// Starts a restore and returns its job number. The node cancels a job that nobody polls, unless it comes from the console.

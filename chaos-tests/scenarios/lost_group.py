@@ -1,0 +1,75 @@
+"""A group loses its only disk, and is recovered from a backup with one damaged piece. Then the disk comes back.
+
+For `tests/system/restore.rs`; needs root. Usage: lost_group.py PROGRAMS
+"""
+
+import json
+import socket
+import sys
+from pathlib import Path
+from typing import Any
+
+from rig.demo import ANN, BOB, CID, PASSWORD, Demo
+from rig.host import workplace
+from rig.mail import large_message, log_in, messages_in, send, subject_of, uid_in
+from rig.wait import PATIENCE_S, until
+
+
+def uids(demo: Demo) -> dict[str, int]:
+    demo.inbox(1, ANN)
+    with log_in(demo.port(1, 143), ANN, PASSWORD) as server:
+        return {subject_of(data): uid_in(line) for line, data in messages_in(server, "INBOX")}
+
+
+def groups(demo: Demo) -> Any:
+    return json.loads(demo.attempt("status").stdout)["groups"]
+
+
+def damage_the_largest_pack(archive: Path) -> None:
+    pack = max((archive / "groups/1/packs").iterdir(), key=lambda file: file.stat().st_size)
+    data = bytearray(pack.read_bytes())
+    data[len(data) // 2] ^= 1
+    pack.write_bytes(data)
+
+
+def main(programs: str, work: Path) -> None:
+    archive, away = work / "archive", work / "away"
+    with Demo(programs, work / "demo", nodes=1, shelves=3, groups=1, accounts=3).running() as demo:
+        demo.tool("group resize --replicas 1 --directory 3 --accept-risk")
+        until("the group has one replica", lambda: len(groups(demo)[1]["replicas"]) == 1)
+        until("the others are deleted", lambda: demo.attempt("shelf", "purge").returncode == 0)
+        shelf = demo.directory / "n1" / groups(demo)[1]["replicas"][0]["shelf"]
+        demo.submit(1, ANN, "archived")
+        demo.submit(1, CID, "erased")
+        send(demo.port(1, 25), "zoe@example.net", BOB, large_message("damaged", 100_000))
+        demo.tool_json("backup", "run", "--to", archive)
+        demo.tool("backup stop")
+        demo.submit(1, ANN, "lost")
+        demo.tool_json("account", "remove", CID, "--yes")
+        demo.tool_json("account", "erase", CID, "--yes")
+        before = uids(demo)
+        demo.kill(1)
+        shelf.rename(away)
+        damage_the_largest_pack(archive)
+        demo.restart(1)
+        until("the directory has a leader", lambda: groups(demo)[0]["leader"])
+
+        run = demo.attempt("group", "recover", "--from-backup", archive, "--accept-data-loss")
+        assert run.returncode == 3 and "erased again: 1" in run.stderr, run
+        assert [(row["from"], row["lost_pieces"]) for row in json.loads(run.stdout)] == [("backup", 1)], run
+        demo.submit(1, ANN, "new")
+        after = uids(demo)
+        assert after.pop("new") > before.pop("lost") and after == before, (before, after)
+
+        demo.kill(1)
+        away.rename(shelf)
+        demo.restart(1)
+        until("the retired replica is deleted", lambda: demo.attempt("shelf", "purge").returncode == 0)
+        assert list(map(subject_of, demo.inbox(1, BOB))) == ["damaged"]
+        demo.discard()
+
+
+if __name__ == "__main__":
+    socket.setdefaulttimeout(PATIENCE_S)
+    with workplace() as directory:
+        main(sys.argv[1], directory)

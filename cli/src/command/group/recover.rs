@@ -1,0 +1,279 @@
+//! `holdfast group recover`: continues each group without a majority from its most complete copy, and then makes the recovered
+//! groups agree with the directory.
+
+use std::collections::BTreeSet;
+use std::process::ExitCode;
+
+use admin_api::{
+    FailureCode, FailureKind, GetLabel, GroupRecoveryReport, Password, ReconcileGroups, RecoverGroup,
+    RecoverGroupFromBackup,
+};
+use backup_archive::destination::Address;
+use clap::Args;
+use futures::future::join_all;
+use inspect::amounts::bytes;
+use inspect::problem::ProblemKind;
+
+use crate::admin_client::{AdminClient, CallError};
+use crate::command::backup::access::{KeyOption, LocationOptions};
+use crate::command::backup::restore::reach_archive;
+use crate::command::{Global, note, status};
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::GROUP_RECOVERY_CONCURRENCY;
+use crate::output::{self, Rows};
+
+/// The group number of the directory.
+const DIRECTORY: u32 = 0;
+
+#[derive(Args)]
+pub(in crate::command) struct Recover {
+    /// Perform the recovery, and accept the loss
+    #[arg(long, visible_alias = "accept-risk")]
+    accept_data_loss: bool,
+    /// Start this mail group without any mail, if no copy of it answers (repeatable)
+    #[arg(long, value_name = "GROUP", value_parser = clap::value_parser!(u32).range(1..))]
+    empty: Vec<u32>,
+    /// Use this archive for each mail group whose backup is newer than every copy that answers. s3://BUCKET/PREFIX@versions reads
+    /// the originals of overwritten and deleted files
+    #[arg(long, value_name = "PLACE")]
+    from_backup: Option<Address>,
+    /// If the archive has lost its newest changes, use the last state that can be read
+    #[arg(long, requires = "from_backup")]
+    accept_gap: bool,
+    #[command(flatten)]
+    key: KeyOption,
+    #[command(flatten)]
+    options: LocationOptions,
+}
+
+/// The archive that `--from-backup` names, and its key.
+type Backup = (GetLabel, Password);
+
+/// What the command has found or done.
+#[derive(Default)]
+struct Outcome {
+    reports: Vec<GroupRecoveryReport>,
+    /// Sentences that follow the table.
+    notes: Vec<String>,
+    /// Whether a group stays down, or an account cannot be served.
+    needs_attention: bool,
+}
+
+impl Outcome {
+    fn add_trouble(&mut self, text: String) {
+        self.notes.push(text);
+        self.needs_attention = true;
+    }
+}
+
+pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
+    let client = global.client()?;
+    let mut backup = None;
+    if let Some(place) = &args.from_backup {
+        let (_, archive, key) = reach_archive(global, &client, (place, &args.options), &args.key)?;
+        backup = Some((archive, key));
+    }
+    let mut outcome = global.block_on(Box::pin(recover(&client, args, backup.as_ref())))??;
+    if global.json {
+        output::json(&outcome.reports)?;
+    } else if !outcome.needs_attention || !outcome.reports.is_empty() {
+        show(&outcome.reports)?;
+    }
+    if !args.accept_data_loss && !outcome.reports.is_empty() {
+        let text = "nothing was changed. If any of the replicas that would be given up may come back, wait for them. \
+                    If not, repeat the command with --accept-data-loss";
+        outcome.add_trouble(text.to_owned());
+    }
+    for text in &outcome.notes {
+        note(&output::escaped(text));
+    }
+    Ok(if outcome.needs_attention {
+        NEEDS_ATTENTION.into()
+    } else {
+        ExitCode::SUCCESS
+    })
+}
+
+/// The system group is recovered first, because it tracks the other groups.
+async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) -> anyhow::Result<Outcome> {
+    let status = status::fetch_status(client).await;
+    for group in &args.empty {
+        anyhow::ensure!(
+            status.groups.iter().any(|row| row.group == *group),
+            "there is no group {group}"
+        );
+    }
+    let down = status.groups.iter().filter(|group| group.leader.is_none());
+    let (system, mail): (Vec<u32>, Vec<u32>) = down.map(|group| group.group).partition(|group| *group == DIRECTORY);
+    let mut outcome = Outcome::default();
+    let mut serving = BTreeSet::from_iter(status.groups.iter().map(|group| group.group));
+    for batch in [&system[..]].into_iter().chain(mail.chunks(GROUP_RECOVERY_CONCURRENCY)) {
+        let results = join_all(batch.iter().map(|group| recover_group(client, args, backup, *group))).await;
+        for (group, result) in batch.iter().zip(results) {
+            match result {
+                Ok(report) => outcome.reports.push(report),
+                Err(CallError::Failed { failure }) if failure.code == FailureCode::NeedsUpgrade => {
+                    anyhow::bail!(failure.error)
+                }
+                // For example, the group is about to elect a leader.
+                Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused => note(&failure.error),
+                Err(CallError::AllNodesFailed(errors)) if *group != DIRECTORY => {
+                    serving.remove(group);
+                    outcome.add_trouble(format!("group {group} stays down: {}", distinct_causes(&errors)));
+                }
+                Err(error) => return Err(error.into()),
+            }
+        }
+    }
+    let missing = Vec::from_iter(
+        status
+            .problems
+            .iter()
+            .filter(|problem| problem.kind == ProblemKind::AccountsMissing),
+    );
+    if !args.accept_data_loss {
+        for problem in missing {
+            let advice = "--accept-data-loss creates empty ones, which holdfast backup restore can then fill";
+            outcome.add_trouble(format!("{}; {advice}", problem.description));
+        }
+    } else if !(outcome.reports.is_empty() && missing.is_empty()) {
+        if missing.is_empty() {
+            serving.retain(|group| mail.contains(group));
+        }
+        describe_copies(&mut outcome);
+        reconcile(client, Vec::from_iter(serving), &mut outcome).await;
+    }
+    Ok(outcome)
+}
+
+/// Asks the nodes in an order that depends on the group, so that new replicas are spread over them.
+async fn recover_group(
+    client: &AdminClient,
+    args: &Recover,
+    backup: Option<&Backup>,
+    group: u32,
+) -> Result<GroupRecoveryReport, CallError> {
+    let call = RecoverGroup {
+        group,
+        accept_data_loss: args.accept_data_loss,
+        allow_empty: args.empty.contains(&group),
+        reports_progress: true,
+    };
+    let mut nodes = client.nodes_in_order();
+    let first = group as usize % nodes.len().max(1);
+    nodes.rotate_left(first);
+    loop {
+        let report = match backup {
+            Some((archive, key)) if group != DIRECTORY => {
+                let call = RecoverGroupFromBackup {
+                    recover: call.clone(),
+                    archive: archive.clone(),
+                    key_password: key.clone(),
+                    accept_gap: args.accept_gap,
+                };
+                client.call_in_order(nodes.clone(), &call).await?
+            }
+            _ => client.call_in_order(nodes.clone(), &call).await?,
+        };
+        let Some((node, copied_bytes)) = &report.copying else {
+            return Ok(report);
+        };
+        note(&format!(
+            "group {group}: node {node} has copied {}",
+            bytes(*copied_bytes)
+        ));
+        if !args.accept_data_loss {
+            return Ok(report);
+        }
+        nodes.retain(|other| other.name.as_str() == node);
+    }
+}
+
+/// What the nodes have replied, each sentence once. Nodes that gave no reply are named only if none did.
+fn distinct_causes(errors: &[CallError]) -> String {
+    let mut causes = BTreeSet::new();
+    for error in errors {
+        if let CallError::Failed { failure } = error {
+            causes.insert(failure.error.clone());
+        }
+    }
+    if causes.is_empty() {
+        causes.extend(errors.iter().map(CallError::to_string));
+    }
+    Vec::from_iter(causes).join("; ")
+}
+
+/// Says what an administrator has to do about the groups that continue on a new replica.
+fn describe_copies(outcome: &mut Outcome) {
+    if outcome
+        .reports
+        .iter()
+        .any(|report| report.to.is_some() && !report.from.is_empty())
+    {
+        let text = "outgoing mail that was queued in a copy is held, because it may have been sent: see holdfast queue list \
+                    --reason restored";
+        outcome.notes.push(text.to_owned());
+    }
+    let lost_pieces: u64 = outcome.reports.iter().map(|report| report.lost_pieces).sum();
+    if lost_pieces > 0 {
+        let advice = "holdfast check names their messages";
+        outcome.add_trouble(format!(
+            "pieces that are damaged in every copy: {lost_pieces}; {advice}"
+        ));
+    }
+}
+
+async fn reconcile(client: &AdminClient, groups: Vec<u32>, outcome: &mut Outcome) {
+    match client.call_if_known(&ReconcileGroups { groups }).await {
+        Ok(Some(reply)) => {
+            for address in reply.created {
+                let advice = "holdfast backup restore brings back what the backup has";
+                outcome.notes.push(format!(
+                    "{address} has lost all its mail, and has empty mailboxes now; {advice}"
+                ));
+            }
+            if reply.erased > 0 {
+                outcome
+                    .notes
+                    .push(format!("accounts that were erased again: {}", reply.erased));
+            }
+            reply.troubles.into_iter().for_each(|text| outcome.add_trouble(text));
+        }
+        // The nodes run an older release.
+        Ok(None) => {}
+        Err(error) => outcome.add_trouble(format!("the accounts were not checked, see holdfast status: {error}")),
+    }
+}
+
+fn show(reports: &[GroupRecoveryReport]) -> std::io::Result<()> {
+    let row = |report: &GroupRecoveryReport| {
+        let (from, last_write) = if report.from.is_empty() {
+            ("nothing", "-".to_owned())
+        } else {
+            (report.from.as_str(), output::time(report.written_ms))
+        };
+        vec![
+            report.group.to_string().into(),
+            from.into(),
+            last_write.into(),
+            report.given_up.join(" ").into(),
+        ]
+    };
+    output::rows(&Rows {
+        kind: None,
+        header: &["GROUP", "GOES ON FROM", "LAST WRITE (UTC)", "GIVEN UP FOR EVER"],
+        rows: &reports.iter().map(row).collect::<Vec<_>>(),
+        empty_text: "every group has a majority of its replicas",
+    })?;
+    let mut lines = BTreeSet::new();
+    for report in reports {
+        lines.extend(report.alternatives.clone());
+        if let Some(shelf) = &report.to {
+            lines.insert(format!("group {} gets a new replica on {shelf}", report.group));
+        } else if let Some(missing_data) = &report.lacks {
+            lines.insert(format!("shelf {}: {missing_data}", report.from));
+        }
+    }
+    lines.iter().for_each(|line| note(line));
+    Ok(())
+}
