@@ -2,9 +2,11 @@
 //!
 //! Invariants
 //! - A group repairs lost voters before it gains any.
-//! - A group waits for a shelf that is unavailable or on probation, and does not substitute a less safe one.
+//! - A group waits for a shelf that is unavailable or on probation, and does not substitute a less safe one. Only the second
+//!   copy of a promoted group does not wait.
 //! - Only a replica at an active site gains a vote. That site keeps a complete replica while the votes move to it.
 
+mod second_copy;
 mod sites;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -99,7 +101,11 @@ impl SeatPlanner {
                 vec![SeatStep::Forget]
             } else {
                 let goal = goal.unwrap_or_else(|| voter_count(rows, group));
-                shelves.resize(group, rows, goal, INCOMING_PER_SHELF_MAX)
+                let mut group_steps = shelves.resize(group, rows, goal, INCOMING_PER_SHELF_MAX);
+                if goal > 1 && !self.roles.is_initial() {
+                    shelves.keep_second_copy(group, rows, &mut group_steps);
+                }
+                group_steps
             };
             steps.extend(group_steps.into_iter().map(|step| (group, step)));
         }

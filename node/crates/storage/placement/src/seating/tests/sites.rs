@@ -254,6 +254,42 @@ fn promoted_site_regains_its_voters_and_the_former_primary_gets_learners_later()
 }
 
 #[test]
+fn promoted_group_gets_a_second_copy_without_a_third_shelf() {
+    let on_probation = ShelfCondition {
+        is_unfit: true,
+        ..ShelfCondition::default()
+    };
+    for (shelves, last_shelf, final_size) in [
+        (3, unavailable(), (3, 3)),
+        (3, on_probation, (3, 3)),
+        (2, on_probation, (1, 2)),
+    ] {
+        let mut cluster = Cluster::with_new_standby(&[3], &[shelves], 3);
+        cluster.odd = vec![(shelf_id(1, shelves - 1), last_shelf)];
+        cluster.settle();
+        cluster.set_roles("b", ("a", SiteRole::Former));
+        cluster.roles = SiteRoles {
+            epoch: 2,
+            inactive: Some(("a".to_owned(), SiteRole::Former)),
+        };
+        for group in (0..=16).map(GroupId) {
+            let survivor = cluster.rows_at("b", group)[0].replica;
+            for row in cluster.rows(group) {
+                row.retired = row.replica != survivor;
+            }
+            cluster.apply_step(group, &SeatStep::Restart(survivor)).unwrap();
+        }
+        for size in [(1, 2), final_size] {
+            cluster.settle();
+            for group in (0..=16).map(GroupId) {
+                assert_eq!(cluster.size(group), size, "group {group}, {shelves} shelves");
+            }
+            cluster.odd.clear();
+        }
+    }
+}
+
+#[test]
 fn goal_of_a_larger_site_stays_limited_once_its_nodes_are_removed() {
     for inactive in [Some(("b".to_owned(), SiteRole::Standby)), None] {
         let mut cluster = Cluster::of(World::with_sites(&[("a", &[2; 3])]));
