@@ -278,6 +278,9 @@ pub struct NodeReport {
     /// Problems with legal holds and retention.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hold_warnings: Vec<HoldWarning>,
+    /// The accounts that the directory lists and their group lacks, in the groups that the node leads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missing_accounts: Vec<MissingAccounts>,
     /// What DMARC and TLS reports say against the cluster. Only the node that reads them has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub report_problems: Vec<ReportProblem>,
@@ -353,6 +356,9 @@ pub struct ShelfRow {
     /// Whether the shelf has passed its first free space watermark.
     #[serde(default)]
     pub is_filling_up: bool,
+    /// Whether the shelf's directory `damaged/` has files.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_quarantine: bool,
     /// Whether the shelf is on encrypted disks.
     #[serde(default)]
     pub encrypted: Encrypted,
@@ -435,6 +441,19 @@ pub struct ReplicaRow {
     /// Why the replica has stopped; absent while it runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped: Option<String>,
+}
+
+/// Accounts that cannot be served, because their group has no mailboxes for them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct MissingAccounts {
+    /// The group.
+    pub group: u32,
+    /// The number of accounts.
+    pub count: u64,
+    /// The addresses of the first of them.
+    pub addresses: Vec<String>,
+    /// Whether the group has erased them, so that their mailboxes cannot be created again.
+    pub are_erased: bool,
 }
 
 /// A problem with legal holds or retention.

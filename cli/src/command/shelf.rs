@@ -109,7 +109,7 @@ pub(super) struct Drain {
 pub(super) struct Replace {
     #[command(flatten)]
     which: ShelfArg,
-    /// Create the shelf even if no disk seems to be mounted at its directory
+    /// Create the shelf even if no disk seems to be mounted at its directory, or its site is a former primary that is not merged
     #[arg(long)]
     accept_risk: bool,
 }

@@ -1,6 +1,7 @@
 //! `holdfast status`: the state of nodes, shelves and groups, and the failures that the cluster would survive now.
 
 mod encryption;
+mod quarantine;
 mod reports;
 
 use std::process::ExitCode;
@@ -140,6 +141,7 @@ fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
     let mut summary = survival_lines(status);
     let notes = status.failure_domains.sentences().into_iter();
     summary.extend(notes.map(|sentence| format!("note: {}", output::escaped(&sentence))));
+    summary.extend(quarantine::line(status));
     summary.extend(standby_line(status));
     summary.push(backup_line(status));
     if !is_brief {

@@ -358,6 +358,10 @@ fn the_fields_of_lists_are_documented() {
             written_ms: 1,
             lacks: Some(text("l")),
             given_up: vec![],
+            to: Some(text("n1/b")),
+            lost_pieces: 0,
+            alternatives: vec![text("a")],
+            copying: Some((text("n1"), 1)),
         },
     );
 }
@@ -391,6 +395,7 @@ fn the_fields_of_events_and_shelves_are_documented() {
             next: text("n"),
             advice: text("a"),
             evidence: vec![],
+            groups: vec![],
             replicas: report.replicas,
         },
     );
@@ -484,6 +489,7 @@ fn node_report() -> NodeReport {
             scrubbed_ms: None,
             used_percent: None,
             is_filling_up: false,
+            has_quarantine: false,
             encrypted: admin_api::Encrypted::Unknown,
         }],
         replicas: vec![ReplicaRow {

@@ -253,6 +253,7 @@ pub async fn run(
         capacity_warnings: watch::Sender::default(),
         report_problems: watch::Sender::default(),
         report_counts: wiring.report_counts.clone(),
+        missing_accounts: watch::Sender::default(),
         hold_warnings: watch::Sender::default(),
         backup: watch::Sender::default(),
         old_server: Arc::new(OldServerAccess::new(node_context.clone(), directory.clone())),
@@ -383,9 +384,14 @@ async fn start_shelves(
     journal: &Journal,
 ) -> anyhow::Result<Arc<Shelves>> {
     let directory = Directory::new(Arc::new(replicator.clone()));
+    let survey = replicator.clone();
     let retire: shelves::RetireFn = Arc::new(move |shelf| {
-        let directory = directory.clone();
-        Box::pin(async move { retire_shelf(&directory, shelf).await.map_err(|error| error.to_string()) })
+        let (directory, survey) = (directory.clone(), survey.clone());
+        Box::pin(async move {
+            retire_shelf(&directory, &survey, shelf)
+                .await
+                .map_err(|error| error.to_string())
+        })
     });
     let shelf_context = shelves::ShelfContext {
         node: setup.id(),

@@ -35,7 +35,7 @@ pub(in crate::command) struct Standby {
     /// After a promotion: delete the mail that only the former primary has, instead of merging it
     #[arg(long)]
     discard: bool,
-    /// Go on although groups would lose voters, or a site may be too small
+    /// Go on although groups would lose voters or keep only one copy, or a site may be too small
     #[arg(long)]
     accept_risk: bool,
 }

@@ -9,6 +9,7 @@ use admin_api::{DrainNode, DrainReply, DrainShelf, group_list};
 use cluster_directory::{DrainShelf as DrainInDirectory, Topology};
 use mail_model::{GroupId, Level, ShelfId};
 use membership::context::NodeContext;
+use membership::guard::{self, Change};
 use placement::{
     Drain, DrainForecast, FreeSpaceClass, PlannerInput, ShelfCondition, ShelfLocation, SiteRole, by_group, voter_count,
 };
@@ -33,7 +34,7 @@ pub(super) async fn drain(node: CallContext, call: DrainShelf) -> Result<DrainRe
         )));
     }
     if drained {
-        ensure_drainable(&node.local, &topology, &name, &[shelf], accept_risk)?;
+        ensure_drainable(&node.local, &topology, &name, &[shelf], accept_risk).await?;
     }
     directory
         .change(DrainInDirectory {
@@ -53,7 +54,7 @@ pub(super) async fn drain_node(node: CallContext, call: DrainNode) -> Result<Dra
     let shelves: Vec<ShelfId> = entry.shelves.iter().map(|shelf| shelf.id).collect();
     let (drained, accept_risk) = (call.drained, call.accept_risk);
     if drained {
-        ensure_drainable(&node.local, &topology, &call.node, &shelves, accept_risk)?;
+        ensure_drainable(&node.local, &topology, &call.node, &shelves, accept_risk).await?;
     }
     node.directory
         .change(cluster_directory::DrainNode {
@@ -71,8 +72,22 @@ pub(super) async fn drain_node(node: CallContext, call: DrainNode) -> Result<Dra
     Ok(DrainReply { copies })
 }
 
+/// Refuses a drain whose groups have no complete copies to build new replicas from, or no shelves for them.
+async fn ensure_drainable(
+    local: &NodeContext,
+    topology: &Topology,
+    name: &str,
+    shelves: &[ShelfId],
+    accept_risk: bool,
+) -> Result<(), ApiError> {
+    if !accept_risk {
+        guard::check(&local.replicator, topology, Change::Drain(shelves.to_vec())).await?;
+    }
+    ensure_placeable(local, topology, name, shelves, accept_risk)
+}
+
 /// Refuses a drain that the planner would not carry out.
-fn ensure_drainable(
+fn ensure_placeable(
     local: &NodeContext,
     topology: &Topology,
     name: &str,

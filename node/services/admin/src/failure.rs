@@ -10,6 +10,7 @@ use cluster_directory::{CaseRejection, ChangeError, Directory, Rejection, Unavai
 use mail_model::{AccountId, Address, Domain, TypedAddress};
 use mailstore::StoreError;
 use mailstore::front::ErrorClass;
+use membership::guard::Refusal;
 use membership::upkeep::RetireError;
 use replication::ProposeError;
 use serde_json::Value;
@@ -132,9 +133,16 @@ fn code_of(rejection: &Rejection) -> FailureCode {
     }
 }
 
+impl From<Refusal> for ApiError {
+    fn from(refusal: Refusal) -> Self {
+        Self::refused(format_args!("{refusal}. Nothing was changed"))
+    }
+}
+
 impl From<RetireError> for ApiError {
     fn from(error: RetireError) -> Self {
         match error {
+            RetireError::Refused(refusal) => refusal.into(),
             RetireError::Read(error) => error.into(),
             RetireError::Change(error) => error.into(),
         }

@@ -11,7 +11,7 @@ use membership::shelves::await_first_open;
 use tokio::time::timeout;
 
 use super::failure::ApiError;
-use super::shrink::RemovalImpact;
+use super::shrink::ensure_dispensable;
 use super::{CallContext, inventory};
 use crate::limits::NEW_SHELF_TIMEOUT;
 
@@ -50,8 +50,7 @@ async fn validated_add_command(node: &CallContext, call: AddNode) -> Result<clus
     }
     let old = inventory.node(&name).filter(|old| call.replace && old.id != id);
     if let Some(old) = old {
-        let impact = RemovalImpact::compute(node, &topology, &name, |place| place.node == old.id);
-        impact.ensure_majorities()?;
+        ensure_dispensable(node, &topology, old.id, None, call.accept_risk).await?;
         if !call.accept_risk && !node.local.replicator.health().dead.contains(&old.id) {
             return Err(ApiError::refused(format_args!(
                 "node {name} still runs. The safe way is to add the new machine under another name, and then to drain and remove \

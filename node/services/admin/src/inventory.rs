@@ -33,7 +33,7 @@ pub(super) async fn changeable_topology(node: &CallContext) -> Result<Topology, 
 }
 
 /// Fails unless nodes, shelves and groups can be changed.
-pub(super) fn ensure_changeable(topology: &Topology) -> Result<(), ApiError> {
+fn ensure_changeable(topology: &Topology) -> Result<(), ApiError> {
     let required_level = Level::GROWTH;
     if topology.cluster.level < required_level {
         return Err(ApiError::refused(format_args!(

@@ -58,6 +58,8 @@ pub const UNDELETE_STEPS_TIMEOUT: Duration = Duration::from_secs(30);
 pub const COMPARISON_TIMEOUT: Duration = Duration::from_secs(80);
 /// How long `holdfast shelf add` waits until the new shelf is in use.
 pub const NEW_SHELF_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the report on a failed shelf waits to learn whether the shelf may be replaced.
+pub const SHELF_ADVICE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for the check of whether a node could start again.
 pub const STARTUP_CHECK_TIMEOUT: Duration = Duration::from_secs(60);
 /// Passwords that an import hashes before it stores their accounts. An interrupted call loses the work on that many.
@@ -294,6 +296,11 @@ pub const REPORT_SHOWN_ROWS_MAX: usize = 500;
 /// Those that are told apart while adding up. Beyond that, the smaller sources are merged.
 pub const REPORT_SUMMED_ROWS_MAX: usize = 100_000;
 
+/// Time after which a node that copies a group for a recovery replies with its progress.
+pub const RECOVERY_PROGRESS_INTERVAL: Duration = Duration::from_secs(60);
+/// Timeout for checking the moved accounts, before a recovered group gets the accounts that it lacks.
+pub const RECOVERY_MOVE_AUDIT_TIMEOUT: Duration = Duration::from_secs(60);
+
 mail_model::limits_table!("node":
     REPORT_DAYS_DEFAULT, REPORT_PAGE_DOMAINS_MAX, REPORT_SHOWN_ROWS_MAX, REPORT_SUMMED_ROWS_MAX,
     PROMOTION_CONCURRENCY, PROMOTION_READ_ATTEMPTS_MAX, PROMOTION_READ_RETRY_DELAY,
@@ -305,6 +312,7 @@ mail_model::limits_table!("node":
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     JOURNAL_REPORT_LATE_MS,
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
+    SHELF_ADVICE_TIMEOUT,
     NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_HASHED_ROWS_MAX,
     ITEMS_READ_TIMEOUT, SHARE_END_BACKDATING_MS, EVENT_STEPS_TIMEOUT,
     MESSAGE_ACCOUNT_CONCURRENCY, MESSAGE_SEARCH_STEP, MESSAGE_ROWS_MAX, MESSAGE_SEARCH_STEPS_TIMEOUT,
@@ -328,4 +336,5 @@ mail_model::limits_table!("node":
     HOLD_ACCOUNTS_PER_CALL, HOLD_PENDING_SHOWN_MAX, HOLD_RELEASE_DELAY_MS, CASE_ACCOUNT_FOLDERS_MAX,
     CASE_NAME_BYTES_MAX, CASE_WORDS_MAX, CASE_ADDRESSES_MAX, CASE_POLL_INTERVAL, CASE_SEARCH_STEP,
     CASE_FOLDER_PASSES_MAX, CASE_PENDING_BYTES, CASE_ORIGINS_PER_MESSAGE,
+    RECOVERY_PROGRESS_INTERVAL, RECOVERY_MOVE_AUDIT_TIMEOUT,
 );

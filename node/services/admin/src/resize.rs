@@ -6,10 +6,11 @@ use admin_api::{ResizeGroups, SeatGoalRow};
 use cluster_config::excessive_replicas_per_node;
 use cluster_config::limits::REPLICAS_PER_NODE_MAX;
 use cluster_directory::limits::{BOOTSTRAP_ROWS_MAX, MAIL_GROUPS_MAX};
-use cluster_directory::{ChangeError, Read, Rejection, SetSeats, Topology};
+use cluster_directory::{ChangeError, Rejection, SetSeats, Topology};
 use mail_model::{GroupId, Level};
+use membership::guard::{self, Change};
 use membership::limits::PLACEMENT_INTERVAL;
-use placement::{SeatGoal, voter_count};
+use placement::{SeatGoal, by_group, voter_count};
 use tokio::time::timeout;
 
 use super::failure::ApiError;
@@ -21,9 +22,7 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
         ensure_level(&node, Level::LARGE_CLUSTERS).await?;
     }
     let directory = &node.directory;
-    let topology = directory.shared_topology(Read::Fresh).await?;
-    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not bootstrapped yet"))?;
-    inventory::ensure_changeable(&topology)?;
+    let topology = inventory::changeable_topology(&node).await?;
     let (requested, current_goal) = (call.goal, topology.seats.goal);
     let voters = current_goal
         .directory
@@ -36,6 +35,13 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
             .or(requested.replicas.filter(|replicas| *replicas > voters)),
         groups: requested.groups,
     };
+    let mut shrinking = by_group(&topology.assignments());
+    shrinking.retain(|group, rows| {
+        goal.voters(*group)
+            .is_some_and(|voters| voters < voter_count(rows, *group))
+    });
+    let change = Change::Reduce(shrinking.into_keys().collect());
+    guard::check(&node.local.replicator, &topology, change).await?;
     let accept_risk = call.accept_risk;
     if !accept_risk {
         ensure_enough_nodes(&topology, goal.or(current_goal))?;

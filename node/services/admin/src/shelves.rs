@@ -7,12 +7,17 @@ use admin_api::{
     Done, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfReport,
     TrustShelf,
 };
-use cluster_directory::DrainShelf;
+use cluster_directory::{DrainShelf, Read};
+use mail_model::ShelfId;
+use membership::guard::{self, Change, Refusal};
 use membership::shelves::{ShelfHandle, explain};
 use membership::upkeep::retire_shelf;
+use tokio::time::timeout;
 
-use super::CallContext;
 use super::failure::ApiError;
+use super::shrink::ensure_merged;
+use super::{CallContext, inventory};
+use crate::limits::SHELF_ADVICE_TIMEOUT;
 
 pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport, ApiError> {
     let shelf = find(&node, &call.shelf)?;
@@ -27,6 +32,20 @@ pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport
             copies => format!("It is drained: the replicas of {copies} groups that it still has move as soon as other shelves can take them."),
         };
     }
+    if shelf.is_out_of_use()
+        && let Some(refusal) = replacement_refusal(&node, shelf.id).await
+    {
+        explanation.advice = format!(
+            "{} But it cannot be replaced now, because {refusal}.",
+            explanation.advice
+        );
+    }
+    let groups = node.local.directory_view.borrow().groups.clone();
+    let rows = groups
+        .values()
+        .flatten()
+        .filter(|row| !row.retired && row.place.shelf == shelf.id);
+    let groups = rows.map(|row| row.group.0).collect();
     Ok(ShelfReport {
         node: node.local.name.clone(),
         row: node.local.shelf_row(&shelf),
@@ -36,7 +55,19 @@ pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport
         advice: explanation.advice,
         evidence: shelf.evidence(),
         replicas,
+        groups,
     })
+}
+
+/// Why a shelf is needed, as far as this node can tell without a quorum of the directory.
+async fn replacement_refusal(node: &CallContext, shelf: ShelfId) -> Option<Refusal> {
+    let check = Box::pin(async move {
+        let topology = node.directory.topology(Read::Local).await.ok()??;
+        guard::check(&node.local.replicator, &topology, Change::Abandon(vec![shelf]))
+            .await
+            .err()
+    });
+    timeout(SHELF_ADVICE_TIMEOUT, check).await.ok()?
 }
 
 pub(super) async fn examine(node: CallContext, call: RecheckShelf) -> Result<Done, ApiError> {
@@ -54,8 +85,14 @@ pub(super) async fn replace(node: CallContext, call: ReplaceShelf) -> Result<Don
     let prepared = shelf.prepare_replacement(call.accept_risk).await;
     let replacement = prepared.map_err(|error| ApiError::refused(format_args!("{error:#}")))?;
     if replacement.is_some() {
+        let topology = match inventory::fresh_topology(&node).await {
+            Ok(topology) => topology,
+            // The directory itself may need this shelf.
+            Err(error) => return Err(replacement_refusal(&node, shelf.id).await.map_or(error, ApiError::from)),
+        };
+        ensure_merged(&node, &topology, node.local.id, call.accept_risk).await?;
         // Retiring the shelf is the first change, and the last step that may refuse.
-        retire_shelf(directory, shelf.id).await?;
+        retire_shelf(directory, &node.local.replicator, shelf.id).await?;
     }
     let remaining_steps = async {
         // The shelf may have been drained so that its disk could be removed.

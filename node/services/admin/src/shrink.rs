@@ -1,13 +1,12 @@
 //! Removes nodes and shelves.
-//!
-//! The directory refuses to retire a majority of a group. The checks here also count the replicas that are currently down.
 
 use std::collections::BTreeSet;
 
 use admin_api::{Removal, RemoveNode, RemoveShelf, group_list};
-use cluster_directory::{DirectoryCommand, Rejection, Topology};
-use mail_model::GroupId;
-use placement::{Assignment, ReplicaPlace, SiteRole, may_retire};
+use cluster_directory::{DirectoryCommand, Read, Rejection, Topology};
+use mail_model::{GroupId, NodeId, ShelfId};
+use membership::guard::{self, Change};
+use placement::{Assignment, ReplicaPlace, SiteRole};
 
 use super::failure::ApiError;
 use super::{CallContext, inventory};
@@ -20,10 +19,10 @@ pub(super) async fn remove_node(node: CallContext, call: RemoveNode) -> Result<R
         None if node.local.machines.current().removed_node(&call.node).is_some() => return Ok(already_removed(&node)),
         None => inventory::entry(&node, &call.node)?.id,
     };
-    let impact = RemovalImpact::compute(&node, &topology, &call.node, |place| place.node == id);
+    let impact = RemovalImpact::compute(&topology, &call.node, |place| place.node == id);
     // A stolen key may be worse than an outage, so a refused node may be removed even at the cost of a majority.
     if !(call.refuse && call.accept_risk) {
-        impact.ensure_majorities()?;
+        ensure_dispensable(&node, &topology, id, None, call.accept_risk).await?;
     }
     // The groups already run without an unresponsive node.
     let give_up = call.accept_risk || call.refuse && node.local.replicator.health().dead.contains(&id);
@@ -68,16 +67,56 @@ pub(super) async fn remove_shelf(node: CallContext, call: RemoveShelf) -> Result
         return Err(ApiError::refused(Rejection::NoShelfLeft { name: entry.name }));
     }
     let (impact, give_up) = (
-        RemovalImpact::compute(&node, &topology, &name, |place| place.shelf == shelf),
+        RemovalImpact::compute(&topology, &name, |place| place.shelf == shelf),
         call.accept_risk,
     );
-    impact.ensure_majorities()?;
+    ensure_dispensable(&node, &topology, entry.id, Some(shelf), give_up).await?;
     if !give_up {
         impact.ensure_no_replicas(&drain_first_advice("shelf", &name))?;
     }
     impact
         .apply(&node, cluster_directory::RemoveShelf { shelf, give_up })
         .await
+}
+
+/// Refuses to give up the data on one shelf of `owner`, or with `None` on all its shelves, while that data may be needed.
+pub(super) async fn ensure_dispensable(
+    node: &CallContext,
+    topology: &Topology,
+    owner: NodeId,
+    shelf: Option<ShelfId>,
+    accept_risk: bool,
+) -> Result<(), ApiError> {
+    let mut shelves = Vec::from_iter(
+        topology
+            .shelves
+            .iter()
+            .filter(|info| info.record.node == owner)
+            .map(|info| info.id),
+    );
+    shelves.retain(|id| shelf.is_none_or(|shelf| shelf == *id));
+    guard::check(&node.local.replicator, topology, Change::Abandon(shelves)).await?;
+    ensure_merged(node, topology, owner, accept_risk).await
+}
+
+/// Refuses to give up a shelf of `owner`, if that is at a former primary whose mail is not safe at the promoted site yet.
+pub(super) async fn ensure_merged(
+    node: &CallContext,
+    topology: &Topology,
+    owner: NodeId,
+    accept_risk: bool,
+) -> Result<(), ApiError> {
+    if accept_risk || topology.active_site().role_of(owner) != SiteRole::Former {
+        return Ok(());
+    }
+    if !node.directory.site_merge(Read::Fresh).await?.is_complete() {
+        return Err(ApiError::refused(format_args!(
+            "node {} is at the former primary, and may have mail that no other site has. Nothing was changed. Run holdfast \
+             site merge first, or add --accept-risk to give up that mail",
+            node.local.names.node(owner)
+        )));
+    }
+    Ok(guard::check(&node.local.replicator, topology, Change::ReleaseFormer).await?)
 }
 
 /// Returns the advice to drain first. `kind` is the command that drains: `node` or `shelf`.
@@ -93,63 +132,23 @@ fn already_removed(node: &CallContext) -> Removal {
 }
 
 /// The effect on the groups of removing a node or shelf.
-pub(super) struct RemovalImpact<'a> {
+struct RemovalImpact<'a> {
     name: &'a str,
     /// The groups that have a voter, or their replica of the standby site, on the removed node or shelf.
     weakened_groups: BTreeSet<u32>,
-    /// The weakened groups that would lose their quorum.
-    stopped_groups: BTreeSet<u32>,
 }
 
 impl<'a> RemovalImpact<'a> {
-    pub(super) fn compute(
-        node: &CallContext,
-        topology: &Topology,
-        name: &'a str,
-        is_removed: impl Fn(ReplicaPlace) -> bool,
-    ) -> Self {
-        let health = node.local.replicator.health();
-        let (mut weakened, mut stopped) = (BTreeSet::new(), BTreeSet::new());
+    fn compute(topology: &Topology, name: &'a str, is_removed: impl Fn(ReplicaPlace) -> bool) -> Self {
         let active = topology.active_site();
-        for (group, rows) in placement::by_group(&topology.assignments()) {
-            let is_standby_copy = |row: &Assignment| {
-                group != GroupId::SYSTEM && !row.retired && active.role_of(row.place.node) == SiteRole::Standby
-            };
-            if rows.iter().any(|row| is_standby_copy(row) && is_removed(row.place)) {
-                weakened.insert(group.0);
-            }
-            if rows
-                .iter()
-                .any(|row| (row.votes || row.will_vote()) && !row.retired && is_removed(row.place))
-            {
-                weakened.insert(group.0);
-                let missing = rows
-                    .iter()
-                    .filter(|row| is_removed(row.place) || health.is_bad(row.place));
-                stopped.extend(
-                    may_retire(&rows, &missing.map(|row| row.replica).collect())
-                        .err()
-                        .map(|group| group.0),
-                );
-            }
-        }
-        Self {
-            name,
-            weakened_groups: weakened,
-            stopped_groups: stopped,
-        }
-    }
-
-    pub(super) fn ensure_majorities(&self) -> Result<(), ApiError> {
-        if self.stopped_groups.is_empty() {
-            return Ok(());
-        }
-        Err(ApiError::refused(format_args!(
-            "without {name}, {} would have no majority that runs, and mail could be lost. Nothing was changed. Drain {name} first, \
-             or bring back what is down: holdfast status shows it",
-            group_list(self.stopped_groups.iter().copied()),
-            name = self.name
-        )))
+        let is_standby_copy =
+            |row: &Assignment| row.group != GroupId::SYSTEM && active.role_of(row.place.node) == SiteRole::Standby;
+        let mut rows = topology.assignments();
+        rows.retain(|row| {
+            !row.retired && is_removed(row.place) && (row.votes || row.will_vote() || is_standby_copy(row))
+        });
+        let weakened_groups = rows.iter().map(|row| row.group.0).collect();
+        Self { name, weakened_groups }
     }
 
     /// Fails if the node or shelf still holds replicas. `advice` is the text that precedes `--accept-risk` in the error.

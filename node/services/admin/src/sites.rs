@@ -5,10 +5,12 @@
 use std::collections::BTreeSet;
 
 use admin_api::{
-    Done, GetSiteProgress, GetStoredRoles, SetStandby, SiteProgress, StoredRoles, SwitchSites, group_list,
+    Done, GetSiteProgress, GetStoredRoles, ListKeptReplicas, SetStandby, SiteProgress, StoredRoles, SwitchSites,
+    group_list,
 };
 use cluster_directory::{ChangeError, Read, SetSiteRoles, Topology};
 use mail_model::{GroupId, NodeId};
+use membership::guard::{self, Change};
 use placement::{Assignment, PlannerInput, SiteRole, SiteShortage, Stage, by_group, voter_count};
 
 use super::failure::ApiError;
@@ -49,12 +51,25 @@ pub(super) async fn set_standby(node: CallContext, call: SetStandby) -> Result<D
              first, or add --discard to delete that mail"
         )));
     }
+    let change = match former {
+        Some(_) if call.discard => Change::Reduce(groups_with_kept_replicas(&node).await?),
+        Some(_) if !call.accept_risk => Change::ReleaseFormer,
+        _ => Change::Reduce(topology.groups.iter().map(|info| info.id).collect()),
+    };
+    guard::check(&node.local.replicator, &topology, change).await?;
     if let Some(standby) = wanted {
         ensure_nodes_answer(&node, &topology, Some(standby))?;
         ensure_room(&node, &topology, standby, call.accept_risk)?;
     }
     node.directory.change(command).await?;
     Ok(Done {})
+}
+
+/// The groups of which a reachable node of the former primary has a replica.
+async fn groups_with_kept_replicas(node: &CallContext) -> Result<BTreeSet<GroupId>, ApiError> {
+    let nodes = call_each(node, &ListKeptReplicas {}).await?.replies;
+    let kept = nodes.iter().flat_map(|other| &other.reply.replicas);
+    Ok(kept.map(|row| GroupId(row.group)).collect())
 }
 
 pub(super) async fn switch(node: CallContext, call: SwitchSites) -> Result<Done, ApiError> {

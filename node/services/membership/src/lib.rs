@@ -6,6 +6,7 @@ pub mod capacity;
 pub mod cluster_reports;
 pub mod contact;
 pub mod context;
+pub mod guard;
 pub mod key_rotation;
 pub mod keys;
 pub mod limits;

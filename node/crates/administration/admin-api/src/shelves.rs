@@ -33,6 +33,9 @@ pub struct ShelfReport {
     pub evidence: Vec<String>,
     /// The replicas that run on the shelf.
     pub replicas: Vec<ReplicaRow>,
+    /// The groups that have a replica on the shelf, whether or not it runs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<u32>,
 }
 
 /// Triggers an immediate check of a shelf that is not in use.

@@ -7,6 +7,7 @@
 //! | `domains` | Which shelves fail together, and which one is best for a replica? |
 //! | `neighbours` | How safe is a shelf for one replica, and may it go there? |
 //! | `succession` | Which members should a group have, and what is the next step of a shelf? |
+//! | `guard` | May a group give up these copies? |
 //! | `seating` | Which step brings the number of groups and voters closer to the goal? |
 //! | `required_moves` | Which replicas have to move at this moment? |
 //! | `capacity`, `measurement`, `fills` | How large are shelves and groups, which class do they have, and how full is each shelf? |
@@ -32,6 +33,7 @@ mod domains;
 mod fills;
 mod forecast;
 mod free_space;
+mod guard;
 mod leaders;
 pub mod limits;
 mod measurement;
@@ -56,6 +58,7 @@ pub use capacity::{Capacity, GroupUsage, ShelfUsage, Usage};
 pub use domains::{Labels, ShelfLocation, place, replication_default};
 pub use forecast::{DrainForecast, Forecast, MoveInProgress, crowded_nodes, crowded_nodes_after_moves};
 pub use free_space::FreeSpaceClass;
+pub use guard::{Evidence, Shortfall, may_give_up};
 pub use leaders::{archivers_of, leader_of};
 pub use measurement::ShelfSpace;
 pub use node_loss::NodeLoss;

@@ -123,7 +123,8 @@ pub fn is_changing(rows: &[Assignment], group: GroupId) -> bool {
     group_rows.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
 }
 
-/// Checks that every group keeps a majority of intact voters if `lost` is retired.
+/// Checks that every group keeps a majority of intact voters if `lost` is retired. It knows only the rows, and
+/// protects the directory against concurrent commands. [`crate::may_give_up`] decides whether a command is sent.
 ///
 /// # Errors
 /// The group that would lose its majority.

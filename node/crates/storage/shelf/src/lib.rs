@@ -116,6 +116,7 @@ pub use open::{DoubtfulShelf, OpenOutcome, RestartVerdict, ShelfConfig, init, op
 pub use purge::{Purge, PurgeLeftover, PurgeStep};
 #[cfg(feature = "rocksdb")]
 pub use purge_schedule::PurgeSchedule;
+pub use quarantine::has_quarantine;
 pub use record::ReplicaState;
 #[cfg(feature = "rocksdb")]
 pub use renew::renew;

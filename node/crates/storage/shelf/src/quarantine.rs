@@ -20,6 +20,12 @@ use crate::piece;
 
 const QUARANTINE_DIR: &str = "damaged";
 
+/// Whether the quarantine of the shelf in this directory has any files. Blocks on the disk.
+#[must_use]
+pub fn has_quarantine(shelf: &Path) -> bool {
+    fs::read_dir(shelf.join(QUARANTINE_DIR)).is_ok_and(|mut entries| entries.next().is_some())
+}
+
 fn ensure_quarantine_dir(shelf: &Path) -> io::Result<PathBuf> {
     let folder = shelf.join(QUARANTINE_DIR);
     match fs::create_dir(&folder) {

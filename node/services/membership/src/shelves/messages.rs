@@ -223,12 +223,12 @@ pub fn explain(status: &ShelfSnapshot, now: Instant) -> Explanation {
             advice_after(fault),
         ),
         State::Failed => (
-            "It has failed. Its groups are served by their other replicas.",
+            "It has failed. Each of its groups works if a majority of its replicas runs.",
             "It is examined, and used again if it is sound.",
             "Nothing yet.",
         ),
         State::Stalled => (
-            "Calls into its disk have not returned. Its groups are served by their other replicas; nobody waits for it.",
+            "Calls into its disk have not returned. Nobody waits for it. Each of its groups works if a majority of its replicas runs.",
             "Once the last of these calls returns it is examined, and used again if it is sound.",
             "Check the disk and its link: read the kernel log, and test whether the storage answers. If the calls \
              never return, only a restart of the node frees it.",
@@ -249,7 +249,7 @@ pub fn explain(status: &ShelfSnapshot, now: Instant) -> Explanation {
         ),
         State::Damaged => (
             "Its bytes are wrong at every reading, or it has less than it had acknowledged. Nothing of it is used or \
-             deleted; its groups are served by their other replicas.",
+             deleted. Each of its groups works if a majority of its replicas runs.",
             "",
             "Look at the disk. If it reports errors, mount an empty one in its place, and holdfast shelf replace makes a \
              new shelf there. If the reason has gone, holdfast shelf reopen examines the shelf again. If no other \

@@ -315,6 +315,7 @@ impl ShelfHandle {
             scrubbed_ms: self.scrubs.ended_ms(),
             used_percent: status.space.and_then(Space::used_percent),
             is_filling_up: status.space_level > FreeSpaceClass::Enough,
+            has_quarantine: status.space.is_some_and(|space| space.has_quarantine),
             // The directory of a shelf that is not in use may be a bare mount point on another disk.
             encrypted: if status.state.is_in_use() {
                 status.encryption.current()

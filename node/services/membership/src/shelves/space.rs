@@ -19,6 +19,8 @@ pub struct Space {
     pub free: u64,
     /// Identifies the file system on this machine.
     device: Option<u64>,
+    /// Whether quarantined files take some of the space.
+    pub(super) has_quarantine: bool,
 }
 
 impl Space {
@@ -32,6 +34,7 @@ impl Space {
             used: bytes(blocks.saturating_sub(unused)),
             free: bytes(widen(stats.blocks_available())),
             device: path.metadata().ok().map(|metadata| metadata.dev()),
+            has_quarantine: shelf::has_quarantine(path),
         })
     }
 
@@ -182,6 +185,7 @@ mod tests {
             used: permille,
             free: 1_000 - permille,
             device: None,
+            has_quarantine: false,
         }
     }
 
@@ -265,6 +269,7 @@ mod tests {
             used: (4 << 40) - free,
             free,
             device: None,
+            has_quarantine: false,
         };
         assert_eq!(
             watermarks.space_level(free(100 << 30), FreeSpaceClass::Enough),

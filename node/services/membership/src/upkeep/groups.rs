@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use cluster_directory::{AdvanceReplica, Read, Subject};
 use futures::stream::{FuturesUnordered, StreamExt};
-use mail_model::{GroupId, ShelfId};
+use mail_model::{GroupId, Level, ShelfId};
 use node_base::events::EventKind;
 use placement::{
     Assignment, Members, SeatStep, SiteRole, Stage, is_complete_group, is_sole_survivor, wanted_members, wanted_votes,
@@ -107,8 +107,11 @@ impl Upkeep {
             return (group, PassOutcome::NotCompared);
         };
         self.raise_group_level(group, &view.levels).await;
-        // After a promotion the rows list the only voter as a learner. No member may change until they are corrected.
-        if !self.machines.current().site_roles().is_initial()
+        // After a promotion, or a recovery on a new replica, the rows list the only voter as a learner. No member may change until
+        // they are corrected.
+        let has_new_seat =
+            rows.iter().any(Assignment::is_on_new_seat) && self.replicator.level(GroupId::SYSTEM) >= Level::SITES;
+        if (has_new_seat || !self.machines.current().site_roles().is_initial())
             && let Some(replica) = self.replicator.sole_voter(group)
             && is_sole_survivor(rows, replica)
         {
@@ -177,7 +180,7 @@ impl Upkeep {
         let mut outcome = PassOutcome::Equal;
         for (replica, place) in divergent {
             let place = self.names.qualified_shelf(place.shelf);
-            let resolution = match retire(&self.directory, replica).await {
+            let resolution = match retire(&self.directory, &self.replicator, replica).await {
                 Ok(()) => "it is given up".to_owned(),
                 Err(error) => {
                     outcome = PassOutcome::Differ;

@@ -1,16 +1,18 @@
 //! Runs the planner, and records its decisions in the directory and the journal.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster_directory::{ReplaceReplica, SteerRebalance, Subject, Topology};
-use mail_model::{GroupId, Level};
+use mail_model::{GroupId, Level, ReplicaId};
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
 use placement::{Decisions, Move, MoveReason, Planner, PlannerInput, RebalanceCommand, SeatPlanner};
 use replication::GroupClient;
 
 use super::Upkeep;
-use super::retire::retire;
+use super::retire::record_losses;
+use crate::guard::{self, Change};
 
 impl Upkeep {
     /// Updates the planner on every node. Only the node that leads the system group asks the planner for decisions.
@@ -50,7 +52,7 @@ impl Upkeep {
         {
             self.record_rebalance_state(steer, rebalance.moved).await;
         }
-        self.apply_decisions(decisions).await;
+        self.apply_decisions(topology, decisions).await;
     }
 
     async fn record_rebalance_state(&self, steer: RebalanceCommand, moved_count: u64) {
@@ -64,10 +66,28 @@ impl Upkeep {
         }
     }
 
-    async fn apply_decisions(&self, decisions: Decisions) {
+    /// The groups that cannot give up their replicas among `replicas` now.
+    pub(super) async fn groups_that_need(
+        &self,
+        topology: &Topology,
+        replicas: BTreeSet<ReplicaId>,
+    ) -> BTreeSet<GroupId> {
+        if !replicas.is_empty()
+            && let Err(refusal) = guard::check(&self.replicator, topology, Change::Retire(replicas)).await
+        {
+            tracing::debug!(%refusal, "replicas that the planner would retire are kept");
+            return refusal.groups.into_keys().collect();
+        }
+        BTreeSet::new()
+    }
+
+    async fn apply_decisions(&self, topology: &Topology, mut decisions: Decisions) {
+        let abandoned = BTreeSet::from_iter(decisions.abandoned.iter().map(|(row, _)| row.replica));
+        let refusing = self.groups_that_need(topology, abandoned).await;
+        decisions.abandoned.retain(|(row, _)| !refusing.contains(&row.group));
         for (row, reason) in decisions.abandoned {
             let (group, replica) = (row.group, row.replica);
-            match retire(&self.directory, replica).await {
+            match record_losses(&self.directory, vec![replica]).await {
                 Ok(()) => tracing::info!(%group, %replica, reason, "retired a successor"),
                 Err(error) => tracing::warn!(%group, %replica, reason, %error, "failed to retire a successor"),
             }

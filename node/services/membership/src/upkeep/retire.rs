@@ -1,13 +1,18 @@
-//! Asks the directory to retire replicas. The directory refuses if a group would lose its majority, unless an administrator
-//! accepts that risk.
+//! Asks the directory to retire replicas. Only a recovery, whose loss an administrator has accepted, does so without the
+//! consent of [`guard`].
 
-use cluster_directory::{ChangeError, Directory, Read, RetireReplicas, Unavailable};
+use cluster_directory::{ChangeError, Directory, Read, Rejection, RetireReplicas, Topology, Unavailable};
 use mail_model::{GroupId, ReplicaId, ShelfId};
-use placement::Assignment;
+use replication::CopySurvey;
+
+use crate::guard::{self, Change, Refusal};
 
 /// Why replicas were not retired.
 #[derive(Debug, thiserror::Error)]
 pub enum RetireError {
+    /// A group needs the replicas.
+    #[error(transparent)]
+    Refused(#[from] Refusal),
     /// The directory cannot be read now.
     #[error(transparent)]
     Read(#[from] Unavailable),
@@ -17,34 +22,45 @@ pub enum RetireError {
 }
 
 /// Retires all replicas of a shelf atomically.
-pub async fn retire_shelf(directory: &Directory, shelf: ShelfId) -> Result<(), RetireError> {
-    retire_matching(directory, false, |row| row.place.shelf == shelf).await
+pub async fn retire_shelf(directory: &Directory, survey: &dyn CopySurvey, shelf: ShelfId) -> Result<(), RetireError> {
+    let topology = fresh_topology(directory).await?;
+    guard::check(survey, &topology, Change::Abandon(vec![shelf])).await?;
+    let lost = topology
+        .replicas
+        .iter()
+        .filter(|info| !info.record.retired && info.record.shelf == shelf);
+    let lost = lost.map(|info| info.id).collect();
+    Ok(record_losses(directory, lost).await?)
+}
+
+/// Retires one replica.
+pub async fn retire(directory: &Directory, survey: &dyn CopySurvey, replica: ReplicaId) -> Result<(), RetireError> {
+    let topology = fresh_topology(directory).await?;
+    guard::check(survey, &topology, Change::Retire([replica].into())).await?;
+    Ok(record_losses(directory, vec![replica]).await?)
 }
 
 /// Retires all replicas of a group except `survivor`, from which an administrator lets the group continue.
 pub async fn retire_all_but(directory: &Directory, group: GroupId, survivor: ReplicaId) -> Result<(), RetireError> {
-    retire_matching(directory, true, |row| row.group == group && row.replica != survivor).await
-}
-
-async fn retire_matching(
-    directory: &Directory,
-    accept_data_loss: bool,
-    matches_row: impl Fn(&Assignment) -> bool,
-) -> Result<(), RetireError> {
-    let topology = directory.topology(Read::Fresh).await?;
-    let mut rows = topology.map(|topology| topology.assignments()).unwrap_or_default();
-    rows.retain(|row| !row.retired && matches_row(row));
+    let mut rows = fresh_topology(directory).await?.assignments();
+    rows.retain(|row| !row.retired && row.group == group && row.replica != survivor);
     let command = RetireReplicas {
         replicas: rows.iter().map(|row| row.replica).collect(),
-        accept_data_loss,
+        accept_data_loss: true,
     };
     directory.change(command).await?;
     Ok(())
 }
 
-pub(super) async fn retire(directory: &Directory, replica: ReplicaId) -> Result<(), ChangeError> {
+async fn fresh_topology(directory: &Directory) -> Result<Topology, RetireError> {
+    let topology = directory.topology(Read::Fresh).await?;
+    Ok(topology.ok_or(ChangeError::Rejected(Rejection::NotBootstrapped))?)
+}
+
+/// Retires replicas that the guard has just found dispensable.
+pub(super) async fn record_losses(directory: &Directory, replicas: Vec<ReplicaId>) -> Result<(), ChangeError> {
     let command = RetireReplicas {
-        replicas: vec![replica],
+        replicas,
         accept_data_loss: false,
     };
     directory.change(command).await.map(drop)

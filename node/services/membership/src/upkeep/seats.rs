@@ -26,7 +26,14 @@ impl Upkeep {
             return changed;
         }
         let seats = &topology.seats;
-        for (group, step) in planner.plan(input, seats, topology.cluster.next_group, now, now_ms()) {
+        let mut steps = planner.plan(input, seats, topology.cluster.next_group, now, now_ms());
+        let dropped = BTreeSet::from_iter(steps.iter().filter_map(|(_, step)| match step {
+            SeatStep::Drop(replica) => Some(*replica),
+            _ => None,
+        }));
+        let refusing = self.groups_that_need(topology, dropped).await;
+        steps.retain(|(group, _)| !refusing.contains(group));
+        for (group, step) in steps {
             if step == SeatStep::Open && topology.groups_below_level().contains(&group) {
                 continue;
             }

@@ -13,9 +13,11 @@ use std::sync::Arc;
 use cluster_directory::Topology;
 use mail_model::{NodeId, ReplicaId, ShelfId};
 use placement::{Assignment, LocalStep, SiteRole, is_complete_group, local_steps};
+use replication::CopySurvey;
 use shelf::{ReplicaState, StoredReplica};
 
 use super::DirectoryView;
+use crate::guard::{self, Change};
 
 /// When a node may delete the data of a retired replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -23,8 +25,6 @@ pub(super) enum Removal {
     /// As soon as its group does not need it.
     #[default]
     Allowed,
-    /// Only after a fresh read of the directory, because a standby may have been promoted without this node's knowledge.
-    AfterFreshRead,
     /// Not while its site is former.
     Refused,
 }
@@ -33,11 +33,50 @@ impl Removal {
     pub(super) fn on(node: NodeId, topology: &Topology) -> Self {
         let is_former = || topology.site_of(node).is_none_or(|site| site.role == SiteRole::Former);
         match &topology.site_roles.inactive {
-            None => Self::Allowed,
             Some((_, SiteRole::Former)) if is_former() => Self::Refused,
-            Some(_) => Self::AfterFreshRead,
+            _ => Self::Allowed,
         }
     }
+}
+
+/// Leaves out the steps that would retire or delete a copy which its group may need. `topology` must come from a fresh read,
+/// because a standby may have been promoted without the knowledge of `node`.
+pub async fn permitted_steps(
+    survey: &dyn CopySurvey,
+    topology: &Topology,
+    node: NodeId,
+    on_shelf: &[StoredReplica],
+    mut steps: Vec<LocalStep>,
+) -> Vec<LocalStep> {
+    if Removal::on(node, topology) == Removal::Refused {
+        steps.retain(|step| !matches!(step, LocalStep::Remove(_)));
+    }
+    let removed = Vec::from_iter(
+        on_shelf
+            .iter()
+            .filter(|info| steps.contains(&LocalStep::Remove(info.id))),
+    );
+    let lost = Vec::from_iter(
+        topology
+            .replicas
+            .iter()
+            .filter(|info| steps.contains(&LocalStep::GiveUp(info.id))),
+    );
+    let deletion = Change::Delete(removed.iter().map(|info| info.group).collect());
+    let retirement = Change::Retire(lost.iter().map(|info| info.id).collect());
+    let mut refused = BTreeSet::new();
+    if let Err(refusal) = guard::check(survey, topology, deletion).await {
+        let needed = removed.iter().filter(|info| refusal.groups.contains_key(&info.group));
+        refused.extend(needed.map(|info| LocalStep::Remove(info.id)));
+    }
+    if let Err(refusal) = guard::check(survey, topology, retirement).await {
+        let needed = lost
+            .iter()
+            .filter(|info| refusal.groups.contains_key(&info.record.group));
+        refused.extend(needed.map(|info| LocalStep::GiveUp(info.id)));
+    }
+    steps.retain(|step| !refused.contains(step));
+    steps
 }
 
 /// Plans the steps of one shelf.
@@ -209,7 +248,7 @@ mod tests {
             (Removal::Refused, ReplicaState::Active, vec![LocalStep::Retire(REPLICA)]),
             (Removal::Refused, ReplicaState::Retired, Vec::new()),
             (
-                Removal::AfterFreshRead,
+                Removal::Allowed,
                 ReplicaState::Retired,
                 vec![LocalStep::Remove(REPLICA)],
             ),

@@ -101,7 +101,15 @@ impl Upkeep {
                 tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made");
                 self.start_new_replica(shelf, place, replica).await?;
             }
-            LocalStep::Announce(replica) => self.start_new_replica(shelf, place, replica).await?,
+            LocalStep::Announce(replica) => {
+                // The view may be stale, and a recovery may have stopped the replica since it was announced.
+                if self.replicator.is_running(replica) {
+                    let stage = Stage::Joining;
+                    self.directory.change(AdvanceReplica { replica, stage }).await?;
+                } else if self.planned_replicas().await.contains(&replica) {
+                    self.start_new_replica(shelf, place, replica).await?;
+                }
+            }
             LocalStep::Found(replica) => self
                 .replicator
                 .bootstrap_alone(replica)

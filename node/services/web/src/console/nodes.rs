@@ -175,7 +175,7 @@ pub(super) async fn shelf(visit: Visit) -> Shown {
         ("What to do", report.advice.into()),
         ("Space", space(&report.row)),
         ("Encrypted", encrypted(&report.row)),
-        ("Replicas", Cell::short(report.replicas.len())),
+        ("Replicas", Cell::short(report.replicas.len().max(report.groups.len()))),
         (
             "Last read in full",
             report.row.scrubbed_ms.map(|time_ms| visit.time(time_ms)).into(),
@@ -190,11 +190,11 @@ pub(super) async fn shelf(visit: Visit) -> Shown {
             visit
                 .button(&TRUST, &of_shelf)
                 .filter(|_| report.row.state == ShelfState::Suspect),
-            visit.button(&RECHECK, &of_shelf).filter(|_| !is_in_use),
             visit
-                .button(&REPLACE, &of_shelf)
+                .button(&RECHECK, &of_shelf)
                 .filter(|_| !is_in_use)
                 .map(Button::primary),
+            visit.button(&REPLACE, &of_shelf).filter(|_| !is_in_use),
         ])
         .with(Section::new("State").with(facts))
         .with(evidence))
@@ -293,7 +293,8 @@ static REPLACE: Action<ReplaceShelf> = Action {
         button: "Replace shelf",
         title: "Replace {node}/{shelf}",
         effect: "First mount an empty disk at the shelf's directory. The node then makes a new shelf there, gives up \
-                 the old one, and copies the mail from the other replicas. A directory that is not empty is refused.",
+                 the old one, and copies the mail from the other replicas. It refuses a directory that is not empty, \
+                 and a shelf that a group needs for its majority.",
         keys: &["node", "shelf"],
         fields: &[Field::check(
             "anyway",

@@ -31,6 +31,7 @@ fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) 
             scrubbed_ms: None,
             used_percent: Some(50),
             is_filling_up: false,
+            has_quarantine: false,
             encrypted: Encrypted::No,
         }],
         replicas: vec![ReplicaRow {
@@ -402,6 +403,21 @@ fn every_cause_of_an_unhealthy_cluster_is_a_problem() {
         assert_eq!((status.is_healthy(), kinds), (false, vec![kind]));
     }
     assert_eq!(status_after(|_| {}).problems, []);
+}
+
+#[test]
+fn accounts_that_their_group_lacks_are_a_problem() {
+    let status = status_after(|[n1, ..]| {
+        n1.missing_accounts.push(cluster_config::admin::MissingAccounts {
+            group: 1,
+            count: 3,
+            addresses: vec!["ann@a.org".to_owned()],
+            are_erased: false,
+        });
+    });
+    let descriptions = Vec::from_iter(status.problems.iter().map(|problem| problem.description.as_str()));
+    let expected = "group 1 lacks the mailboxes of ann@a.org and 2 more, so logins and deliveries fail";
+    assert_eq!(descriptions, [expected]);
 }
 
 #[test]

@@ -13,16 +13,20 @@ mod levels;
 mod log_purge;
 mod promotion;
 mod recovery;
+mod refill;
+mod retired_copies;
 mod steps;
+mod survey;
 mod votes;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use mail_model::GroupId;
+use mail_model::{GroupId, ReplicaId};
 use openraft::type_config::TypeConfigExt;
 use parking_lot::{Mutex, MutexGuard};
 
+use crate::api::StateMachine;
 use crate::peers::Peers;
 use crate::replicas::Replicas;
 use crate::requests::Requests;
@@ -31,7 +35,10 @@ use crate::types::GroupTypes;
 pub use self::compare::Comparison;
 pub use self::promotion::Candidate;
 pub use self::recovery::{RecoveryError, Survivor};
+pub use self::refill::{CopySource, Refill, Rows};
+pub use self::retired_copies::RemainingCopies;
 pub use self::steps::{MemberChangeError, MemberProgress};
+pub use self::survey::CopySurvey;
 
 /// The groups that have replicas on this node.
 pub(crate) struct Groups<C: GroupTypes> {
@@ -40,6 +47,10 @@ pub(crate) struct Groups<C: GroupTypes> {
     requests: Arc<Requests<C>>,
     /// Groups excluded from leader balancing, because their leader must be among the new voters.
     changing_votes: Mutex<BTreeSet<GroupId>>,
+    /// The state machine that applies the rest of a retired replica's log, for all groups but the system group.
+    pub(crate) mail_app: OnceLock<Arc<dyn StateMachine>>,
+    /// The local retired replicas whose rows or log a recovery has failed to read. They are not offered again.
+    unreadable: Mutex<BTreeSet<ReplicaId>>,
 }
 
 impl<C: GroupTypes> Groups<C> {
@@ -49,6 +60,8 @@ impl<C: GroupTypes> Groups<C> {
             replicas,
             requests,
             changing_votes: Mutex::default(),
+            mail_app: OnceLock::new(),
+            unreadable: Mutex::default(),
         }
     }
 

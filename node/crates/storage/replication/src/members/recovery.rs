@@ -4,6 +4,8 @@
 //! Invariants
 //! - Recovery is refused while a majority answers, and from a replica whose log is behind that of another reachable replica.
 //!   Doubtful replicas do not count towards a majority (`replicas/doubtful.rs`), but may have the longest log.
+//! - A replica without a log is no survivor. `refill.rs` makes a survivor from a retired replica, a backup, or nothing.
+//! - A mail group continues at the level that the directory lists for it, even if the survivor has missed an upgrade.
 //! - The existing log is unchanged. Recovery appends an entry that makes the survivor the only member, so entries that other
 //!   replicas had acknowledged beyond that point are lost. If the state machine has a command that must run first, it follows in
 //!   the same write.
@@ -16,7 +18,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::join_all;
-use mail_model::{GroupId, LogIndex, NodeId, ReplicaId, Votes, is_majority};
+use mail_model::{GroupId, LevelMark, LogIndex, NodeId, ReplicaId, Votes, is_majority};
 use openraft::EntryPayload;
 use openraft::type_config::TypeConfigExt;
 use placement::SiteRole;
@@ -25,7 +27,7 @@ use shelf::{LogEntry, ReplicaStore, ShelfError};
 use super::Groups;
 use crate::limits::{MAJORITY_CHECK_INTERVAL_MS, MAJORITY_CHECKS, RECOVERY_TERM_GAP};
 use crate::raft::{durably, state_rows};
-use crate::record::Record;
+use crate::record::{Record, encode_record};
 use crate::replicas::{MemberList, ReplicaSpec, SiteGuardError, StartError, members_of};
 use crate::types::{
     CommandKind, Entry, GroupTypes, Incarnation, LeaderId, LogCommand, LogId, Membership, ReplicaPlace, RequestId, Vote,
@@ -45,6 +47,10 @@ pub struct Survivor {
     pub place: ReplicaPlace,
     /// Whether the replica's shelf may have lost acknowledged data.
     pub is_doubtful: bool,
+    /// Whether the replica is in its own membership. Otherwise it has a copied state, or only the beginning of the log.
+    pub is_member: bool,
+    /// The last entry of the replica's log.
+    pub last_index: LogIndex,
     /// Log time of the last entry that the replica has applied, in milliseconds since 1970.
     pub written_ms: u64,
     /// The locations of the other members.
@@ -63,6 +69,12 @@ pub enum RecoveryError {
     /// A recovery here could create a second primary site, or send mail that the lost site has sent.
     #[error("group {0} cannot be recovered on this node now: use holdfast site promote, or holdfast site start")]
     NeedsPromotion(GroupId),
+    /// The copy from which the group is recovered cannot be read.
+    #[error("read the copy of the group: {0}")]
+    Source(String),
+    /// The shelf of the new replica has filled up.
+    #[error("the shelf has no space for the group")]
+    NoSpace,
     /// The guard against two primary sites refuses.
     #[error(transparent)]
     Guard(#[from] SiteGuardError),
@@ -86,7 +98,9 @@ impl<C: GroupTypes> Groups<C> {
     /// replicas that the local replica does not list, because it missed their addition or they have yet to join. Those replicas
     /// may have a longer log.
     async fn members_on_disk(&self, group: GroupId) -> Result<MemberList, RecoveryError> {
-        let running_replica = self.replicas.of_group(group).into_iter().next();
+        let mut running_replicas = self.replicas.most_applied_first(group).into_iter();
+        // An empty replica knows no members, and the plan alone does not tell how many voters were retired.
+        let running_replica = running_replicas.find(|replica| !replica.members().is_empty());
         let mut members = match running_replica {
             Some(running_replica) => running_replica.members(),
             None => {
@@ -137,14 +151,6 @@ impl<C: GroupTypes> Groups<C> {
         (answers, has_majority)
     }
 
-    /// Whether a majority answers in a group with a local replica. Doubtful replicas do not count.
-    pub(crate) async fn has_majority(&self, group: GroupId) -> bool {
-        match self.members_on_disk(group).await {
-            Ok(members) => self.poll_replicas(group, &members).await.1,
-            Err(_) => false,
-        }
-    }
-
     /// Finds the group's most complete remaining replica. Polls for a few seconds in case a majority answers after all. Changes
     /// nothing.
     ///
@@ -167,15 +173,11 @@ impl<C: GroupTypes> Groups<C> {
             remaining = answers;
             C::sleep(Duration::from_millis(MAJORITY_CHECK_INTERVAL_MS)).await;
         }
-        remaining.retain(|responder| !self.replicas.retired.contains(responder.replica));
+        remaining.retain(|responder| responder.last.is_some() && !self.replicas.retired.contains(responder.replica));
         let mut barred = members.clone();
-        barred.retain(|(_, place, _)| is_barred(place.node));
+        let is_former = |node: NodeId| layout.role_of(node) == Some(SiteRole::Former);
+        barred.retain(|(_, place, _)| is_barred(place.node) || is_former(place.node));
         remaining.retain(|responder| barred.iter().all(|(id, ..)| *id != responder.replica));
-        let is_former_voter =
-            |place: &ReplicaPlace, votes: &Votes| votes.new && layout.role_of(place.node) == Some(SiteRole::Former);
-        if members.iter().any(|(_, place, votes)| is_former_voter(place, votes)) {
-            return Err(RecoveryError::NeedsPromotion(group));
-        }
         // On a tie, prefer the replica that is not doubtful.
         let best = remaining
             .into_iter()
@@ -184,13 +186,28 @@ impl<C: GroupTypes> Groups<C> {
         let local_spec = self.replicas.start_spec(best.replica);
         let local_spec = local_spec.ok_or(RecoveryError::NotHere(group))?;
         let (place, shelf) = (local_spec.place, local_spec.store.shelf().clone());
-        let written_ms = shelf.run_io(move || local_spec.machine()?.log_time()).await?;
+        let read = move || {
+            let machine = local_spec.machine()?;
+            Ok((machine.log_time()?, members_of(&machine.membership()?)))
+        };
+        let (written_ms, own_members) = shelf.run_io(read).await?;
+        let is_member = own_members.iter().any(|(id, ..)| *id == best.replica);
+        // A promotion does not take a replica that is no member.
+        if is_member
+            && members
+                .iter()
+                .any(|(_, place, votes)| votes.new && is_former(place.node))
+        {
+            return Err(RecoveryError::NeedsPromotion(group));
+        }
         let other_rows = members.iter().filter(|(id, ..)| *id != best.replica);
         Ok(Survivor {
             replica: best.replica,
             group,
             place,
             is_doubtful: best.is_doubtful,
+            is_member,
+            last_index: LogIndex(best.last.map_or(0, |last| last.index)),
             written_ms,
             other_members: other_rows.map(|(_, place, _)| *place).collect(),
         })
@@ -200,12 +217,38 @@ impl<C: GroupTypes> Groups<C> {
     ///
     /// # Errors
     /// The survivor's shelf fails, or the survivor does not restart.
-    pub(crate) async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
+    pub(crate) async fn recover_alone(
+        &self,
+        survivor: &Survivor,
+        first_command: Option<Bytes>,
+    ) -> Result<(), RecoveryError> {
         let spec = self.replicas.start_spec(survivor.replica);
         let spec = spec.ok_or(RecoveryError::NotHere(survivor.group))?;
-        let first_command = spec.app.first_command_after_recovery(survivor.replica);
-        self.recover_from(spec, survivor.is_doubtful, Vec::from_iter(first_command))
-            .await
+        let mut first_commands = Vec::from_iter(first_command);
+        first_commands.extend(spec.app.first_command_after_recovery(survivor.replica));
+        self.recover_from(spec, survivor.is_doubtful, first_commands).await
+    }
+
+    /// Marks a replica's shelf with a level.
+    pub(super) async fn admit_level(&self, store: &ReplicaStore, mark: &LevelMark) -> Result<(), RecoveryError> {
+        let admitted = self.replicas.levels.admit(store.shelf(), mark).await;
+        admitted.map_err(|error| RecoveryError::Source(error.to_string()))
+    }
+
+    /// The level that the directory lists for a mail group, if the replica's state is below it. No leader would propose it again.
+    async fn missed_level(&self, spec: &ReplicaSpec) -> Result<Option<LevelMark>, RecoveryError> {
+        let (group, io_spec) = (spec.store.group(), spec.clone());
+        let own_level = spec
+            .store
+            .shelf()
+            .run_io(move || Ok(io_spec.machine()?.level()))
+            .await?;
+        let listed = LevelMark::of(self.replicas.plans.level(group));
+        if group == GroupId::SYSTEM || own_level >= listed.level {
+            return Ok(None);
+        }
+        self.admit_level(&spec.store, &listed).await?;
+        Ok(Some(listed))
     }
 
     /// Makes a local replica the only member and the leader of its group, which applies `first_commands` before all others.
@@ -215,9 +258,14 @@ impl<C: GroupTypes> Groups<C> {
         is_doubtful: bool,
         first_commands: Vec<Bytes>,
     ) -> Result<(), RecoveryError> {
+        let level = self.missed_level(&spec).await?;
         self.replicas.remove(spec.store.id()).await;
-        let first_commands = (!first_commands.is_empty()).then(|| (first_commands, self.peers.timeline().stamp_ms()));
-        let write_result = append_sole_membership(&spec.store, spec.place, first_commands).await;
+        let first_entries = FirstEntries {
+            level,
+            payloads: first_commands,
+            log_time_ms: self.peers.timeline().stamp_ms(),
+        };
+        let write_result = append_sole_membership(&spec.store, spec.place, first_entries).await;
         // If the write failed, restore the replica's previous status.
         if is_doubtful && write_result.is_err() {
             self.replicas.doubtful.insert(spec)
@@ -228,12 +276,18 @@ impl<C: GroupTypes> Groups<C> {
     }
 }
 
-/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. `first_commands`, if any,
-/// follow with their log time.
+/// What follows the membership in the log of a recovered group.
+struct FirstEntries {
+    level: Option<LevelMark>,
+    payloads: Vec<Bytes>,
+    log_time_ms: u64,
+}
+
+/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. `first_entries` follow.
 async fn append_sole_membership(
     store: &ReplicaStore,
     place: ReplicaPlace,
-    first_commands: Option<(Vec<Bytes>, u64)>,
+    first_entries: FirstEntries,
 ) -> Result<(), ShelfError> {
     let task_store = store.clone();
     // Any staged snapshot belongs to the history that ends here.
@@ -260,9 +314,9 @@ async fn append_sole_membership(
 
     let sole_membership = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
     let membership = EntryPayload::Membership(sole_membership.expect("the only voter has a location"));
-    let commands =
-        first_commands.map(|(payloads, log_time_ms)| session_commands(leader_id.term, payloads, log_time_ms));
-    let commands = commands.into_iter().flatten().map(EntryPayload::Normal);
+    let commands = session_commands(leader_id.term, first_entries)
+        .into_iter()
+        .map(EntryPayload::Normal);
     let next = position.last.map_or(0, |last| last.index + 1);
     let entries = (next..).zip(std::iter::once(membership).chain(commands));
     let entries = entries.map(|(index, payload)| {
@@ -277,7 +331,12 @@ async fn append_sole_membership(
 }
 
 /// Internal commands, preceded by the command that opens their session. Terms only grow, so each recovery gets a newer session.
-fn session_commands(term: u64, payloads: Vec<Bytes>, log_time_ms: u64) -> Vec<LogCommand> {
+fn session_commands(term: u64, first_entries: FirstEntries) -> Vec<LogCommand> {
+    let FirstEntries {
+        level,
+        payloads,
+        log_time_ms,
+    } = first_entries;
     let request = RequestId {
         node: RECOVERY_NODE_ID,
         incarnation: Incarnation {
@@ -291,7 +350,14 @@ fn session_commands(term: u64, payloads: Vec<Bytes>, log_time_ms: u64) -> Vec<Lo
         log_time_ms,
         ..LogCommand::without_payload(CommandKind::OpenSession, request)
     };
-    let mut commands = vec![open_session];
+    let mut commands = Vec::from_iter(level.map(|mark| LogCommand {
+        payload: encode_record(&mark, &[]),
+        log_time_ms,
+        ..LogCommand::without_payload(CommandKind::Level, request)
+    }));
+    if !payloads.is_empty() {
+        commands.push(open_session);
+    }
     for (counter, payload) in (1..).zip(payloads) {
         commands.push(LogCommand {
             payload,
@@ -309,7 +375,12 @@ mod tests {
     #[test]
     fn no_command_of_a_recovery_counts_as_a_repetition_of_another() {
         let payloads = vec![Bytes::from_static(b"first"), Bytes::from_static(b"second")];
-        let commands = session_commands(7, payloads, 1_000);
+        let first_entries = FirstEntries {
+            level: None,
+            payloads,
+            log_time_ms: 1_000,
+        };
+        let commands = session_commands(7, first_entries);
         let found = Vec::from_iter(commands.iter().map(|command| (command.kind, command.request.counter)));
         let expected = [
             (CommandKind::OpenSession, 1),
