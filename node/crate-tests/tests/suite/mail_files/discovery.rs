@@ -146,3 +146,50 @@ fn directories_of_apple_mail_are_folders() {
     directory.write("Big.partial.mbox/mbox", SEPARATOR);
     assert!(matches!(&directory.open().problems[..], [loss] if loss.is_loss));
 }
+
+#[test]
+fn hidden_directory_in_a_mail_directory_has_folders_if_it_has_mail() {
+    let home = Directory::new();
+    home.write("mail/.archive/2019", SEPARATOR);
+    home.write("mail/.index/empty", "");
+    home.write(".vacation.msg", "From: ann\nSubject: away\n\n");
+    let store = home.open();
+    assert_eq!(names(&store), [".archive/2019"]);
+    assert_eq!(
+        store.ignored,
+        [".vacation.msg", "mail/.index"].map(|name| home.path(name))
+    );
+    assert_eq!(store.problems, []);
+}
+
+#[test]
+fn mail_that_no_folder_has_is_a_loss_wherever_it_is() {
+    let message = "From: ann\nSubject: hi\n\ntext\n";
+    let mbox = format!("{SEPARATOR}{message}");
+    let files: [(&str, Vec<u8>); 11] = [
+        ("Maildir/1600000001.M2.host", message.into()),
+        ("Maildir/cur/.2", message.into()),
+        ("mail/saved/msg.AbC", message.into()),
+        ("mail/dovecot-question", message.into()),
+        ("mail/mmdf", format!("\x01\x01\x01\x01\n{message}").into()),
+        (
+            "mail/tenex",
+            format!(" 5-Jan-2015 10:00:00 +0000,28;000000000000\n{message}").into(),
+        ),
+        ("mail/zeroed", format!("{}\n{mbox}", "\0".repeat(20_000)).into()),
+        (".client/local/Saved", mbox.clone().into()),
+        ("archive/2019.zst", zstd::encode_all(mbox.as_bytes(), 1).unwrap()),
+        ("mail/.2019.zst", zstd::encode_all(mbox.as_bytes(), 1).unwrap()),
+        ("old.zip", [&b"PK\x03\x04"[..], &[0; 22], b"\x05\0\0\0a.eml"].concat()),
+    ];
+    for (name, content) in files {
+        let home = Directory::new();
+        home.write("Maildir/cur/1", message);
+        let path = home.write(name, content);
+        let problems = home.open().problems;
+        assert!(
+            matches!(&problems[..], [loss] if loss.is_loss && loss.path == path),
+            "{name}: {problems:?}"
+        );
+    }
+}

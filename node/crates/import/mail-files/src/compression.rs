@@ -76,6 +76,16 @@ impl Compression {
         Ok(source.with_content(bytes))
     }
 
+    /// Decompresses the first `length` bytes of a file, or as many of them as possible.
+    pub(crate) fn head(self, source: &Source, length: usize) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        if let Ok(decoder) = self.decoder(source) {
+            // The bytes before an error are kept.
+            let _ = decoder.take(length as u64).read_to_end(&mut bytes);
+        }
+        bytes
+    }
+
     fn decoder(self, source: &Source) -> io::Result<Box<dyn Read>> {
         let input = source.reader();
         Ok(match self {

@@ -10,6 +10,8 @@ pub const FILE_LINE_BYTES_MAX: usize = 32 << 10;
 pub const SEPARATOR_BYTES_MAX: usize = 1_024;
 /// How much of the start of a file is read to recognise its format.
 pub const FORMAT_PROBE_BYTES: usize = 8 << 10;
+/// How much of the start of a file that belongs to no folder is searched for mail.
+pub const STRAY_PROBE_BYTES: usize = 256 << 10;
 /// Maximum header fields that are removed from one message of an mbox file. Further ones stay in the message.
 pub const HIDDEN_FIELDS_MAX: usize = 1_000;
 /// Maximum keywords or Gmail labels that are read for one message.
@@ -32,5 +34,5 @@ const _: () = assert!(FILE_LINE_BYTES_MAX <= FILE_CHUNK_BYTES && SEPARATOR_BYTES
 mail_model::limits_table!("mail-files":
     IN_MEMORY_BYTES_MAX, FILE_CHUNK_BYTES, FILE_LINE_BYTES_MAX, SEPARATOR_BYTES_MAX, FORMAT_PROBE_BYTES, HIDDEN_FIELDS_MAX,
     IMPORTED_KEYWORDS_MAX, DIRECTORY_DEPTH_MAX, EXPORTED_NAME_BYTES_MAX, COMPRESSION_WINDOW_BYTES_MAX, LZ4_BLOCK_BYTES_MAX,
-    QUOTED_LABELS_MAX, ACL_FILE_BYTES_MAX,
+    QUOTED_LABELS_MAX, ACL_FILE_BYTES_MAX, STRAY_PROBE_BYTES,
 );

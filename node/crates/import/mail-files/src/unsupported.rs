@@ -89,7 +89,7 @@ impl Unsupported {
 }
 
 /// Outside a Maildir, any text may begin with a word and a colon.
-fn is_message(head: &[u8]) -> bool {
+pub(crate) fn is_message(head: &[u8]) -> bool {
     let mut fields = head.split(|byte| *byte == b'\n').filter_map(header_field);
     let is_of_mail = |name: &[u8]| {
         ["From", "Received", "Return-Path"]

@@ -3,6 +3,7 @@
 const NAMES: &[&str] = &[
     ".DS_Store",
     ".imap",
+    ".keep",
     ".mailboxlist",
     ".mbsyncstate",
     ".subscriptions",

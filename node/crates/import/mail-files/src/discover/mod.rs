@@ -4,6 +4,7 @@ mod apple;
 mod file;
 pub(crate) mod helpers;
 mod home;
+mod stray;
 pub(crate) mod subscriptions;
 mod walk;
 
@@ -42,7 +43,7 @@ pub struct Store {
     pub subscriptions: Option<Vec<Vec<String>>>,
     /// What could not be searched or opened, and which folders were renamed.
     pub problems: Vec<Problem>,
-    /// What is neither mail nor a known helper file. A hidden directory stands for everything in it.
+    /// What was searched for mail in vain, and is no known helper file. A hidden directory stands for everything in it.
     pub ignored: Vec<PathBuf>,
 }
 

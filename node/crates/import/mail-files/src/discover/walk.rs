@@ -1,6 +1,8 @@
 //! Searches a directory tree for folders.
 //!
 //! Each directory is visited once. Links to directories are followed last, so that a folder keeps its own name if it has one.
+//!
+//! Invariant: each file belongs to a folder, is a helper file, is reported as a problem, or was searched for mail in vain.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::ffi::OsString;
@@ -11,6 +13,7 @@ use std::{fs, io};
 use super::file::{self, Kind, has_extension, leaf_without};
 use super::helpers::{is_helper, is_helper_directory};
 use super::home::Home;
+use super::stray::{self, Search};
 use super::{Store, apple};
 use crate::folder::{Folder, Layout};
 use crate::limits::DIRECTORY_DEPTH_MAX;
@@ -106,8 +109,8 @@ impl<'a> Walk<'a> {
         for name in names {
             let path = place.path.join(&name);
             let is_hidden = name.as_bytes().starts_with(b".");
-            if is_maildir && ["cur", "new", "tmp"].iter().any(|own| name == *own) {
-                continue;
+            if is_maildir && ["cur", "new", "tmp"].iter().any(|own| name == *own) && path.is_dir() {
+                self.check_maildir_part(&path);
             } else if has_extension(&path, "eml") && !is_hidden && path.is_file() {
                 eml_files.push(name);
             } else if let Err(error) = self.entry(place, &path) {
@@ -122,6 +125,54 @@ impl<'a> Walk<'a> {
                 Layout::Eml(eml_files.into()),
                 bytes,
             );
+        }
+    }
+
+    /// Accounts for the files that the reader of a Maildir skips: all in `tmp`, and the hidden ones in `cur` and `new`.
+    fn check_maildir_part(&mut self, directory: &Path) {
+        // The reader reports it if `cur` or `new` cannot be listed.
+        let names = self.tree.list(directory).unwrap_or_default();
+        let (hidden, visible): (Vec<_>, Vec<_>) = names.iter().partition(|name| name.as_bytes().starts_with(b"."));
+        if directory.ends_with("tmp") && !visible.is_empty() {
+            let detail = format!("unfinished deliveries, which are not imported: {}", visible.len());
+            self.store.problems.push(Problem::note(directory, detail));
+        }
+        for name in hidden {
+            let path = directory.join(name);
+            let found = stray::search(self.tree, &path);
+            self.report_hidden(&path, found);
+        }
+    }
+
+    fn report_hidden(&mut self, path: &Path, found: Search) {
+        match found {
+            Search::Mail(file) => {
+                let detail = format!(
+                    "this seems to be mail, but {:?} is hidden and is not imported; rename it, or import it by itself",
+                    file_name(path)
+                );
+                self.store.problems.push(Problem::loss(&file, detail));
+            }
+            Search::Incomplete => self
+                .store
+                .problems
+                .push(Problem::note(path, "not all of it could be searched for mail")),
+            Search::NoMail if is_helper(&file_name(path)) => {}
+            Search::NoMail => self.store.ignored.push(path.to_owned()),
+        }
+    }
+
+    /// Dovecot serves the folders in a hidden directory of its mail directory. Elsewhere, such a directory belongs to some program,
+    /// and its mail may be just a cache.
+    fn hidden_directory(&mut self, parent: &Place, path: &Path) {
+        let is_served = parent.is_for_mail && (self.home.is_dovecot || !self.home.mail_directories.is_empty());
+        match stray::search(self.tree, path) {
+            Search::Mail(_) | Search::Incomplete if is_served => self.pending.push_front(Place {
+                path: path.to_owned(),
+                name: [parent.name.clone(), vec![leaf_without(path, "sbd")]].concat(),
+                is_for_mail: true,
+            }),
+            found => self.report_hidden(path, found),
         }
     }
 
@@ -166,13 +217,14 @@ impl<'a> Walk<'a> {
             None if is_helper_directory(&file_name(path)) => {}
             None => match Unsupported::of_directory(path) {
                 Some(format) => self.count_unsupported(format, path),
+                None if metadata.is_dir() => self.hidden_directory(parent, path),
                 None => self.store.ignored.push(path.to_owned()),
             },
         }
         Ok(())
     }
 
-    /// `None` for a directory that is not searched.
+    /// `None` for a directory of helper files, and for a hidden one that is no Maildir.
     fn place(&self, parent: &Place, path: &Path) -> Option<Place> {
         let is_mail_directory = self.home.mail_directories.iter().any(|directory| directory == path);
         let levels = match path.file_name()?.as_bytes() {
@@ -196,7 +248,14 @@ impl<'a> Walk<'a> {
     fn file(&mut self, parent: &Place, path: &Path) -> io::Result<()> {
         let (source, name) = (self.tree.open(path)?, file_name(path));
         let is_expected = (parent.is_for_mail || self.home.may_hold_mail(path)) && !name.starts_with('.');
-        let kind = file::probe(&source)?;
+        let kind = match file::probe(&source) {
+            Ok(kind) => kind,
+            Err(error) if stray::advice(&source)?.is_some() => {
+                self.store.problems.push(Problem::loss(path, error));
+                return Ok(());
+            }
+            Err(error) => return Err(error),
+        };
         let is_apple = name == apple::MESSAGES && self.is_apple_folder(&parent.path);
         let is_folder = match kind {
             Kind::Unsupported(format) => {
@@ -221,6 +280,10 @@ impl<'a> Walk<'a> {
                 // It is mail, wherever it is.
                 Err(error) => self.store.problems.push(Problem::loss(path, error)),
             }
+        } else if !is_part_of_mix_folder(path)
+            && let Some(advice) = stray::advice(&source)?
+        {
+            self.store.problems.push(Problem::loss(path, advice));
         } else if !is_helper(&name) {
             self.store.ignored.push(path.to_owned());
         }
@@ -247,6 +310,13 @@ impl<'a> Walk<'a> {
 
 fn file_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+fn is_part_of_mix_folder(path: &Path) -> bool {
+    file_name(path).starts_with(".mix")
+        && [mix::META, mix::INDEX]
+            .iter()
+            .any(|name| path.with_file_name(name).exists())
 }
 
 fn has_thunderbird_index(path: &Path) -> bool {
