@@ -32,6 +32,11 @@ fn different_messages_have_different_identities() {
         "Message-ID: <1@a>\r\nDate: Mon, 1 Jun 2020 03:00 +0000\r\n\r\ndraft",
         "Message-ID: <1@a>\r\nSubject: [a\r\n\r\ndraft",
         "Message-ID: <1@a>\r\nSubject: ***\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nSubject: [job 17]\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nSubject: [job 18]\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nSubject: [SPAM] [ok]\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nSubject: [SPAM] [failed]\r\n\r\ndraft",
+        "Message-ID: <1@a>\r\nSubject: [ext 12]\r\n\r\ndraft",
         "Date: Mon, 1 Jun 2020 03:00 +0000\r\n\r\nbackup done",
         "Date: Tue, 2 Jun 2020 03:00 +0000\r\n\r\nbackup done",
         "Message-ID: <>\r\nSubject: [a]\r\n",
@@ -58,4 +63,14 @@ fn releases_read_each_others_digests() {
     assert_eq!(stored.select(Sameness::HeaderAndText), None);
     let expected = Digest::of(message, Sameness::IdAndText);
     assert_eq!(stored.select(Sameness::IdAndText), Some(expected));
+}
+
+#[test]
+fn identity_that_older_tools_read_still_ignores_every_tag() {
+    #[derive(Decode)]
+    struct Released(#[cbor(n(2), with = "minicbor::bytes")] ShortHash);
+    let stored = StoredDigest::of(b"Message-ID: <1@a>\r\nSubject: [job 17] hi\r\n\r\ntext\r\n");
+    let released: Released = minicbor::decode(&minicbor::to_vec(stored).unwrap()).unwrap();
+    let id_and_text = hash_bytes(b"<1@a>\n\ntext\n");
+    assert_eq!(released.0, hash_bytes(&[&id_and_text[..], b"\n\n\nhi\n"].concat()));
 }

@@ -12,6 +12,22 @@ use crate::limits::IDENTITY_FIELDS_BYTES_MAX;
 
 const IDENTITY_FIELDS: [&str; 4] = ["Message-ID", "Date", "From", "Subject"];
 
+/// The letters of the tags that filters put before a subject. Any other tag may be all that distinguishes two messages.
+const SPAM_TAGS: [&str; 5] = ["spam", "possiblespam", "probablespam", "suspectedspam", "spamscore"];
+/// The same for tags that contain no score.
+const WARNING_TAGS: [&str; 10] = [
+    "bulk",
+    "caution",
+    "ext",
+    "extern",
+    "external",
+    "junk",
+    "phishing",
+    "suspicious",
+    "unchecked",
+    "virus",
+];
+
 /// The first half of a BLAKE3 hash.
 pub type ShortHash = [u8; 16];
 
@@ -21,6 +37,8 @@ pub enum Sameness {
     /// Message-ID, Date, From, Subject and text. Tags that filters put before the subject, such as `[SPAM]`, are ignored.
     #[default]
     HeaderAndText,
+    /// The same, but all tags before the subject are ignored. Nodes up to 0.30.0 know no closer identity.
+    UntaggedHeaderAndText,
     /// Message-ID and text; the other three fields count only without a Message-ID. Nodes up to 0.22.0 know no closer identity.
     IdAndText,
     /// All bytes.
@@ -42,6 +60,7 @@ impl Digest {
         let hash = hash_bytes(message);
         let identity = match sameness {
             Sameness::HeaderAndText => identities(message).header_and_text,
+            Sameness::UntaggedHeaderAndText => identities(message).untagged,
             Sameness::IdAndText => identities(message).id_and_text,
             Sameness::Bytes => hash,
         };
@@ -58,6 +77,9 @@ pub struct StoredDigest {
     hash: ShortHash,
     /// Older nodes do not send it.
     #[cbor(n(2), with = "minicbor::bytes")]
+    untagged: Option<ShortHash>,
+    /// Older nodes do not send it.
+    #[cbor(n(3), with = "minicbor::bytes")]
     header_and_text: Option<ShortHash>,
 }
 
@@ -69,6 +91,7 @@ impl StoredDigest {
         Self {
             id_and_text: identities.id_and_text,
             hash: hash_bytes(message),
+            untagged: Some(identities.untagged),
             header_and_text: Some(identities.header_and_text),
         }
     }
@@ -77,6 +100,7 @@ impl StoredDigest {
     pub fn select(self, sameness: Sameness) -> Option<Digest> {
         let identity = match sameness {
             Sameness::HeaderAndText => self.header_and_text?,
+            Sameness::UntaggedHeaderAndText => self.untagged?,
             Sameness::IdAndText => self.id_and_text,
             Sameness::Bytes => self.hash,
         };
@@ -98,6 +122,7 @@ fn shorten(hash: blake3::Hash) -> ShortHash {
 
 struct Identities {
     id_and_text: ShortHash,
+    untagged: ShortHash,
     header_and_text: ShortHash,
 }
 
@@ -113,14 +138,25 @@ fn identities(message: &[u8]) -> Identities {
     hash_text(&mut hasher, message);
     let id_and_text = shorten(hasher.finalize());
 
-    let mut hasher = Hasher::new();
-    for value in [&id_and_text[..], &date, &from, without_tags(&subject)] {
-        hasher.update(value).update(b"\n");
-    }
+    let with_subject = |subject: &[u8]| {
+        let mut hasher = Hasher::new();
+        for value in [&id_and_text[..], &date, &from, subject] {
+            hasher.update(value).update(b"\n");
+        }
+        shorten(hasher.finalize())
+    };
     Identities {
         id_and_text,
-        header_and_text: shorten(hasher.finalize()),
+        untagged: with_subject(without_tags(&subject, |_| true)),
+        header_and_text: with_subject(without_tags(&subject, is_filter_tag)),
     }
+}
+
+fn is_filter_tag(tag: &[u8]) -> bool {
+    let mut letters = String::from_utf8_lossy(tag).to_lowercase();
+    letters.retain(char::is_alphabetic);
+    SPAM_TAGS.contains(&letters.as_str())
+        || WARNING_TAGS.contains(&letters.as_str()) && !tag.iter().any(u8::is_ascii_digit)
 }
 
 /// The values of [`IDENTITY_FIELDS`], without white space. An absent field is empty.
@@ -139,7 +175,7 @@ fn field_values(message: &[u8]) -> [Vec<u8>; 4] {
 }
 
 /// Removes leading tags such as `[SPAM]` and `***SPAM***` from a subject without white space.
-fn without_tags(mut subject: &[u8]) -> &[u8] {
+fn without_tags(mut subject: &[u8], is_ignored: fn(&[u8]) -> bool) -> &[u8] {
     let stars = |text: &[u8]| text.iter().take_while(|byte| **byte == b'*').count();
     loop {
         let (start, closing) = match subject {
@@ -150,7 +186,10 @@ fn without_tags(mut subject: &[u8]) -> &[u8] {
         let Some(length) = subject[start..].iter().position(|byte| *byte == closing) else {
             return subject;
         };
-        let end = &subject[start + length..];
+        let (tag, end) = subject[start..].split_at(length);
+        if !is_ignored(tag) {
+            return subject;
+        }
         subject = &end[stars(end).max(1)..];
     }
 }

@@ -118,16 +118,20 @@ pub struct Description {
     pub subscriptions: Vec<MailboxName>,
     #[n(3)]
     pub quota_bytes: Option<u64>,
-    /// Whether digests have the identity of [`Sameness::HeaderAndText`]. Older nodes do not send it.
+    /// Whether digests have the identity of [`Sameness::UntaggedHeaderAndText`]. Older nodes do not send it.
     #[n(4)]
     pub has_header_identity: Option<bool>,
+    /// The same for [`Sameness::HeaderAndText`].
+    #[n(5)]
+    pub has_tag_identity: Option<bool>,
 }
 
 impl Description {
     /// Returns `wanted`, or the closest that the node knows.
     pub(crate) fn supported(&self, wanted: Sameness) -> Sameness {
-        match (wanted, self.has_header_identity) {
-            (Sameness::HeaderAndText, None | Some(false)) => Sameness::IdAndText,
+        match wanted {
+            Sameness::HeaderAndText if self.has_header_identity != Some(true) => Sameness::IdAndText,
+            Sameness::HeaderAndText if self.has_tag_identity != Some(true) => Sameness::UntaggedHeaderAndText,
             _ => wanted,
         }
     }

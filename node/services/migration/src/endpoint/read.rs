@@ -53,6 +53,7 @@ impl LocalEndpoint {
             subscriptions: subscriptions.filter_map(|name| MailboxName::new(name).ok()).collect(),
             quota_bytes: self.account.quota(Freshness::Seen).await?.quota_bytes,
             has_header_identity: Some(true),
+            has_tag_identity: Some(true),
         })
     }
 
