@@ -21,6 +21,7 @@ mod queued_mail;
 mod rights;
 #[cfg(test)]
 mod tests;
+mod vanished;
 mod verifications;
 mod verify;
 mod worker;

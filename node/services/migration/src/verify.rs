@@ -13,6 +13,7 @@ use crate::cursors::Cursors;
 use crate::endpoint::LocalEndpoint;
 use crate::old_server::temporary;
 use crate::rights::migrate_rights;
+use crate::vanished::{expect_copied_folders, note_on_backups};
 
 /// `copy` is the record of a migration. Also returns why the old server seems to hide mail, if so: late mail may be hidden with it.
 ///
@@ -60,6 +61,7 @@ pub(crate) async fn verify(
     transfer: Option<&Transfer>,
     progress: &Progress,
 ) -> Result<Verification, Error> {
+    expect_copied_folders(source, endpoint).await?;
     let copy = transfer.and_then(|transfer| Some(&transfer.copy.as_ref()?.0));
     let (comparison, hidden) =
         compare_with_old_server(&mut Verifier::default(), source, endpoint, copy, progress).await?;
@@ -70,6 +72,8 @@ pub(crate) async fn verify(
         missing: comparison.missing().take(REPORT_LINES_MAX).collect(),
         notes: comparison.notes,
     };
+    verification.notes.extend(comparison.quota_hint);
+    verification.notes.extend(note_on_backups(endpoint).await?);
     let is_served_here = transfer.is_none_or(|transfer| !transfer.stage.is_before_switch());
     let problem = match source.scripts().await {
         Ok(FetchedScripts::Found(scripts)) => match scripts.active_script() {

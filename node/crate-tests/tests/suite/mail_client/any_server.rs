@@ -53,11 +53,10 @@ where
     S: AsyncRead + AsyncWrite + Unpin + Send,
 {
     let mut client = ImapClient::login(stream, login).await?;
-    let listing = client.folders().await?;
-    let state = client.examine(&listing.folders[0]).await?;
-    let messages = client.list_messages(Uid::MIN).await?;
-    results.push(format!("{listing:?} {state:?} {messages:?}"));
-    let uids: Vec<Uid> = messages.iter().map(|message| message.uid).collect();
+    let listing = client.folders(&[]).await?;
+    let (state, list) = client.list_folder(&listing.folders[0]).await?;
+    results.push(format!("{listing:?} {state:?} {list:?}"));
+    let uids: Vec<Uid> = list.messages.iter().map(|message| message.uid).collect();
     assert!(uids.is_sorted_by(|earlier, later| earlier < later));
     client.start_fetch(&uids).await?;
     let mut bodies = Vec::new();
@@ -69,6 +68,7 @@ where
     results.push(format!("{:?}", client.acl(&listing.folders[0]).await?));
     results.push(format!("{:?}", client.my_rights(&listing.folders[0]).await?));
     results.push(format!("{:?}", client.public_folders().await?));
+    results.push(format!("{:?}", client.quota_usage().await?));
     Ok(())
 }
 

@@ -1,6 +1,6 @@
 //! Listing and opening folders.
 
-use mail_client::{ImapClient, Listing};
+use mail_client::{ImapClient, Listing, MessageList};
 use mail_model::SpecialUse;
 
 use crate::mail_client::script::{imap, password, server, uid};
@@ -27,8 +27,10 @@ async fn the_personal_prefix_is_stripped_and_other_namespaces_are_only_named() {
         C: h4 LSUB "" "*"
         S: * LSUB () "." INBOX.gone
         S: * LSUB () "." news
-        S: h4 OK"#;
-    let listing = imap("NAMESPACE", transcript).await.folders().await.unwrap();
+        S: h4 OK
+        C: h5 STATUS "INBOX.gone" (MESSAGES UIDNEXT UIDVALIDITY)
+        S: h5 NO"#;
+    let listing = imap("NAMESPACE", transcript).await.folders(&[]).await.unwrap();
     assert_eq!(names(&listing), ["INBOX", "INBOX|INBOX", "Sent", "a|Entwürfe"]);
     assert_eq!(listing.folders[2].special_use, Some(SpecialUse::Sent));
     assert_eq!(listing.subscriptions, [["gone"]]);
@@ -51,6 +53,7 @@ async fn own_folders_below_the_shared_root_of_holdfast_are_personal() {
         S: * LIST () "/" INBOX
         S: * LIST () "/" Shared
         S: * LIST () "/" Shared/Trips
+        S: * LIST (\Noselect) "/" "Shared/bob@example.org="
         S: * LIST () "/" "Shared/bob@example.org=/Old"
         S: * LIST () "/" "Shared/bob@example.org/INBOX"
         S: h3 OK
@@ -58,7 +61,7 @@ async fn own_folders_below_the_shared_root_of_holdfast_are_personal() {
         S: * LSUB () "/" Shared/Trips
         S: h4 OK"#;
     let mut client = ImapClient::login(server(transcript), &password("demo")).await.unwrap();
-    let listing = client.folders().await.unwrap();
+    let listing = client.folders(&[]).await.unwrap();
     assert_eq!(
         names(&listing),
         ["INBOX", "Shared", "Shared|Trips", "Shared|bob@example.org|Old"]
@@ -121,7 +124,7 @@ async fn rights_are_read_with_the_identifiers_and_letters_of_each_server() {
             S: h4 OK"#
         );
         let mut client = imap(capabilities, &transcript).await;
-        let inbox = client.folders().await.unwrap().folders.remove(0);
+        let inbox = client.folders(&[]).await.unwrap().folders.remove(0);
         let entry = client.acl(&inbox).await.unwrap().remove(0);
         let shown = format!(
             "{} {:?} {} {:?} {} {:?}",
@@ -140,12 +143,14 @@ async fn rights_are_read_with_the_identifiers_and_letters_of_each_server() {
 async fn odd_names_are_kept_and_virtual_folders_are_marked() {
     let transcript = r#"C: h2 LIST "" "*"
         S: * LIST (\All) "/" [Gmail]/All
+        S: * LIST (\Noselect) "/" [Gmail]
+        S: * LIST (\Noselect) "/" R&D
         S: * LIST () NIL NIL
         S: * LIST () "/" "R&D/Büro"
         S: h2 OK
         C: h3 LSUB "" "*"
         S: h3 OK"#;
-    let listing = imap("", transcript).await.folders().await.unwrap();
+    let listing = imap("", transcript).await.folders(&[]).await.unwrap();
     assert_eq!(names(&listing), ["INBOX", "NIL", "R&D|Büro", "[Gmail]|All"]);
     assert!(
         listing
@@ -156,17 +161,55 @@ async fn odd_names_are_kept_and_virtual_folders_are_marked() {
     );
 }
 
+#[tokio::test]
+async fn second_personal_namespace_is_listed_and_an_alias_in_it_is_virtual() {
+    let transcript = r#"C: h2 NAMESPACE
+        S: * NAMESPACE (("" "/")("Old/" "/")) NIL NIL
+        S: h2 OK
+        C: h3 LIST "" "*"
+        S: * LIST () "/" Sent
+        S: * LIST (\Noselect) "/" Old
+        S: h3 OK
+        C: h4 LIST "" "Old/*"
+        S: * LIST () "/" Old/Sent
+        S: h4 OK
+        C: h5 LSUB "" "*"
+        S: h5 OK
+        C: h6 LSUB "" "Old/*"
+        S: h6 OK
+        C: h7 STATUS "Sent" (MESSAGES UIDNEXT UIDVALIDITY)
+        S: * STATUS Sent (MESSAGES 1 UIDNEXT 2 UIDVALIDITY 7)
+        S: h7 OK
+        C: h8 STATUS "Old/Sent" (MESSAGES UIDNEXT UIDVALIDITY)"#;
+    for (uid_validity, is_alias) in [(7, true), (8, false)] {
+        let status = format!("S: * STATUS Old/Sent (MESSAGES 1 UIDNEXT 2 UIDVALIDITY {uid_validity})");
+        let mut client = imap("NAMESPACE", &format!("{transcript}\n{status}\nS: h8 OK")).await;
+        let listing = client.folders(&[]).await.unwrap();
+        assert_eq!(names(&listing), ["INBOX", "Old|Sent", "Sent"]);
+        assert_eq!(listing.folders[1].is_virtual, is_alias);
+    }
+}
+
+#[tokio::test]
+async fn list_of_folders_that_the_server_calls_shortened_is_an_error() {
+    for end in ["S: h2 OK [LIMIT] too many", "S: * NO [LIMIT] too many\nS: h2 OK"] {
+        let mut client = imap("", &format!("C: h2 LIST \"\" \"*\"\nS: * LIST () NIL a\n{end}")).await;
+        assert!(client.folders(&[]).await.unwrap_err().to_string().contains("shortened"));
+    }
+}
+
 const ONLY_INBOX: &str = "C: h2 LIST \"\" \"*\"\nS: h2 OK\nC: h3 LSUB \"\" \"*\"\nS: h3 OK\nC: h4 EXAMINE \"INBOX\"";
 
 #[tokio::test]
 async fn a_missing_uidnext_comes_from_status_or_from_the_last_message() {
-    let examine = "S: * 2 EXISTS\nS: * OK [UIDVALIDITY 7]\nS: h4 OK\nC: h5 STATUS \"INBOX\" (UIDNEXT)";
+    let examine =
+        "S: * 2 EXISTS\nS: * OK [UIDVALIDITY 7]\nS: h4 OK\nC: h5 STATUS \"INBOX\" (MESSAGES UIDNEXT UIDVALIDITY)";
     for (rest, expected) in [
         ("S: * STATUS INBOX (UIDNEXT 20)\nS: h5 OK", 20),
         ("S: h5 NO\nC: h6 UID FETCH * (UID)\nS: * 2 FETCH (UID 9)\nS: h6 OK", 10),
     ] {
         let mut client = imap("", &[ONLY_INBOX, examine, rest].join("\n")).await;
-        let inbox = client.folders().await.unwrap().folders.remove(0);
+        let inbox = client.folders(&[]).await.unwrap().folders.remove(0);
         let state = client.examine(&inbox).await.unwrap();
         assert_eq!(
             (state.uid_next, state.exists, state.highest_modseq),
@@ -181,8 +224,33 @@ async fn a_refused_list_of_messages_counts_as_empty_only_in_an_empty_folder() {
     let opened = |count| format!("S: * {count} EXISTS\nS: * OK [UIDVALIDITY 7]\nS: * OK [UIDNEXT 5]\nS: h4 OK");
     for (examine, is_empty) in [(opened(0), true), (opened(1), false), ("S: h4 NO".to_owned(), false)] {
         let mut client = imap("", &[ONLY_INBOX, &examine, fetch].join("\n")).await;
-        let inbox = client.folders().await.unwrap().folders.remove(0);
+        let inbox = client.folders(&[]).await.unwrap().folders.remove(0);
         let _ = client.examine(&inbox).await;
-        assert_eq!(client.list_messages(uid(1)).await.ok(), is_empty.then(Vec::new));
+        assert_eq!(client.list_messages().await.ok(), is_empty.then(MessageList::default));
     }
+}
+
+#[tokio::test]
+async fn incomplete_repeated_and_new_rows_do_not_make_up_for_an_omitted_message() {
+    let transcript = "S: * 3 EXISTS
+        S: * OK [UIDVALIDITY 7]
+        S: * OK [UIDNEXT 4]
+        S: h4 OK
+        C: h5 UID FETCH 1:* (UID FLAGS INTERNALDATE RFC822.SIZE)
+        S: * 1 FETCH (UID 1 FLAGS () RFC822.SIZE 1)
+        S: * 2 FETCH (FLAGS () RFC822.SIZE 1)
+        S: h5 OK
+        C: h6 UID FETCH 2:* (UID FLAGS INTERNALDATE RFC822.SIZE)
+        S: * 1 FETCH (UID 1 FLAGS () RFC822.SIZE 1)
+        S: * 3 FETCH (UID 3)
+        S: * 5 EXISTS
+        S: * 4 FETCH (UID 4 FLAGS () RFC822.SIZE 1)
+        S: h6 OK
+        C: h7 NOOP
+        S: * 5 EXPUNGE
+        S: h7 OK";
+    let mut client = imap("", &[ONLY_INBOX, transcript].join("\n")).await;
+    let inbox = client.folders(&[]).await.unwrap().folders.remove(0);
+    client.examine(&inbox).await.unwrap();
+    assert_eq!(client.list_messages().await.unwrap().unlisted, 2);
 }

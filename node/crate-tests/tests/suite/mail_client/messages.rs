@@ -5,9 +5,9 @@ use mail_model::{InternalDate, SystemFlags};
 
 use crate::mail_client::script::{imap, uid};
 
-async fn list_from_5(responses: &str) -> Result<Vec<RemoteMessage>, ClientError> {
-    let transcript = format!("C: h2 UID FETCH 5:* (UID FLAGS INTERNALDATE RFC822.SIZE)\n{responses}\nS: h2 OK");
-    imap("", &transcript).await.list_messages(uid(5)).await
+async fn list(responses: &str) -> Result<Vec<RemoteMessage>, ClientError> {
+    let transcript = format!("C: h2 UID FETCH 1:* (UID FLAGS INTERNALDATE RFC822.SIZE)\n{responses}\nS: h2 OK");
+    Ok(imap("", &transcript).await.list_messages().await?.messages)
 }
 
 #[tokio::test]
@@ -19,7 +19,7 @@ async fn split_and_unsolicited_responses_are_merged() {
         S: * 2 FETCH (RFC822.SIZE 30 UID 8 MODSEQ (4))
         S: * 2 FETCH (FLAGS (\seen \Recent \Odd work))
         S: * 3 FETCH (UID 9 FLAGS ())"#;
-    let [message] = list_from_5(responses).await.unwrap().try_into().unwrap();
+    let [message] = list(responses).await.unwrap().try_into().unwrap();
     assert_eq!(
         (message.uid, message.size, message.flags.system),
         (uid(8), 30, SystemFlags::SEEN)
@@ -34,22 +34,16 @@ async fn split_and_unsolicited_responses_are_merged() {
 }
 
 #[tokio::test]
-async fn the_last_message_is_not_listed_if_its_uid_is_too_low() {
-    let responses = "S: * 1 FETCH (UID 4 FLAGS () INTERNALDATE NIL RFC822.SIZE 1)";
-    assert_eq!(list_from_5(responses).await.unwrap(), []);
-}
-
-#[tokio::test]
-async fn an_incomplete_or_oversized_list_is_an_error() {
+async fn a_contradictory_or_oversized_list_is_an_error() {
     for responses in [
-        "S: * 1 FETCH (FLAGS () RFC822.SIZE 1)".to_owned(),
-        "S: * 1 FETCH (UID 5)\nS: * 2 FETCH (UID 6 FLAGS () RFC822.SIZE 1)".to_owned(),
+        "S: * 1 FETCH (UID 5)\nS: * 1 FETCH (UID 6)".to_owned(),
+        "S: * 1 FETCH (UID 6 FLAGS () RFC822.SIZE 1)\nS: * 2 FETCH (UID 6 FLAGS () RFC822.SIZE 1)".to_owned(),
         "S: * 1 FETCH (X {2000000}".to_owned(),
         format!("S: * 1 FETCH {}", "(".repeat(100_000)),
         format!("S: * 1 FETCH ({})", "a ".repeat(20_000)),
         format!("S: * OK {}", "a".repeat(2 << 20)),
     ] {
-        assert!(matches!(list_from_5(&responses).await, Err(ClientError::Protocol(_))));
+        assert!(matches!(list(&responses).await, Err(ClientError::Protocol(_))));
     }
 }
 

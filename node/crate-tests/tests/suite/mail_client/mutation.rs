@@ -6,7 +6,7 @@ use rand::{RngExt, SeedableRng};
 use crate::mail_client::any_server::{Protocol, check, observe};
 
 const IMAP: &str = r#"* OK [CAPABILITY IMAP4rev1] ready
-h1 OK [CAPABILITY IMAP4rev1 NAMESPACE CONDSTORE] done
+h1 OK [CAPABILITY IMAP4rev1 NAMESPACE CONDSTORE QUOTA] done
 * NAMESPACE (("INBOX." ".")) NIL (("shared." "."))
 h2 OK
 * LIST (\Sent) "." {11}
@@ -14,27 +14,34 @@ INBOX.&APw-
 h3 OK
 * LSUB () "." "INBOX.a\"b"
 h4 OK
+h5 NO
+* STATUS INBOX (MESSAGES 1 UIDNEXT 4)
+h6 OK
 * 1 EXISTS
 * OK [UIDVALIDITY 7]
 * OK [UIDNEXT 4]
 * OK [HIGHESTMODSEQ 9]
-h5 OK
+h7 OK
 * 1 FETCH (UID 3 FLAGS (\Seen a) INTERNALDATE "01-Feb-2003 04:05:06 -0700" RFC822.SIZE 4)
 * 2 EXPUNGE
-h6 OK
+* 5 UIDFETCH (FLAGS ())
+* VANISHED 5:7,9
+h8 OK
 * 1 FETCH (BODY[] {4}
 A: b UID 3)
-h7 OK
-* 1 FETCH (UID 3 BODY[HEADER] "A: b")
-h8 OK
-* ACL INBOX ann lrswipcda "-#!$a b" rn
 h9 OK
-* MYRIGHTS INBOX lr
+* 1 FETCH (UID 3 BODY[HEADER] "A: b")
 h10 OK
-* NAMESPACE (("" "/")) NIL (("Public/" "/"))
+* ACL INBOX ann lrswipcda "-#!$a b" rn
 h11 OK
-* LIST () "/" Public/a
+* MYRIGHTS INBOX lr
 h12 OK
+* NAMESPACE (("" "/")) NIL (("Public/" "/"))
+h13 OK
+* LIST () "/" Public/a
+h14 OK
+* QUOTA "" (STORAGE 1 2)
+h15 OK
 "#;
 const POP3: &str = "+OK\n+OK\nSASL PLAIN\n.\n+ \n+OK\n+OK\n1 20\n2 30\n.\n+OK\n1 a\n2 b\n.\n+OK\nA: b\n..\n\n.\n";
 const SIEVE: &str =

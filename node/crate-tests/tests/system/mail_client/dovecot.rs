@@ -100,10 +100,10 @@ async fn copy_as_master(dovecot: Dovecot) {
     let mut imap = ImapClient::login(dovecot.connect("imap").await, &master("ann"))
         .await
         .unwrap();
-    let inbox = imap.folders().await.unwrap().folders.remove(0);
+    let inbox = imap.folders(&[]).await.unwrap().folders.remove(0);
     let state = imap.examine(&inbox).await.unwrap();
     assert_eq!((state.exists, state.uid_next), (2, uid(3)));
-    let messages = imap.list_messages(uid(1)).await.unwrap();
+    let messages = imap.list_messages().await.unwrap().messages;
 
     let mut bodies = Vec::new();
     imap.start_fetch(&[uid(1), uid(2)]).await.unwrap();
@@ -121,8 +121,8 @@ async fn copy_as_master(dovecot: Dovecot) {
     }
     pop3.quit().await;
 
-    assert_eq!(imap.examine(&inbox).await.unwrap(), state);
-    assert_eq!(imap.list_messages(uid(1)).await.unwrap(), messages);
+    let (state_after, list) = imap.list_folder(&inbox).await.unwrap();
+    assert_eq!((state_after, list.messages, list.unlisted), (state, messages, 0));
     imap.logout().await;
 
     let refused = ImapClient::login(dovecot.connect("imap").await, &password("wrong")).await;

@@ -46,7 +46,7 @@ pub use error::Error;
 pub use export::export;
 pub use mail_client::Login;
 pub use mail_files::{ExportFormat, GlobalAcl, ReadOptions, write_maildir_acl};
-pub use mirror::{Mirror, MirrorOutcome, is_sudden_loss};
+pub use mirror::{Mirror, MirrorOutcome, PassKind, is_sudden_loss};
 pub use names::{FolderMap, NamedFolder, name_folders};
 pub use notice::{InactiveReason, InactiveScript};
 pub use progress::Progress;

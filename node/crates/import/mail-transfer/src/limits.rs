@@ -52,9 +52,15 @@ pub const SUDDEN_LOSS_PERCENT: u64 = 20;
 /// The fewest messages that count as a sudden loss.
 pub const SUDDEN_LOSS_MESSAGES_MIN: u64 = 10;
 
+/// How far the usage of an old server's quota may exceed the mail that it shows before a note says so, in percent.
+pub const QUOTA_TOLERANCE_PERCENT: u64 = 10;
+
+/// Bytes that are tolerated beyond that, because a server may also count its own files.
+pub const QUOTA_TOLERANCE_BYTES: u64 = 64 << 10;
+
 mail_model::limits_table!("mail-transfer":
     BATCH_BYTES, BATCH_MESSAGES, TRANSFER_CALL_BYTES_MAX, FETCH_MESSAGES, READ_AHEAD_BATCHES, IDENTITY_FIELDS_BYTES_MAX,
     REPORT_LINES_MAX, COPY_ATTEMPTS_MAX, INVENTORY_ROUNDS_MAX, COPY_RETRY_DELAY, OLD_SERVER_CONNECT_TIMEOUT,
-    NOTE_NAMES_MAX,
+    NOTE_NAMES_MAX, QUOTA_TOLERANCE_PERCENT, QUOTA_TOLERANCE_BYTES,
     COMPARISON_ROUNDS_MAX, SUDDEN_LOSS_MESSAGES, SUDDEN_LOSS_PERCENT, SUDDEN_LOSS_MESSAGES_MIN,
 );

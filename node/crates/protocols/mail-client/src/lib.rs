@@ -20,7 +20,7 @@ mod sieve;
 mod uidl;
 
 pub use self::error::ClientError;
-pub use self::imap::{FolderState, ImapClient, Listing, RemoteFolder, RemoteMessage};
+pub use self::imap::{FolderState, ImapClient, Listing, MessageList, QuotaUsage, RemoteFolder, RemoteMessage};
 pub use self::login::Login;
 pub use self::pop3::{Pop3Client, Pop3Message};
 pub use self::sieve::SieveClient;

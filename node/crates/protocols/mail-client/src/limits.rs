@@ -20,6 +20,8 @@ pub const OLD_SERVER_FOLDERS_MAX: usize = 100_000;
 pub const OLD_SERVER_NAME_BYTES_MAX: usize = 8 << 10;
 /// Maximum messages in one folder on an old server.
 pub const OLD_SERVER_MESSAGES_MAX: usize = 5_000_000;
+/// How often a changing folder is listed before the old server is taken to omit messages.
+pub const OLD_SERVER_LISTING_ATTEMPTS_MAX: usize = 8;
 /// How many bytes of a message header are kept to compare messages on an old server.
 pub const OLD_SERVER_HEADER_BYTES_MAX: usize = 256 << 10;
 /// Maximum headers that are requested from an old server at once. The commands must fit in a socket buffer.
@@ -41,4 +43,5 @@ mail_model::limits_table!("mail-client":
     OLD_SERVER_VALUES_MAX, OLD_SERVER_NESTING_MAX, OLD_SERVER_FOLDERS_MAX, OLD_SERVER_NAME_BYTES_MAX,
     OLD_SERVER_MESSAGES_MAX, OLD_SERVER_HEADER_BYTES_MAX, OLD_SERVER_HEADER_BATCH_MAX, OLD_SERVER_UIDL_BYTES_MAX,
     OLD_SERVER_TEXT_BYTES_MAX, OLD_SERVER_SIEVE_BYTES_MAX, OLD_SERVER_SIEVE_QUOTED_BYTES_MAX,
+    OLD_SERVER_LISTING_ATTEMPTS_MAX,
 );

@@ -15,7 +15,7 @@ use cluster_directory::{
 use localization::Language;
 use mail_model::AccountId;
 use mail_transfer::source::LiveSource;
-use mail_transfer::{Error, Mirror, Report};
+use mail_transfer::{Error, Mirror, PassKind, Report};
 use mailstore::Mailstore;
 use node_base::clock::now_ms;
 use tokio::time::sleep;
@@ -27,6 +27,7 @@ use crate::limits::{
 };
 use crate::old_server::{OldServerAccess, temporary};
 use crate::queued_mail::retry_queued_mail;
+use crate::vanished::{backup_folder, expect_copied_folders, note_on_backups};
 
 /// The services that jobs use.
 #[derive(Clone)]
@@ -101,13 +102,20 @@ async fn record_failure(directory: &Directory, account: AccountId, transfer: &Tr
 
 impl Job<'_> {
     pub(crate) async fn run(&mut self) -> Result<(), Error> {
+        expect_copied_folders(self.source, self.endpoint).await?;
         let mut copy = self.transfer.copy.clone().unwrap_or_default().0;
         match (self.transfer.stage, self.transfer.request) {
             (Stage::Switched, Some(_)) => return Box::pin(self.finish(copy)).await,
             (Stage::Switched, None) => self.fetch_late_mail(&mut copy).await?,
             (_, Some(request)) => return Box::pin(self.switch(request == TransferRequest::SwitchDespiteMissing)).await,
             (_, None) => {
-                let mut outcome = self.mirror.pass(self.source, self.endpoint, None).await?;
+                let backup = backup_folder()?;
+                let passing = self
+                    .mirror
+                    .pass(self.source, self.endpoint, PassKind::Background, &backup);
+                let mut outcome = passing.await?;
+                let backups = note_on_backups(self.endpoint).await?;
+                outcome.report.notes.splice(..0, backups);
                 let to_merge = outcome.to_merge.iter();
                 let notes =
                     to_merge.map(|name| format!("{name} has mail of its own here, and is merged at the switch"));

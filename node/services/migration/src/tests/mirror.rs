@@ -1,11 +1,12 @@
 //! Migration: the account follows the old server.
 
 use mail_model::SystemFlags;
-use mail_transfer::{Mirror, MirrorOutcome};
+use mail_transfer::{Mirror, MirrorOutcome, PassKind};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
 use super::*;
+use crate::vanished::backup_folder;
 
 async fn pass(
     mirror: &mut Mirror,
@@ -13,7 +14,12 @@ async fn pass(
     target: &dyn Endpoint,
     is_last: bool,
 ) -> Result<MirrorOutcome, Error> {
-    let outcome = mirror.pass(server, target, None).await?;
+    let kind = if is_last {
+        PassKind::Switch
+    } else {
+        PassKind::Background
+    };
+    let outcome = mirror.pass(server, target, kind, &backup_folder()?).await?;
     if is_last {
         mirror.end(server, target, outcome).await
     } else {
@@ -71,10 +77,10 @@ async fn mail_that_is_not_a_copy_is_never_removed() {
     let (node, mut server) = (node_at_import_level(1).await, FakeServer::sample());
     let target = endpoint(&node, 1).await;
     target.append("INBOX", "own").await;
-    Mirror::new(1).pass(&mut server, &target, None).await.unwrap();
+    pass(&mut Mirror::new(1), &mut server, &target, false).await.unwrap();
     target.append("Work/x", "stray").await;
     server.folders.remove("Work/x");
-    let outcome = Mirror::new(1).pass(&mut server, &target, None).await.unwrap();
+    let outcome = pass(&mut Mirror::new(1), &mut server, &target, false).await.unwrap();
     assert_eq!(outcome.to_merge, BTreeSet::from([name("INBOX")]));
 
     // Another migration finds an empty account at its old server.
@@ -99,8 +105,7 @@ async fn message_that_becomes_readable_late_gets_a_new_uid_only_at_the_switch() 
     server.unreadable.insert(3);
     for _ in 0..2 {
         assert_eq!(
-            mirror
-                .pass(&mut server, &target, None)
+            pass(&mut mirror, &mut server, &target, false)
                 .await
                 .unwrap()
                 .report
@@ -110,8 +115,7 @@ async fn message_that_becomes_readable_late_gets_a_new_uid_only_at_the_switch() 
     }
     server.unreadable.clear();
     assert_eq!(
-        mirror
-            .pass(&mut server, &target, None)
+        pass(&mut mirror, &mut server, &target, false)
             .await
             .unwrap()
             .report
@@ -135,7 +139,7 @@ async fn message_that_becomes_readable_late_gets_a_new_uid_only_at_the_switch() 
 async fn old_server_that_uses_a_uid_again_is_not_believed() {
     let (node, mut server) = (node_at_import_level(1).await, FakeServer::sample());
     let (target, mut mirror) = (endpoint(&node, 1).await, Mirror::new(1));
-    mirror.pass(&mut server, &target, None).await.unwrap();
+    pass(&mut mirror, &mut server, &target, false).await.unwrap();
     for folder in ["INBOX", "Work"] {
         let message = &mut server.folder(folder).messages[0];
         (message.bytes, message.entry.date) = (text("other"), InternalDate::default());

@@ -1,6 +1,8 @@
 //! Transfers between a server in memory and an account of a node in memory.
 
 mod copy;
+mod imap_server;
+mod listings;
 mod mirror;
 mod queued_mail;
 mod rights;
@@ -15,7 +17,9 @@ use cluster_directory::Read;
 use futures::future::BoxFuture;
 use mail_model::{AclEntry, Address, FlagSet, InternalDate, Keyword, MailboxName, ModSeq, Rights, Uid, UidValidity};
 use mail_transfer::protocol::{Entry, Message, Numbers, Reply, Request};
-use mail_transfer::source::{AccountSource, Acl, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
+use mail_transfer::source::{
+    AccountSource, Acl, Catalog, EntryList, Item, LiveSource, Problem, Selection, Source, SourceFolder,
+};
 use mail_transfer::{Endpoint, Error, FetchedScripts, Scripts};
 use mailstore::front::{Freshness, NewMessage};
 use node_testing::{TestNode, node_at_import_level};
@@ -197,14 +201,15 @@ impl LiveSource for FakeServer {
         })
     }
 
-    fn list(&mut self, index: usize) -> BoxFuture<'_, Result<Vec<Entry>, Error>> {
+    fn list(&mut self, index: usize) -> BoxFuture<'_, Result<EntryList, Error>> {
         Box::pin(async move {
-            Ok(self
+            let entries = self
                 .at(index)
                 .messages
                 .iter()
                 .map(|message| message.entry.clone())
-                .collect())
+                .collect();
+            Ok(EntryList { entries, gap: None })
         })
     }
 

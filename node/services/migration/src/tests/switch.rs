@@ -24,23 +24,29 @@ impl Migration {
     }
 
     pub(super) async fn start_on(node: TestNode) -> Self {
-        let mut server = FakeServer::default();
+        let mut migration = Self::begin(node).await;
+        let server = &mut migration.server;
         server.folder("INBOX");
         server.folder("Archive");
         (0..20).for_each(|number| server.add("Work", &format!("m{number}")));
+        migration.work().await.unwrap();
+        migration
+    }
+
+    /// Copies nothing yet.
+    pub(super) async fn begin(node: TestNode) -> Self {
         let set_server = SetOldServer {
             server: Some(old_server()),
         };
         node.services.directory.change(set_server).await.unwrap();
         let (target, mirror) = (endpoint(&node, 1).await, Mirror::new(1));
-        let mut migration = Self {
+        let migration = Self {
             node,
             target,
-            server,
+            server: FakeServer::default(),
             mirror,
         };
         migration.change(TransferStep::Start("user1".to_owned())).await;
-        migration.work().await.unwrap();
         migration
     }
 
@@ -61,15 +67,22 @@ impl Migration {
         summary.await.unwrap().map(|summary| summary.transfer)
     }
 
-    /// One attempt of the worker. Returns the error, after recording it.
     async fn work(&mut self) -> Result<(), String> {
+        let mut server = std::mem::take(&mut self.server);
+        let outcome = self.work_with(&mut server).await;
+        self.server = server;
+        outcome
+    }
+
+    /// One attempt of the worker. Returns the error, after recording it.
+    pub(super) async fn work_with(&mut self, source: &mut dyn LiveSource) -> Result<(), String> {
         let transfer = self.transfer().await.unwrap();
         let mut job = Job {
             directory: &self.node.services.directory,
             account: self.target.account.id(),
             transfer: &transfer,
             endpoint: &self.target,
-            source: &mut self.server,
+            source,
             mirror: &mut self.mirror,
             site_language: Default::default(),
         };
@@ -193,6 +206,30 @@ async fn accepted_loss_goes_to_a_hidden_folder_and_is_fetched_if_it_comes_back()
     migration.server.folder("Work").messages = work;
     migration.request(TransferRequest::Finish).await.unwrap();
     assert_eq!(migration.counts().await, pairs(&[(20, "Work")]));
+}
+
+#[tokio::test]
+async fn small_folders_that_vanish_are_kept_and_named_unless_their_mail_has_moved() {
+    let mut migration = Migration::start().await;
+    for (folder, subject) in [("Gone", "a"), ("Gone/Child", "b"), ("Recreated", "c"), ("Renamed", "d")] {
+        migration.server.add(folder, subject);
+    }
+    migration.work().await.unwrap();
+    move_all(&mut migration.server, "Renamed", "Archive");
+    migration.server.folders.retain(|name, _| !name.starts_with(['G', 'R']));
+    migration.server.folder("Recreated").uid_validity += 1;
+    for _ in 0..2 {
+        migration.work().await.unwrap();
+        let expected = [(1, "Archive"), (1, "Gone"), (1, "Gone/Child"), (20, "Work")];
+        assert_eq!(migration.counts().await, pairs(&expected));
+    }
+    // Another node does the switch.
+    migration.mirror = Mirror::new(1);
+    migration.request(TransferRequest::Switch).await.unwrap();
+    assert_eq!(migration.counts().await, pairs(&[(1, "Archive"), (20, "Work")]));
+    let notes = migration.transfer().await.unwrap().copy.unwrap().0.notes.concat();
+    let is_named = ["Gone", "Gone/Child", "Recreated", "Renamed"].map(|name| notes.contains(&format!("/{name}\" (1)")));
+    assert_eq!(is_named, [true, true, true, false], "{notes}");
 }
 
 #[tokio::test]

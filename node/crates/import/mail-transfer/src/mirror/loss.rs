@@ -1,4 +1,5 @@
-//! Notices that the old server has suddenly lost mail. The copies may then be the only ones, so a pass must not remove them.
+//! Notices that the old server has lost much mail at once, or a whole folder. The copies may then be the only ones, so a pass must
+//! keep them.
 //!
 //! A message that has only moved is not lost. It keeps its date, so only messages with the dates in question are downloaded.
 
@@ -6,12 +7,14 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use mail_model::{MailboxId, MailboxName, Uid};
 
-use super::Pass;
 use super::plan::Plan;
+use super::{Pass, PassKind};
+use crate::copy::BackupFolder;
 use crate::digest::{Sameness, ShortHash, hash_bytes};
 use crate::error::Error;
 use crate::limits::{SUDDEN_LOSS_MESSAGES, SUDDEN_LOSS_MESSAGES_MIN, SUDDEN_LOSS_PERCENT};
 use crate::protocol::Folder;
+use crate::report::listing;
 use crate::source::{Item, LiveSource, Selection};
 
 /// How the error of a pass begins if the old server has lost mail. The tool recognizes it by this text.
@@ -20,9 +23,12 @@ const LOSS_ERROR: &str = "mail would be missing";
 /// The copies that a pass would remove: these UIDs of a folder, or all of it.
 type Removals = Vec<(MailboxId, Option<BTreeSet<Uid>>)>;
 
-/// The removals that the last pass has refused, with the hash and the date of each message. It saves reading them every minute.
+/// The folder, the hash and the date of each message that a pass would remove.
+type RemovedMessages = Vec<(MailboxId, ShortHash, i64)>;
+
+/// The removals that the last pass has refused. It saves reading them every minute.
 #[derive(Debug, Default)]
-pub(super) struct RefusedRemovals(Removals, Vec<(ShortHash, i64)>);
+pub(super) struct RefusedRemovals(Removals, RemovedMessages);
 
 /// Whether a source that had `total` messages is more likely to have failed than to have been tidied, if `lost` of them are gone.
 #[must_use]
@@ -32,7 +38,7 @@ pub fn is_sudden_loss(lost: u64, total: u64) -> bool {
 
 impl Plan {
     /// The copies that lose messages, each with the UIDs unless it loses all.
-    pub(super) fn removals(&self) -> impl Iterator<Item = (&Folder, Option<&BTreeSet<Uid>>)> {
+    fn removals(&self) -> impl Iterator<Item = (&Folder, Option<&BTreeSet<Uid>>)> {
         let shrinking = self.folders.iter().filter(|plan| !plan.difference.vanished.is_empty());
         let shrinking = shrinking.filter_map(|plan| Some((plan.copy.as_ref()?, Some(&plan.difference.vanished))));
         let obsolete = self.obsolete.iter().filter(|copy| copy.messages > 0);
@@ -42,56 +48,109 @@ impl Plan {
     }
 }
 
+/// The error is temporary, because mail that keeps moving can look like a loss.
+fn refuse_unless_accepted(kind: PassKind, cause: &str) -> Result<(), Error> {
+    if kind == PassKind::SwitchDespiteLoss {
+        return Ok(());
+    }
+    Err(Error::Temporary(format!(
+        "{LOSS_ERROR} ({cause}), so the copy here is kept"
+    )))
+}
+
 impl Pass<'_> {
-    /// Returns the error that describes the loss, if carrying out `plan` would remove mail that the old server has suddenly lost.
-    pub(super) async fn find_loss(&mut self, plan: &Plan) -> Result<Option<Error>, Error> {
-        let refused = std::mem::take(&mut self.mirror.refused);
-        // It is temporary, because mail that keeps moving can look like a loss.
-        let error = |cause: &str| {
-            Some(Error::Temporary(format!(
-                "{LOSS_ERROR} ({cause}), so the copy here is kept"
-            )))
-        };
-        if plan.has_renumbered_inbox {
-            return Ok(error(
-                "INBOX has a new UIDVALIDITY on the old server, which may have lost the user's directory",
-            ));
+    /// Makes it safe to carry out `plan`: copies the folders with lost mail to `backup`, or takes them out of the plan. Fails after
+    /// a sudden loss that the administrator has not accepted.
+    pub(super) async fn keep_lost_mail(
+        &mut self,
+        plan: &mut Plan,
+        kind: PassKind,
+        backup: &BackupFolder,
+    ) -> Result<(), Error> {
+        let with_lost_mail = self.find_loss(plan, kind).await?;
+        let copies = Vec::from_iter(plan.removals().map(|(copy, _)| copy.clone()));
+        let mut staying = BTreeSet::new();
+        let mut names = Vec::new();
+        for copy in copies {
+            if !with_lost_mail.contains(&copy.id) {
+                continue;
+            }
+            if kind == PassKind::Background && plan.folders.iter().all(|new| new.folder.name != copy.name) {
+                staying.insert(copy.id);
+                names.push(copy.name.to_string());
+            } else {
+                self.account
+                    .back_up(copy.id, backup.name_for(&copy.name)?, backup.lifetime_ms)
+                    .await?;
+            }
         }
-        let total = self
+        plan.obsolete.retain(|copy| !staying.contains(&copy.id));
+        self.mirror.vanished = staying;
+        let note = listing(
+            "folders that have vanished from the old server, whose copies are kept",
+            &names,
+        );
+        self.outcome.report.notes.splice(..0, note);
+        Ok(())
+    }
+
+    /// Returns the copies to keep. After an accepted sudden loss, these are all that `plan` removes mail from. Otherwise they are
+    /// those that it removes completely, although the old server does not have all their mail elsewhere.
+    async fn find_loss(&mut self, plan: &Plan, kind: PassKind) -> Result<BTreeSet<MailboxId>, Error> {
+        let all = BTreeSet::from_iter(plan.removals().map(|(copy, _)| copy.id));
+        if plan.has_renumbered_inbox {
+            let cause = "INBOX has a new UIDVALIDITY on the old server, which may have lost the user's directory";
+            return refuse_unless_accepted(kind, cause).map(|()| all);
+        }
+        let whole = BTreeSet::from_iter(plan.obsolete.iter().map(|copy| copy.id));
+        let known = &self.mirror.vanished & &whole;
+        let total: u64 = self
             .before
             .folders
             .iter()
             .map(|folder| u64::from(folder.messages))
             .sum();
-        let count = |(copy, uids): (&Folder, Option<&BTreeSet<Uid>>)| {
-            uids.map_or(copy.messages.into(), |uids| uids.len() as u64)
-        };
-        if !is_sudden_loss(plan.removals().map(count).sum(), total) {
-            return Ok(None);
+        let mut removed = 0;
+        for (copy, uids) in plan.removals().filter(|(copy, _)| !known.contains(&copy.id)) {
+            removed += uids.map_or(u64::from(copy.messages), |uids| uids.len() as u64);
         }
-        let removals = Removals::from_iter(plan.removals().map(|(copy, uids)| (copy.id, uids.cloned())));
-        let messages = match refused {
+        // Only the switch looks again for the mail of folders that had vanished before.
+        let mut kept = if kind == PassKind::Background {
+            known.clone()
+        } else {
+            BTreeSet::new()
+        };
+        let mut removals = Removals::from_iter(plan.removals().map(|(copy, uids)| (copy.id, uids.cloned())));
+        removals.retain(|(id, _)| !kept.contains(id) && (whole.contains(id) || is_sudden_loss(removed, total)));
+        let messages = match std::mem::take(&mut self.mirror.refused) {
             RefusedRemovals(earlier, messages) if earlier == removals => messages,
             _ => self.read_removals(&removals).await?,
         };
-        let mut gone = HashMap::from_iter(messages.iter().copied());
+        let lost = self.search_source(&messages).await?;
+        let count = lost.iter().filter(|id| !known.contains(id)).count() as u64;
+        if is_sudden_loss(count, total) {
+            self.mirror.refused = RefusedRemovals(removals, messages);
+            let cause = format!("{count} of {total} messages have vanished from the old server");
+            return refuse_unless_accepted(kind, &cause).map(|()| all);
+        }
+        kept.extend(lost.into_iter().filter(|id| whole.contains(id)));
+        Ok(kept)
+    }
+
+    /// Looks for the messages in all folders of the old server. Returns the folder here of each one that is in none.
+    async fn search_source(&mut self, messages: &RemovedMessages) -> Result<Vec<MailboxId>, Error> {
+        let mut gone = HashMap::from_iter(messages.iter().map(|(_, hash, date)| (*hash, *date)));
         for index in 0..self.catalog.folders.len() {
             match drop_those_in_folder(self.source, index, &mut gone).await {
                 Err(Error::UnreadableFolder(_)) => {}
                 searched => searched?,
             }
         }
-        let lost = messages.iter().filter(|(hash, _)| gone.contains_key(hash)).count() as u64;
-        if !is_sudden_loss(lost, total) {
-            return Ok(None);
-        }
-        self.mirror.refused = RefusedRemovals(removals, messages);
-        Ok(error(&format!(
-            "{lost} of {total} messages have vanished from the old server"
-        )))
+        let lost = messages.iter().filter(|(_, hash, _)| gone.contains_key(hash));
+        Ok(lost.map(|(folder, ..)| *folder).collect())
     }
 
-    async fn read_removals(&self, removals: &Removals) -> Result<Vec<(ShortHash, i64)>, Error> {
+    async fn read_removals(&self, removals: &Removals) -> Result<RemovedMessages, Error> {
         let mut messages = Vec::new();
         for (folder, uids) in removals {
             let selection = uids.clone().map_or(Selection::From(Uid::MIN), Selection::Only);
@@ -99,7 +158,7 @@ impl Pass<'_> {
             while let Some(from) = next {
                 let page = self.account.digests(*folder, from, Sameness::Bytes).await?;
                 let selected = page.items.iter().filter(|(entry, _)| selection.contains(entry.uid));
-                messages.extend(selected.map(|(entry, digest)| (digest.hash, entry.date.utc_seconds)));
+                messages.extend(selected.map(|(entry, digest)| (*folder, digest.hash, entry.date.utc_seconds)));
                 next = page.next.and_then(|next| selection.first_from(next));
             }
         }
@@ -118,7 +177,10 @@ async fn drop_those_in_folder(
     }
     source.status(index).await?;
     let (listed, dates) = (source.list(index).await?, HashSet::<&i64>::from_iter(gone.values()));
-    let candidates = listed.iter().filter(|entry| dates.contains(&entry.date.utc_seconds));
+    let candidates = listed
+        .entries
+        .iter()
+        .filter(|entry| dates.contains(&entry.date.utc_seconds));
     let candidates = BTreeSet::from_iter(candidates.map(|entry| entry.uid));
     if candidates.is_empty() {
         return Ok(());

@@ -5,6 +5,8 @@
 //!
 //! Invariants
 //! - Messages are removed only from mirrored folders, so only copies are removed. Undelete does not get them.
+//! - A message is removed only if a complete list of its folder lacks it. A whole folder outside Trash and Junk is removed only if the
+//!   old server has all its mail elsewhere, or a hidden folder here has it.
 //! - A pass changes nothing if the old server has suddenly lost mail, unless the administrator has accepted that.
 //! - Before [`Mirror::end`], no message gets a UID that the old server has not given it.
 
@@ -18,7 +20,7 @@ use mail_model::{FlagSet, MailboxId, MailboxName, Uid, UidValidity};
 
 use self::loss::RefusedRemovals;
 pub use self::loss::is_sudden_loss;
-use self::plan::{Difference, FolderPlan, Plan};
+use self::plan::{Difference, FolderPlan};
 use crate::account::{Account, Endpoint};
 use crate::copy::{BackupFolder, CopyOptions, attempt};
 use crate::error::Error;
@@ -38,6 +40,19 @@ pub struct Mirror {
     /// The UIDLs and keywords that earlier passes could not keep.
     losses: Report,
     refused: RefusedRemovals,
+    /// The copies of folders that have vanished from the old server with their mail. They stay until the switch.
+    vanished: BTreeSet<MailboxId>,
+}
+
+/// The occasion of a pass, which decides what happens to mail that has vanished from the old server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PassKind {
+    /// The copy of a vanished folder stays, unless a new folder needs its name. A sudden loss stops the pass.
+    Background,
+    /// The copy of a vanished folder moves to the backup folder. A sudden loss stops the pass.
+    Switch,
+    /// The backup folder also gets the folders that a sudden loss affects, and the pass continues.
+    SwitchDespiteLoss,
 }
 
 /// The result of one pass.
@@ -80,6 +95,7 @@ impl Mirror {
             equal_at: BTreeMap::new(),
             losses: Report::default(),
             refused: RefusedRemovals::default(),
+            vanished: BTreeSet::new(),
         }
     }
 
@@ -89,8 +105,7 @@ impl Mirror {
         self.id
     }
 
-    /// Copies what has changed. With `accepted_loss`, it also follows an old server that has suddenly lost mail, after copying the
-    /// affected folders there.
+    /// Copies what has changed. `backup` is created only if mail that has vanished from the old server is moved there.
     ///
     /// # Errors
     /// If the old server or the account cannot be used, or the old server has lost mail. The next pass continues.
@@ -98,23 +113,22 @@ impl Mirror {
         &mut self,
         source: &mut dyn LiveSource,
         endpoint: &dyn Endpoint,
-        accepted_loss: Option<&BackupFolder>,
+        kind: PassKind,
+        backup: &BackupFolder,
     ) -> Result<MirrorOutcome, Error> {
         let mut pass = self.begin(source, endpoint, MirrorOutcome::default()).await?;
         let folders = name_folders(&pass.catalog.folders, &FolderMap::default());
         std::mem::take(&mut pass.catalog.problems)
             .into_iter()
-            .for_each(|problem| pass.outcome.report.record(problem));
-        let plan = pass.plan(&folders).await?;
-        if let Some(loss) = pass.find_loss(&plan).await? {
-            pass.back_up(&plan, accepted_loss.ok_or(loss)?).await?;
-        }
+            .for_each(|problem| pass.record(problem));
+        let mut plan = pass.plan(&folders).await?;
+        pass.keep_lost_mail(&mut plan, kind, backup).await?;
         for copy in plan.obsolete {
             pass.account.delete(copy.name).await?;
         }
         for folder in plan.folders {
             match pass.copy_folder(folder).await {
-                Err(Error::UnreadableFolder(cause)) => pass.outcome.report.record(Problem::Missing(cause)),
+                Err(Error::UnreadableFolder(cause)) => pass.record(Problem::Missing(cause)),
                 copied => copied?,
             }
         }
@@ -188,23 +202,22 @@ impl Mirror {
 }
 
 impl Pass<'_> {
-    async fn back_up(&mut self, plan: &Plan, backup: &BackupFolder) -> Result<(), Error> {
-        for (copy, _) in plan.removals() {
-            let name = backup.name_for(&copy.name)?;
-            self.account.back_up(copy.id, name, backup.lifetime_ms).await?;
+    /// Listing a folder and reading it can find the same problem.
+    fn record(&mut self, problem: Problem) {
+        let report = &mut self.outcome.report;
+        if !matches!(&problem, Problem::Missing(text) if report.missing.contains(text)) {
+            report.record(problem);
         }
-        if plan.removals().next().is_some() {
-            self.mirror.losses.note(format!(
-                "the hidden folder {:?} has the mail that vanished from the old server",
-                backup.name.as_str()
-            ));
-        }
-        Ok(())
     }
 
     async fn copy_folder(&mut self, plan: FolderPlan) -> Result<(), Error> {
         let (folder, numbers) = (&plan.folder, &plan.numbers);
-        let Difference { changes, lacking, .. } = plan.difference;
+        let Difference {
+            changes,
+            lacking,
+            is_partial,
+            ..
+        } = plan.difference;
         let uid_next = plan.copy.as_ref().map_or(1, |copy| copy.uid_next);
         let is_prepared = |copy: &&Folder| uid_next > 1 && copy.is_unfinished && self.mirror.owns(copy);
         let id = match plan.copy.as_ref().filter(is_prepared) {
@@ -220,7 +233,7 @@ impl Pass<'_> {
         }
         let (new, late): (BTreeSet<_>, BTreeSet<_>) = lacking.iter().partition(|uid| u64::from(uid.get()) >= uid_next);
         let (writer, uid_validity) = (BatchWriter::new(id, true), Some(numbers.uid_validity));
-        if self.fetch(folder, new, Some(writer), uid_validity).await? == lacking.len() {
+        if self.fetch(folder, new, Some(writer), uid_validity).await? == lacking.len() && !is_partial {
             self.mirror.equal_at.insert(folder.name.clone(), (*numbers, plan.count));
         }
         if let count @ 1.. = self.fetch(folder, late.clone(), None, uid_validity).await? {
@@ -275,7 +288,7 @@ impl Pass<'_> {
                     writer.push(&mut self.account, message).await.map(|()| count += 1)?
                 }
                 (Item::Message(_), None) => count += 1,
-                (Item::Problem(problem), _) => self.outcome.report.record(problem),
+                (Item::Problem(problem), _) => self.record(problem),
                 (Item::End(_), _) => break,
             }
         }

@@ -8,7 +8,7 @@ use super::{Pass, are_same_flags};
 use crate::error::Error;
 use crate::names::NamedFolder;
 use crate::protocol::{Entry, Folder, Numbers};
-use crate::source::Problem;
+use crate::source::{EntryList, Problem};
 
 /// What a pass has to do.
 #[derive(Debug, Default)]
@@ -41,6 +41,8 @@ pub(super) struct Difference {
     pub(super) lacking: BTreeSet<Uid>,
     /// The expunged messages that the owner had not flagged as deleted.
     pub(super) vanished: BTreeSet<Uid>,
+    /// Whether the old server has listed only a part of the folder. No message counts as expunged then.
+    pub(super) is_partial: bool,
 }
 
 impl Pass<'_> {
@@ -54,7 +56,7 @@ impl Pass<'_> {
         };
         for folder in folders {
             match self.plan_folder(folder, &mut plan).await {
-                Err(Error::UnreadableFolder(cause)) => self.outcome.report.record(Problem::Missing(cause)),
+                Err(Error::UnreadableFolder(cause)) => self.record(Problem::Missing(cause)),
                 planned => planned?,
             }
         }
@@ -113,7 +115,10 @@ impl Pass<'_> {
         plan: &mut Plan,
     ) -> Result<Option<(Option<Folder>, Difference)>, Error> {
         let mut theirs = self.source.list(folder.index).await?;
-        theirs.retain(|entry| entry.uid < numbers.uid_next);
+        theirs.entries.retain(|entry| entry.uid < numbers.uid_next);
+        if let Some(gap) = &theirs.gap {
+            self.record(Problem::Missing(gap.clone()));
+        }
         if let Some(copy) = copy.filter(|copy| !copy.is_unused() || copy.uid_validity == numbers.uid_validity) {
             let compared = compare(&theirs, &self.account.list(copy.id).await?);
             match compared.filter(|_| copy.uid_validity == numbers.uid_validity) {
@@ -131,14 +136,18 @@ impl Pass<'_> {
 }
 
 /// Returns `None` if one UID has two dates, and so means different messages.
-fn compare(theirs: &[Entry], ours: &[Entry]) -> Option<Difference> {
-    let mut theirs = BTreeMap::from_iter(theirs.iter().map(|entry| (entry.uid, entry)));
-    let mut difference = Difference::default();
+fn compare(list: &EntryList, ours: &[Entry]) -> Option<Difference> {
+    let mut theirs = BTreeMap::from_iter(list.entries.iter().map(|entry| (entry.uid, entry)));
+    let mut difference = Difference {
+        is_partial: list.gap.is_some(),
+        ..Difference::default()
+    };
     for entry in ours {
         match theirs.remove(&entry.uid) {
             Some(other) if other.date.utc_seconds != entry.date.utc_seconds => return None,
             Some(other) if are_same_flags(&other.flags, &entry.flags) => {}
             Some(other) => difference.changes.push((entry.uid, Some(other.flags.clone()))),
+            None if difference.is_partial => {}
             None => {
                 difference.changes.push((entry.uid, None));
                 if !entry.flags.system.contains(SystemFlags::DELETED) {

@@ -64,7 +64,7 @@ impl Source for FileSource {
             let mut problems = Vec::from_iter(store.problems.into_iter().map(Problem::from));
             problems.extend(special_use::infer(&mut folders));
             let ignored = Vec::from_iter(store.ignored.iter().map(|path| path.display().to_string()));
-            problems.extend(listing("files that are not mail", &ignored).map(Problem::Note));
+            problems.extend(listing("files in which no mail was recognized", &ignored).map(Problem::Note));
             Ok(Catalog {
                 folders,
                 subscriptions: store.subscriptions,

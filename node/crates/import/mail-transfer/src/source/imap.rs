@@ -1,15 +1,20 @@
 //! An IMAP server as a source. The UIDLs of its INBOX come from its POP3 server.
 //!
-//! Invariant: a message that the server cannot read costs only itself, even if the server closes the connection because of it.
+//! Invariants
+//! - Whoever reads or lists a folder learns if the server counts more messages in it than it lists.
+//! - A message that the server cannot read costs only itself, even if the server closes the connection because of it.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use mail_client::{ClientError, FolderState, ImapClient, Listing, Login, RemoteFolder, RemoteMessage, match_uidls};
+use mail_client::{
+    ClientError, FolderState, ImapClient, Listing, Login, MessageList, QuotaUsage, RemoteFolder, RemoteMessage,
+    match_uidls,
+};
 use mail_model::{AclEntry, AclIdentifier, AclScope, Rights, SEPARATOR, Uid};
 
-use super::{Acl, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder, View, special_use};
+use super::{Acl, Catalog, EntryList, Item, LiveSource, Problem, Selection, Source, SourceFolder, View, special_use};
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, FETCH_MESSAGES};
 use crate::protocol::{Entry, Message, Numbers};
@@ -25,6 +30,8 @@ pub struct ImapSource {
     is_public: bool,
     client: Option<ImapClient<TlsStream>>,
     folders: Vec<RemoteFolder>,
+    /// The names of the folders that the server is known to have had.
+    known: BTreeSet<Vec<String>>,
     /// The folder that was examined last.
     examined: Option<(usize, FolderState)>,
     /// The selected messages that were not fetched yet.
@@ -43,6 +50,7 @@ impl ImapSource {
             is_public: false,
             client: None,
             folders: Vec::new(),
+            known: BTreeSet::new(),
             examined: None,
             pending: VecDeque::new(),
             uidls: HashMap::new(),
@@ -66,7 +74,11 @@ impl ImapSource {
     async fn client(&mut self) -> Result<&mut ImapClient<TlsStream>, Error> {
         let client = match self.client.take() {
             Some(client) => client,
-            None => self.server.imap(&self.login).await?,
+            None => {
+                let mut client = self.server.imap(&self.login).await?;
+                client.enable_whole_folders().await?;
+                client
+            }
         };
         Ok(self.client.insert(client))
     }
@@ -79,9 +91,30 @@ impl ImapSource {
         Ok(state)
     }
 
-    async fn list_examined(&mut self, index: usize, from: Uid) -> Result<Vec<RemoteMessage>, Error> {
-        let listed = self.client().await?.list_messages(from).await;
-        listed.map_err(|error| self.folder_error(index, error))
+    async fn list_folder(&mut self, index: usize) -> Result<(FolderState, MessageList), Error> {
+        let folder = self.folders[index].clone();
+        let listed = Box::pin(self.client().await?.list_folder(&folder)).await;
+        let (state, list) = listed.map_err(|error| self.folder_error(index, error))?;
+        self.examined = Some((index, state));
+        Ok((state, list))
+    }
+
+    /// Lists a folder for a caller that relies on the UIDVALIDITY with which it was last examined.
+    async fn list_again(&mut self, index: usize) -> Result<MessageList, Error> {
+        let earlier = self.examined.filter(|(examined, _)| *examined == index);
+        let (state, list) = self.list_folder(index).await?;
+        // UW-IMAP gives an empty folder a new UIDVALIDITY every second.
+        if earlier.is_some_and(|(_, earlier)| earlier.exists > 0 && earlier.uid_validity != state.uid_validity) {
+            return Err(renumbered());
+        }
+        Ok(list)
+    }
+
+    fn gap(&self, index: usize, list: &MessageList) -> Option<String> {
+        let name = self.folders[index].name.join("/");
+        let listed = list.messages.len();
+        let counted = listed + list.unlisted as usize;
+        (counted > listed).then(|| format!("{name}: the old server lists only {listed} of its {counted} messages"))
     }
 
     fn folder_error(&mut self, index: usize, error: ClientError) -> Error {
@@ -98,16 +131,19 @@ impl ImapSource {
         selection: Selection,
         needs_uidls: bool,
     ) -> Result<Option<Numbers>, Error> {
-        let state = self.examine(folder).await?;
-        // Matching UIDLs takes the whole INBOX.
-        let from = selection.first_from(Uid::MIN).filter(|_| !needs_uidls);
-        let listed = self.list_examined(folder, from.unwrap_or(Uid::MIN)).await?;
+        let (state, list) = self.list_folder(folder).await?;
         // Mail that arrives from now on belongs to the next run, which starts at this UIDNEXT.
         let is_wanted = |message: &&RemoteMessage| message.uid < state.uid_next && selection.contains(message.uid);
-        self.pending = listed.iter().filter(is_wanted).cloned().collect();
+        self.pending = list.messages.iter().filter(is_wanted).cloned().collect();
         (self.fetched, self.uidls) = Default::default();
+        if let Some(gap) = self.gap(folder, &list) {
+            self.fetched.push_back(Item::Problem(Problem::Missing(gap)));
+        }
         if needs_uidls && !self.pending.is_empty() {
-            self.uidls = self.read_uidls(&listed).await.inspect_err(|_| self.client = None)?;
+            self.uidls = self
+                .read_uidls(&list.messages)
+                .await
+                .inspect_err(|_| self.client = None)?;
         }
         Ok(Some(numbers(state)))
     }
@@ -146,9 +182,7 @@ impl ImapSource {
             Err(_) => {
                 self.client = None;
                 if self.examine(folder.0).await?.uid_validity != folder.1.uid_validity {
-                    return Err(Error::Temporary(
-                        "the old server has renumbered a folder meanwhile".to_owned(),
-                    ));
+                    return Err(renumbered());
                 }
             }
         }
@@ -171,18 +205,16 @@ impl ImapSource {
                 bodies.extend(self.fetch(&[*uid], folder).await?);
             }
         }
-        // A message without a body was expunged meanwhile, unless the server still lists it.
-        let listed = match uids.iter().find(|uid| !bodies.contains_key(uid)) {
-            Some(first) => {
-                self.examine(folder.0).await?;
-                self.list_examined(folder.0, *first).await?
-            }
-            None => Vec::new(),
+        // A message without a body was expunged meanwhile, if a complete list no longer has it.
+        let list = if bodies.len() < uids.len() {
+            self.list_again(folder.0).await?
+        } else {
+            MessageList::default()
         };
-        let listed = BTreeSet::from_iter(listed.iter().map(|message| message.uid));
+        let listed = BTreeSet::from_iter(list.messages.iter().map(|message| message.uid));
         for message in batch {
             let body = bodies.remove(&message.uid);
-            if body.is_some() || listed.contains(&message.uid) {
+            if body.is_some() || list.unlisted > 0 || listed.contains(&message.uid) {
                 self.emit(folder.0, message, body);
             }
         }
@@ -209,6 +241,10 @@ impl ImapSource {
             ))),
         });
     }
+}
+
+fn renumbered() -> Error {
+    Error::Temporary("the old server has renumbered a folder meanwhile".to_owned())
 }
 
 async fn read_acl(
@@ -313,12 +349,20 @@ impl Source for ImapSource {
             let listing = if self.is_public {
                 self.client().await?.public_folders().await
             } else {
-                self.client().await?.folders().await
+                let known = Vec::from_iter(self.known.iter().cloned());
+                self.client().await?.folders(&known).await
             };
             let listing = listing.inspect_err(|_| self.client = None)?;
             let mut folders = Vec::from_iter(listing.folders.iter().map(source_folder));
             let mut problems = Vec::from_iter(notes_on(&listing).into_iter().map(Problem::Note));
             problems.extend(special_use::infer(&mut folders));
+            let refused = report::listing(
+                "prefixes whose folders the old server refuses to list",
+                &listing.refused,
+            );
+            problems.extend(refused.map(Problem::Missing));
+            let ordinary = listing.folders.iter().filter(|folder| !folder.is_virtual);
+            self.known.extend(ordinary.map(|folder| folder.name.clone()));
             (self.folders, self.examined) = (listing.folders, None);
             Ok(Catalog {
                 folders,
@@ -331,9 +375,8 @@ impl Source for ImapSource {
 
     fn bytes(&mut self, folder: usize) -> BoxFuture<'_, Result<u64, Error>> {
         Box::pin(async move {
-            self.examine(folder).await?;
-            let messages = self.list_examined(folder, Uid::MIN).await?;
-            Ok(messages.iter().map(|message| message.size).sum())
+            let (_, list) = self.list_folder(folder).await?;
+            Ok(list.messages.iter().map(|message| message.size).sum())
         })
     }
 
@@ -363,6 +406,16 @@ impl Source for ImapSource {
             // Reconnecting has examined the folder again.
             self.examined = Some(folder);
             Ok(self.fetched.pop_front().unwrap_or(Item::End(folder.1.uid_next)))
+        })
+    }
+
+    fn quota_usage(&mut self) -> BoxFuture<'_, Result<Option<QuotaUsage>, Error>> {
+        Box::pin(async move {
+            if self.is_public {
+                return Ok(None);
+            }
+            let usage = self.client().await?.quota_usage().await;
+            Ok(Some(usage.inspect_err(|_| self.client = None)?))
         })
     }
 
@@ -423,18 +476,18 @@ impl LiveSource for ImapSource {
         })
     }
 
-    fn list(&mut self, folder: usize) -> BoxFuture<'_, Result<Vec<Entry>, Error>> {
+    fn list(&mut self, folder: usize) -> BoxFuture<'_, Result<EntryList, Error>> {
         Box::pin(async move {
-            if self.examined.is_none_or(|(examined, _)| examined != folder) {
-                self.examine(folder).await?;
-            }
-            Ok(self
-                .list_examined(folder, Uid::MIN)
-                .await?
-                .into_iter()
-                .map(entry)
-                .collect())
+            let list = self.list_again(folder).await?;
+            Ok(EntryList {
+                gap: self.gap(folder, &list),
+                entries: list.messages.into_iter().map(entry).collect(),
+            })
         })
+    }
+
+    fn expect_folders(&mut self, names: Vec<Vec<String>>) {
+        self.known.extend(names);
     }
 
     fn scripts(&mut self) -> BoxFuture<'_, Result<FetchedScripts, Error>> {

@@ -9,6 +9,7 @@ mod state;
 use std::collections::BTreeSet;
 
 use futures::future::BoxFuture;
+pub use mail_client::QuotaUsage;
 use mail_model::{AclEntry, Rights, SpecialUse, Uid};
 
 pub use self::account::AccountSource;
@@ -43,6 +44,11 @@ pub trait Source: Send {
     /// The next item of the open folder. UIDs ascend.
     fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>>;
 
+    /// What the source counts against the user's quota; `None` unless the source is a user's mail on a server.
+    fn quota_usage(&mut self) -> BoxFuture<'_, Result<Option<QuotaUsage>, Error>> {
+        Box::pin(async move { Ok(None) })
+    }
+
     /// Who may use a folder; `None` if the source does not record that.
     fn acl(&mut self, _folder: usize) -> BoxFuture<'_, Result<Option<Acl>, Error>> {
         Box::pin(async move { Ok(None) })
@@ -68,11 +74,24 @@ pub trait LiveSource: Source + Sync {
     /// The numbers of a folder, and the count of its messages.
     fn status(&mut self, folder: usize) -> BoxFuture<'_, Result<(Numbers, u32), Error>>;
 
-    /// All messages of a folder, ascending.
-    fn list(&mut self, folder: usize) -> BoxFuture<'_, Result<Vec<Entry>, Error>>;
+    /// The messages of a folder.
+    fn list(&mut self, folder: usize) -> BoxFuture<'_, Result<EntryList, Error>>;
+
+    /// Names folders that the source had earlier. Later catalogs include those that still have mail, even if the server leaves
+    /// them out of its list.
+    fn expect_folders(&mut self, _names: Vec<Vec<String>>) {}
 
     /// The person's Sieve scripts.
     fn scripts(&mut self) -> BoxFuture<'_, Result<FetchedScripts, Error>>;
+}
+
+/// The messages that a live source lists in a folder.
+#[derive(Clone, Debug, Default)]
+pub struct EntryList {
+    /// The messages, in ascending order.
+    pub entries: Vec<Entry>,
+    /// Describes the messages that the source counts and does not list. If it is set, an absent message may still exist.
+    pub gap: Option<String>,
 }
 
 /// The folders of a source.

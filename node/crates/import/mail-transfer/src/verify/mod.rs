@@ -6,6 +6,7 @@
 //! the administrator's options, and the [definition of the same message](crate::digest).
 
 mod account;
+mod quota;
 mod source;
 
 use std::collections::HashMap;
@@ -44,6 +45,8 @@ pub struct Comparison {
     pub damaged: u64,
     /// What the source says about things that are not mail.
     pub notes: Vec<String>,
+    /// Says that the source's quota counts more mail than the source shows, or that there is no quota to compare with.
+    pub quota_hint: Option<String>,
 }
 
 /// A message of the source that the account does not have.
@@ -165,11 +168,15 @@ impl Verifier {
             unreadable: self.source.unreadable(),
             damaged: self.account.damaged(),
             notes: self.source.notes.clone(),
+            quota_hint: self
+                .source
+                .quota_usage
+                .and_then(|usage| quota::hint(usage, &self.source.folders)),
             ..Comparison::default()
         };
         let (views, folders): (Vec<_>, Vec<_>) = self.source.folders.iter().partition(|folder| folder.is_view);
         for folder in folders.into_iter().chain(views) {
-            for (uid, (date, identity)) in &folder.messages {
+            for (uid, (date, identity, _)) in &folder.messages {
                 comparison.messages += u64::from(!folder.is_view);
                 match copies.get_mut(identity) {
                     Some(_) if folder.is_view => {}

@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::names::{FolderMap, name_folders};
 use crate::progress::Progress;
 use crate::protocol::Numbers;
-use crate::source::{Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder, SourceState};
+use crate::source::{Catalog, Item, LiveSource, Problem, QuotaUsage, Selection, Source, SourceFolder, SourceState};
 
 /// What a source had when it was last read.
 #[derive(Debug, Default)]
@@ -17,6 +17,8 @@ pub(super) struct SourceContents {
     pub(super) sameness: Sameness,
     pub(super) folders: Vec<FolderContents>,
     pub(super) notes: Vec<String>,
+    /// `None` if there is nothing to compare it with, because folders are excluded, or the source is no server.
+    pub(super) quota_usage: Option<QuotaUsage>,
     /// What could not be read outside the folders.
     unreadable: Vec<String>,
 }
@@ -29,8 +31,8 @@ pub(super) struct FolderContents {
     pub(super) name_here: Option<MailboxName>,
     pub(super) is_view: bool,
     pub(super) uid_validity: Option<UidValidity>,
-    /// The date and the identity of each message.
-    pub(super) messages: BTreeMap<Uid, (InternalDate, ShortHash)>,
+    /// The date, the identity and the size of each message.
+    pub(super) messages: BTreeMap<Uid, (InternalDate, ShortHash, u64)>,
     unreadable: Vec<String>,
     /// The UIDNEXT at which `messages` was complete.
     complete_at: Option<Uid>,
@@ -57,6 +59,9 @@ impl SourceContents {
     ) -> Result<(), Error> {
         let catalog = source.catalog().await?;
         self.restart(&catalog);
+        if catalog.folders.iter().all(|folder| map.name_of(&folder.name).is_some()) {
+            self.quota_usage = source.quota_usage().await?;
+        }
         for (index, folder) in catalog.folders.iter().enumerate() {
             if map.name_of(&folder.name).is_some() {
                 let mut contents = FolderContents::new(folder, self.sameness);
@@ -75,6 +80,7 @@ impl SourceContents {
         let (catalog, mut state) = (source.catalog().await?, SourceState::default());
         let earlier = self.restart(&catalog).into_iter();
         let mut earlier = BTreeMap::from_iter(earlier.map(|folder| (folder.name.clone(), folder)));
+        self.quota_usage = source.quota_usage().await?;
         let named = name_folders(&catalog.folders, &FolderMap::default()).into_iter();
         let mut names_here = BTreeMap::from_iter(named.map(|folder| (folder.index, folder.name)));
         for (index, folder) in catalog.folders.iter().enumerate() {
@@ -144,7 +150,10 @@ impl FolderContents {
                 Item::Message(message) => {
                     progress.count_message(message.bytes.len());
                     let identity = Digest::of(&message.bytes, self.sameness).identity;
-                    self.messages.insert(message.entry.uid, (message.entry.date, identity));
+                    self.messages.insert(
+                        message.entry.uid,
+                        (message.entry.date, identity, message.bytes.len() as u64),
+                    );
                 }
                 Item::Problem(Problem::Missing(text)) => self.unreadable.push(text),
                 Item::Problem(Problem::Note(_)) => {}
@@ -166,14 +175,16 @@ impl FolderContents {
         if self.complete_at == Some(numbers.uid_next) && self.messages.len() == count as usize {
             return Ok(());
         }
-        let listed = source.list(index).await?.into_iter();
-        let listed = BTreeMap::from_iter(listed.map(|entry| (entry.uid, entry.date)));
-        self.messages.retain(|uid, (date, _)| listed.get(uid) == Some(date));
+        let list = source.list(index).await?;
+        let listed = BTreeMap::from_iter(list.entries.iter().map(|entry| (entry.uid, entry.date)));
+        self.messages.retain(|uid, (date, ..)| listed.get(uid) == Some(date));
         self.unreadable.clear();
         let new = BTreeSet::from_iter(listed.into_keys().filter(|uid| !self.messages.contains_key(uid)));
         if !new.is_empty() {
             self.read(source, index, Selection::Only(new), progress).await?;
         }
+        let gap = list.gap.filter(|gap| !self.unreadable.contains(gap));
+        self.unreadable.extend(gap);
         self.complete_at = self.unreadable.is_empty().then_some(numbers.uid_next);
         Ok(())
     }

@@ -4,11 +4,11 @@ use mail_model::{ModSeq, Uid, UidValidity};
 use tokio::io::{AsyncRead, AsyncWrite};
 
 use super::command::Command;
+use super::messages::uid_in;
 use super::response::Status;
-use super::value::Value;
 use super::{ImapClient, RemoteFolder, Reply};
 use crate::connection::number;
-use crate::error::{ClientError, Result, unless_refused};
+use crate::error::{ClientError, Result};
 
 /// The state of a folder at the time it was opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,6 +72,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             Some(uid_next) => uid_next,
             None => self.find_uid_next(folder, exists).await?,
         };
+        self.uid_next = uid_next;
         Ok(FolderState {
             uid_validity,
             uid_next,
@@ -82,31 +83,19 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
 
     /// Finds UIDNEXT where EXAMINE omits it. STATUS comes first, because it also counts messages that were expunged.
     async fn find_uid_next(&mut self, folder: &RemoteFolder, exists: u32) -> Result<Uid> {
-        let status = Command::new("STATUS").string(&folder.wire_name).syntax("(UIDNEXT)");
-        if let Some(Some(uid_next)) = unless_refused(self.highest_uid(status, "STATUS", "UIDNEXT").await)? {
+        if let Some(uid_next) = self.status(folder).await?.uid_next {
             return Ok(uid_next);
         }
         if exists == 0 {
             return Ok(Uid::MIN);
         }
         let fetch = Command::new("UID FETCH").syntax("* (UID)");
-        let last = self.highest_uid(fetch, "FETCH", "UID").await?;
-        Ok(last.map_or(Uid::MIN, |last| last.next().unwrap_or(Uid::MAX)))
-    }
-
-    /// Runs `command`, and returns the highest value of `item` in the responses that are called `response`.
-    async fn highest_uid(&mut self, command: Command, response: &str, item: &str) -> Result<Option<Uid>> {
-        let mut highest = None;
-        self.run_for(response, command, |data| {
-            let found = data
-                .values()?
-                .last()
-                .and_then(|items| items.get(item))
-                .and_then(Value::number);
-            highest = highest.max(found.and_then(Uid::new));
+        let mut last: Option<Uid> = None;
+        self.run_for("FETCH", fetch, |data| {
+            last = last.max(data.fetched()?.and_then(|(_, items)| uid_in(&items)));
             Ok(())
         })
         .await?;
-        Ok(highest)
+        Ok(last.map_or(Uid::MIN, |last| last.next().unwrap_or(Uid::MAX)))
     }
 }

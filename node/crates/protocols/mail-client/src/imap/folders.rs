@@ -10,7 +10,7 @@ use super::command::Command;
 use super::namespace::{INBOX, Namespaces, decode_name, is_inbox, parse_separator};
 use super::response::Data;
 use super::value::Value;
-use crate::error::{ClientError, Result, ensure_at_most, unless_refused};
+use crate::error::{ClientError, Result, ensure_at_most};
 use crate::limits::{OLD_SERVER_FOLDERS_MAX, OLD_SERVER_NAME_BYTES_MAX};
 
 /// The folders of an account.
@@ -22,6 +22,8 @@ pub struct Listing {
     pub subscriptions: Vec<Vec<String>>,
     /// The names of the shared folders and those of other users, as the server shows them.
     pub foreign: Vec<String>,
+    /// The prefixes below which the server announces folders, and refuses to list them.
+    pub refused: Vec<String>,
     /// The prefix that was removed from the names, such as `INBOX.`.
     pub stripped_prefix: Option<String>,
     /// The server's separator between levels.
@@ -35,7 +37,7 @@ pub struct RemoteFolder {
     pub name: Vec<String>,
     /// What the server says that the folder is for.
     pub special_use: Option<SpecialUse>,
-    /// Whether it has the attribute `\All`, `\Flagged` or `\Important`, and so shows messages of other folders.
+    /// Whether it shows messages of other folders: it has the attribute `\All`, `\Flagged` or `\Important`, or is an alias.
     pub is_virtual: bool,
     /// Whether that attribute is `\All`.
     pub shows_all: bool,
@@ -43,29 +45,50 @@ pub struct RemoteFolder {
 }
 
 /// One LIST or LSUB response.
-struct Entry {
-    folder: RemoteFolder,
-    separator: Option<u8>,
+#[derive(Clone)]
+pub(super) struct Entry {
+    pub(super) folder: RemoteFolder,
+    pub(super) separator: Option<u8>,
+    pub(super) has_children: bool,
     is_selectable: bool,
 }
 
 /// Entries by their wire names. A server may list a name twice.
-type Entries = BTreeMap<Vec<u8>, Entry>;
+pub(super) type Entries = BTreeMap<Vec<u8>, Entry>;
 
 impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
-    /// Lists the personal folders and subscriptions.
+    /// Lists the personal folders and subscriptions. `known` has the names of folders that the account had earlier. If the server
+    /// does not list one of them, it is asked for by name.
     ///
     /// # Errors
     /// Fails if the server refuses one of the lists.
-    pub async fn folders(&mut self) -> Result<Listing> {
+    pub async fn folders(&mut self, known: &[Vec<String>]) -> Result<Listing> {
         let namespaces = self.namespaces().await?;
         let mut foreign = BTreeSet::new();
-        let entries = self.list_personal("LIST", &namespaces, &mut foreign).await?;
+        let listed = self.list("LIST", b"*", &namespaces, &mut foreign).await?;
+        let mut entries = listed.clone();
+        let refused = self
+            .list_prefixes("LIST", &namespaces, &mut entries, &mut foreign)
+            .await?;
         // A namespace that LIST hides still shows its subscribed folders.
-        let subscribed = self.list_personal("LSUB", &namespaces, &mut foreign).await?;
+        let mut subscribed = self.list("LSUB", b"*", &namespaces, &mut foreign).await?;
+        self.list_prefixes("LSUB", &namespaces, &mut subscribed, &mut foreign)
+            .await?;
+        subscribed.retain(|_, entry| entry.is_selectable);
         let separator = namespaces
             .separator()
             .or_else(|| entries.values().find_map(|entry| entry.separator));
+        let mut candidates = Vec::new();
+        for levels in known {
+            candidates.push(Entry::named(
+                &namespaces.wire_name(levels, separator),
+                separator,
+                &namespaces,
+            ));
+        }
+        candidates.extend(subscribed.values().cloned());
+        self.probe_folders(&namespaces, &mut entries, candidates).await?;
+        self.mark_aliases(&listed, &mut entries).await?;
 
         let selectable = entries.into_values().filter(|entry| entry.is_selectable);
         let mut folders: Vec<_> = selectable.map(|entry| entry.folder).collect();
@@ -74,11 +97,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         // Every account has an inbox, but not every server lists it.
         folders.insert(0, RemoteFolder::inbox());
 
-        let subscribed = subscribed.into_values().filter(|entry| entry.is_selectable);
         Ok(Listing {
             folders,
-            subscriptions: subscribed.map(|entry| entry.folder.name).collect(),
+            subscriptions: subscribed.into_values().map(|entry| entry.folder.name).collect(),
             foreign: foreign.into_iter().collect(),
+            refused,
             stripped_prefix: Some(decode_name(namespaces.prefix())).filter(|prefix| !prefix.is_empty()),
             separator: separator.map(char::from),
         })
@@ -90,7 +113,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
     /// Fails if the server refuses the list.
     pub async fn public_folders(&mut self) -> Result<Listing> {
         let namespaces = self.namespaces().await?.into_public();
-        let entries = self.list_personal("LIST", &namespaces, &mut BTreeSet::new()).await?;
+        let mut foreign = BTreeSet::new();
+        let mut entries = self.list("LIST", b"*", &namespaces, &mut foreign).await?;
+        let refused = self
+            .list_prefixes("LIST", &namespaces, &mut entries, &mut foreign)
+            .await?;
         let selectable = entries.into_values().filter(|entry| entry.is_selectable);
         let mut folders = Vec::from_iter(selectable.map(|entry| entry.folder));
         folders.sort_by(|left, right| left.name.cmp(&right.name));
@@ -98,6 +125,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             subscriptions: folders.iter().map(|folder| folder.name.clone()).collect(),
             folders,
             foreign: Vec::new(),
+            refused,
             stripped_prefix: Some(decode_name(namespaces.prefix())).filter(|prefix| !prefix.is_empty()),
             separator: namespaces.separator().map(char::from),
         })
@@ -118,26 +146,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         Ok(namespaces)
     }
 
-    /// Runs LIST or LSUB for all personal folders, and adds the names of the others to `foreign`.
-    async fn list_personal(
-        &mut self,
-        name: &'static str,
-        namespaces: &Namespaces,
-        foreign: &mut BTreeSet<String>,
-    ) -> Result<Entries> {
-        let mut entries = self.list(name, b"*", namespaces, foreign).await?;
-        // A server may show a namespace only to a client that names its prefix.
-        for prefix in namespaces.prefixes_to_list() {
-            if entries.keys().any(|name| name.starts_with(prefix)) {
-                continue;
-            }
-            let below_prefix = self.list(name, &[prefix, b"*"].concat(), namespaces, foreign).await;
-            entries.extend(unless_refused(below_prefix)?.unwrap_or_default());
-        }
-        Ok(entries)
-    }
-
-    async fn list(
+    /// Runs LIST or LSUB. Returns the personal folders, and adds the names of the others to `foreign`.
+    pub(super) async fn list(
         &mut self,
         name: &'static str,
         pattern: &[u8],
@@ -153,16 +163,17 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             let entry = Entry::parse(&data, namespaces)?;
             let wire_name = &entry.folder.wire_name;
             if !wire_name.is_empty() && namespaces.is_personal(wire_name) {
-                // A folder can be listed once with its messages, and once as a mere parent.
-                if entry.is_selectable || !entries.contains_key(wire_name) {
-                    entries.insert(wire_name.clone(), entry);
-                }
+                entry.add_to(&mut entries);
             } else if !wire_name.is_empty() && entry.is_selectable && foreign.len() < OLD_SERVER_FOLDERS_MAX {
                 foreign.insert(decode_name(wire_name));
             }
             ensure_at_most(entries.len(), OLD_SERVER_FOLDERS_MAX, "folders")
         })
         .await?;
+        if self.has_reached_limit {
+            let text = "it has shortened the list because of a limit".to_owned();
+            return Err(ClientError::Refused { command: name, text });
+        }
         Ok(entries)
     }
 }
@@ -180,6 +191,34 @@ impl RemoteFolder {
 }
 
 impl Entry {
+    /// A folder that the server has not listed, and that may not exist.
+    fn named(wire_name: &[u8], separator: Option<u8>, namespaces: &Namespaces) -> Self {
+        let folder = RemoteFolder {
+            name: namespaces.levels(wire_name, separator),
+            wire_name: wire_name.to_vec(),
+            ..RemoteFolder::inbox()
+        };
+        Self {
+            folder,
+            separator,
+            has_children: false,
+            is_selectable: true,
+        }
+    }
+
+    pub(super) fn parent(&self, namespaces: &Namespaces) -> Option<Self> {
+        let name = &self.folder.wire_name;
+        let end = name.iter().rposition(|byte| Some(*byte) == self.separator)?;
+        (end > 0).then(|| Self::named(&name[..end], self.separator, namespaces))
+    }
+
+    /// A folder can be listed once with its messages, and once as a mere parent.
+    pub(super) fn add_to(self, entries: &mut Entries) {
+        if self.is_selectable || !entries.contains_key(&self.folder.wire_name) {
+            entries.insert(self.folder.wire_name.clone(), self);
+        }
+    }
+
     fn parse(data: &Data, namespaces: &Namespaces) -> Result<Self> {
         let values = data.values()?;
         let [
@@ -210,6 +249,7 @@ impl Entry {
         Ok(Self {
             folder,
             separator,
+            has_children: has_any(&["\\HasChildren"]),
             is_selectable: !has_any(&["\\Noselect", "\\NonExistent"]),
         })
     }

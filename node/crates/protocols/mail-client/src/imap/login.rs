@@ -4,6 +4,7 @@
 
 use std::io;
 
+use mail_model::Uid;
 use tokio::io::{AsyncRead, AsyncWrite};
 
 use super::ImapClient;
@@ -32,6 +33,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             commands_sent: 0,
             running: None,
             exists: None,
+            has_reached_limit: false,
+            uid_next: Uid::MAX,
             fetch: BodyFetch::default(),
         };
         client.read_greeting().await?;

@@ -2,16 +2,20 @@
 //!
 //! A server may spread the items of one message over several responses, and mix in news about other messages. So items are
 //! collected by sequence number, and become messages only when the command has ended.
+//!
+//! A server may answer with only a part of the folder. RFC 9738 has the response code MESSAGELIMIT for that, but other servers
+//! just say OK. So the client relies on no code: it asks for further pages until it has as many messages as EXISTS announced.
+
+use std::ops::RangeInclusive;
 
 use jiff::fmt::strtime;
 use mail_model::{FlagSet, InternalDate, Keyword, SystemFlags, Uid};
 use tokio::io::{AsyncRead, AsyncWrite};
 
 use super::command::Command;
-use super::response::Data;
 use super::value::Value;
 use super::{ImapClient, Reply};
-use crate::error::{ClientError, Result, ensure_at_most, printable};
+use crate::error::{ClientError, Result, ensure_at_most, printable, unless_refused};
 use crate::limits::OLD_SERVER_MESSAGES_MAX;
 
 /// A message on the old server.
@@ -29,29 +33,85 @@ pub struct RemoteMessage {
     pub size: u64,
 }
 
+/// The messages of a folder.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MessageList {
+    /// The listed messages, in ascending order.
+    pub messages: Vec<RemoteMessage>,
+    /// How many more the server counts. Unless this is 0, a message that is not listed may still exist.
+    pub unlisted: u32,
+}
+
 impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
-    /// Lists the messages with a UID of at least `from`, in ascending order.
+    /// Lists the messages of the open folder, and compares their number with EXISTS. Those that have arrived since the folder was
+    /// opened may be left out.
     ///
     /// # Errors
-    /// Fails if the list may be incomplete, because a caller would take a missing message for an expunged one.
-    pub async fn list_messages(&mut self, from: Uid) -> Result<Vec<RemoteMessage>> {
-        let command = Command::new("UID FETCH").syntax(&format!("{from}:* (UID FLAGS INTERNALDATE RFC822.SIZE)"));
+    /// [`ClientError::Refused`] if the server refuses to list any message.
+    pub async fn list_messages(&mut self) -> Result<MessageList> {
         let mut rows = Rows::default();
-        let collect = |reply| match reply {
-            Reply::Data(data) => rows.record(&data),
-            _ => Ok(()),
-        };
-        match self.run(command, collect).await {
+        let first_page = match self.list_page(1..=u32::MAX, &mut rows).await {
             // Some servers refuse `*` in an empty folder.
-            Err(ClientError::Refused { .. }) if self.exists == Some(0) => Ok(Vec::new()),
-            outcome => outcome.and_then(|()| rows.into_messages(from)),
+            Err(ClientError::Refused { .. }) if self.exists == Some(0) => None,
+            page => page?,
+        };
+        if let Some((mut lowest, mut highest)) = first_page {
+            while lowest > 1
+                && self.unlisted(&rows) > 0
+                && let Some(Some(page)) = unless_refused(self.list_page(1..=lowest - 1, &mut rows).await)?
+            {
+                lowest = page.0;
+            }
+            while highest < self.uid_next.get() - 1
+                && self.unlisted(&rows) > 0
+                && let Some(Some(page)) = unless_refused(self.list_page(highest + 1..=u32::MAX, &mut rows).await)?
+            {
+                highest = page.1;
+            }
         }
+        if self.unlisted(&rows) > 0 {
+            // The server may not yet have announced what another session has expunged (RFC 2180 section 4.1).
+            unless_refused(self.run(Command::new("NOOP"), |reply| rows.record(reply)).await)?;
+        }
+        Ok(MessageList {
+            unlisted: self.unlisted(&rows),
+            messages: rows.into_messages()?,
+        })
+    }
+
+    /// Asks for a range of UIDs. Returns the lowest and the highest of those that the server has sent.
+    async fn list_page(&mut self, uids: RangeInclusive<u32>, rows: &mut Rows) -> Result<Option<(u32, u32)>> {
+        let set = match (*uids.start(), *uids.end()) {
+            (first, u32::MAX) => format!("{first}:*"),
+            (first, last) => format!("{first}:{last}"),
+        };
+        let command = Command::new("UID FETCH")
+            .syntax(&set)
+            .syntax("(UID FLAGS INTERNALDATE RFC822.SIZE)");
+        let outcome = self.run(command, |reply| rows.record(reply)).await;
+        let page = rows.end_page(&uids);
+        match outcome {
+            Err(ClientError::Refused { .. }) if page.is_some() => Ok(page),
+            outcome => outcome.map(|()| page),
+        }
+    }
+
+    /// New mail does not count, so it cannot make up for an omitted message.
+    fn unlisted(&self, rows: &Rows) -> u32 {
+        let listed = rows.listed.iter().filter(|(_, message)| message.uid < self.uid_next);
+        let listed = u32::try_from(listed.count()).unwrap_or(u32::MAX);
+        self.exists.unwrap_or(0).saturating_sub(listed)
     }
 }
 
-/// What is known about each message so far, in ascending order of sequence numbers.
+/// What is known about each message so far.
 #[derive(Default)]
-struct Rows(Vec<Row>);
+struct Rows {
+    /// The messages of earlier commands, with their sequence numbers.
+    listed: Vec<(u32, RemoteMessage)>,
+    /// The rows of the running command, in ascending order of sequence numbers.
+    page: Vec<Row>,
+}
 
 #[derive(Default)]
 struct Row {
@@ -63,22 +123,36 @@ struct Row {
 }
 
 impl Rows {
-    fn record(&mut self, data: &Data) -> Result<()> {
+    fn record(&mut self, reply: Reply) -> Result<()> {
+        let Reply::Data(data) = reply else { return Ok(()) };
         if let Some((number, items)) = data.fetched()? {
             self.row(number).update(&items)?;
-        } else if let Some(number) = data.number.filter(|_| data.is("EXPUNGE")) {
-            self.0.retain(|row| row.number != number);
-            for later in self.0.iter_mut().filter(|row| row.number > number) {
-                later.number -= 1;
+        } else if let Some(expunged) = data.number.filter(|_| data.is("EXPUNGE")) {
+            self.remove(&(expunged..=expunged));
+            let listed = self.listed.iter_mut().map(|(number, _)| number);
+            for number in listed.chain(self.page.iter_mut().map(|row| &mut row.number)) {
+                *number -= u32::from(*number > expunged);
             }
         }
-        ensure_at_most(self.0.len(), OLD_SERVER_MESSAGES_MAX, "messages in a folder")
+        for uids in data.vanished() {
+            self.remove(&uids);
+        }
+        ensure_at_most(
+            self.listed.len() + self.page.len(),
+            OLD_SERVER_MESSAGES_MAX,
+            "messages in a folder",
+        )
+    }
+
+    fn remove(&mut self, numbers: &RangeInclusive<u32>) {
+        self.listed.retain(|(number, _)| !numbers.contains(number));
+        self.page.retain(|row| !numbers.contains(&row.number));
     }
 
     fn row(&mut self, number: u32) -> &mut Row {
-        let found = self.0.binary_search_by_key(&number, |row| row.number);
+        let found = self.page.binary_search_by_key(&number, |row| row.number);
         if let Err(index) = found {
-            self.0.insert(
+            self.page.insert(
                 index,
                 Row {
                     number,
@@ -86,16 +160,25 @@ impl Rows {
                 },
             );
         }
-        &mut self.0[found.unwrap_or_else(|index| index)]
+        &mut self.page[found.unwrap_or_else(|index| index)]
     }
 
-    fn into_messages(mut self, from: Uid) -> Result<Vec<RemoteMessage>> {
-        // `from:*` includes the last message even if its UID is lower.
-        self.0.retain(|row| row.uid.map_or(row.is_answer(), |uid| uid >= from));
-        // A message that arrived during the command may be known only by its flags.
-        while self.0.pop_if(|row| !row.is_answer()).is_some() {}
-        let messages: Option<Vec<_>> = self.0.into_iter().map(Row::into_message).collect();
-        let mut messages = messages.ok_or_else(|| ClientError::protocol("a message lacks its UID, flags or size"))?;
+    /// Keeps the complete rows that have one of the requested UIDs, and returns their lowest and highest UID.
+    fn end_page(&mut self, requested: &RangeInclusive<u32>) -> Option<(u32, u32)> {
+        let start = self.listed.len();
+        let complete = self
+            .page
+            .drain(..)
+            .filter_map(|row| Some((row.number, row.into_message()?)));
+        // `first:*` includes the last message even if its UID is lower.
+        self.listed
+            .extend(complete.filter(|(_, message)| requested.contains(&message.uid.get())));
+        let uids = self.listed[start..].iter().map(|(_, message)| message.uid.get());
+        uids.clone().min().zip(uids.max())
+    }
+
+    fn into_messages(self) -> Result<Vec<RemoteMessage>> {
+        let mut messages = Vec::from_iter(self.listed.into_iter().map(|(_, message)| message));
         messages.sort_by_key(|message| message.uid);
         if messages.windows(2).any(|pair| pair[0].uid == pair[1].uid) {
             return Err(ClientError::protocol("two messages have the same UID"));
@@ -121,11 +204,6 @@ impl Row {
             self.size = Some(size.number().unwrap_or_default());
         }
         Ok(())
-    }
-
-    /// Whether the row has an item that a server sends only on request.
-    fn is_answer(&self) -> bool {
-        self.date.is_some() || self.size.is_some()
     }
 
     fn into_message(self) -> Option<RemoteMessage> {

@@ -6,24 +6,28 @@
 mod acl;
 mod bodies;
 mod command;
+mod counts;
 mod examine;
 mod folders;
 mod login;
 mod messages;
 mod namespace;
+mod omitted;
 mod response;
 mod value;
 
 use std::io;
 
+use mail_model::Uid;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 
 use self::bodies::BodyFetch;
 use self::command::Command;
+pub use self::counts::QuotaUsage;
 pub use self::examine::FolderState;
 pub use self::folders::{Listing, RemoteFolder};
-pub use self::messages::RemoteMessage;
+pub use self::messages::{MessageList, RemoteMessage};
 use self::response::{Condition, Data, Response, Status, read_response};
 use crate::connection::{Connection, Sink};
 use crate::error::{ClientError, Result, ensure_at_most, printable, unless_refused};
@@ -39,8 +43,12 @@ pub struct ImapClient<S> {
     commands_sent: u64,
     /// The command whose tagged response has not arrived yet.
     running: Option<Running>,
-    /// The number of messages in the examined folder. `None` while no folder is open.
+    /// How many of the messages that the folder had when it was opened still exist. `None` while no folder is open.
     exists: Option<u32>,
+    /// The UIDNEXT of the folder when it was opened.
+    uid_next: Uid,
+    /// Whether the server has answered the last command with the response code LIMIT (RFC 5530).
+    has_reached_limit: bool,
     fetch: BodyFetch,
 }
 
@@ -120,6 +128,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
 
     async fn send(&mut self, command: Command) -> Result<()> {
         self.discard_running().await?;
+        self.has_reached_limit = false;
         self.commands_sent += 1;
         self.running = Some(Running {
             name: command.name(),
@@ -179,13 +188,28 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             Response::Untagged(status) if status.condition == Condition::Bye => {
                 return Err(ClientError::Unavailable(printable(&status.text)));
             }
-            Response::Data(data) if data.is("EXISTS") => self.exists = data.number,
-            Response::Data(data) if data.is("EXPUNGE") => {
-                self.exists = self.exists.map(|count| count.saturating_sub(1))
+            Response::Data(data) => self.update_exists(data),
+            Response::Tagged(_, status) | Response::Untagged(status) => {
+                self.has_reached_limit |= status.code("LIMIT").is_some()
             }
-            _ => {}
+            Response::Continue => {}
         }
         Ok(response)
+    }
+
+    fn update_exists(&mut self, data: &Data) {
+        let is_opening = self.running.as_ref().is_some_and(|running| running.name == "EXAMINE");
+        if is_opening && data.is("EXISTS") {
+            self.exists = data.number;
+        }
+        let Some(exists) = &mut self.exists else { return };
+        if data.is("EXPUNGE") && data.number.is_some_and(|number| (1..=*exists).contains(&number)) {
+            *exists -= 1;
+        }
+        for uids in data.vanished() {
+            let end = uids.end().saturating_add(1).min(self.uid_next.get());
+            *exists = exists.saturating_sub(end.saturating_sub(*uids.start()));
+        }
     }
 
     fn tag(&self) -> String {

@@ -88,15 +88,25 @@ impl Namespaces {
         }
     }
 
-    /// The prefixes that a server may leave out of `LIST "" "*"`.
-    pub(super) fn prefixes_to_list(&self) -> Vec<&[u8]> {
-        let mut prefixes = if self.is_public {
-            self.personal.iter().map(|shared| &shared.prefix[..]).collect()
+    /// The personal prefixes other than [`Self::prefix`]. A server may leave their folders out of `LIST "" "*"`.
+    pub(super) fn further_prefixes(&self) -> Vec<Vec<u8>> {
+        let prefixes = self.personal.iter().map(|namespace| namespace.prefix.clone());
+        prefixes.filter(|prefix| prefix != self.prefix()).collect()
+    }
+
+    /// The inverse of [`Self::levels`].
+    pub(super) fn wire_name(&self, levels: &[String], separator: Option<u8>) -> Vec<u8> {
+        let separator = char::from(separator.unwrap_or(b'/')).to_string();
+        let name = encode_mutf7(&levels.join(separator.as_str())).into_bytes();
+        if self
+            .personal
+            .iter()
+            .any(|namespace| name.starts_with(&namespace.prefix))
+        {
+            name
         } else {
-            vec![self.prefix()]
-        };
-        prefixes.retain(|prefix| !prefix.is_empty());
-        prefixes
+            [self.prefix(), &name[..]].concat()
+        }
     }
 
     /// The prefix that is stripped from names. It is that of the first personal namespace, unless another has none: stripping

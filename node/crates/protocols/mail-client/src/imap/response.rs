@@ -2,6 +2,8 @@
 //!
 //! The arguments of a data response are parsed only on request, so a malformed response that nobody needs does no harm.
 
+use std::ops::RangeInclusive;
+
 use mail_model::limits::MESSAGE_BYTES_MAX;
 use tokio::io::{AsyncRead, AsyncWrite};
 
@@ -92,7 +94,19 @@ impl Data {
         parse_values(&self.arguments)
     }
 
-    /// The sequence number and the list of items, if this is a FETCH response.
+    /// The expunged UIDs, if this is a VANISHED response. It replaces EXPUNGE after UIDONLY is enabled (RFC 9586).
+    pub(super) fn vanished(&self) -> Vec<RangeInclusive<u32>> {
+        if !self.is("VANISHED") || self.arguments.starts_with(b"(") {
+            return Vec::new();
+        }
+        let range = |text: &[u8]| {
+            let ends = text.split(|byte| *byte == b':').filter_map(number::<u32>);
+            Some(ends.clone().min()?..=ends.max()?)
+        };
+        self.arguments.split(|byte| *byte == b',').filter_map(range).collect()
+    }
+
+    /// The sequence number and the list of items, if this is a FETCH response. With UIDONLY, the number is the UID.
     pub(super) fn fetched(&self) -> Result<Option<(u32, Value)>> {
         match self.number {
             Some(number) if self.is("FETCH") => Ok(self.values()?.into_iter().next().map(|items| (number, items))),
@@ -130,6 +144,13 @@ where
         streamed_item: None,
     };
     let mut line = arguments.to_vec();
+    // UIDFETCH is a FETCH that has its UID before the name (RFC 9586).
+    if data.is("UIDFETCH")
+        && let (Some(uid), Some(items)) = (number, arguments.strip_prefix(b"("))
+    {
+        data.name = b"FETCH".to_vec();
+        line = [format!("(UID {uid} ").as_bytes(), items].concat();
+    }
     while let Some((before, length)) = announced_literal(&line) {
         if let Some(item) = last_message_item(before).filter(|_| data.is("FETCH")) {
             ensure_at_most(length, MESSAGE_BYTES_MAX as usize, "bytes in a message")?;
