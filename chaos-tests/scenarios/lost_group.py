@@ -55,8 +55,9 @@ def main(programs: str, work: Path) -> None:
         until("the directory has a leader", lambda: groups(demo)[0]["leader"])
 
         run = demo.attempt("group", "recover", "--from-backup", archive, "--accept-data-loss")
-        assert run.returncode == 3 and "erased again: 1" in run.stderr, run
+        assert run.returncode == 3, run
         assert [(row["from"], row["lost_pieces"]) for row in json.loads(run.stdout)] == [("backup", 1)], run
+        assert demo.attempt("check").returncode == 0, "the erased account is back"
         demo.submit(1, ANN, "new")
         after = uids(demo)
         assert after.pop("new") > before.pop("lost") and after == before, (before, after)

@@ -250,7 +250,7 @@ calls! {
     read CompareGroup, "check/copies" -> CopiesRow, needs Operate, at named;
     change RecoverGroup, "group/recover" -> GroupRecoveryReport, needs Certificate;
     change RecoverGroupFromBackup, "group/recover-from-backup" -> GroupRecoveryReport,
-        needs Certificate, level ONE_ZERO;
+        needs Certificate, level SITES;
     change ReconcileGroups, "group/reconcile" -> ReconciledGroups, needs Certificate, retry safe;
 
     read GetConfig, "config" -> NodeSettings, needs ViewSettings, at each;

@@ -240,7 +240,7 @@ impl<C: Runtime> Replicator<C> {
     /// This takes as long as reading the group's mail from a disk. Cancel safe.
     ///
     /// # Errors
-    /// The group has no majority or is below level 30, or one of those voters fails.
+    /// The group has no majority or is below level 30, one of those voters fails, or a node that is down may have a lost piece.
     pub async fn verify_pieces(&self, group: GroupId) -> Result<VerifiedPieces, ReadError> {
         Box::pin(self.node.requests.verify_pieces(group)).await
     }

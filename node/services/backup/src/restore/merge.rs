@@ -8,7 +8,7 @@
 //! - The quota does not apply, because the mail was accepted.
 //! - A group is recorded as merged only if the comparison finds nothing missing in any of its accounts (DESIGN D43).
 //!   An account that has lost its hold lacks what that hold kept.
-//! - Nor is it recorded as merged before every piece of the running group is verified or repaired.
+//! - Nor is it recorded as merged before every piece of the running group is verified, repaired, or known to be lost on all nodes.
 //! - A failure in one account or group does not stop the others.
 
 mod submissions;
@@ -33,7 +33,7 @@ use super::gauge::ClusterGauge;
 use super::held::merge_held;
 use super::job::{copy_mail, copy_objects, fill_report_row, format_time};
 use super::kept_replicas::KeptReplica;
-use super::merge_pieces::verify_pieces;
+use super::merge_pieces::{report_lost_pieces, verify_pieces};
 use super::sources::find_account;
 use super::space::SpaceGuard;
 
@@ -180,15 +180,16 @@ impl Merge {
             incoming.context("queue its deliveries again")?;
             outgoing.context("queue its outgoing mail again")?;
         }
+        let mut lost_pieces = 0;
         if is_whole && !self.spec.dry_run {
             progress.set_activity(format!("verifying all messages of group {group}"));
-            Box::pin(verify_pieces(&self.replicator, kept, fork.index, result)).await?;
+            lost_pieces = Box::pin(verify_pieces(&self.replicator, kept, fork.index, result)).await?;
         }
         if is_whole && self.spec.is_final {
             self.record(group, MergeStep::Merged(self.state.epoch)).await?;
             result.is_merged = !self.spec.dry_run;
         }
-        Ok(())
+        report_lost_pieces(lost_pieces)
     }
 
     fn lost_account(&self, id: AccountId) -> Option<&LostAccount> {

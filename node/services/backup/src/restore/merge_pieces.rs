@@ -12,29 +12,32 @@ use replication::{GroupClient, ReadError};
 use super::kept_replicas::KeptReplica;
 use crate::limits::MERGE_READ_CONCURRENCY;
 
-/// Fails unless every piece of the running group is intact or repaired.
+/// Verifies or repairs every piece of the running group. Returns the number of those that no node has intact.
 pub(super) async fn verify_pieces(
     replicator: &NodeReplicator,
     kept: &KeptReplica,
     fork: LogIndex,
     result: &mut MergedGroup,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<usize> {
     // The mail of a group that only the former site has was copied and compared completely.
     if !replicator.mail_groups().contains(&kept.group) {
-        return Ok(());
+        return Ok(0);
     }
     if replicator.level(kept.group) < Level::ONE_ZERO {
-        return read_pieces(replicator, kept, fork).await;
+        return read_pieces(replicator, kept, fork).await.map(|()| 0);
     }
     let verified = replicator.verify_pieces(kept.group).await;
     let verified = verified.context("verify its messages")?;
     result.repaired_pieces = verified.repaired.len() as u64;
+    Ok(verified.unrepaired.len())
+}
+
+/// Stops the merge once for pieces that are damaged at both sites. Keeping the old replicas would not bring them back.
+pub(super) fn report_lost_pieces(count: usize) -> anyhow::Result<()> {
     ensure!(
-        verified.unrepaired.is_empty(),
-        "damaged pieces of messages remain ({}), and no replica that answers has an intact copy. Start all nodes and shelves of \
-         both sites, and merge again. If the damage remains, holdfast check --mail names the messages, and holdfast site standby \
-         with --discard continues without them",
-        verified.unrepaired.len()
+        count == 0,
+        "damaged pieces of messages remain ({count}), because no old replica that can be read has them either. holdfast check \
+         --mail names the messages, which a backup may still have"
     );
     Ok(())
 }

@@ -57,6 +57,7 @@ pub struct Restores {
     disks: ScratchDisks,
     gauge: ClusterGauge,
     run_permit: Semaphore,
+    replay_permit: Semaphore,
     jobs: Mutex<BTreeMap<u64, JobHandle>>,
 }
 
@@ -109,6 +110,7 @@ impl Restores {
             disks: ScratchDisks::new(local.clone(), state_dir),
             gauge: ClusterGauge { local, calls },
             run_permit: Semaphore::new(1),
+            replay_permit: Semaphore::new(1),
             jobs: Mutex::default(),
         }
     }
@@ -127,11 +129,13 @@ impl Restores {
         self.spawn(Work::Merge(Box::new(merge)), None)
     }
 
-    /// Replays the latest readable state of a group on a scratch shelf. It waits for no job, because the group is down.
+    /// Replays the latest readable state of a group on a scratch shelf. Replays run one at a time, but wait for no job,
+    /// because the group is down.
     ///
     /// # Errors
     /// If the archive cannot be read, or this node has no room.
     pub async fn replay_latest(&self, reader: &Reader, group: GroupId) -> anyhow::Result<ArchivedCopy> {
+        let _permit = self.replay_permit.acquire().await;
         let past = self.disks.open(reader, (group, u64::MAX), |_, _| {}).await?;
         Ok(ArchivedCopy::new(past).await?)
     }

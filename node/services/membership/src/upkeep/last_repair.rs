@@ -12,11 +12,11 @@ use std::time::{Duration, Instant};
 use mail_model::{GroupId, Level, ReplicaId};
 use node_base::replicator::NodeReplicator;
 use placement::Assignment;
-use replication::{GroupClient, piece};
+use replication::GroupClient;
 use shelf::Shelf;
 use tokio::task::JoinSet;
 
-use crate::limits::{LAST_REPAIR_RETRY_DELAY, UNUSED_PIECE_RETRY_DELAY};
+use crate::limits::{LAST_REPAIR_RETRY_DELAY, LAST_REPAIR_RETRY_DELAY_MAX};
 
 /// The verifications for the retired replicas of one shelf.
 #[derive(Default)]
@@ -24,9 +24,9 @@ pub(super) struct LastRepairs {
     /// The replicas that were running while their successors were copied.
     moved: BTreeSet<ReplicaId>,
     verified: BTreeSet<ReplicaId>,
-    retry_at: BTreeMap<ReplicaId, Instant>,
-    /// A failure has the delay before the next attempt.
-    running: JoinSet<(ReplicaId, Result<(), Duration>)>,
+    /// The time of the last failure, and the delay before the next attempt.
+    failures: BTreeMap<ReplicaId, (Instant, Duration)>,
+    running: JoinSet<(ReplicaId, bool)>,
 }
 
 impl LastRepairs {
@@ -56,11 +56,16 @@ impl LastRepairs {
         group: GroupId,
     ) -> bool {
         match self.running.try_join_next() {
-            Some(Ok((finished, Ok(())))) => {
+            Some(Ok((finished, true))) => {
                 self.verified.insert(finished);
             }
-            Some(Ok((failed, Err(delay)))) => {
-                self.retry_at.insert(failed, Instant::now() + delay);
+            Some(Ok((failed, false))) => {
+                let delay = self
+                    .failures
+                    .get(&failed)
+                    .map_or(LAST_REPAIR_RETRY_DELAY, |(_, delay)| *delay * 2);
+                self.failures
+                    .insert(failed, (Instant::now(), delay.min(LAST_REPAIR_RETRY_DELAY_MAX)));
             }
             Some(Err(_)) | None => {}
         }
@@ -72,7 +77,8 @@ impl LastRepairs {
         if matches!(shelf.run_io(move || io_shelf.has_data_of(replica)).await, Ok(false)) {
             return true;
         }
-        if self.running.is_empty() && self.retry_at.get(&replica).is_none_or(|at| *at <= Instant::now()) {
+        let failure = self.failures.get(&replica);
+        if self.running.is_empty() && failure.is_none_or(|(at, delay)| at.elapsed() >= *delay) {
             let (replicator, shelf) = (replicator.clone(), shelf.clone());
             self.running
                 .spawn(async move { (replica, verify(&replicator, &shelf, group).await) });
@@ -81,24 +87,12 @@ impl LastRepairs {
     }
 }
 
-async fn verify(replicator: &NodeReplicator, shelf: &Shelf, group: GroupId) -> Result<(), Duration> {
-    let name = &shelf.label().name;
-    let verified = replicator.verify_pieces(group).await.map_err(|error| {
-        tracing::info!(shelf = %name, %group, %error, "keeping a retired replica: its group cannot verify its pieces now");
-        LAST_REPAIR_RETRY_DELAY
-    })?;
-    // A repair may have failed only because this shelf answered too late.
-    let io_shelf = shelf.clone();
-    let has_unused_piece = shelf.run_io(move || {
-        let views = io_shelf.inactive_replica_views(group)?;
-        Ok(verified.unrepaired.iter().any(|index| {
-            let mut records = views.iter().filter_map(|view| view.blob(*index).ok().flatten());
-            records.any(|record| piece::verify(&record).is_ok())
-        }))
-    });
-    if has_unused_piece.await.map_err(|_| LAST_REPAIR_RETRY_DELAY)? {
-        tracing::warn!(shelf = %name, %group, "keeping a retired replica: it may have a piece that its group has lost");
-        return Err(UNUSED_PIECE_RETRY_DELAY);
+/// Returns whether the group has taken all that it needs from the shelf.
+async fn verify(replicator: &NodeReplicator, shelf: &Shelf, group: GroupId) -> bool {
+    if let Err(error) = replicator.verify_pieces(group).await {
+        tracing::info!(shelf = %shelf.label().name, %group, %error, "keeping a retired replica until its group has verified its pieces");
+        return false;
     }
-    Ok(())
+    // A shelf that has failed or was closed meanwhile has supplied nothing.
+    shelf.run_io(|| Ok(())).await.is_ok()
 }

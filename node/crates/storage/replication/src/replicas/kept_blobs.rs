@@ -14,7 +14,7 @@ use shelf::{Shelf, piece};
 
 use super::Replicas;
 use crate::rpc::{self, ReplyRow, RequestRow};
-use crate::transport::Class;
+use crate::transport::{Class, TransportError};
 use crate::types::GroupTypes;
 
 fn has_checksum(record: &Bytes, checksum: [u8; 32]) -> bool {
@@ -32,8 +32,14 @@ impl<C: GroupTypes> Replicas<C> {
         self.shelves.lock().clone().into_iter().collect()
     }
 
-    /// Asks all live nodes, because the directory forgets where retired replicas were.
-    pub(crate) async fn fetch_kept_blob(&self, blob: BlobId, checksum: [u8; 32], timeout: Duration) -> Option<Bytes> {
+    /// Asks all live nodes, because the directory forgets where retired replicas were. Fails if no copy was found, and one of
+    /// those nodes has not answered.
+    pub(crate) async fn fetch_kept_blob(
+        &self,
+        blob: BlobId,
+        checksum: [u8; 32],
+        timeout: Duration,
+    ) -> Result<Option<Bytes>, TransportError> {
         let mut nodes = self.peers.others();
         nodes.retain(|node| !self.peers.health().dead.contains(node));
         nodes.insert(self.peers.node());
@@ -42,16 +48,23 @@ impl<C: GroupTypes> Replicas<C> {
         for node in nodes {
             replies.push(self.peers.call(node, Class::Bulk, frame.clone(), timeout));
         }
+        let mut outcome = Ok(None);
         while let Some(reply) = replies.next().await {
-            if let Ok(reply) = reply
-                && let Ok((ReplyRow::Blob { found: true, .. }, record)) = rpc::read_reply(&reply)
+            let reply = match reply {
+                Ok(reply) => reply,
+                Err(error) => {
+                    outcome = Err(error);
+                    continue;
+                }
+            };
+            if let Ok((ReplyRow::Blob { found: true, .. }, record)) = rpc::read_reply(&reply)
                 && has_checksum(&record, checksum)
             {
                 tracing::warn!(%blob, "read a piece from a retired replica, because no member supplied an intact copy");
-                return Some(record);
+                return Ok(Some(record));
             }
         }
-        None
+        outcome
     }
 
     /// Answers [`RequestRow::KeptBlob`]. The shelves are read concurrently, so that a hung one hides no copy on another.

@@ -34,7 +34,7 @@ enum BlobCopy {
 impl<C: GroupTypes> Requests<C> {
     /// Fetches and verifies a blob record from any replica with an intact copy. Retries until every member has reported a missing
     /// or damaged copy, because a node that seems dead may answer again. A learner at the standby is asked last, and is not
-    /// waited for. Retired replicas are asked once, after the members.
+    /// waited for. Retired replicas are asked after the members.
     pub(crate) async fn fetch_blob(
         &self,
         group: GroupId,
@@ -68,12 +68,13 @@ impl<C: GroupTypes> Requests<C> {
                 }
             }
             if !has_asked_retired && let Some(checksum) = known_checksum {
-                has_asked_retired = true;
                 let kept = self
                     .replicas
                     .fetch_kept_blob(blob, checksum, deadline.attempt_timeout());
-                if let Some(record) = Box::pin(kept).await {
-                    return Ok(record);
+                match Box::pin(kept).await {
+                    Ok(Some(record)) => return Ok(record),
+                    Ok(None) => has_asked_retired = true,
+                    Err(_) => have_all_answered = false,
                 }
             }
             if have_all_answered {

@@ -23,12 +23,14 @@ use crate::rpc::{self, ReplyRow, RequestRow, not_here, refused};
 use crate::transport::Class;
 use crate::types::{GroupTypes, ReplicaPlace};
 
+const MAY_BE_ELSEWHERE: &str = "a message is damaged, and a node or shelf that is down may have an intact copy";
+
 /// The damage that the voters of a group have found.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VerifiedPieces {
     /// The pieces that a voter has replaced with an intact copy.
     pub repaired: BTreeSet<LogIndex>,
-    /// The pieces for which a voter has found no intact copy.
+    /// The pieces of which no node has an intact copy, although all nodes have answered.
     pub unrepaired: BTreeSet<LogIndex>,
 }
 
@@ -117,9 +119,16 @@ impl<C: GroupTypes> Requests<C> {
                 Ok(Page::Intact(last)) => last,
                 Ok(Page::End) => upto,
                 Ok(Page::Damaged(index)) => {
+                    let are_all_alive = || self.peers.health().dead.is_empty();
+                    let were_all_alive = are_all_alive();
                     match self.repair_piece(id, index, timeout).await {
                         Ok(()) => repaired.push(index),
-                        Err(RepairPieceError::NoCopy(_)) => unrepaired.push(index),
+                        Err(RepairPieceError::NoCopy(ReadError::Damaged(_) | ReadError::NoSuchBlob(_)))
+                            if were_all_alive && are_all_alive() =>
+                        {
+                            unrepaired.push(index)
+                        }
+                        Err(RepairPieceError::NoCopy(_)) => return refused(MAY_BE_ELSEWHERE),
                         Err(error) => return refused(error),
                     }
                     index

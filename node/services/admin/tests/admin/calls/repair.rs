@@ -131,7 +131,7 @@ async fn retired_replica_supplies_only_pieces_whose_checksums_the_group_has() {
 }
 
 #[tokio::test]
-async fn merge_fails_until_every_piece_of_the_promoted_group_is_repaired() {
+async fn merge_repairs_the_older_pieces_of_the_promoted_group_or_reports_them() {
     let (live, kept) = (AdminNode::new().await, kept_replica(Level::MAX_SUPPORTED).await);
     let (store, pieces) = store_message(&live).await;
     lose(&store, &pieces);
