@@ -1,6 +1,7 @@
 """Sites are lost. For `tests/system/sites.rs`; needs root.
 
 sites.py PROGRAMS page    runs every command block of docs/admin/sites.md, with a ledger of messages and their UIDs
+sites.py PROGRAMS disk    promotes a standby that has a dead disk, and recovers its group from the old site
 sites.py PROGRAMS demo    kills a site of `holdfast demo --sites 3`
 """
 
@@ -8,6 +9,7 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -230,6 +232,35 @@ def follow_the_page(programs: str, work: Path) -> None:
     assert not any(page.blocks.values()), f"these blocks have not run: {page.blocks}"
 
 
+def promote_with_a_dead_disk(programs: str, work: Path) -> None:
+    cluster = Sites(programs, work / "cluster", ["oslo", "bergen"], shelves=3, groups=2, accounts=2)
+    ledger = Ledger(cluster)
+    with cluster.running():
+        cluster.tool("site standby bergen")
+        ledger.deliver(OSLO, "before the disaster")
+        cluster.wait_for_standby()
+        groups = cluster.status()["groups"]
+        shelves = {row["shelf"] for group in groups for row in group["replicas"] if row["node"] == "n2"}
+        dead = min(shelves - {row["shelf"] for row in groups[0]["replicas"] if row["node"] == "n2"})
+        cluster.kill(OSLO)
+        cluster.kill(BERGEN)
+        shutil.rmtree(cluster.directory / "n2" / dead)
+        cluster.restart(BERGEN)
+        until("only the confirmation is missing", lambda: cluster.attempt("site", "promote", "bergen").returncode == 3)
+        lost = cluster.tool_json("site", "promote", "bergen", "--is-off", "oslo", status=3)["groups_without_replica"]
+        assert "holdfast group recover" in cluster.run("status").stdout
+        assert cluster.tool_json("group", "recover", "--accept-data-loss", status=3) == [], "no copy answers"
+        cluster.restart(OSLO)
+        until("the merge advises the recovery", lambda: "group recover" in cluster.attempt("site", "merge").stdout)
+        reports = cluster.tool_json("group", "recover", "--accept-data-loss")
+        assert [(row["group"], row["from"][:2], row["to"][:2]) for row in reports] == [(it, "n1", "n2") for it in lost]
+        ledger.deliver(BERGEN, "after the recovery")
+        until("the merge is complete", lambda: cluster.attempt("site", "merge").returncode == 0)
+        until("Oslo is the standby", lambda: cluster.attempt("site", "standby", "oslo").returncode == 0)
+        cluster.wait_for_standby()
+        ledger.check(BERGEN)
+
+
 def kill_a_site_of_the_demo(programs: str, work: Path) -> None:
     demo = Demo(programs, work / "demo", nodes=5, accounts=2)
     demo.options += ["--sites", "3"]
@@ -254,4 +285,5 @@ def kill_a_site_of_the_demo(programs: str, work: Path) -> None:
 if __name__ == "__main__":
     socket.setdefaulttimeout(PATIENCE_S)
     with workplace() as directory:
-        {"page": follow_the_page, "demo": kill_a_site_of_the_demo}[sys.argv[2]](sys.argv[1], directory)
+        scenarios = {"page": follow_the_page, "disk": promote_with_a_dead_disk, "demo": kill_a_site_of_the_demo}
+        scenarios[sys.argv[2]](sys.argv[1], directory)

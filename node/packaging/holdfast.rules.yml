@@ -237,6 +237,14 @@ groups:
           summary: "External domains report DMARC or TLS failures, or reports cannot be received: `holdfast status` says which"
           description: "See `holdfast reports dmarc` and `holdfast reports tls`, and run `holdfast dns check`."
           runbook: "docs/admin/runbooks.md#reports"
+      - alert: HoldfastAccountsMissing
+        expr: max(holdfast_problems{kind="accounts-missing"}) > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "A group lacks the mailboxes of some accounts, so their logins and deliveries fail"
+          description: "`holdfast status` names the accounts."
+          runbook: "docs/admin/runbooks.md#accounts-missing"
       - alert: HoldfastLegalHoldProblem
         expr: max(holdfast_problems{kind="legal-hold"}) > 0
         for: 15m

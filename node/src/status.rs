@@ -6,8 +6,8 @@ use std::time::SystemTime;
 use admin::HeldMail;
 use backup::BackupStatus;
 use cluster_config::admin::{
-    CapacityWarning, HoldWarning, NodeReport, NodeSettings, ReportProblem, SeatsReport, SuspectedAccount,
-    UndeliverableMail,
+    CapacityWarning, HoldWarning, MissingAccounts, NodeReport, NodeSettings, ReportProblem, SeatsReport,
+    SuspectedAccount, UndeliverableMail,
 };
 use directory_sync::SourceSync;
 use dkim::Dkim;
@@ -54,6 +54,7 @@ pub(crate) struct NodeStatus {
     pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
     pub(crate) capacity_warnings: watch::Sender<Vec<CapacityWarning>>,
     pub(crate) hold_warnings: watch::Sender<Vec<HoldWarning>>,
+    pub(crate) missing_accounts: watch::Sender<Vec<MissingAccounts>>,
     /// What incoming DMARC and TLS reports show.
     pub(crate) report_problems: watch::Sender<Vec<ReportProblem>>,
     pub(crate) report_counts: Option<Arc<ReportCounts>>,
@@ -127,6 +128,7 @@ impl NodeStatus {
             ),
             audit: self.audit.problems(),
             hold_warnings: self.hold_warnings.borrow().clone(),
+            missing_accounts: self.missing_accounts.borrow().clone(),
             report_problems: self.report_problems(),
             held: self.held_mail.rows(),
             suspected: self.suspected.borrow().clone(),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use account_move::Mover;
-use admin::{AdminContext, MoveAudit, Startup};
+use admin::{AdminContext, GroupCopies, MoveAudit, Startup};
 use anyhow::Context;
 use auth::{Access, Authenticator};
 use backup::Restores;
@@ -216,6 +216,7 @@ impl Wiring {
             delivery: self.delivery.clone(),
             lists: self.lists.clone(),
             mail: self.mail_layer(),
+            group_copies: GroupCopies::default(),
             move_audit: MoveAudit::new(mover(status)),
             purge: admin::PurgeJob::new(mover(status)),
             backup: status.backup.clone(),

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use account_move::MoveWorker;
 use accounts::holds::HoldWorker;
+use accounts::reconcile::Reconciler;
 use accounts::{DeletedMailWorker, FolderExpiry, PersonCreator};
 use admin::HeldMailMonitor;
 use alerts::ProblemMonitor;
@@ -193,6 +194,11 @@ pub(super) fn start(
             directory: directory.clone(),
             local: local.clone(),
             warnings: status.hold_warnings.clone(),
+        }),
+        workers.start(Reconciler {
+            store: store.clone(),
+            directory: directory.clone(),
+            missing: status.missing_accounts.clone(),
         }),
         workers.start(FolderExpiry {
             store: store.clone(),

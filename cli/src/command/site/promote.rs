@@ -358,7 +358,8 @@ fn show_outcome(global: &Global, report: &Report) -> anyhow::Result<()> {
     if !report.groups_without_replica.is_empty() {
         note(&format!(
             "these groups are down, because no node that answers has a complete replica: {}. Start the other nodes of site \
-             {site}, and repeat the command. Otherwise their mail is only at site {old_site} and in the backup",
+             {site}, and repeat the command. If their disks here are lost, start site {old_site} and run holdfast group \
+             recover, or run it with --from-backup",
             group_list(report.groups_without_replica.iter().copied())
         ));
     }

@@ -13,6 +13,7 @@ mod folder_expiry;
 pub mod holds;
 pub mod limits;
 mod persons;
+pub mod reconcile;
 mod scan_interval;
 pub mod shares;
 mod teams;

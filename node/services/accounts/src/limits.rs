@@ -72,6 +72,17 @@ pub const HELD_SHELF_WARNING_PERCENT: u16 = 70;
 /// The share of that shelf which held data must take.
 pub const HELD_SHARE_WARNING_PERCENT: u64 = 5;
 
+/// Interval at which a node checks whether it leads a group whose accounts it has not compared with the directory.
+pub const RECONCILE_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Interval between comparisons of a group that lacked no account.
+pub const RECONCILE_INTERVAL: Duration = Duration::from_hours(1);
+/// After a comparison a node waits so many times as long as it took.
+pub const RECONCILE_REST_FACTOR: u32 = 10;
+/// The longest such wait.
+pub const RECONCILE_REST_MAX: Duration = Duration::from_secs(30);
+/// Missing accounts of one group that `holdfast status` names.
+pub const MISSING_ADDRESSES_MAX: usize = 10;
+
 mail_model::limits_table!("node":
     SPACE_PURGE_INTERVAL as "DROPPED_EVERY", SPACE_PURGE_PERMILLE as "DROPPED_PERMILLE",
     SPACE_PURGE_BYTES_MAX as "DROPPED_BYTES_MAX", UNDELETE_POLICY_POLL_INTERVAL as "UNDELETE_POLICY_EVERY",
@@ -83,4 +94,5 @@ mail_model::limits_table!("node":
     RULE_EXPIRY_INTERVAL, RULE_EXPIRY_BATCH_MAX, HOLD_POLL_INTERVAL, HOLD_COMPARISON_INTERVAL, HOLD_RETRY_DELAY,
     HOLD_REST_FACTOR, HOLD_GROUP_CONCURRENCY, HOLD_SINGLE_READS_MAX, HELD_SHELF_WARNING_PERCENT,
     HELD_SHARE_WARNING_PERCENT,
+    RECONCILE_POLL_INTERVAL, RECONCILE_INTERVAL, RECONCILE_REST_FACTOR, RECONCILE_REST_MAX, MISSING_ADDRESSES_MAX,
 );

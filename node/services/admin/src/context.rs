@@ -19,7 +19,7 @@ use migration::{OldServerAccess, Verifications};
 use scheduling::Scheduling;
 use tokio::sync::Notify;
 
-use crate::{AuditLog, MoveAudit, PurgeJob, Startup, TransferAudits};
+use crate::{AuditLog, GroupCopies, MoveAudit, PurgeJob, Startup, TransferAudits};
 
 /// The services that the admin API reads and changes.
 pub struct AdminContext {
@@ -39,6 +39,8 @@ pub struct AdminContext {
     pub lists: Lists,
     /// Searches mail.
     pub mail: MailLayer,
+    /// The groups that this node copies for a recovery.
+    pub group_copies: GroupCopies,
     /// Checks the moved accounts after a recovery.
     pub move_audit: MoveAudit,
     /// Removes deleted data from this node's shelves.

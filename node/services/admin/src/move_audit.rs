@@ -25,6 +25,13 @@ impl MoveAudit {
         }
     }
 
+    /// Runs one audit in the calling task. It repairs what the groups that answer allow.
+    pub(crate) async fn run_once(&self) {
+        if let Err(error) = Box::pin(self.mover.audit()).await {
+            tracing::debug!(%error, "failed to check some of the moved accounts");
+        }
+    }
+
     /// Starts an audit in place of a running one. One command may recover hundreds of groups, and each audit reads them all.
     pub(crate) fn restart(&self) {
         let task = tokio::spawn(audit_with_retries(self.mover.clone()));

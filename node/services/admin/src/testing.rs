@@ -327,6 +327,7 @@ fn admin_context(
             budgets: services.budgets.clone(),
             index: Index::default(),
         },
+        group_copies: crate::GroupCopies::default(),
         move_audit: MoveAudit::new(mover()),
         purge: PurgeJob::new(mover()),
         backup: Default::default(),

@@ -513,7 +513,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `group`, the shelf `from` which it continues, `written_ms` (the last write there), what that \
          replica `lacks`, as far as known, and the shelves whose replicas are `given_up`. `to` is the shelf of a new \
          replica, `lost_pieces` counts what was damaged in every copy, and `copying` has the node and the bytes of a copy \
-         that still runs.",
+         that still runs. `alternatives` say where a more complete copy may be.",
     ),
     (
         &["config check"],

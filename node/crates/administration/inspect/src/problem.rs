@@ -34,6 +34,8 @@ pub enum ProblemKind {
     NodeDown,
     /// A shelf is not in use.
     ShelfDown,
+    /// A group that runs lacks accounts that the directory lists.
+    AccountsMissing,
     /// An account is suspected of being stolen.
     AccountSuspected,
     /// A smarthost fails, or no MX host can be reached.
@@ -90,13 +92,14 @@ pub enum ProblemKind {
 
 impl ProblemKind {
     /// All kinds.
-    pub const ALL: [Self; 32] = [
+    pub const ALL: [Self; 33] = [
         Self::NoLeader,
         Self::SitePromotion,
         Self::SiteWaiting,
         Self::SiteDown,
         Self::NodeDown,
         Self::ShelfDown,
+        Self::AccountsMissing,
         Self::AccountSuspected,
         Self::RouteFailing,
         Self::FilterFailing,
@@ -145,6 +148,7 @@ impl ProblemKind {
             Self::SiteDown => ("site-down", "down"),
             Self::NodeDown => ("node-down", "down"),
             Self::ShelfDown => ("shelf-down", "down"),
+            Self::AccountsMissing => ("accounts-missing", "missing"),
             Self::AccountSuspected => ("account-suspected", "suspected"),
             Self::RouteFailing => ("route-failing", "sending"),
             Self::FilterFailing => ("filter-failing", "screening"),

@@ -37,7 +37,11 @@ pub trait Runtime: GroupTypes {
     ) -> BoxFuture<'n, Result<(), RecoveryError>>;
 
     /// See [`crate::Replicator::recover_alone`].
-    fn recover_alone<'n>(node: &'n Node<Self>, survivor: &'n Survivor) -> BoxFuture<'n, Result<(), RecoveryError>>;
+    fn recover_alone<'n>(
+        node: &'n Node<Self>,
+        survivor: &'n Survivor,
+        first_command: Option<Bytes>,
+    ) -> BoxFuture<'n, Result<(), RecoveryError>>;
 }
 
 macro_rules! compile_for {
@@ -79,8 +83,9 @@ macro_rules! compile_for {
             fn recover_alone<'n>(
                 node: &'n Node<Self>,
                 survivor: &'n Survivor,
+                first_command: Option<Bytes>,
             ) -> BoxFuture<'n, Result<(), RecoveryError>> {
-                Box::pin(node.groups.recover_alone(survivor))
+                Box::pin(node.groups.recover_alone(survivor, first_command))
             }
         }
     };

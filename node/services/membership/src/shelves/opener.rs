@@ -114,6 +114,7 @@ impl ShelfOpener {
                 return Err(failure);
             }
         };
+        self.replicator.offer_retired_replicas(Arc::new(MailMachine));
         self.replicator.register_shelf(self.id, shelf.clone());
         self.replicator.mark_shelf_available(self.id);
         Ok(OpenedShelf {

@@ -13,7 +13,7 @@ use cluster_config::admin::{
 use cluster_config::compare::{TableDigests, differing_tables};
 use mail_model::Level;
 
-use super::{ClusterStatus, GroupStatus, NodeState, NodeStatus, SiteStatus, site_problems};
+use super::{ClusterStatus, GroupStatus, NodeState, NodeStatus, SiteRoleName, SiteStatus, site_problems};
 use crate::limits::SHELF_REASON_CHARS_MAX;
 use crate::problem::{Problem, ProblemKind as Kind};
 
@@ -22,6 +22,7 @@ pub(super) fn from_reports(reports: &[&NodeReport]) -> Vec<Problem> {
     let mut problems = failing_routes(reports);
     problems.extend(reports.iter().filter_map(|report| invalid_file(report)));
     problems.extend(differing_files(reports));
+    problems.extend(missing_accounts(reports));
     problems.extend(suspected_accounts(reports));
     problems.extend(mail_report_problems(reports));
     problems.extend(hold_problems(reports));
@@ -79,12 +80,21 @@ fn no_leader(status: &ClusterStatus) -> Option<Problem> {
         _ => group_list(groups),
     };
     let description = format!("there is no leader in {affected}, so {effect}");
-    Some(Problem::new(
-        Kind::NoLeader,
-        "",
-        &description,
-        "bring back the nodes and shelves that are down",
-    ))
+    let is_down =
+        |node: &NodeStatus| node.state != NodeState::Up || node.shelves.iter().any(|shelf| !shelf.state.is_in_use());
+    let advice = match status.sites.iter().find(|site| site.role == SiteRoleName::Former) {
+        Some(site) if site.is_down() => format!(
+            "bring back the nodes and shelves that are down. If they are lost, start site {}, and run holdfast group recover",
+            site.name
+        ),
+        Some(site) => format!(
+            "bring back what is down, or run holdfast group recover, which also finds the replicas at site {}",
+            site.name
+        ),
+        None if status.nodes.iter().any(is_down) => "bring back the nodes and shelves that are down".to_owned(),
+        None => "if this lasts, holdfast group recover shows which copies are left".to_owned(),
+    };
+    Some(Problem::new(Kind::NoLeader, "", &description, &advice))
 }
 
 fn node_problem(node: &NodeStatus, status: &ClusterStatus) -> Option<Problem> {
@@ -365,6 +375,35 @@ fn sync_problems(reports: &[&NodeReport]) -> Vec<Problem> {
         Problem::new(Kind::LdapSource, "removals", &description, advice)
     });
     failure.into_iter().chain(held).collect()
+}
+
+/// After a change of leader, two nodes may report the same group for a moment.
+fn missing_accounts(reports: &[&NodeReport]) -> Vec<Problem> {
+    let rows = reports.iter().flat_map(|report| &report.missing_accounts);
+    let mut problems = Vec::new();
+    for ((group, are_erased), row) in BTreeMap::from_iter(rows.map(|row| ((row.group, row.are_erased), row))) {
+        let mut names = row.addresses.join(", ");
+        let more = row.count.saturating_sub(row.addresses.len() as u64);
+        if more > 0 {
+            names = format!("{names} and {more} more");
+        }
+        let (subject, cause, advice) = if are_erased {
+            (
+                format!("{group} erased"),
+                "has erased",
+                "remove each with holdfast account remove",
+            )
+        } else {
+            (
+                group.to_string(),
+                "lacks",
+                "holdfast group recover says how to create the mailboxes again",
+            )
+        };
+        let description = format!("group {group} {cause} the mailboxes of {names}, so logins and deliveries fail");
+        problems.push(Problem::new(Kind::AccountsMissing, &subject, &description, advice));
+    }
+    problems
 }
 
 fn suspected_accounts(reports: &[&NodeReport]) -> Vec<Problem> {

@@ -65,7 +65,7 @@ impl Mailstore {
         Ok(self.run(group, command, None, COMMAND_TIMEOUT).await?.0)
     }
 
-    async fn query_latest<Q: GroupQuery>(&self, group: GroupId, query: Q) -> Result<Q::Reply, StoreError> {
+    pub(super) async fn query_latest<Q: GroupQuery>(&self, group: GroupId, query: Q) -> Result<Q::Reply, StoreError> {
         let latest = self.client().read_index(group, READ_TIMEOUT).await?;
         Ok(self.query(group, latest, query).await?.0)
     }

@@ -1,11 +1,11 @@
 //! The storage usage of many accounts of one group. Costs one ReadIndex in total, and two rows per account.
 
 use futures::{StreamExt, TryStreamExt};
-use mail_model::{AccountId, GroupId};
+use mail_model::{AccountId, GroupId, Level};
 
 use super::{Mailstore, StoreError};
 use crate::limits::{ACCOUNT_SIZES_PER_PAGE, READ_TIMEOUT, USAGE_QUERY_CONCURRENCY};
-use crate::query::{GetAccount, GetDeletedTotal, ListAccountSizes, Quota};
+use crate::query::{GetAccount, GetDeletedTotal, ListAccountSizes, ListErasures, Quota};
 use crate::record::Amount;
 use crate::rejection::Rejection;
 
@@ -36,6 +36,22 @@ impl Mailstore {
             }
             tokio::task::yield_now().await;
         }
+    }
+
+    /// Returns the accounts that still use space although their erasure has begun. Empty below level 30.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn unfinished_erasures(&self, group: GroupId) -> Result<Vec<AccountId>, StoreError> {
+        let mut unfinished = Vec::new();
+        let mut next = (self.client().level(group) >= Level::ONE_ZERO).then_some(AccountId(0));
+        while let Some(from) = next {
+            let mut page = self.query_latest(group, ListErasures { from }).await?;
+            next = page.last().map(|(last, _)| AccountId(last.0 + 1));
+            page.retain(|(_, is_complete)| !is_complete);
+            unfinished.extend(page.into_iter().map(|(account, _)| account));
+        }
+        Ok(unfinished)
     }
 
     /// Returns each account's usage and quota. Skips accounts that the group does not have.

@@ -15,6 +15,7 @@ mod collections;
 mod deleted;
 mod details;
 mod due;
+mod erasures;
 mod events;
 mod held_bodies;
 mod holds;
@@ -65,6 +66,7 @@ pub use deleted::{
 };
 pub use details::{DetailRows, Details, GetDetails, Summary};
 pub use due::GetDue;
+pub use erasures::ListErasures;
 pub use events::{BusyPage, FindEvents, ListBusyEvents, ListEventsInSpan, SpanCursor};
 pub use held_bodies::{BodyHolder, ListHeldBodies};
 pub use holds::{GetHold, HoldStatus, ListHolds};
@@ -154,6 +156,7 @@ queries! {
     8 GetDue
     9 FitsSentAllowance
     120 ListAccountSizes
+    1050 ListErasures
     20 GetQueue
     21 GetBody
     22 CountQueue

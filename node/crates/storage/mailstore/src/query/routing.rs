@@ -94,6 +94,7 @@ impl AnyQuery {
             | Self::ListSubscribedCalendars(_)
             | Self::GetOldestDeletedItem(_)
             | Self::ListAccountSizes(_)
+            | Self::ListErasures(_)
             | Self::ListMoveRows(_)
             | Self::ListHolds(_)
             | Self::GetUpload(_) => return None,

@@ -135,11 +135,6 @@ impl<C: GroupTypes> Replicas<C> {
         self.failed_to_start.lock()
     }
 
-    /// The last opening of each local shelf.
-    pub(crate) fn registered_shelves(&self) -> BTreeMap<ShelfId, Shelf> {
-        self.shelves.lock().clone()
-    }
-
     /// The replica with this id, if it runs on this node.
     pub(crate) fn get(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
         self.running.read().get(id)

@@ -20,6 +20,7 @@ use crate::limits::SHARED_REQUEST_BYTES_MAX;
 use crate::record::{Record, RecordError, VoteRow, decode_record, encode_record, encode_record_parts};
 use crate::types::{Entry, GroupTypes, LogCommand, LogId, RequestOutcome};
 
+pub use self::rows::RetiredCopy;
 pub(crate) use self::rows::{AppendRow, ConfirmedRow, OutcomeRow, RecoveryPointRow, ReplyRow, RequestRow, SeenRow};
 
 pub(crate) fn write_request(row: &RequestRow, body: &[u8]) -> Bytes {

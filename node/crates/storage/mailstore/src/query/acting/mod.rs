@@ -91,6 +91,7 @@ impl ActingQuery {
             | AnyQuery::CheckAccount(_)
             | AnyQuery::GetDue(_)
             | AnyQuery::ListAccountSizes(_)
+            | AnyQuery::ListErasures(_)
             | AnyQuery::GetQueue(_)
             | AnyQuery::GetBody(_)
             | AnyQuery::CountQueue(_)

@@ -32,4 +32,4 @@ mod send;
 mod tests;
 
 pub(crate) use self::receive::SnapshotError;
-pub(crate) use self::send::{Transfers, send};
+pub(crate) use self::send::{Transfers, read_page, send};

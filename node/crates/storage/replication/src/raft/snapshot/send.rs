@@ -315,14 +315,14 @@ fn damaged_positions(records: &Records) -> Vec<usize> {
 }
 
 /// A page of rows: the lengths of the keys and values, and their concatenated bytes.
-struct Page {
-    lengths: Vec<(u32, u32)>,
-    bytes: BytesMut,
+pub(crate) struct Page {
+    pub(crate) lengths: Vec<(u32, u32)>,
+    pub(crate) bytes: BytesMut,
     /// Where the next page begins; `None` after the last page.
     next: Option<Vec<u8>>,
 }
 
-fn read_page(view: &StateView, from: Vec<u8>) -> Result<Page, ShelfError> {
+pub(crate) fn read_page(view: &StateView, from: Vec<u8>) -> Result<Page, ShelfError> {
     let mut page = Page {
         lengths: Vec::new(),
         bytes: BytesMut::new(),
