@@ -185,6 +185,7 @@ def go_back(cluster: Sites, page: Page, ledger: Ledger) -> None:
     assert "site merge" in str(cluster.tool_json("site", "standby", "oslo", status=1))
     ledger.check(BERGEN)
     page.run_next("The way back")
+    until("status knows of the merge", lambda: "site oslo is merged" in cluster.run("status").stdout)
     release_the_scheduled_message(cluster)
     ledger.subjects.append("only in Oslo")
     ledger.check(BERGEN)
