@@ -152,3 +152,24 @@ impl<C: GroupTypes> Replica<C> {
         self.have_entry(voter, self.status().committed_index)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use mail_model::GroupId;
+
+    use super::*;
+    use crate::replicas::replica::tests::isolated_replica;
+
+    #[tokio::test]
+    async fn leader_is_elected_again_if_its_successor_never_takes_over() {
+        let (replica, place) = (isolated_replica(GroupId(1)).await, ReplicaPlace::default());
+        replica.initialize(vec![(replica.id(), place)]).await.unwrap();
+        let wait = replica.raft.wait(Some(Duration::from_secs(60)));
+        let term = wait.state(ServerState::Leader, "it leads").await.unwrap().current_term;
+        replica.tick(&[]);
+        replica.raft.trigger().transfer_leader(ReplicaId(2)).await.unwrap();
+        let later_vote = crate::types::Vote::new_committed(term + 1, replica.id());
+        wait.vote(later_vote, "it leads again").await.unwrap();
+        replica.stop().await;
+    }
+}
