@@ -159,7 +159,7 @@ impl Campaign<'_> {
         };
         let disks = [victims, &[any_disk]].concat();
         let disk = disks.choose(&mut self.rng).expect("the list is not empty");
-        match self.rng.random_range(0..11) {
+        match self.rng.random_range(0..13) {
             0 | 1 => format!("shelf replace {disk}"),
             2 | 3 => format!("shelf drain {disk}"),
             4 | 5 => format!("shelf remove {disk}"),
@@ -167,6 +167,7 @@ impl Campaign<'_> {
             7 => format!("node remove n{}", disk.node),
             8 => "group resize --replicas 1".to_owned(),
             9 => "group resize --directory 1".to_owned(),
+            10 | 11 => format!("node refuse n{}", disk.node),
             _ => "group recover".to_owned(),
         }
     }
@@ -201,12 +202,14 @@ impl Campaign<'_> {
 
     /// Runs and counts a careless command. Returns its output.
     fn issue(&mut self, command: &str) -> String {
-        let (is_accepted, answer) = self.tool(command);
+        let (is_success, answer) = self.tool(command);
+        // `node refuse` ends with 3 if another node has not confirmed it.
+        let is_accepted = is_success || answer.contains("is refused; it also had");
         let words = Vec::from_iter(command.split(' '));
         self.commands.record(&words[..2].join(" "), is_accepted);
         match words[..] {
             ["shelf", "remove", name] if is_accepted && Disk::named(name) == self.destroyed => self.destroyed = None,
-            ["node", "remove", name] if is_accepted => {
+            ["node", "remove" | "refuse", name] if is_accepted => {
                 let node: u16 = name[1..].parse().expect("the name of a demo's node");
                 self.world.mark_down(node);
                 self.nodes.retain(|other| *other != node);
@@ -253,8 +256,8 @@ impl Campaign<'_> {
             let command = format!("node drain n{node} --cancel");
             self.wait("the drains are cancelled", || self.tool(&command).0)?;
         }
-        if self.nodes_with_new_disks.len() > 1 {
-            // After losses at two nodes, the planner may make no replica for ten minutes.
+        if self.nodes_with_new_disks.len() > 1 || self.nodes.len() < self.cluster.nodes().count() {
+            // After losses at two nodes, the planner may make no replica for ten minutes. A removed node has no substitute.
             self.world.allow_missing_replicas();
             return Ok(());
         }

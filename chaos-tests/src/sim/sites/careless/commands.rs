@@ -28,6 +28,7 @@ pub(super) enum Command {
     RemoveShelf,
     DrainNode,
     RemoveNode,
+    RefuseNode,
     LowerReplicas,
     SetStandby,
     EndStandby,
@@ -41,6 +42,7 @@ impl Command {
             Self::RemoveShelf,
             Self::DrainNode,
             Self::RemoveNode,
+            Self::RefuseNode,
             Self::LowerReplicas,
         ];
         if layout.standby.is_some() {
@@ -56,6 +58,7 @@ impl Command {
             Self::RemoveShelf => "shelf remove",
             Self::DrainNode => "node drain",
             Self::RemoveNode => "node remove",
+            Self::RefuseNode => "node refuse",
             Self::LowerReplicas => "group resize --replicas 1",
             Self::SetStandby => "site standby",
             Self::EndStandby => "site standby --none",
@@ -78,7 +81,12 @@ impl Careless<'_> {
         let outcome = Box::pin(self.handle(node, command, disk)).await;
         let detail = format!("({}, at node {index})", cluster.shelf_name(disk.shelf));
         cluster.record_command(command.name(), &detail, &outcome);
-        if outcome.is_ok() && matches!(command, Command::RemoveShelf | Command::RemoveNode) {
+        if outcome.is_ok()
+            && matches!(
+                command,
+                Command::RemoveShelf | Command::RemoveNode | Command::RefuseNode
+            )
+        {
             Box::pin(self.wipe_removed()).await;
         }
     }
@@ -87,6 +95,9 @@ impl Careless<'_> {
         let machine = &self.cluster.world.machines[disk.node];
         let node_shelves = Vec::from_iter(machine.disks.iter().map(|(shelf, _)| *shelf));
         let (node, shelf) = (machine.id, disk.shelf);
+        // As in `node replace`, the replicas of a silent node are given up without any option.
+        let is_refused = command == Command::RefuseNode;
+        let give_up = is_refused && at.health().dead.contains(&node);
         let (change, entry): (Change, DirectoryCommand) = match command {
             Command::ReplaceShelf => return Box::pin(self.replace(at, disk)).await,
             Command::SetStandby | Command::EndStandby => return Box::pin(self.set_standby(at, command)).await,
@@ -112,12 +123,12 @@ impl Careless<'_> {
                 Change::Abandon(vec![shelf]),
                 RemoveShelf { shelf, give_up: false }.into(),
             ),
-            Command::RemoveNode => (
+            Command::RemoveNode | Command::RefuseNode => (
                 Change::Abandon(node_shelves),
                 RemoveNode {
                     node,
-                    give_up: false,
-                    is_refused: false,
+                    give_up,
+                    is_refused,
                 }
                 .into(),
             ),
@@ -138,7 +149,12 @@ impl Careless<'_> {
         };
         let topology = Box::pin(fresh_topology(at)).await?;
         if let Change::Abandon(shelves) = &change {
-            ensure_no_mail_replicas(&topology, shelves)?;
+            if !give_up {
+                ensure_no_mail_replicas(&topology, shelves)?;
+            }
+            if topology.active_site().role_of(node) == SiteRole::Former {
+                self.ensure_merged(at, &topology).await?;
+            }
         }
         self.check(at, &topology, change).await?;
         Box::pin(directory_of(at).change(entry)).await?;
@@ -148,6 +164,15 @@ impl Careless<'_> {
     async fn check(&self, at: &Node, topology: &Topology, change: Change) -> Result<(), String> {
         let outcome = Box::pin(guard::check(self.guard.survey(at), topology, change)).await;
         outcome.map_err(|refusal| refusal.to_string())
+    }
+
+    /// The simulator has no merge. It counts as complete when the former primary has returned.
+    async fn ensure_merged(&self, at: &Node, topology: &Topology) -> Result<(), String> {
+        let old_site = first_promotion(self.cluster, self.clients).old_site;
+        if self.cluster.running(&self.cluster.at(old_site)).is_empty() {
+            return Err("the former primary has not been merged".to_owned());
+        }
+        self.check(at, topology, Change::ReleaseFormer).await
     }
 
     async fn replace(&self, at: &Node, disk: Disk) -> Answer {
@@ -165,13 +190,12 @@ impl Careless<'_> {
     async fn set_standby(&self, at: &Node, command: Command) -> Answer {
         let (cluster, topology) = (self.cluster, Box::pin(fresh_topology(at)).await?);
         let former = topology.site_roles.site_with(SiteRole::Former);
-        if let Some(site) = former {
-            // The simulator has no merge. It takes one for complete when the former site has returned.
-            if cluster.running(&cluster.at(site)).is_empty() {
-                return Err("the former primary has not been merged".into());
-            }
-            self.check(at, &topology, Change::ReleaseFormer).await?;
+        if former.is_some() {
+            self.ensure_merged(at, &topology).await?;
             cluster.former.set(None);
+        } else {
+            let groups = topology.groups.iter().map(|info| info.id).collect();
+            self.check(at, &topology, Change::Reduce(groups)).await?;
         }
         let promotion = first_promotion(cluster, self.clients);
         let site = if self.is_primary_lost.get() {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster_directory::{DrainShelf, Topology};
-use placement::{by_group, is_complete_group};
+use placement::{Assignment, by_group, is_complete_group, vacancies};
 use replication::simulation;
 
 use super::Careless;
@@ -56,7 +56,7 @@ impl Careless<'_> {
             Box::pin(self.cluster.change(command.into())).await?;
         }
         for (group, rows) in by_group(&topology.assignments()) {
-            if !is_complete_group(&rows, group) && !may_lack_replicas(&topology) {
+            if !is_complete_group(&rows, group) && !may_stay_vacant(&topology, &vacancies(&rows, group)) {
                 return Err(format!("group {group} does not get all its replicas"));
             }
         }
@@ -64,8 +64,9 @@ impl Careless<'_> {
     }
 }
 
-/// After the loss of several shelves the planner may wait for ten minutes, and after a removal no shelf may be left for a replica.
-fn may_lack_replicas(topology: &Topology) -> bool {
+/// After the loss of several shelves the planner may wait for ten minutes, and a removed shelf may have no substitute.
+fn may_stay_vacant(topology: &Topology, vacant: &[Assignment]) -> bool {
+    let is_removed = |row: &Assignment| topology.shelves.iter().all(|info| info.id != row.place.shelf);
     let lost = topology.assignments().into_iter().filter(|row| row.lost_ms.is_some());
-    BTreeSet::from_iter(lost.map(|row| row.place.shelf)).len() > 1 || !topology.removed_shelves.is_empty()
+    BTreeSet::from_iter(lost.map(|row| row.place.shelf)).len() > 1 || vacant.iter().any(is_removed)
 }
