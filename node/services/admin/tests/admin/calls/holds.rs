@@ -285,7 +285,7 @@ async fn joining_a_held_team_fails_until_the_group_has_confirmed_the_hold() {
     admin.dispatcher.context_mut().store = other.services.store.clone();
     let call = json!({"name": "sales", "addresses": ["bob@demo.test"], "teams": []});
     let failure = admin.send(&certificate(), "team/member/add", &call).await.unwrap_err();
-    assert_eq!(failure.code, FailureCode::Uncertain, "{failure:?}");
+    assert_eq!(failure.code, FailureCode::OutcomeUnknown, "{failure:?}");
     admin.dispatcher.context_mut().store = admin.node.services.store.clone();
     admin.set_up(&[("team/member/add", call)]).await;
     assert!(has_hold(&admin, bob).await);
