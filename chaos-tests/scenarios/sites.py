@@ -183,6 +183,7 @@ def go_back(cluster: Sites, page: Page, ledger: Ledger) -> None:
     assert_roles(cluster, oslo="former", bergen="primary")
     until("the old replicas can be read", lambda: cluster.attempt("site", "merge", "--dry-run").returncode == 0)
     assert "site merge" in str(cluster.tool_json("site", "standby", "oslo", status=1))
+    assert "site merge" in str(cluster.tool_json("node", "remove", "n1", status=1))
     ledger.check(BERGEN)
     page.run_next("The way back")
     until("status knows of the merge", lambda: "site oslo is merged" in cluster.run("status").stdout)
@@ -253,6 +254,7 @@ def promote_with_a_dead_disk(programs: str, work: Path) -> None:
         assert cluster.tool_json("group", "recover", "--accept-data-loss", status=3) == [], "no copy answers"
         cluster.restart(OSLO)
         until("the merge advises the recovery", lambda: "group recover" in cluster.attempt("site", "merge").stdout)
+        assert "would be at risk" in str(cluster.tool_json("site", "standby", "--none", "--discard", status=1))
         reports = cluster.tool_json("group", "recover", "--accept-data-loss")
         assert [(row["group"], row["from"][:2], row["to"][:2]) for row in reports] == [(it, "n1", "n2") for it in lost]
         ledger.deliver(BERGEN, "after the recovery")
