@@ -57,7 +57,7 @@ def main(programs: str, work: Path) -> None:
         run = demo.attempt("group", "recover", "--from-backup", archive, "--accept-data-loss")
         assert run.returncode == 3, run
         assert [(row["from"], row["lost_pieces"]) for row in json.loads(run.stdout)] == [("backup", 1)], run
-        assert demo.attempt("check").returncode == 0, "the erased account is back"
+        until("the erasure is repeated", lambda: "erased an account again" in (demo.directory / "n1/log").read_text())
         demo.submit(1, ANN, "new")
         after = uids(demo)
         assert after.pop("new") > before.pop("lost") and after == before, (before, after)
