@@ -28,7 +28,7 @@ use scheduling::Scheduling;
 
 use super::JobProgress;
 use super::compare::{Comparison, Place, Side};
-use super::ended_access::{AccountAccess, MergeMode};
+use super::ended_access::{AccountAccess, MergeMode, departed_members};
 use super::gauge::ClusterGauge;
 use super::held::merge_held;
 use super::job::{copy_mail, copy_objects, fill_report_row, format_time};
@@ -294,6 +294,9 @@ impl Merge {
         }
         row.left_out.extend(lost_hold(&self.directory, &past, &account).await?);
         let mut notes = Vec::from_iter(lost.has_scripts().then(filter_change));
+        if is_list {
+            notes.extend(Box::pin(departed_members(&past, &account, since_ms)).await?);
+        }
         if !lost.is_empty() {
             let selection = Box::pin(self.copy_lost(old, (&past, &account), lost, space, row, progress)).await?;
             if is_list {

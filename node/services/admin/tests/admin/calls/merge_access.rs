@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use admin::testing::AdminNode;
+use admin_api::mailing_lists::NewMember;
 use cluster_directory::testing::credential;
 use cluster_directory::{
     AddAlias, AddAppPassword, ApiToken, ChangeApiToken, ChangeRoles, ChangeTeam, DirectoryCommand, Fork, LoginChange,
@@ -15,11 +16,12 @@ use mailstore::Account;
 use mailstore::command::{
     CalendarOperation, CollectionOperation, GrantChange, GrantUpdate, ScriptChange, WebSessionChange,
 };
-use mailstore::front::Freshness;
+use mailstore::front::{Freshness, LostCommands, LostWrites};
 use mailstore::record::{CollectionSettings, LinkHash, ObjectValue, WebSession};
 use mailstore::testing::{name, uid};
 use node_base::clock::now_ms;
 use replication::GroupClient;
+use serde_json::json;
 use sieve::{Forward, Settings};
 
 use super::merge::{append_to, handle, merge_from, promote, retire};
@@ -183,6 +185,43 @@ async fn merge_ends_revoked_grants_and_leaves_newer_ones() {
     let left = live.all_stored_grants(Freshness::Latest).await.unwrap();
     let grantees = Vec::from_iter(left.into_values().flat_map(BTreeMap::into_keys));
     assert_eq!(grantees, [bob, cy, bob].map(Grantee::Account));
+}
+
+#[tokio::test]
+async fn without_the_old_log_every_grant_that_the_former_site_lacks_counts_as_revoked() {
+    let sites = Sites::new().await;
+    let [ann, bob, _] = sites.ids;
+    let (past, live) = (handle(&sites.former, ann).await, handle(&sites.live, ann).await);
+    grant(&live, "INBOX", bob, "lr").await;
+    for (commands, count) in [(LostCommands::default(), 0), (LostCommands::unknown(), 1)] {
+        let revoked = live.revoked_grants(&past, &commands, &LostWrites::default()).await;
+        assert_eq!(revoked.unwrap().len(), count);
+    }
+}
+
+#[tokio::test]
+async fn merge_names_the_members_who_had_left_a_list() {
+    let (sites, list) = (Sites::new().await, "news@demo.test");
+    let members = ["leaves@b.org", "stays@b.org"].map(|address| NewMember {
+        address: address.to_owned(),
+        ..NewMember::default()
+    });
+    let calls = [
+        ("mailing-list/create", json!({"address": list, "settings": []})),
+        (
+            "mailing-list/member/add",
+            json!({"list": list, "members": members, "sends_welcome": false}),
+        ),
+    ];
+    sites.former.set_up(&calls).await;
+    sites.live.set_up(&calls).await;
+    let forks = sites.fork().await;
+    let removal = json!({"list": list, "members": [{"address": "leaves@b.org"}]});
+    sites.former.set_up(&[("mailing-list/member/remove", removal)]).await;
+
+    let (_, rows) = merge_from(&sites.live, &retire(&sites.former).await, &forks, false).await;
+    let left_out = rows.into_iter().flat_map(|row| row.left_out);
+    assert_eq!(Vec::from_iter(left_out.flat_map(|it| it.names)), ["leaves@b.org"]);
 }
 
 #[tokio::test]

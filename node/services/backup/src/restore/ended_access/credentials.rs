@@ -186,6 +186,17 @@ impl DirectoryAccess<'_> {
         self.end(text, ChangeAccountRecovery { account, step }.into()).await
     }
 
+    /// Only the owner can replace recovery codes.
+    pub(super) async fn name_recovery_codes(&mut self, account: AccountId) -> anyhow::Result<()> {
+        let live = self.live.account(account, Read::Fresh).await?;
+        if live.is_some_and(|live| live.second_factor.is_some()) {
+            let name = account_name(self.live, account).await?;
+            self.remaining
+                .push(format!("{name}: the recovery codes have to be replaced again"));
+        }
+        Ok(())
+    }
+
     pub(super) async fn end_token(&mut self, name: String) -> anyhow::Result<()> {
         let created_ms = |tokens: Vec<ApiToken>| {
             let token = tokens.iter().find(|token| token.name.eq_ignore_ascii_case(&name));

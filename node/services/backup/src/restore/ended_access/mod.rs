@@ -11,6 +11,7 @@
 
 mod account;
 mod credentials;
+mod list_members;
 mod rights;
 mod subject;
 
@@ -18,6 +19,7 @@ use cluster_directory::{ChangeError, Directory, DirectoryCommand, Fork, Read, Un
 use mail_model::{AccountId, Grantee};
 
 pub(super) use self::account::AccountAccess;
+pub(super) use self::list_members::departed_members;
 use self::subject::{Subject, subjects_of};
 use super::kept_replicas::KeptReplica;
 

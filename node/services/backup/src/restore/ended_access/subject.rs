@@ -14,6 +14,7 @@ pub(super) enum Subject {
     LoginRule(AccountId, LoginChange),
     SshKey(AccountId, String),
     RecoveryAddress(AccountId),
+    RecoveryCodes(AccountId),
     Token(String),
     Application(String),
     Share(AccountId, Grantee),
@@ -44,6 +45,7 @@ pub(super) fn subjects_of(command: DirectoryCommand) -> Vec<Subject> {
         {
             Subject::RecoveryAddress(command.account)
         }
+        C::SetRecoveryCodes(command) => Subject::RecoveryCodes(command.account),
         C::ChangeApiToken(ChangeApiToken::Revoke(name)) => Subject::Token(name),
         C::RemoveApplication(command) => Subject::Application(command.name),
         // With these two flags, the commands only follow the grants in the owner's group.
@@ -81,6 +83,7 @@ impl DirectoryAccess<'_> {
             Subject::LoginRule(account, change) => self.end_logins(account, change).await,
             Subject::SshKey(account, line) => self.end_ssh_key(account, line).await,
             Subject::RecoveryAddress(account) => self.end_recovery_address(account).await,
+            Subject::RecoveryCodes(account) => self.name_recovery_codes(account).await,
             Subject::Token(name) => self.end_token(name).await,
             Subject::Application(name) => self.end_application(name).await,
             Subject::Share(owner, grantee) => self.end_share(owner, grantee).await,
