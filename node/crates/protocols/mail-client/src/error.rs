@@ -66,15 +66,20 @@ impl ClientError {
 
     /// Classes a negative answer to a login by the response code with which `text` begins.
     pub(crate) fn failed_login(text: String) -> Self {
-        let code = text
-            .strip_prefix('[')
-            .and_then(|rest| rest.split([']', ' ', '/']).next());
-        if code.is_some_and(|code| UNAVAILABLE_CODES.iter().any(|known| known.eq_ignore_ascii_case(code))) {
+        if has_code(&text, UNAVAILABLE_CODES) {
             Self::Unavailable(text)
         } else {
             Self::LoginRefused(text)
         }
     }
+}
+
+/// Whether the text of a response begins with one of these response codes.
+pub(crate) fn has_code(text: &str, codes: &[&str]) -> bool {
+    let code = text
+        .strip_prefix('[')
+        .and_then(|rest| rest.split([']', ' ', '/']).next());
+    code.is_some_and(|code| codes.iter().any(|known| known.eq_ignore_ascii_case(code)))
 }
 
 /// Fails if `count` exceeds `limit`. `things` names what was counted.

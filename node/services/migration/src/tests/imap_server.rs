@@ -32,7 +32,7 @@ pub(super) enum Fault {
     OmittedMessage,
     /// FETCH sends nothing.
     EmptyFetch,
-    /// Only STATUS counts the older messages.
+    /// Only STATUS counts the older messages, and only while the folder is not open.
     ShortExists,
     /// LIST omits `Work`, which has a child, and `Lists`, which is subscribed.
     OmittedFolders,
@@ -40,6 +40,8 @@ pub(super) enum Fault {
     TopLevelOnly,
     /// `LIST "" "Old/*"` is refused.
     RefusedNamespace,
+    /// LIST omits `Lists`, and it cannot be opened.
+    BrokenFolder,
     /// Nothing points to `Private`, but it can be opened.
     UnlistedFolder,
     /// POP3 lists only the first message.
@@ -91,6 +93,7 @@ impl State {
         let is_omitted = |name: &str| match self.fault {
             Some(Fault::OmittedFolders) => name == "Work" || name == "Lists",
             Some(Fault::TopLevelOnly) => pattern == "*" && name.contains('/'),
+            Some(Fault::BrokenFolder) => name == "Lists",
             Some(Fault::UnlistedFolder) => name == "Private",
             _ => false,
         };
@@ -125,11 +128,16 @@ impl Session {
                 format!("* CAPABILITY NAMESPACE QUOTA UIDONLY MESSAGELIMIT={}\r\n", state.limit),
                 "OK",
             ),
-            ["CAPABILITY"] => ("* CAPABILITY NAMESPACE QUOTA\r\n".to_owned(), "OK"),
+            ["CAPABILITY"] => ("* CAPABILITY NAMESPACE QUOTA UNSELECT\r\n".to_owned(), "OK"),
             ["ENABLE", "UIDONLY"] => {
                 self.is_uid_only = true;
                 ("* ENABLED UIDONLY\r\n".to_owned(), "OK")
             }
+            ["UNSELECT"] => {
+                *self = Self::default();
+                (String::new(), "OK")
+            }
+            ["STATUS" | "EXAMINE", "Lists", ..] if state.has(Fault::BrokenFolder) => (String::new(), "NO [SERVERBUG]"),
             ["NAMESPACE"] => (
                 "* NAMESPACE ((\"\" \"/\")(\"Old/\" \"/\")) NIL NIL\r\n".to_owned(),
                 "OK",
@@ -154,8 +162,8 @@ impl Session {
 
     fn count(&mut self, state: &State, command: &str, name: &str) -> String {
         let mut uids = state.uids(name);
-        if state.has(Fault::NeedsUidOnly) && !self.is_uid_only || state.has(Fault::ShortExists) && command == "EXAMINE"
-        {
+        let is_open = command == "EXAMINE" || name == self.folder;
+        if state.has(Fault::NeedsUidOnly) && !self.is_uid_only || state.has(Fault::ShortExists) && is_open {
             state.keep_newest(&mut uids);
         }
         let (count, uid_next) = (uids.len(), state.mail.folders[name].uid_next);

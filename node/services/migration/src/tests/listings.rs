@@ -11,7 +11,7 @@ use crate::vanished::{backup_folder, expect_copied_folders};
 use crate::verify::verify;
 
 /// Each fault, and whether a client can get all mail despite it.
-const FAULTS: [(Fault, bool); 11] = [
+const FAULTS: [(Fault, bool); 12] = [
     (Fault::MessageLimit, true),
     (Fault::OldestOnly, true),
     (Fault::Aborted, true),
@@ -23,6 +23,7 @@ const FAULTS: [(Fault, bool); 11] = [
     (Fault::EmptyFetch, false),
     (Fault::ShortExists, false),
     (Fault::RefusedNamespace, false),
+    (Fault::BrokenFolder, false),
 ];
 
 /// The folder, UID and bytes of each message, without those that come and go.

@@ -233,6 +233,17 @@ async fn small_folders_that_vanish_are_kept_and_named_unless_their_mail_has_move
 }
 
 #[tokio::test]
+async fn folder_that_is_emptied_at_once_is_kept_although_it_is_a_small_part_of_the_account() {
+    let mut migration = Migration::start().await;
+    (0..80).for_each(|_| migration.server.add("INBOX", "in"));
+    migration.work().await.unwrap();
+    migration.server.folder("Work").messages.clear();
+    migration.work().await.unwrap();
+    let notes = migration.transfer().await.unwrap().copy.unwrap().0.notes;
+    assert!(notes[0].ends_with("/Work\" (20)"), "{notes:?}");
+}
+
+#[tokio::test]
 async fn finish_waits_for_an_old_server_that_hides_its_mail_or_cannot_read_it() {
     let mut migration = Migration::start().await;
     migration.request(TransferRequest::Switch).await.unwrap();

@@ -153,10 +153,10 @@ impl<'a> Walk<'a> {
                 );
                 self.store.problems.push(Problem::loss(&file, detail));
             }
-            Search::Incomplete => self
-                .store
-                .problems
-                .push(Problem::note(path, "not all of it could be searched for mail")),
+            Search::Incomplete => self.store.problems.push(Problem {
+                is_loss: path.ancestors().take(3).any(is_maildir),
+                ..Problem::note(path, "not all of it could be searched for mail")
+            }),
             Search::NoMail if is_helper(&file_name(path)) => {}
             Search::NoMail => self.store.ignored.push(path.to_owned()),
         }

@@ -37,6 +37,17 @@ pub fn is_sudden_loss(lost: u64, total: u64) -> bool {
 }
 
 impl Plan {
+    /// The copies of the folders that the old server has deleted, or has emptied of many messages at once. INBOX does not count,
+    /// because POP3 clients empty it all the time.
+    fn whole_removals(&self) -> BTreeSet<MailboxId> {
+        let emptied = self.folders.iter().filter(|plan| {
+            let vanished = plan.difference.vanished.len() as u64;
+            plan.count == 0 && vanished >= SUDDEN_LOSS_MESSAGES_MIN && !plan.folder.name.is_inbox()
+        });
+        let copies = emptied.filter_map(|plan| plan.copy.as_ref()).chain(&self.obsolete);
+        copies.map(|copy| copy.id).collect()
+    }
+
     /// The copies that lose messages, each with the UIDs unless it loses all.
     fn removals(&self) -> impl Iterator<Item = (&Folder, Option<&BTreeSet<Uid>>)> {
         let shrinking = self.folders.iter().filter(|plan| !plan.difference.vanished.is_empty());
@@ -102,7 +113,7 @@ impl Pass<'_> {
             let cause = "INBOX has a new UIDVALIDITY on the old server, which may have lost the user's directory";
             return refuse_unless_accepted(kind, cause).map(|()| all);
         }
-        let whole = BTreeSet::from_iter(plan.obsolete.iter().map(|copy| copy.id));
+        let whole = plan.whole_removals();
         let known = &self.mirror.vanished & &whole;
         let total: u64 = self
             .before

@@ -11,8 +11,11 @@ use super::command::Command;
 use super::namespace::INBOX;
 use super::value::Value;
 use super::{FolderState, ImapClient, MessageList, RemoteFolder};
-use crate::error::{Result, unless_refused};
+use crate::error::{ClientError, Result, has_code, unless_refused};
 use crate::limits::OLD_SERVER_LISTING_ATTEMPTS_MAX;
+
+/// Response codes with which a server refuses STATUS for a folder that may exist (RFC 5530).
+const WITHHELD_CODES: &[&str] = &["CORRUPTION", "INUSE", "LIMIT", "NOPERM", "SERVERBUG", "UNAVAILABLE"];
 
 /// What the server counts against the quota of INBOX. Other users or services may share that quota.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,6 +32,8 @@ pub(super) struct FolderStatus {
     pub(super) messages: u32,
     pub(super) uid_next: Option<Uid>,
     pub(super) uid_validity: Option<UidValidity>,
+    /// Whether the server has refused for a reason other than that there is no such folder.
+    pub(super) is_withheld: bool,
 }
 
 impl FolderStatus {
@@ -77,16 +82,28 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
     }
 
     async fn list_folder_once(&mut self, folder: &RemoteFolder) -> Result<(FolderState, MessageList)> {
+        self.unselect().await?;
         let before = self.status(folder).await?;
-        let state = self.examine(folder).await?;
+        let mut state = self.examine(folder).await?;
         let mut hidden = before.excess_over(state);
         if hidden > 0 {
+            self.unselect().await?;
             let after = self.status(folder).await?;
             hidden = hidden.min(after.excess_over(state));
+            state = self.examine(folder).await?;
         }
         let mut list = self.list_messages().await?;
         list.unlisted = list.unlisted.saturating_add(hidden);
         Ok((state, list))
+    }
+
+    /// A server may answer STATUS for the open folder from the session's own view, which would only repeat EXISTS. CLOSE is no
+    /// substitute for UNSELECT (RFC 3691), because a faulty server could expunge.
+    async fn unselect(&mut self) -> Result<()> {
+        if self.offers("UNSELECT") && self.exists.take().is_some() {
+            unless_refused(self.run(Command::new("UNSELECT"), |_| Ok(())).await)?;
+        }
+        Ok(())
     }
 
     pub(super) async fn status(&mut self, folder: &RemoteFolder) -> Result<FolderStatus> {
@@ -99,10 +116,15 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
                 messages: item("MESSAGES").unwrap_or(0),
                 uid_next: item("UIDNEXT").and_then(Uid::new),
                 uid_validity: item("UIDVALIDITY").and_then(UidValidity::new),
+                is_withheld: false,
             };
             Ok(())
         });
-        unless_refused(asking.await)?;
+        let outcome = asking.await;
+        if let Err(ClientError::Refused { text, .. }) = &outcome {
+            status.is_withheld = has_code(text, WITHHELD_CODES);
+        }
+        unless_refused(outcome)?;
         Ok(status)
     }
 

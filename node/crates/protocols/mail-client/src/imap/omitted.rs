@@ -45,7 +45,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         Ok(refused)
     }
 
-    /// Adds those of the `candidates`, and of the parents of listed folders, that are not listed although they have messages.
+    /// Adds those of the `candidates`, and of the parents of listed folders, that are not listed and may have messages.
     pub(super) async fn probe_folders(
         &mut self,
         namespaces: &Namespaces,
@@ -63,7 +63,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             }
             ensure_at_most(seen.len(), 2 * OLD_SERVER_FOLDERS_MAX, "names of folders")?;
             candidates.extend(entry.parent(namespaces));
-            if self.status(&entry.folder).await?.messages > 0 {
+            let status = self.status(&entry.folder).await?;
+            if status.messages > 0 || status.is_withheld {
                 entry.add_to(entries);
             }
         }
