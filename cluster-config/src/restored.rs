@@ -91,6 +91,9 @@ pub struct BackupSource {
     /// the replicas cannot differ.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub raises_uid_next: bool,
+    /// Whether the mail groups below level 30 hold their overdue scheduled mail. It is the same on every node in the same way.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub holds_overdue_mail: bool,
     /// The same on every node. They are not in the plan, which stays, and which older releases must be able to read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub relocations: Vec<Relocation>,
@@ -211,6 +214,9 @@ pub struct BackupSurvey {
     /// For [`BackupSource::raises_uid_next`].
     #[serde(default)]
     pub raises_uid_next: bool,
+    /// For [`BackupSource::holds_overdue_mail`].
+    #[serde(default)]
+    pub holds_overdue_mail: bool,
     /// For [`BackupSource::relocations`].
     #[serde(default)]
     pub relocations: Vec<Relocation>,

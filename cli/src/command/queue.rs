@@ -163,8 +163,9 @@ impl FilterArgs {
 }
 
 /// For a restore or a promotion below level 30.
-pub(super) const CANCELLED_MAIL_WARNING: &str = "warning: below level 30, scheduled messages that fell due during the outage are \
-    cancelled without a notice, and stay in Sent. That includes the last messages from webmail: ask users to send them again";
+pub(super) const CANCELLED_MAIL_WARNING: &str = "warning: below level 30, scheduled and webmail messages that fell due during the outage \
+    wait with the reason held: see holdfast queue list --scheduled. Those that were being sent when the outage began, and all below \
+    level 23, are cancelled without a notice";
 
 const NO_SUCH_MAIL: &str =
     "no such mail waits: holdfast queue shows what does, and holdfast trace what became of a message";

@@ -18,7 +18,7 @@ use cluster_directory::{
 };
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, Level, LevelMark, LogPosition, ReplicaId};
-use mailstore::command::{ChangeMove, EnsureAccount, MoveStep, Reopen, Reopened};
+use mailstore::command::{ChangeMove, EnsureAccount, HoldsBeforeReopen, MoveStep, Reopen, Reopened};
 use mailstore::{MailMachine, Mailstore};
 use node_base::events::EventKind;
 use node_base::limits::BLOCK_CACHE_BYTES;
@@ -41,6 +41,7 @@ pub struct Seeder<'a> {
     pool: SharedPool,
     relocations: Vec<Relocation>,
     raises_uid_next: bool,
+    holds_overdue_mail: bool,
     /// The level of the restored directory.
     level: Level,
     /// The accounts in the restored directory, by group.
@@ -69,6 +70,7 @@ impl<'a> Seeder<'a> {
             pool: SharedPool::new(1, BLOCK_CACHE_BYTES)?,
             relocations: source.relocations.clone(),
             raises_uid_next: source.raises_uid_next,
+            holds_overdue_mail: source.holds_overdue_mail,
             level: Level::BACKUP,
             accounts: BTreeMap::new(),
         };
@@ -101,7 +103,10 @@ impl<'a> Seeder<'a> {
             time_ms: self.plan.time_ms,
             commands,
         };
-        let past = apply_first_entries(past, &self.relocations, rebootstrap).await?;
+        let past = Arc::new(past);
+        let holds = self.hold_commands(group, &past).await?;
+        let past = Arc::into_inner(past).context("the state of the group is still in use")?;
+        let past = apply_first_entries(past, &self.relocations, holds, rebootstrap).await?;
 
         let mut state = past.state().snapshot().await?;
         let seeding = replication::ReplicaSeeder::begin(&mut state, stores).await?;
@@ -120,6 +125,23 @@ impl<'a> Seeder<'a> {
         }
         tracing::info!(%group, pieces = blobs.len(), "group restored");
         Ok(())
+    }
+
+    /// See [`HoldsBeforeReopen`].
+    async fn hold_commands(&self, group: GroupId, past: &Arc<PastGroup>) -> anyhow::Result<Vec<Bytes>> {
+        if group == GroupId::SYSTEM || !self.holds_overdue_mail {
+            return Ok(Vec::new());
+        }
+        let reopen_ms = self.plan.time_ms.max(past.state().position().time_ms);
+        let Some(mut holds) = HoldsBeforeReopen::begin(past.state().level(), reopen_ms) else {
+            return Ok(Vec::new());
+        };
+        let queue = Mailstore::of_backup(Arc::new(Past::new([past.clone()]))).outbound(group);
+        let mut after = None;
+        while let Some(last) = holds.add_page(&queue.unfinished_submissions(after).await?) {
+            after = Some(last);
+        }
+        Ok(holds.payloads)
     }
 
     async fn open_past_group(&self, group: GroupId) -> anyhow::Result<(PastGroup, RestoredGroup)> {
@@ -172,10 +194,11 @@ fn initial_mail_commands(reopen: Reopen, raises_uid_next: bool) -> Vec<Bytes> {
     commands
 }
 
-/// Applies the first entries of the new cluster. The commands that carry out `relocations` come before those of `rebootstrap`.
+/// Applies the first entries of the new cluster: the commands that carry out `relocations`, then `holds`, then those of `rebootstrap`.
 pub(super) async fn apply_first_entries(
     past: PastGroup,
     relocations: &[Relocation],
+    holds: Vec<Bytes>,
     mut rebootstrap: Rebootstrap,
 ) -> anyhow::Result<PastGroup> {
     let (group, past) = (rebootstrap.members.group, Arc::new(past));
@@ -184,15 +207,15 @@ pub(super) async fn apply_first_entries(
         _ => resume_commands((group, &past), relocations).await?,
     };
     let mut past = Arc::into_inner(past).context("the state of the group is still in use")?;
-    // The comparison of the survey checks what these have done.
-    let move_count = moves.len();
-    rebootstrap.commands.splice(..0, moves);
+    // The comparison of the survey checks what the moves have done.
+    let earlier_count = moves.len() + holds.len();
+    rebootstrap.commands.splice(..0, moves.into_iter().chain(holds));
     let count = rebootstrap.commands.len();
     let replies = past.state_mut().rebootstrap(rebootstrap).await?;
     ensure!(replies.len() == count, "the group skipped one of its initial commands");
     // What follows `Reopen` in a mail group cannot be refused.
     let checked_count = if group == GroupId::SYSTEM { count } else { 1 };
-    for reply in replies[move_count..].iter().take(checked_count) {
+    for reply in replies[earlier_count..].iter().take(checked_count) {
         expect_done(group, reply)?;
     }
     Ok(past)

@@ -102,6 +102,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
             topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::RECOVERY_ID_GAP),
         ),
         raises_uid_next: true,
+        holds_overdue_mail: true,
         relocations,
         accounts: findings,
     })
@@ -257,7 +258,7 @@ impl Survey<'_> {
                 inventory.markers = markers_of(group, &past).await?;
             }
             let past = Arc::into_inner(past).context("the state of the group is still in use")?;
-            let past = Arc::new(apply_first_entries(past, relocations, self.trial_entries(group)).await?);
+            let past = Arc::new(apply_first_entries(past, relocations, Vec::new(), self.trial_entries(group)).await?);
             match restored.get_mut(&group) {
                 Some(inventory) => {
                     inventory.live = Inventory::read(group, &past, accounts).await?.live;

@@ -1,7 +1,6 @@
 //! The stages of a submission, its retries, and the body that it holds.
 
 use mail_model::{EmailId, Level, SubmissionId};
-use mailstore::Rejection;
 use mailstore::command::SubmissionStep::{
     self, Cancel, CheckPassword, Claim, Hide, Hold, MarkReported, Release, Remove, Withdraw,
 };
@@ -16,6 +15,8 @@ use mailstore::record::{SubmissionResult, SubmissionStage as Stage, SubmissionTo
 use mailstore::state::submission_row;
 use mailstore::tables::AccountTable;
 use mailstore::testing::{ANN, DRAFTS, MailReplica};
+use mailstore::{MailMachine, Rejection};
+use replication::StateMachine;
 
 use super::Group;
 use super::builders::{change, submission_id, submit, submit_under};
@@ -315,4 +316,25 @@ fn erasing_leaves_no_row_or_body_even_if_some_expire_meanwhile() {
         let keys = Vec::from_iter(group.replica.rows().into_iter().map(|(key, _)| key));
         assert_eq!(keys, [mailstore::key::erased(ANN)]);
     }
+}
+
+#[test]
+fn below_level_30_a_recovery_holds_what_its_reopening_would_cancel() {
+    let (mut group, email) = Group::with_draft();
+    let level = Level(29);
+    group.replica.level = level;
+    let [due, later] = [1, 2].map(|delay_ms| group.submit(submission_id(delay_ms, 0), email, delay_ms));
+    group.replica.now_ms += 1;
+    let reopen = Reopen {
+        skip_count: 10,
+        accounts: vec![ensure(ANN, None)],
+    };
+    let first = reopen.clone().into_payload();
+    let earlier = MailMachine.commands_before(&group.replica.view(), level, group.replica.now_ms, &first);
+    for payload in earlier.unwrap() {
+        group.replica.apply_payload(payload, None);
+    }
+    group.run(reopen);
+    assert!(matches!(group.stage(due), Some(Stage::Held(..))));
+    assert!(matches!(group.stage(later), Some(Stage::Scheduled(_))));
 }

@@ -7,7 +7,7 @@ use mail_model::{Level, LogIndex, ReplicaId};
 use replication::{AppliedAt, KeyRange, ShelfError, StateMachine, StateTxn, StateView};
 
 use crate::codec;
-use crate::command::{Answer, AnyCommand, ResumeAfterRecovery};
+use crate::command::{Answer, AnyCommand, HoldsBeforeReopen, ResumeAfterRecovery};
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::BodyRow;
@@ -91,6 +91,23 @@ impl StateMachine for MailMachine {
             })?;
         }
         Ok(checksum)
+    }
+
+    fn commands_before(
+        &self,
+        view: &StateView,
+        level: Level,
+        time_ms: u64,
+        first: &[u8],
+    ) -> Result<Vec<Bytes>, ShelfError> {
+        if !matches!(codec::decode::<AnyCommand>("command", first), Ok(AnyCommand::Reopen(_))) {
+            return Ok(Vec::new());
+        }
+        match HoldsBeforeReopen::read(view, level, time_ms) {
+            Ok(payloads) => Ok(payloads),
+            Err(Failure::Rejected(_)) => Ok(Vec::new()),
+            Err(Failure::Shelf(error)) => Err(error),
+        }
     }
 
     fn first_command_after_recovery(&self, _: ReplicaId) -> Option<Bytes> {

@@ -11,6 +11,7 @@ mod advance_recent;
 mod append;
 mod append_to_selected;
 mod apply_filtering;
+mod before_reopen;
 mod change_list;
 mod change_outbound;
 mod change_push;
@@ -47,6 +48,7 @@ mod queueing;
 mod reader_choices;
 mod record_imported_grants;
 mod record_sending;
+mod recreate_account;
 mod remove_messages;
 mod rename_mailbox;
 mod reopen;
@@ -77,6 +79,7 @@ pub use acting::Acting;
 pub use advance_recent::{AdvanceRecent, ClaimedRecent};
 pub use append::{AppendItem, AppendMessages, Appended};
 pub use append_to_selected::AppendToSelected;
+pub use before_reopen::HoldsBeforeReopen;
 pub use change_list::{ChangeList, ListMessage, ListStep, ScheduleList};
 pub use change_outbound::{ChangeOutbound, OutboundChange};
 pub use change_push::{ChangePush, PushChange, PushUpdate};
@@ -121,6 +124,7 @@ pub use queue::{CompleteQueued, Enqueue, QueueEntryId, QueuedRecipient, Retry, R
 pub use reader_choices::SetReaderChoices;
 pub use record_imported_grants::RecordImportedGrants;
 pub use record_sending::{Detection, Observation, RecordSending};
+pub use recreate_account::RecreateAccount;
 pub use remove_messages::RemoveMessages;
 pub use rename_mailbox::RenameMailbox;
 pub use reopen::{Reopen, Reopened};
@@ -278,6 +282,7 @@ impl AnyCommand {
             Self::ChangeShareNotifications(command) => command.added.is_some(),
             Self::SetSubscription(command) => command.subscribed,
             Self::EnsureAccount(_)
+            | Self::RecreateAccount(_)
             | Self::CreateAccounts(_)
             | Self::AbortUpload(_)
             | Self::MoveMessages(_)
@@ -407,4 +412,5 @@ commands! {
     951 HoldMessage
     952 HoldItem
     1050 RestoreSubmission
+    1055 RecreateAccount
 }

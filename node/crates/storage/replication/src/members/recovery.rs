@@ -259,12 +259,15 @@ impl<C: GroupTypes> Groups<C> {
         first_commands: Vec<Bytes>,
     ) -> Result<(), RecoveryError> {
         let level = self.missed_level(&spec).await?;
-        self.replicas.remove(spec.store.id()).await;
         let first_entries = FirstEntries {
             level,
             payloads: first_commands,
             log_time_ms: self.peers.timeline().stamp_ms(),
         };
+        let io_spec = spec.clone();
+        let complete = move || first_entries.with_commands_before(&io_spec);
+        let first_entries = spec.store.shelf().run_io(complete).await?;
+        self.replicas.remove(spec.store.id()).await;
         let write_result = append_sole_membership(&spec.store, spec.place, first_entries).await;
         // If the write failed, restore the replica's previous status.
         if is_doubtful && write_result.is_err() {
@@ -281,6 +284,24 @@ struct FirstEntries {
     level: Option<LevelMark>,
     payloads: Vec<Bytes>,
     log_time_ms: u64,
+}
+
+impl FirstEntries {
+    /// Adds what [`crate::StateMachine::commands_before`] asks for. Blocks on the disk.
+    fn with_commands_before(mut self, spec: &ReplicaSpec) -> Result<Self, ShelfError> {
+        let Some(first) = self.payloads.first() else {
+            return Ok(self);
+        };
+        let level = match &self.level {
+            Some(mark) => mark.level,
+            None => spec.machine()?.level(),
+        };
+        let view = spec.store.state_view()?;
+        let time_ms = self.log_time_ms.max(state_rows::log_time(&spec.store, &view)?);
+        let earlier = spec.app.commands_before(&view, level, time_ms, first)?;
+        self.payloads.splice(..0, earlier);
+        Ok(self)
+    }
 }
 
 /// Durably appends a single-member membership to a replica's log, as the leader of a new term would. `first_entries` follow.
