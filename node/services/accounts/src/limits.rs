@@ -80,6 +80,8 @@ pub const RECONCILE_INTERVAL: Duration = Duration::from_hours(1);
 pub const RECONCILE_REST_FACTOR: u32 = 10;
 /// The longest such wait.
 pub const RECONCILE_REST_MAX: Duration = Duration::from_secs(30);
+/// The numbers that an account skips when it gets empty mailboxes. They exceed its own use and the skips of earlier recoveries.
+pub const RECREATED_COUNTER_SKIP: u32 = 100_000_000;
 /// Missing accounts of one group that `holdfast status` names.
 pub const MISSING_ADDRESSES_MAX: usize = 10;
 
@@ -95,4 +97,5 @@ mail_model::limits_table!("node":
     HOLD_REST_FACTOR, HOLD_GROUP_CONCURRENCY, HOLD_SINGLE_READS_MAX, HELD_SHELF_WARNING_PERCENT,
     HELD_SHARE_WARNING_PERCENT,
     RECONCILE_POLL_INTERVAL, RECONCILE_INTERVAL, RECONCILE_REST_FACTOR, RECONCILE_REST_MAX, MISSING_ADDRESSES_MAX,
+    RECREATED_COUNTER_SKIP,
 );

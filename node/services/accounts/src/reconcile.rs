@@ -24,6 +24,7 @@ use tokio::time::{Instant, sleep};
 use crate::holds::{HoldError, apply_to_account};
 use crate::limits::{
     MISSING_ADDRESSES_MAX, RECONCILE_INTERVAL, RECONCILE_POLL_INTERVAL, RECONCILE_REST_FACTOR, RECONCILE_REST_MAX,
+    RECREATED_COUNTER_SKIP,
 };
 use crate::scan_interval::scan_interval;
 
@@ -173,7 +174,10 @@ pub async fn create_empty(
     group: GroupId,
     account: &MissingAccount,
 ) -> Result<(), HoldError> {
-    store.account(account.id, group).ensure(account.quota_bytes).await?;
+    store
+        .account(account.id, group)
+        .recreate(account.quota_bytes, RECREATED_COUNTER_SKIP)
+        .await?;
     apply_to_account(directory, store, account.id).await
 }
 
@@ -341,6 +345,9 @@ mod tests {
             .unwrap();
         assert_eq!(worker.run_round(&[ONE, TWO]).await.0.len(), 2);
         assert!(worker.missing.borrow().is_empty());
+        let ann = worker.store.account(account.id, group);
+        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
+        assert!(inbox.highest_modseq.0 > u64::from(RECREATED_COUNTER_SKIP));
     }
 
     #[tokio::test]

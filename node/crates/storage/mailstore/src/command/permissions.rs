@@ -62,6 +62,7 @@ impl AnyCommand {
             | Self::RemoveGrants(_)
             | Self::SetReaderChoices(_)
             | Self::EnsureAccount(_)
+            | Self::RecreateAccount(_)
             | Self::CreateAccounts(_)
             | Self::Deliver(_)
             | Self::UploadPiece(_)

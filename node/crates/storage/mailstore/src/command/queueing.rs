@@ -24,6 +24,7 @@ impl AnyCommand {
                 })
             }
             Self::EnsureAccount(_)
+            | Self::RecreateAccount(_)
             | Self::CreateAccounts(_)
             | Self::AppendMessages(_)
             | Self::UploadPiece(_)

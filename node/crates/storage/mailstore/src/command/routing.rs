@@ -10,6 +10,7 @@ impl AnyCommand {
     pub fn account(&self) -> Option<AccountId> {
         Some(match self {
             Self::EnsureAccount(command) => command.account,
+            Self::RecreateAccount(command) => command.ensure.account,
             Self::AppendMessages(command) => command.account,
             Self::CopyMessages(command) => command.account,
             Self::MoveMessages(command) => command.account,

@@ -12,8 +12,8 @@ use super::routing::{AccountState, AnsweredBy};
 use super::{Freshness, Mailstore, StoreError};
 use crate::codec::CodecError;
 use crate::command::{
-    AssignSpecialUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, MoveMessages, SetQuota,
-    SetSubscription, StoreFlags, StoreMode, Stored,
+    AssignSpecialUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, MoveMessages, RecreateAccount,
+    SetQuota, SetSubscription, StoreFlags, StoreMode, Stored,
 };
 use crate::limits::{CHECK_TIMEOUT, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_TIMEOUT};
 use crate::query::{
@@ -111,6 +111,21 @@ impl Account {
     pub async fn ensure(&self, quota_bytes: Option<u64>) -> Result<bool, StoreError> {
         let account = self.id();
         self.run(EnsureAccount { account, quota_bytes }, None).await
+    }
+
+    /// Like [`Self::ensure`], for an account that a recovery has lost. From level 30 on, its counters begin after `skip_count`.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn recreate(&self, quota_bytes: Option<u64>, skip_count: u32) -> Result<bool, StoreError> {
+        if self.store().client().level(self.group()) < mail_model::Level::ONE_ZERO {
+            return self.ensure(quota_bytes).await;
+        }
+        let ensure = EnsureAccount {
+            account: self.id(),
+            quota_bytes,
+        };
+        self.run(RecreateAccount { ensure, skip_count }, None).await
     }
 
     /// Returns its usage and quota.
