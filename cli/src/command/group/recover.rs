@@ -10,9 +10,12 @@ use admin_api::{
 };
 use backup_archive::destination::Address;
 use clap::Args;
+use cluster_config::NodeConfig;
 use futures::future::join_all;
 use inspect::amounts::bytes;
+use inspect::cluster_status::NodeStatus;
 use inspect::problem::ProblemKind;
+use mail_model::Level;
 
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::backup::access::{KeyOption, LocationOptions};
@@ -106,6 +109,10 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
     let down = status.groups.iter().filter(|group| group.leader.is_none());
     let (system, mail): (Vec<u32>, Vec<u32>) = down.map(|group| group.group).partition(|group| *group == DIRECTORY);
     let mut outcome = Outcome::default();
+    let is_older = |node: &NodeStatus| node.version.is_some() && node.knows < Some(Level::ONE_ZERO.0);
+    if args.accept_data_loss && status.nodes.iter().any(is_older) {
+        refuse_empty_survivors(client, args, &mail).await?;
+    }
     let mut serving = BTreeSet::from_iter(status.groups.iter().map(|group| group.group));
     for batch in [&system[..]].into_iter().chain(mail.chunks(GROUP_RECOVERY_CONCURRENCY)) {
         let results = join_all(batch.iter().map(|group| recover_group(client, args, backup, *group))).await;
@@ -146,7 +153,39 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
     Ok(outcome)
 }
 
-/// Asks the nodes in an order that depends on the group, so that new replicas are spread over them.
+/// A node of an older release would take an empty replica without being asked to.
+async fn refuse_empty_survivors(client: &AdminClient, args: &Recover, groups: &[u32]) -> anyhow::Result<()> {
+    for batch in groups.chunks(GROUP_RECOVERY_CONCURRENCY) {
+        let previews = batch.iter().map(|&group| async move {
+            let call = RecoverGroup {
+                group,
+                accept_data_loss: false,
+                allow_empty: false,
+                reports_progress: false,
+            };
+            client.call_in_order(nodes_for(client, group), &call).await
+        });
+        for report in join_all(previews).await.into_iter().flatten() {
+            let (group, from) = (report.group, &report.from);
+            anyhow::ensure!(
+                report.written_ms > 0 || report.lacks.is_some() || args.empty.contains(&group),
+                "the replica of group {group} on {from} is empty, and nothing was changed. Upgrade all nodes, so that other \
+                 copies are found, or give up its mail with --empty {group}"
+            );
+        }
+    }
+    Ok(())
+}
+
+/// The nodes in an order that depends on the group, so that new replicas are spread over them.
+fn nodes_for(client: &AdminClient, group: u32) -> Vec<&NodeConfig> {
+    let mut nodes = client.nodes_in_order();
+    let first = group as usize % nodes.len().max(1);
+    nodes.rotate_left(first);
+    nodes
+}
+
+/// Follows a long copy at the node that has begun it.
 async fn recover_group(
     client: &AdminClient,
     args: &Recover,
@@ -159,9 +198,7 @@ async fn recover_group(
         allow_empty: args.empty.contains(&group),
         reports_progress: true,
     };
-    let mut nodes = client.nodes_in_order();
-    let first = group as usize % nodes.len().max(1);
-    nodes.rotate_left(first);
+    let mut nodes = nodes_for(client, group);
     loop {
         let report = match backup {
             Some((archive, key)) if group != DIRECTORY => {

@@ -15,7 +15,7 @@ use cluster_directory::{Read, Subject};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use inspect::amounts::{abridged, time};
-use mail_model::{EntryId, GroupId, Level, ShelfId};
+use mail_model::{EntryId, GroupId, ShelfId};
 use membership::context::NodeContext;
 use membership::upkeep::retire_all_but;
 use node_base::events::EventKind;
@@ -215,10 +215,9 @@ async fn recover_on_new_replica(
         ),
         (None, None) => (String::new(), None, Source::Nothing),
     };
-    let has_asked_all = local.replicator.level(GroupId::SYSTEM) >= Level::ONE_ZERO;
-    if last.is_none() && !(call.allow_empty && has_asked_all) {
+    if last.is_none() && !call.allow_empty {
         let silent = Vec::from_iter(copies.silent_nodes.iter().map(|id| local.names.node(*id)));
-        return Err(ApiError::unavailable(no_copy_advice(group, has_asked_all, &silent)));
+        return Err(ApiError::unavailable(no_copy_advice(group, &silent)));
     }
     let recovery = recovery_of(node, group);
     let shelf = recovery.choose_shelf().map_err(ApiError::unavailable)?;
@@ -283,17 +282,11 @@ async fn alternatives(
     sentences
 }
 
-fn no_copy_advice(group: GroupId, has_asked_all: bool, silent_nodes: &[String]) -> String {
-    if !has_asked_all {
-        return format!(
-            "no replica of group {group} with data answers. Bring back its nodes and shelves, or run holdfast upgrade finish, \
-             after which retired replicas are found on all nodes"
-        );
-    }
+fn no_copy_advice(group: GroupId, silent_nodes: &[String]) -> String {
     let nodes = if silent_nodes.is_empty() {
         String::new()
     } else {
-        format!("Start {} if you can. ", abridged(silent_nodes))
+        format!("Start or upgrade {} if you can. ", abridged(silent_nodes))
     };
     format!(
         "no copy of group {group} answers. {nodes}A disk that was replaced or given up is used if you put it back. Otherwise add \

@@ -124,11 +124,12 @@ async fn empty_replica_is_no_survivor_and_continues_only_on_request() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn other_nodes_are_not_asked_for_retired_replicas_below_their_level() {
+async fn survey_needs_no_finished_upgrade_and_names_the_silent_nodes() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     give_up_all(&rig, Level::SITES).await;
+    rig.wires.partitioned.lock().insert(rig.homes[1].place.node);
     let copies = rig.replicator().survey_copies(GROUP).await;
-    assert_eq!((copies.retired.len(), copies.silent_nodes.len()), (1, 2));
+    assert_eq!((copies.retired.len(), copies.silent_nodes.len()), (2, 1));
     rig.homes[2].replicator.stop_replica(NEW).await;
 }

@@ -5,7 +5,8 @@
 //! - Each request names the last entry of the replica, so all pages belong to one state.
 //! - Another replica supplies a damaged piece only if both logs end with entries of one leader. They are then equal up to the
 //!   shorter one's end.
-//! - Below [`Level::ONE_ZERO`] a node asks only itself.
+//! - These requests are sent at every level, because no upgrade finishes while a group is down. An older release refuses them, and
+//!   its node counts as silent.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,7 +14,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::{join, join_all};
-use mail_model::{EntryId, GroupId, Level, LevelMark, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
+use mail_model::{EntryId, GroupId, LevelMark, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 use placement::SiteRole;
 use shelf::{ErrorClass, ReplicaState, ReplicaStore, Shelf, ShelfError};
@@ -37,7 +38,7 @@ pub struct RemainingCopies {
     pub best_member: Option<EntryId>,
     /// The retired replicas that still have data, the most complete first.
     pub retired: Vec<RetiredCopy>,
-    /// The nodes that were not asked, or gave no answer.
+    /// The nodes that gave no answer.
     pub silent_nodes: BTreeSet<NodeId>,
 }
 
@@ -84,9 +85,6 @@ impl<C: GroupTypes> Groups<C> {
 
     async fn find_retired(&self, group: GroupId) -> RemainingCopies {
         let (mut found, mut nodes) = (RemainingCopies::default(), self.peers.others());
-        if self.replicas.plans.cluster_level() < Level::ONE_ZERO {
-            found.silent_nodes = std::mem::take(&mut nodes);
-        }
         nodes.insert(self.peers.node());
         let mut questions = Vec::new();
         for node in &nodes {

@@ -327,7 +327,7 @@ pub(crate) enum RequestRow {
         #[n(0)]
         from: NodeId,
     },
-    /// Asks which retired replicas of a group still have data (`members/retired_copies.rs`). From level 30 on, like the next two.
+    /// Asks which retired replicas of a group still have data (`members/retired_copies.rs`). It and the next two need no level.
     #[n(1050)]
     RetiredCopies {
         #[n(0)]
