@@ -385,7 +385,7 @@ mod tests {
 
     #[tokio::test]
     async fn group_that_has_missed_a_release_and_an_erasure_erases_again() {
-        let (cluster, worker, account, group) = without_mailboxes();
+        let (_cluster, worker, account, group) = without_mailboxes();
         let (directory, store, unknown) = (&worker.directory, &worker.store, AccountId(999));
         for id in [account, unknown] {
             store.account(id, group).ensure(None).await.unwrap();
