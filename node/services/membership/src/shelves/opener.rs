@@ -314,7 +314,9 @@ fn may_hold_own_shelf(config: &ShelfConfig) -> bool {
     let stored = read_identity(&label, &config.dir).and_then(|stored| Ok((stored, read_level(&label, &config.dir)?)));
     match stored {
         Ok((stored, level_marker)) => {
-            stored.cluster == config.cluster && stored.node == config.node && level_marker.level <= config.max_level
+            stored.cluster == config.cluster
+                && stored.node == config.node
+                && level_marker.is_supported(config.max_level)
         }
         Err(error) => !matches!(error.class(), ErrorClass::Refused | ErrorClass::Newer),
     }
