@@ -122,7 +122,7 @@ pub(super) async fn add_address(node: CallContext, call: AddAddress) -> Result<D
     let _reservation = domain_limits::reserve(&node, &record.addresses, std::slice::from_ref(&address)).await?;
     node.directory.change(AddToAccount { account, address }).await?;
     tracing::info!(%account, address = call.address, "address added");
-    crate::holds::confirm_new_address(&node, account).await?;
+    crate::joined_holds::confirm_new_address(&node, account).await?;
     Ok(Done {})
 }
 

@@ -13,7 +13,7 @@ use admin_api::{
 use cluster_directory::text::{checked_text, entry_name};
 use cluster_directory::{
     AccountHolds, AddHold as AddInDirectory, ChangeError, ChangeHolds, Directory, ExpiryRule, ExpiryScope, Hold,
-    HoldRejection, HoldScope, Members, Read, Rejection, Unavailable,
+    HoldRejection, HoldScope, Read, Rejection, Unavailable,
 };
 use futures::FutureExt;
 use mail_model::{AccountId, GroupId};
@@ -85,21 +85,6 @@ fn with_address(error: ChangeError, texts: &BTreeMap<AccountId, String>) -> ApiE
         return ApiError::refused(rejection.to_string().replacen(&format!("account {account}"), text, 1));
     }
     error.into()
-}
-
-/// See [`holds::confirm_joined`].
-pub(crate) async fn confirm_joined(node: &CallContext, joined: Members) -> Result<(), ApiError> {
-    let outcome = holds::confirm_joined(&node.directory, &node.store, joined).await;
-    outcome.map_err(ApiError::uncertain)
-}
-
-/// Like [`confirm_joined`], for an account that has got an address.
-pub(crate) async fn confirm_new_address(node: &CallContext, account: AccountId) -> Result<(), ApiError> {
-    let joined = Members {
-        accounts: BTreeSet::from([account]),
-        ..Members::default()
-    };
-    confirm_joined(node, joined).await
 }
 
 fn unfinished(error: Unavailable) -> ApiError {

@@ -64,6 +64,7 @@ mod index;
 #[cfg(feature = "testing")]
 pub mod internals;
 mod inventory;
+mod joined_holds;
 mod ldap_source;
 mod level;
 pub mod limits;

@@ -9,7 +9,7 @@ use mail_model::{AccountId, Address};
 
 use super::failure::ApiError;
 use super::limits::TEAM_LOOKUP_CONCURRENCY;
-use super::{CallContext, holds, teams};
+use super::{CallContext, joined_holds, teams};
 
 /// What a call does with the members that it names.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub enum Action {
 
 pub(super) async fn add(node: CallContext, call: AddTeamMembers) -> Result<Done, ApiError> {
     let joined = change(&node.directory, Action::Add, call.0).await?;
-    holds::confirm_joined(&node, joined).await?;
+    joined_holds::confirm_joined(&node, joined).await?;
     Ok(Done {})
 }
 

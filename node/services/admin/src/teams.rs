@@ -19,7 +19,7 @@ use uuid::Uuid;
 
 use super::CallContext;
 use super::failure::{ApiError, new_address};
-use super::holds::confirm_joined;
+use super::joined_holds::confirm_joined;
 use super::level::ensure_level;
 use super::limits::TEAM_PEOPLE_ROWS_MAX;
 use super::persons::parse_uuid;

@@ -48,7 +48,7 @@ pub(crate) async fn rename(node: CallContext, call: RenameAccount) -> Result<Eve
     let new = [new_address(&call.new_address)?];
     let _reservation = domain_limits::reserve(&node, &person.account.addresses, &new).await?;
     let report = apply(&node, &person, &event).await?;
-    crate::holds::confirm_new_address(&node, person.id).await?;
+    crate::joined_holds::confirm_new_address(&node, person.id).await?;
     Ok(report)
 }
 

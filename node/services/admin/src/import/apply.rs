@@ -15,7 +15,7 @@ use crate::accounts::set_store_quota;
 use crate::aliases::parse_members;
 use crate::domain_limits;
 use crate::failure::ApiError;
-use crate::holds::confirm_new_address;
+use crate::joined_holds::confirm_new_address;
 use crate::limits::IMPORT_HASHED_ROWS_MAX;
 use crate::owner_notice::tell_owner;
 
