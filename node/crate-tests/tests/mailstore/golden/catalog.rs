@@ -226,6 +226,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-25/directory-posix", Level(26)),
     ("level-25/directory-modifications", Level(26)),
     ("level-23/mail-held-submissions", Level(29)),
+    ("level-24/mail-submissions", Level(29)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.

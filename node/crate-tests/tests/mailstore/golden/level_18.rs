@@ -250,7 +250,7 @@ pub(super) fn submissions(log: &mut Recorder) {
         log.operate(advance(request, Claim));
         log.operate(advance(request, Finish(result.clone())));
     }
-    log.describe("a restored cluster cancels the one that is due");
+    log.describe("a restored cluster stops the one that is due");
     log.expect_ok(reopen());
     log.wait(SUBMISSION_TTL_MS);
     log.expect_ok(Sweep);

@@ -15,6 +15,7 @@ use super::recorder::Recorder;
 use crate::objects::builders::{submission_id, submit, submit_under};
 
 pub(super) const SCRIPTS: &[Script] = &[
+    ("level-30/mail-submissions", Mail, super::level_18::submissions),
     ("level-30/mail-held-submissions", Mail, held_submissions),
     ("level-30/mail-restored-submissions", Mail, restored_submissions),
 ];

@@ -31,7 +31,7 @@ pub struct OpenCase {
     /// The domains whose accounts are searched.
     #[serde(default)]
     pub domains: Vec<String>,
-    /// The holds whose accounts are searched, with those that have left a team or a domain of the hold. Needs level 30.
+    /// The holds whose accounts are searched, with those that have left a team or a domain of the hold.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
     /// A hit contains all of these words or phrases.
