@@ -528,7 +528,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["status", "site list"],
         "Each of the `sites` has `name`, `role` (`active`, `primary`, `standby` or `former`), `nodes`, and those that \
-         are `storage_only`, `down`, `waiting` or `fenced`. `standby`: its `site`, the worst `lag_ms`, the oldest \
+         are `storage_only`, `down`, `waiting` or `fenced`. `is_merged` says whether the merge of a former site is \
+         complete. `standby`: its `site`, the worst `lag_ms`, the oldest \
          `recovery_point_ms`, `groups_without_copy`, `groups_switching`. A replica there has `is_standby`.",
     ),
     (
