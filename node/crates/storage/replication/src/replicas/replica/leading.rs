@@ -45,6 +45,10 @@ impl<C: GroupTypes> Replica<C> {
     /// Updates the replica's timers. Call it every [`HEARTBEAT_MS`]. Returns the action that is due if the replica leads and has
     /// followers. The members `absent` do not keep the group awake.
     pub(crate) fn tick(&self, absent: &[ReplicaId]) -> Option<LeaderTick> {
+        // openraft sends the heartbeats by itself only until the node's timer takes over.
+        if self.raft.runtime_config().is_tick_enabled() {
+            self.raft.runtime_config().tick(false);
+        }
         self.update_election_timer();
         let followers = self.follower_count();
         (followers? > 0).then(|| {

@@ -70,8 +70,6 @@ fn config(group: GroupId) -> Config {
         snapshot_policy: SnapshotPolicy::Never,
         // Building a snapshot purges nothing. `retention` decides that.
         max_in_snapshot_log_to_keep: u64::MAX,
-        // One timer of the node triggers the heartbeats of all groups (`heartbeats.rs`).
-        enable_tick: false,
         enable_pre_vote: Some(true),
         enable_leader_restore: Some(false),
         allow_log_reversion: Some(false),
