@@ -44,7 +44,7 @@ async fn active(client: &Client) -> Option<String> {
 async fn s1_2_1_the_capability_has_every_property_and_each_extension_works() {
     let (_node, client) = start().await;
     let implementation = text(&session(&client).await["capabilities"][SIEVE]["implementation"]);
-    assert!(implementation.starts_with("Holdfast 0"), "{implementation}");
+    assert_eq!(implementation, concat!("Holdfast ", env!("CARGO_PKG_VERSION")));
     assert!(limit(&client, "maxSizeScriptName").await >= 512 && limit(&client, "maxNumberRedirects").await > 0);
     let capability = capability(&client).await;
     let extensions = sorted(&capability["sieveExtensions"]);
