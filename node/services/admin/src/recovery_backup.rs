@@ -6,10 +6,9 @@
 //! - The backup key exists only in the memory of the call and of its copy.
 
 use admin_api::RecoverGroupFromBackup;
-use backup::ArchivedCopy;
+use backup::{ArchivedCopy, check_archived_state};
 use backup_archive::Reader;
 use cluster_directory::Read;
-use inspect::amounts::time;
 use mail_model::{EntryId, GroupId, LogPosition};
 use replication::CopySource;
 
@@ -59,7 +58,7 @@ impl BackupSource {
         } else {
             archived.max(Some(latest))
         };
-        check_state(latest, required, newest_copy).map_err(ApiError::unavailable)?;
+        check_archived_state(latest, required, newest_copy).map_err(ApiError::unavailable)?;
         let key = call.key_password.0.parse().map_err(ApiError::unavailable)?;
         let reader = Reader::new(archive, key).map_err(ApiError::unavailable)?;
         Ok(Some(Self {
@@ -76,52 +75,7 @@ impl BackupSource {
         let copy = copy.map_err(|error| format!("its backup cannot be replayed: {error}"))?;
         // A replica may have come back meanwhile.
         let newest_copy = node.local.replicator.survey_copies(self.group).await.newest();
-        check_state(copy.last(), self.required, newest_copy)?;
+        check_archived_state(copy.last(), self.required, newest_copy)?;
         Ok(copy)
-    }
-}
-
-fn check_state(state: LogPosition, required: Option<LogPosition>, newest_copy: Option<EntryId>) -> Result<(), String> {
-    let until = time(state.time_ms);
-    if Some(state.entry) <= newest_copy {
-        return Err(format!(
-            "its backup can be read only until {until} UTC, and a replica has at least as much: leave out --from-backup"
-        ));
-    }
-    match required {
-        Some(required) if state.entry < required.entry => Err(format!(
-            "it was archived until {} UTC, but this archive can be read only until {until} UTC. holdfast backup check names the \
-             faults, and --accept-gap gives up the changes in between",
-            time(required.time_ms)
-        )),
-        _ => Ok(()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::LogIndex;
-
-    use super::*;
-
-    #[test]
-    fn damaged_backup_needs_consent_and_never_replaces_a_newer_replica() {
-        let at = |index| {
-            let mut position = LogPosition::default();
-            position.entry.index = LogIndex(index);
-            position
-        };
-        assert_eq!(check_state(at(9), Some(at(9)), Some(at(7).entry)), Ok(()));
-        assert_eq!(check_state(at(5), None, None), Ok(()));
-        assert!(
-            check_state(at(5), Some(at(9)), None)
-                .unwrap_err()
-                .contains("--accept-gap")
-        );
-        assert!(
-            check_state(at(5), None, Some(at(7).entry))
-                .unwrap_err()
-                .contains("leave out --from-backup")
-        );
     }
 }

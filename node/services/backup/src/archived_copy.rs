@@ -1,7 +1,8 @@
 //! The latest state of a group in an archive, as the source of a [recovery](crate::recovery).
 
 use bytes::Bytes;
-use mail_model::{LevelMark, LogIndex, LogPosition};
+use inspect::amounts::time;
+use mail_model::{EntryId, LevelMark, LogIndex, LogPosition};
 use replication::{BoxFuture, CopySource, ReplayError, Rows, StateSnapshot};
 
 use crate::PastGroup;
@@ -42,5 +43,56 @@ impl CopySource for ArchivedCopy {
             let records = read.map_err(|error| error.to_string())?.records;
             Ok(records.into_iter().map(|(_, record)| record).collect())
         })
+    }
+}
+
+/// Decides whether a group may be recovered from an archived `state`.
+///
+/// # Errors
+/// A sentence for the administrator, if the state is before `required`, or no newer than the best copy that answers.
+pub fn check_archived_state(
+    state: LogPosition,
+    required: Option<LogPosition>,
+    newest_copy: Option<EntryId>,
+) -> Result<(), String> {
+    let until = time(state.time_ms);
+    if Some(state.entry) <= newest_copy {
+        return Err(format!(
+            "its backup can be read only until {until} UTC, and a replica has at least as much: leave out --from-backup"
+        ));
+    }
+    match required {
+        Some(required) if state.entry < required.entry => Err(format!(
+            "it was archived until {} UTC, but this archive can be read only until {until} UTC. holdfast backup check names the \
+             faults, and --accept-gap gives up the changes in between",
+            time(required.time_ms)
+        )),
+        _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn damaged_backup_needs_consent_and_never_replaces_a_newer_replica() {
+        let at = |index| {
+            let mut position = LogPosition::default();
+            position.entry.index = LogIndex(index);
+            position
+        };
+        assert_eq!(check_archived_state(at(9), Some(at(9)), Some(at(7).entry)), Ok(()));
+        assert_eq!(check_archived_state(at(5), None, None), Ok(()));
+        assert!(
+            check_archived_state(at(5), Some(at(9)), None)
+                .unwrap_err()
+                .contains("--accept-gap")
+        );
+        assert!(
+            check_archived_state(at(5), None, Some(at(7).entry))
+                .unwrap_err()
+                .contains("leave out --from-backup")
+        );
     }
 }

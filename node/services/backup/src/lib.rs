@@ -29,7 +29,7 @@ mod survey;
 mod target;
 mod worker;
 
-pub use self::archived_copy::ArchivedCopy;
+pub use self::archived_copy::{ArchivedCopy, check_archived_state};
 pub use self::copy::{CopyError, archive_base, archive_entries};
 pub use self::past::{Past, PastError, PastGroup};
 pub use self::replay::check_by_replay;
