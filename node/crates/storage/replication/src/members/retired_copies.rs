@@ -184,9 +184,9 @@ impl<C: GroupTypes> Groups<C> {
         };
         let shelf = store.shelf().clone();
         let read = run_throttled::<C, _>(&shelf, move || {
-            let (mut lengths, mut body) = (Vec::new(), Vec::new());
+            let (view, mut lengths, mut body) = (store.state_view()?, Vec::new(), Vec::new());
             for index in blobs {
-                let record = intact_record(store.shelf().label(), store.blob(index))?.unwrap_or_default();
+                let record = intact_record(store.shelf().label(), view.blob(index))?.unwrap_or_default();
                 lengths.push(rpc::len_u32(&record));
                 body.extend_from_slice(&record);
                 if body.len() >= COPY_BYTES_MAX {
