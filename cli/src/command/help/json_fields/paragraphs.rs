@@ -116,7 +116,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     (
         &["status", "shelf list"],
         "Each of the `shelves` has `name`, `state` (`starting`, `healthy`, `suspect`, `failed`, `stalled`, \
-         `link-down`, `full` or `damaged`), `reason`, `free_bytes`, `total_bytes`, `used_percent`, `is_filling_up`, `has_quarantine` (only if its directory damaged/ has files), \
+         `link-down`, `full` or `damaged`), `reason`, `free_bytes`, `total_bytes`, `used_percent`, `is_filling_up`, \
+         `has_quarantine` (only if its directory damaged/ has files), \
          `scrubbed_ms` (when all of it was last read from its disk), `encrypted` (`yes`, `no` or `unknown`).",
     ),
     (
