@@ -182,6 +182,9 @@ pub(super) const LOGS: &[(&str, &str)] = &[
     ("level-29/directory-report-suppression", "b9b7dbb223c951a2"),
     ("level-29/directory-standby", "b0e1dad9b3338ae9"),
     ("level-29/directory-three-sites", "ef4ba40fe1e1e953"),
+    ("level-30/directory-case-on-hold", "ca2e38de6c0fafb3"),
+    ("level-30/mail-held-submissions", "9b7152397c343607"),
+    ("level-30/mail-restored-submissions", "52732d020752f441"),
 ];
 
 /// Logs that a later level applies differently, each with the last level at which it is valid.
