@@ -36,7 +36,8 @@ fn wrong_clocks_do_not_lead_and_do_not_move_log_time() {
 #[test]
 fn careless_administrator_loses_nothing_in_any_layout() {
     let mut total = sites::Report::default();
-    for seed in 0..6 {
+    // In the last two, a disk of the standby returns just before a promotion is repeated.
+    for seed in (0..6).chain([29, 56]) {
         total += sites::run_careless(seed, Guard::On).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
     }
     let commands = &total.commands;

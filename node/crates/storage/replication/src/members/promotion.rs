@@ -94,7 +94,9 @@ impl<C: GroupTypes> Groups<C> {
         };
         let running = self.replicas.get(replica);
         let leads = running.as_ref().is_some_and(|running| running.leads());
-        let members = running.map_or(members, |running| running.members());
+        // A replica that has just started has not published its members yet.
+        let published = running.map(|running| running.members()).unwrap_or_default();
+        let members = if published.is_empty() { members } else { published };
         let is_trusted = self.replicas.doubtful.get(replica).is_none();
         Ok(Some(Candidate {
             replica,
