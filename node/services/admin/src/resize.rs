@@ -44,6 +44,7 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
     guard::check(&node.local.replicator, &topology, change).await?;
     let accept_risk = call.accept_risk;
     if !accept_risk {
+        ensure_growth_continues(&topology, goal)?;
         ensure_enough_nodes(&topology, goal.or(current_goal))?;
     }
     match directory.change(SetSeats { goal, accept_risk }).await {
@@ -57,9 +58,7 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
             .await;
             Ok(goal.into())
         }
-        Err(error @ ChangeError::Rejected(Rejection::FewerVoters)) => Err(ApiError::refused(format_args!(
-            "{error}. Nothing was changed. To do it anyway, add --accept-risk"
-        ))),
+        Err(ChangeError::Rejected(Rejection::FewerVoters)) => Err(fewer_voters()),
         Err(error) => Err(error.into()),
     }
 }
@@ -67,6 +66,25 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
 /// Whether a cluster can have this many mail groups only from [`Level::LARGE_CLUSTERS`] on.
 fn is_large(groups: usize) -> bool {
     (BOOTSTRAP_ROWS_MAX..=MAIL_GROUPS_MAX).contains(&groups)
+}
+
+/// After a promotion each group has one voter until it has grown again. A goal of one then takes no voter away, so the directory
+/// would accept it.
+pub fn ensure_growth_continues(topology: &Topology, goal: SeatGoal) -> Result<(), ApiError> {
+    let ends_growth = |new: Option<usize>, old: Option<usize>| new == Some(1) && old > new;
+    let old = topology.seats.goal;
+    let is_lowered = ends_growth(goal.replicas, old.replicas) || ends_growth(goal.directory, old.directory);
+    if is_lowered && !topology.site_roles.is_initial() {
+        return Err(fewer_voters());
+    }
+    Ok(())
+}
+
+fn fewer_voters() -> ApiError {
+    ApiError::refused(format_args!(
+        "{}. Nothing was changed. To do it anyway, add --accept-risk",
+        Rejection::FewerVoters
+    ))
 }
 
 /// Refuses a goal that adds replicas beyond what the nodes should run.
