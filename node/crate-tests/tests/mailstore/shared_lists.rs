@@ -345,3 +345,13 @@ async fn resync_reports_an_expunge_that_happens_during_the_load() {
     assert_eq!(view.exists(), 2);
     assert!(view.resync(kept).await.unwrap().vanished.iter().eq(second));
 }
+
+#[tokio::test]
+async fn open_session_does_not_wait_for_entries_that_a_recovery_has_lost() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let (older, before) = (cluster.fork(ONE), ann.quota(Freshness::Latest).await.unwrap());
+    ann.set_quota(Some(1_000)).await.unwrap();
+    cluster.replica(ONE, |replica| older.replica(ONE, |copy| std::mem::swap(replica, copy)));
+    assert_eq!(ann.quota(Freshness::Latest).await.unwrap(), before);
+    assert_eq!(ann.quota(Freshness::Seen).await.unwrap(), before);
+}

@@ -15,7 +15,7 @@ use cluster_directory::{Read, Subject};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use inspect::amounts::{abridged, time};
-use mail_model::{EntryId, GroupId, ShelfId};
+use mail_model::{EntryId, GroupId, Level, ShelfId};
 use membership::context::NodeContext;
 use membership::upkeep::retire_all_but;
 use node_base::events::EventKind;
@@ -388,6 +388,10 @@ pub(super) async fn reconcile_groups(node: CallContext, call: ReconcileGroups) -
                 .troubles
                 .push(format!("the accounts of group {group} were not checked: {error}"));
         }
+    }
+    if !reply.created.is_empty() && node.local.replicator.level(GroupId::SYSTEM) < Level::ONE_ZERO {
+        let text = "restart the nodes one by one: until then, they may show these accounts' lost messages in place of new ones";
+        reply.troubles.push(text.to_owned());
     }
     Ok(reply)
 }

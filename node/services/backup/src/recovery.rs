@@ -153,7 +153,7 @@ impl Recovery {
         }
         // `Reopen` holds the posts of the lists that it is given. It would create any other missing account without naming it.
         let mut lists = finished_accounts(&self.directory).await?;
-        lists.retain(|account| account.kind.is_list());
+        lists.retain(|account| account.kind.is_list() && account.created_ms <= survivor.written_ms);
         let lists = BTreeSet::from_iter(lists.into_iter().map(|account| account.account));
         let mut accounts = crate::accounts_of(&self.directory, &[])
             .await?

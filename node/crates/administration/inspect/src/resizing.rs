@@ -26,10 +26,14 @@ impl Resizing {
             // One extra replica is a replacement that is still being built.
             let is_done =
                 |group: &GroupStatus| has_voter_count(group, wanted) && group.own_replicas().count() <= wanted + 1;
-            let done = mail.iter().filter(|group| is_done(group)).count();
+            let done = mail
+                .iter()
+                .filter(|group| is_done(group) && !group.replicas.is_empty())
+                .count();
             let noun = if wanted == 1 { "replica" } else { "replicas" };
             pending.extend(
-                (done < mail_group_count)
+                mail.iter()
+                    .any(|group| !is_done(group))
                     .then(|| format!("{done} of {mail_group_count} mail groups have {wanted} {noun}")),
             );
         }

@@ -63,6 +63,15 @@ impl AccountState {
         }
     }
 
+    /// Forgets a token whose entry a recovery of the group has lost. Reads would otherwise wait for it, for as long as the account
+    /// has a session on this node.
+    fn rewind_token(&self, group: GroupId, lost: Token, committed: Token) {
+        let mut location = self.location();
+        if *location == (group, lost) {
+            location.1 = committed;
+        }
+    }
+
     /// Does nothing if another request has changed the group since it was `former`: that one may know better.
     fn relocate(&self, former: GroupId, (group, token): (GroupId, Token)) {
         let mut location = self.location();
@@ -223,7 +232,11 @@ impl Account {
             let mut token = self.shared().token_of(group);
             // The nearest replica of another group may be from before the move.
             if freshness == Freshness::Latest || group != request.known_group {
-                token = token.max(client.read_index(group, READ_TIMEOUT).await?);
+                let committed = client.read_index(group, READ_TIMEOUT).await?;
+                if committed < token {
+                    self.shared().rewind_token(group, token, committed);
+                }
+                token = committed;
             }
             let answer = client.query(group, token, query.clone(), timeout).await?;
             if self.is_final((&answer.reply, answer.token), &mut request).await? {
