@@ -198,6 +198,37 @@ async fn list_of_folders_that_the_server_calls_shortened_is_an_error() {
     }
 }
 
+#[tokio::test]
+async fn prefix_that_opens_the_inbox_is_virtual_even_while_mail_arrives() {
+    let transcript = r#"C: h2 NAMESPACE
+        S: * NAMESPACE (("" "/")("mail/" "/")) NIL NIL
+        S: h2 OK
+        C: h3 LIST "" "*"
+        S: h3 OK
+        C: h4 LIST "" "mail/*"
+        S: * LIST () "/" mail/Work
+        S: h4 OK
+        C: h5 LSUB "" "*"
+        S: h5 OK
+        C: h6 LSUB "" "mail/*"
+        S: h6 OK
+        C: h7 STATUS "mail" (MESSAGES UIDNEXT UIDVALIDITY)
+        S: * STATUS mail (MESSAGES 1 UIDNEXT 2 UIDVALIDITY 7)
+        S: h7 OK
+        C: h8 STATUS "INBOX" (MESSAGES UIDNEXT UIDVALIDITY)
+        S: * STATUS INBOX (MESSAGES 1 UIDNEXT 2 UIDVALIDITY 7)
+        S: h8 OK
+        C: h9 STATUS "mail" (MESSAGES UIDNEXT UIDVALIDITY)
+        S: * STATUS mail (MESSAGES 2 UIDNEXT 3 UIDVALIDITY 7)
+        S: h9 OK
+        C: h10 STATUS "INBOX" (MESSAGES UIDNEXT UIDVALIDITY)
+        S: * STATUS INBOX (MESSAGES 2 UIDNEXT 3 UIDVALIDITY 7)
+        S: h10 OK"#;
+    let listing = imap("NAMESPACE", transcript).await.folders(&[]).await.unwrap();
+    assert_eq!(names(&listing), ["INBOX", "mail", "mail|Work"]);
+    assert!(listing.folders[1].is_virtual);
+}
+
 const ONLY_INBOX: &str = "C: h2 LIST \"\" \"*\"\nS: h2 OK\nC: h3 LSUB \"\" \"*\"\nS: h3 OK\nC: h4 EXAMINE \"INBOX\"";
 
 #[tokio::test]

@@ -88,7 +88,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         }
         candidates.extend(subscribed.values().cloned());
         self.probe_folders(&namespaces, &mut entries, candidates).await?;
-        self.mark_aliases(&listed, &mut entries).await?;
+        self.mark_aliases(&namespaces, &listed, &mut entries).await?;
 
         let selectable = entries.into_values().filter(|entry| entry.is_selectable);
         let mut folders: Vec<_> = selectable.map(|entry| entry.folder).collect();

@@ -94,6 +94,12 @@ impl Namespaces {
         prefixes.filter(|prefix| prefix != self.prefix()).collect()
     }
 
+    /// Whether `name` is the prefix of a personal namespace without its separator.
+    pub(super) fn is_root(&self, name: &[u8]) -> bool {
+        let mut personal = self.personal.iter();
+        personal.any(|namespace| namespace.contains(name) && name.len() < namespace.prefix.len())
+    }
+
     /// The inverse of [`Self::levels`].
     pub(super) fn wire_name(&self, levels: &[String], separator: Option<u8>) -> Vec<u8> {
         let separator = char::from(separator.unwrap_or(b'/')).to_string();

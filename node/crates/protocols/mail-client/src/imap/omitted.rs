@@ -10,9 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use tokio::io::{AsyncRead, AsyncWrite};
 
-use super::ImapClient;
 use super::folders::{Entries, Entry};
 use super::namespace::{INBOX, Namespaces, decode_name};
+use super::{ImapClient, RemoteFolder};
 use crate::error::{Result, ensure_at_most, unless_refused};
 use crate::limits::OLD_SERVER_FOLDERS_MAX;
 
@@ -73,7 +73,13 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
 
     /// Marks an omitted folder as virtual if it seems to be one of the `listed` folders under a second prefix, which servers offer
     /// to old clients. A wrong guess loses nothing, because a copy still takes the messages that only a virtual folder has.
-    pub(super) async fn mark_aliases(&mut self, listed: &Entries, entries: &mut Entries) -> Result<()> {
+    pub(super) async fn mark_aliases(
+        &mut self,
+        namespaces: &Namespaces,
+        listed: &Entries,
+        entries: &mut Entries,
+    ) -> Result<()> {
+        let inbox = RemoteFolder::inbox();
         let mut by_name = BTreeMap::new();
         for entry in listed.values() {
             by_name.insert(&entry.folder.name[..], &entry.folder);
@@ -83,13 +89,25 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
                 continue;
             }
             let original = (1..folder.name.len()).find_map(|depth| by_name.get(&folder.name[depth..]).copied());
-            if let Some(original) = original {
-                let status = self.status(original).await?;
-                let is_alias = status.uid_validity.is_some() && status == self.status(folder).await?;
-                folder.is_virtual |= is_alias;
+            // Dovecot opens INBOX under the bare prefix of an alias.
+            let inbox = namespaces.is_root(&folder.wire_name).then_some(&inbox);
+            if let Some(original) = original.or(inbox)
+                && self.is_same_folder(original, folder).await?
+            {
+                folder.is_virtual = true;
             }
         }
         Ok(())
+    }
+
+    /// Different folders can share a UIDVALIDITY, so the counts must agree too, unless they are just changing.
+    async fn is_same_folder(&mut self, original: &RemoteFolder, other: &RemoteFolder) -> Result<bool> {
+        let first = self.status(original).await?;
+        let second = self.status(other).await?;
+        if first.uid_validity.is_none() || first.uid_validity != second.uid_validity {
+            return Ok(false);
+        }
+        Ok(first == second || first != self.status(original).await?)
     }
 }
 
