@@ -22,12 +22,13 @@ use mail_model::{GroupId, Level, ReplicaId, ShelfId};
 use mailstore::command::Reopen;
 use mailstore::limits::RECOVERY_COUNTER_SKIP;
 use membership::context::NodeContext;
+use membership::limits::PLACEMENT_INTERVAL;
 use membership::upkeep::{DirectoryView, retire_all_but};
 use node_base::clock::now_ms;
 use placement::{Assignment, SeatStep, SiteRole, Stage};
 use replication::limits::RECOVERY_TERM_GAP;
 use replication::{CopySource, FreeSpaceClass, GroupClient, Refill, ReplicaPlace, Survivor};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::limits::{RECOVERY_QUORUM_TIMEOUT, RECOVERY_SEAT_ATTEMPTS_MAX, RECOVERY_STEP_TIMEOUT};
 use crate::past::finished_accounts;
@@ -168,7 +169,17 @@ impl Recovery {
         let first_command = (replicator.level(group) >= Level::BACKUP).then_some(reopen);
         replicator.recover_alone(survivor, first_command).await?;
         let read = replicator.read_index(group, RECOVERY_STEP_TIMEOUT).await;
-        read.map(drop).context("the recovered group does not answer")
+        read.context("the recovered group does not answer")?;
+        // The next command may look for the group's voter in the directory, and on any node.
+        let is_seated = |view: &DirectoryView| {
+            let mut rows = view.groups.get(&group).into_iter().flatten();
+            !rows.any(|row| row.replica == survivor.replica && row.is_on_new_seat())
+        };
+        let mut view = self.local.directory_view.subscribe();
+        let is_recorded = timeout(RECOVERY_STEP_TIMEOUT, view.wait_for(is_seated)).await.is_ok();
+        ensure!(is_recorded, "the directory has not recorded the new voter yet");
+        sleep(2 * PLACEMENT_INTERVAL).await;
+        Ok(())
     }
 
     /// The highest term in any copy of the group, including its backup.
