@@ -178,18 +178,21 @@ impl LocationOptions {
 
 /// Passes on the outcome of a command that has read an archive. If that was a bucket and something is wrong, it first says how to
 /// read the older versions.
-pub(in crate::command) fn advise_versions(
-    place: &Address,
-    outcome: anyhow::Result<ExitCode>,
-) -> anyhow::Result<ExitCode> {
-    let is_fine = outcome.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS);
-    if !is_fine && matches!(place, Address::S3(_)) && !place.reads_versions() {
+pub(super) fn advise_versions(place: &Address, outcome: anyhow::Result<ExitCode>) -> anyhow::Result<ExitCode> {
+    if !outcome.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS) {
+        note_versions(place);
+    }
+    outcome
+}
+
+/// Says how to read the older versions, if `place` names the current files of a bucket.
+pub(in crate::command) fn note_versions(place: &Address) {
+    if matches!(place, Address::S3(_)) && !place.reads_versions() {
         note(&format!(
             "if files were overwritten or deleted, a bucket with versioning or Object Lock still has them: repeat the command with \
              the location {place}@versions"
         ));
     }
-    outcome
 }
 
 fn read(file: &Path) -> anyhow::Result<String> {

@@ -18,7 +18,7 @@ use inspect::problem::ProblemKind;
 use mail_model::Level;
 
 use crate::admin_client::{AdminClient, CallError};
-use crate::command::backup::access::{KeyOption, LocationOptions};
+use crate::command::backup::access::{KeyOption, LocationOptions, note_versions};
 use crate::command::backup::restore::reach_archive;
 use crate::command::{Global, note, status};
 use crate::exit::NEEDS_ATTENTION;
@@ -73,7 +73,8 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
     let client = global.client()?;
     let mut backup = None;
     if let Some(place) = &args.from_backup {
-        let (_, archive, key) = reach_archive(global, &client, (place, &args.options), &args.key)?;
+        let reached = reach_archive(global, &client, (place, &args.options), &args.key);
+        let (_, archive, key) = reached.inspect_err(|_| note_versions(place))?;
         backup = Some((archive, key));
     }
     let mut outcome = global.block_on(Box::pin(recover(&client, args, backup.as_ref())))??;
