@@ -47,6 +47,8 @@ def main(programs: str, work: Path) -> None:
         demo.submit(1, ANN, "lost")
         demo.tool_json("account", "remove", CID)
         demo.tool_json("account", "erase", CID, "--yes")
+        # This completes the erasure, so that only the recovery can repeat it.
+        demo.tool("shelf purge")
         before = uids(demo)
         demo.kill(1)
         shelf.rename(away)
