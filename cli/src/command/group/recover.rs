@@ -254,7 +254,7 @@ fn describe_copies(outcome: &mut Outcome) {
     }
     let lost_pieces: u64 = outcome.reports.iter().map(|report| report.lost_pieces).sum();
     if lost_pieces > 0 {
-        let advice = "holdfast check names their messages";
+        let advice = "holdfast check --mail names their messages";
         outcome.add_trouble(format!(
             "pieces that are damaged in every copy: {lost_pieces}; {advice}"
         ));
