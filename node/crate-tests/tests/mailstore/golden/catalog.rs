@@ -185,6 +185,8 @@ pub(super) const LOGS: &[(&str, &str)] = &[
     ("level-30/directory-case-on-hold", "ca2e38de6c0fafb3"),
     ("level-30/mail-held-submissions", "9b7152397c343607"),
     ("level-30/mail-restored-submissions", "52732d020752f441"),
+    ("level-30/mail-recreated-accounts", "7a5df290dece3075"),
+    ("level-30/mail-submissions", "ebfeec4998651966"),
 ];
 
 /// Logs that a later level applies differently, each with the last level at which it is valid.
