@@ -105,7 +105,7 @@ fn the_cursor_only_grows_and_no_number_is_used_again() {
 }
 
 #[test]
-fn a_recovery_keeps_the_outbox_and_a_restored_cluster_drops_it() {
+fn a_recovery_and_a_restored_cluster_keep_the_outbox() {
     let mut group = new_group();
     group.operate(announced(event(DEFAULT, "a", "one")));
     let seen = group.head().last;
@@ -116,7 +116,7 @@ fn a_recovery_keeps_the_outbox_and_a_restored_cluster_drops_it() {
         skip_count: 10,
         accounts: Vec::new(),
     });
-    assert_eq!((work(&group).outbox, group.items().len()), (Vec::new(), 1));
+    assert_eq!(waiting(&group), [">one"]);
     group.check();
 }
 

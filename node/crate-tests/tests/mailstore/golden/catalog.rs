@@ -232,6 +232,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-25/directory-modifications", Level(26)),
     ("level-23/mail-held-submissions", Level(29)),
     ("level-24/mail-submissions", Level(29)),
+    ("level-28/mail-scheduling", Level(29)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.

@@ -47,6 +47,7 @@ use crate::sharing::{acting, bob_with, grant_to_bob};
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-28/mail-calendars", Mail, calendars),
     ("level-28/mail-scheduling", Mail, scheduling),
+    ("level-30/mail-scheduling", Mail, scheduling),
     ("level-28/mail-full-outbox", Mail, full_outbox),
     ("level-28/mail-shared-calendars", Mail, sharing),
     ("level-28/directory-app-passwords", Directory, app_passwords),
@@ -283,7 +284,7 @@ fn scheduling(log: &mut Recorder) {
     };
     log.expect_ok_with_blob(queue::enqueue(5, inline("to wait"), vec![queued]));
 
-    log.describe("a restored cluster drops the outbox");
+    log.describe("a restored cluster drops the outbox only below level 30");
     log.expect_ok(Reopen {
         skip_count: 10,
         accounts: vec![ensure(ANN, None)],

@@ -323,7 +323,7 @@ fn below_level_30_a_recovery_holds_what_its_reopening_would_cancel() {
     let (mut group, email) = Group::with_draft();
     let level = Level(29);
     group.replica.level = level;
-    let [due, later] = [1, 2].map(|delay_ms| group.submit(submission_id(delay_ms, 0), email, delay_ms));
+    let [sending, due, later] = [0, 1, 2].map(|delay_ms| group.submit(submission_id(delay_ms, 0), email, delay_ms));
     group.replica.now_ms += 1;
     let reopen = Reopen {
         skip_count: 10,
@@ -335,6 +335,7 @@ fn below_level_30_a_recovery_holds_what_its_reopening_would_cancel() {
         group.replica.apply_payload(payload, None);
     }
     group.run(reopen);
+    assert!(matches!(group.stage(sending), Some(Stage::Held(..))));
     assert!(matches!(group.stage(due), Some(Stage::Held(..))));
     assert!(matches!(group.stage(later), Some(Stage::Scheduled(_))));
 }

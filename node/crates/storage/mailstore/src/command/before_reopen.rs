@@ -1,13 +1,14 @@
 //! The commands that precede [`super::Reopen`] below level 30, where it cancels every overdue submission that is not held.
 //!
 //! They hold those submissions as an administrator would, so their owners get a notice. No command of these levels holds a
-//! submission that is being sent.
+//! submission that is being sent, so such a one is withdrawn and scheduled again under its id. That needs its email to exist.
 
 use bytes::Bytes;
 use mail_model::{AccountId, Level, SubmissionId};
 
-use super::{AnyCommand, ChangeObjects, Operation, SubmissionStep};
+use super::{AnyCommand, ChangeObjects, NewSubmission, Operation, SubmissionStep};
 use crate::codec;
+use crate::limits::SUBMISSION_LEASE_MS;
 use crate::query::{GroupQuery, ListUnfinishedSubmissions};
 use crate::record::{SubmissionHoldReason, SubmissionRow};
 use crate::rows::{Failure, Rows};
@@ -33,13 +34,24 @@ impl HoldsBeforeReopen {
     /// Adds the commands for a page of [`ListUnfinishedSubmissions`]. Returns where the next page begins, unless this one is empty.
     pub fn add_page(&mut self, page: &[(AccountId, SubmissionId, SubmissionRow)]) -> Option<(AccountId, SubmissionId)> {
         for (account, id, row) in page {
-            if row.is_scheduled() && row.send_at_ms <= self.reopen_ms {
+            if row.hold().is_none() && row.send_at_ms <= self.reopen_ms {
                 let step = SubmissionStep::Hold(SubmissionHoldReason::Administrator);
+                let again = NewSubmission {
+                    id: *id,
+                    request: row.request.clone(),
+                    hold_until_ms: Some(self.reopen_ms + SUBMISSION_LEASE_MS),
+                    password_version: row.password_version,
+                };
                 let command = ChangeObjects {
                     account: *account,
                     condition: None,
                     retains_deleted: false,
-                    operations: vec![Operation::AdvanceSubmission(*id, step)],
+                    // The first two change nothing if the submission is still scheduled.
+                    operations: vec![
+                        Operation::AdvanceSubmission(*id, SubmissionStep::Withdraw),
+                        Operation::Submit(again),
+                        Operation::AdvanceSubmission(*id, step),
+                    ],
                 };
                 self.payloads.push(codec::encode(&AnyCommand::from(command)).into());
             }

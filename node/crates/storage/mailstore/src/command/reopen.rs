@@ -99,8 +99,10 @@ impl GroupCommand for Reopen {
         for (row_key, _) in buffer.rows(&key::pending_replies(None), usize::MAX)? {
             buffer.delete(row_key);
         }
-        // The same holds for invitations and their answers.
-        clear_outboxes(buffer)?;
+        // From level 30 on, invitations and their answers are sent: a calendar recognizes one that it gets twice.
+        if buffer.level() < Level::ONE_ZERO {
+            clear_outboxes(buffer)?;
+        }
         let rows = buffer.rows(&key::outbound_rows_from(0), usize::MAX)?;
         let mut queue = OutboundTxn::begin(buffer)?;
         for (row, _) in rows {

@@ -3,7 +3,7 @@
 //!
 //! | row | added by | removed by |
 //! |---|---|---|
-//! | [`OutboxRow`] | the entry that changes its event | the worker after its last message, or `Reopen` |
+//! | [`OutboxRow`] | the entry that changes its event | the worker after its last message, or `Reopen` below level 30 |
 //! | [`IncomingRow`] | the entry that delivers its message | the entry that applies the message |
 //!
 //! Invariants

@@ -8,7 +8,7 @@
 //! | finished | held as restored | finishes it. What the old site has delivered or queued is merged like other mail |
 //! | held for another reason | scheduled, or held as restored | holds it for that reason, because a thief may have scheduled it |
 //!
-//! Invariant: a merge sends nothing.
+//! Invariant: a merge sends nothing. So it only names the invitations that the old site had not sent.
 
 #[cfg(test)]
 mod tests;
@@ -21,7 +21,7 @@ use cluster_directory::Read;
 use mail_model::{AccountId, SubmissionId};
 use mailstore::Account;
 use mailstore::command::SubmissionStep;
-use mailstore::record::{SubmissionRow, SubmissionStage};
+use mailstore::record::{OutboxRow, SubmissionRow, SubmissionStage};
 
 use super::{Merge, OldGroup, Target};
 use crate::limits::LEFT_OUT_NAMES_MAX;
@@ -48,16 +48,25 @@ impl Merge {
             return Ok(0);
         };
         let submissions = past.all_submissions().await?;
-        if submissions.is_empty() {
+        let invitations = unsent_invitations(&past.scheduling_work().await?.outbox, since_ms);
+        if submissions.is_empty() && invitations.is_none() {
             return Ok(0);
         }
         let Target::Account(live_id, group) = self.target(id).await? else {
             return Ok(0);
         };
         let account = self.live_account(live_id, group).await?;
-        let mut difference = Difference::between(submissions, account.all_submissions().await?, since_ms);
-        if !difference.lost.is_empty() && !self.store.supports_restored_submissions(group) {
-            row.left_out.push(unsent(&std::mem::take(&mut difference.lost)));
+        let can_restore = self.store.supports_restored_submissions(group);
+        let mut live = account.all_submissions().await?;
+        // Below level 30, the promotion has cancelled those that the standby had received but not yet applied.
+        live.retain(|(_, submission)| can_restore || submission.stage != SubmissionStage::Cancelled);
+        let mut difference = Difference::between(submissions, live, since_ms);
+        let mut left_out = Vec::from_iter(invitations);
+        if !difference.lost.is_empty() && !can_restore {
+            left_out.push(unsent(&std::mem::take(&mut difference.lost)));
+        }
+        if !left_out.is_empty() {
+            row.left_out.append(&mut left_out);
             let record = self.directory.account(live_id, Read::Fresh).await?;
             if let Some(address) = record.as_ref().and_then(|record| record.primary()) {
                 row.address = address.to_string();
@@ -116,6 +125,20 @@ fn lost_step(old: &SubmissionRow, live: &SubmissionRow) -> Option<SubmissionStep
         SubmissionStage::Held(_, hold) if !old.is_held_as_restored() => Some(SubmissionStep::Hold(hold.reason)),
         _ => None,
     }
+}
+
+/// The changes of meetings since the fork whose messages still waited in the old site's outbox.
+fn unsent_invitations(outbox: &[OutboxRow], since_ms: u64) -> Option<LeftOut> {
+    let lost = Vec::from_iter(outbox.iter().filter(|row| row.changed_ms >= since_ms));
+    let shown = lost.iter().take(LEFT_OUT_NAMES_MAX);
+    let names = Vec::from_iter(shown.map(|row| format!("a change of {}", format_exact_time(row.changed_ms))));
+    (!lost.is_empty()).then(|| LeftOut {
+        kind: "meeting update".to_owned(),
+        count: lost.len() as u64,
+        names,
+        reason: "its invitations or answers may not have been sent; the owner has to repeat the change".to_owned(),
+        needs_attention: true,
+    })
 }
 
 fn unsent(lost: &[(SubmissionId, SubmissionRow)]) -> LeftOut {

@@ -115,3 +115,19 @@ async fn mail_that_the_old_site_has_sent_cancelled_or_held_is_not_released_as_re
     assert_eq!(merged[2].hold().unwrap().reason, NewPassword);
     assert_eq!(merged[3].hold().unwrap().reason, NewPassword);
 }
+
+#[test]
+fn only_invitations_of_the_lost_seconds_are_named() {
+    let outbox = [10, 20].map(|changed_ms| OutboxRow {
+        number: changed_ms,
+        changed_ms,
+        changed_by: None,
+        uid: "meeting".to_owned(),
+        resend_to: Vec::new(),
+        bytes: 1,
+        cursor: 0,
+    });
+    let named = unsent_invitations(&outbox, 20).unwrap();
+    assert_eq!((named.count, named.needs_attention), (1, true));
+    assert!(unsent_invitations(&outbox, 21).is_none());
+}
