@@ -252,6 +252,11 @@ fn describe_copies(outcome: &mut Outcome) {
                     --reason restored";
         outcome.notes.push(text.to_owned());
     }
+    if outcome.reports.iter().any(|report| report.from == "backup") {
+        let text = "folder rights and web sessions that were ended after the last write shown are valid again, and mail that was \
+                    deleted since then is back: tell the owners, and repeat such commands from holdfast audit";
+        outcome.notes.push(text.to_owned());
+    }
     let lost_pieces: u64 = outcome.reports.iter().map(|report| report.lost_pieces).sum();
     if lost_pieces > 0 {
         let advice = "holdfast check --mail names their messages";
