@@ -32,6 +32,9 @@ pub const SWITCH_QUIET_PASSES: usize = 3;
 /// How long a hidden folder keeps the mail that the old server has lost, if the account is switched all the same.
 pub const LOST_MAIL_LIFETIME_MS: u64 = 30 * 86_400_000;
 
+/// The same for a hidden folder that is made before the switch. It has to outlast the migration, so that the switch can name it.
+pub const EARLY_LOST_MAIL_LIFETIME_MS: u64 = 730 * 86_400_000;
+
 /// Comparisons at the end of a migration. Between two of them, the messages that are absent are fetched.
 pub const FINISH_ROUNDS_MAX: usize = 4;
 
@@ -77,5 +80,5 @@ mail_model::limits_table!("migration":
     COPY_RECORD_INTERVAL_MS, MIGRATION_NOTES_MAX, MIGRATION_NOTE_BYTES_MAX, IMPORT_SILENCE_TIMEOUT_MS,
     OLD_SERVER_LOGIN_TIMEOUT, OLD_SERVER_CHECKS_MAX, SWITCH_QUIET_PASSES, LOST_MAIL_LIFETIME_MS, FINISH_ROUNDS_MAX,
     QUEUE_SCAN_CONCURRENCY, VERIFICATION_POLL_TIMEOUT, VERIFICATION_IDLE_TIMEOUT, SWITCH_RESTART_TIMEOUT,
-    CHECKED_TEAM_MEMBERS_MAX,
+    CHECKED_TEAM_MEMBERS_MAX, EARLY_LOST_MAIL_LIFETIME_MS,
 );

@@ -41,7 +41,7 @@ pub(crate) async fn note_on_backups(endpoint: &LocalEndpoint) -> Result<Option<S
     let names = Vec::from_iter(copies.map(|info| format!("{:?} ({})", info.name, info.messages)));
     let days = LOST_MAIL_LIFETIME_MS / 86_400_000;
     let note = format!(
-        "mail has vanished from the old server, and hidden folders keep it for {days} days: {}",
+        "mail has vanished from the old server, and hidden folders keep it for at least {days} days: {}",
         names.join(", ")
     );
     Ok((!names.is_empty()).then_some(note))

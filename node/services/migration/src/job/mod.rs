@@ -23,7 +23,8 @@ use tokio::time::sleep;
 use crate::cursors::Cursors;
 use crate::endpoint::LocalEndpoint;
 use crate::limits::{
-    COPY_RECORD_INTERVAL_MS, MIGRATION_NOTE_BYTES_MAX, MIGRATION_NOTES_MAX, SWITCH_ATTEMPTS_MAX, SWITCH_RETRY_DELAY,
+    COPY_RECORD_INTERVAL_MS, EARLY_LOST_MAIL_LIFETIME_MS, MIGRATION_NOTE_BYTES_MAX, MIGRATION_NOTES_MAX,
+    SWITCH_ATTEMPTS_MAX, SWITCH_RETRY_DELAY,
 };
 use crate::old_server::{OldServerAccess, temporary};
 use crate::queued_mail::retry_queued_mail;
@@ -109,7 +110,8 @@ impl Job<'_> {
             (Stage::Switched, None) => self.fetch_late_mail(&mut copy).await?,
             (_, Some(request)) => return Box::pin(self.switch(request == TransferRequest::SwitchDespiteMissing)).await,
             (_, None) => {
-                let backup = backup_folder()?;
+                let mut backup = backup_folder()?;
+                backup.lifetime_ms = EARLY_LOST_MAIL_LIFETIME_MS;
                 let passing = self
                     .mirror
                     .pass(self.source, self.endpoint, PassKind::Background, &backup);

@@ -241,6 +241,20 @@ async fn folder_that_is_emptied_at_once_is_kept_although_it_is_a_small_part_of_t
     migration.work().await.unwrap();
     let notes = migration.transfer().await.unwrap().copy.unwrap().0.notes;
     assert!(notes[0].ends_with("/Work\" (20)"), "{notes:?}");
+    let list = migration.target.account.list(Freshness::Latest).await.unwrap();
+    let hidden = list.mailboxes.iter().find_map(|info| info.restored).unwrap();
+    assert!(hidden.expires_ms > node_base::clock::now_ms() + 2 * crate::limits::LOST_MAIL_LIFETIME_MS);
+}
+
+#[tokio::test]
+async fn message_that_a_limit_on_the_size_of_folders_begins_to_hide_is_kept() {
+    let mut migration = Migration::start().await;
+    (20..1_000).for_each(|_| migration.server.add("Work", "more"));
+    migration.work().await.unwrap();
+    migration.server.add("Work", "new");
+    migration.server.folder("Work").messages.remove(0);
+    migration.request(TransferRequest::Switch).await.unwrap();
+    assert_eq!(migration.counts().await, pairs(&[(1_001, "Work")]));
 }
 
 #[tokio::test]

@@ -6,6 +6,7 @@ use mail_model::{FlagSet, MailboxName, SpecialUse, SystemFlags, Uid};
 
 use super::{Pass, are_same_flags};
 use crate::error::Error;
+use crate::limits::FOLDER_LIMIT_STEP_MESSAGES;
 use crate::names::NamedFolder;
 use crate::protocol::{Entry, Folder, Numbers};
 use crate::source::{EntryList, Problem};
@@ -115,12 +116,23 @@ impl Pass<'_> {
         plan: &mut Plan,
     ) -> Result<Option<(Option<Folder>, Difference)>, Error> {
         let mut theirs = self.source.list(folder.index).await?;
+        let may_be_limited = theirs.entries.len().is_multiple_of(FOLDER_LIMIT_STEP_MESSAGES);
+        let oldest_shown = theirs.entries.first().map(|entry| entry.uid);
         theirs.entries.retain(|entry| entry.uid < numbers.uid_next);
         if let Some(gap) = &theirs.gap {
             self.record(Problem::Missing(gap.clone()));
         }
         if let Some(copy) = copy.filter(|copy| !copy.is_unused() || copy.uid_validity == numbers.uid_validity) {
-            let compared = compare(&theirs, &self.account.list(copy.id).await?);
+            let mut ours = self.account.list(copy.id).await?;
+            let older = ours.partition_point(|entry| Some(entry.uid) < oldest_shown);
+            if may_be_limited && older > 0 {
+                ours.drain(..older);
+                self.record(Problem::Note(format!(
+                    "{}: the old server seems to show only the newest messages, so older copies are kept: {older}",
+                    folder.name
+                )));
+            }
+            let compared = compare(&theirs, &ours);
             match compared.filter(|_| copy.uid_validity == numbers.uid_validity) {
                 Some(difference) => return Ok(Some((Some(copy), difference))),
                 // The old server has renumbered the folder. INBOX cannot be replaced, and an import is not.
