@@ -152,9 +152,9 @@ api-docs: build
 	$(DEBUG)/holdfast api fields | LC_ALL=C sort -u -o $(API_FIELDS) $(API_FIELDS) -
 
 demo-steps:
-	@echo "The first make demo takes about 27 minutes on two cores at 2 GHz. Later ones build only what has changed."
+	@echo "The first make demo takes about 26 minutes on two cores at 2 GHz. Later ones build only what has changed."
 	@echo "  1. install missing system packages, and download the libraries    about 1 minute"
-	@echo "  2. compile RocksDB                                                4 minutes"
+	@echo "  2. compile RocksDB                                                3 minutes"
 	@echo "  3. build webmail                                                  under 1 minute"
 	@echo "  4. compile the two programs                                       22 minutes"
 	@echo "  5. start three nodes, and print how to reach them                 under 1 minute"
