@@ -22,6 +22,8 @@ pub const OLD_SERVER_NAME_BYTES_MAX: usize = 8 << 10;
 pub const OLD_SERVER_MESSAGES_MAX: usize = 5_000_000;
 /// How often a changing folder is listed before the old server is taken to omit messages.
 pub const OLD_SERVER_LISTING_ATTEMPTS_MAX: usize = 8;
+/// How often a busy folder is counted again while STATUS and EXISTS leave open whether messages are hidden.
+pub const OLD_SERVER_RECOUNTS_MAX: usize = 20;
 /// How many bytes of a message header are kept to compare messages on an old server.
 pub const OLD_SERVER_HEADER_BYTES_MAX: usize = 256 << 10;
 /// Maximum headers that are requested from an old server at once. The commands must fit in a socket buffer.
@@ -44,4 +46,5 @@ mail_model::limits_table!("mail-client":
     OLD_SERVER_MESSAGES_MAX, OLD_SERVER_HEADER_BYTES_MAX, OLD_SERVER_HEADER_BATCH_MAX, OLD_SERVER_UIDL_BYTES_MAX,
     OLD_SERVER_TEXT_BYTES_MAX, OLD_SERVER_SIEVE_BYTES_MAX, OLD_SERVER_SIEVE_QUOTED_BYTES_MAX,
     OLD_SERVER_LISTING_ATTEMPTS_MAX,
+    OLD_SERVER_RECOUNTS_MAX,
 );

@@ -12,7 +12,7 @@ use super::namespace::INBOX;
 use super::value::Value;
 use super::{FolderState, ImapClient, MessageList, RemoteFolder};
 use crate::error::{ClientError, Result, has_code, unless_refused};
-use crate::limits::OLD_SERVER_LISTING_ATTEMPTS_MAX;
+use crate::limits::{OLD_SERVER_LISTING_ATTEMPTS_MAX, OLD_SERVER_RECOUNTS_MAX};
 
 /// Response codes with which a server refuses STATUS for a folder that may exist (RFC 5530).
 const WITHHELD_CODES: &[&str] = &["CORRUPTION", "INUSE", "LIMIT", "NOPERM", "SERVERBUG", "UNAVAILABLE"];
@@ -86,11 +86,21 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         let before = self.status(folder).await?;
         let mut state = self.examine(folder).await?;
         let mut hidden = before.excess_over(state);
-        if hidden > 0 {
+        // Only an upper bound of zero proves the folder complete. While mail comes and goes, the lower bound can be zero although
+        // messages are hidden, so count again until one of the bounds decides.
+        for _ in 0..OLD_SERVER_RECOUNTS_MAX {
+            if hidden == 0 {
+                break;
+            }
             self.unselect().await?;
-            let after = self.status(folder).await?;
-            hidden = hidden.min(after.excess_over(state));
+            let status = self.status(folder).await?;
+            let at_least = status.excess_over(state);
             state = self.examine(folder).await?;
+            hidden = status.excess_over(state);
+            if at_least > 0 {
+                hidden = hidden.min(at_least);
+                break;
+            }
         }
         let mut list = self.list_messages().await?;
         list.unlisted = list.unlisted.saturating_add(hidden);
