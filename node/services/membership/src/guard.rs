@@ -173,7 +173,7 @@ impl fmt::Display for Refusal {
         }
         f.write_str(match self.groups.values().min() {
             Some(Shortfall::NoQuorum) | None => {
-                ". Keep all disks, and bring back what is down. If it is lost for good, run holdfast group recover"
+                ". Keep all disks, and bring back what is down. If it cannot return, run holdfast group recover"
             }
             Some(Shortfall::NoMajority) => {
                 ". Bring back what is down, and wait until holdfast status shows all replicas. A shelf or node that \
