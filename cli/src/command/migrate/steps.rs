@@ -166,7 +166,7 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
         }
     };
     let error = after.as_ref().and_then(|row| row.error.clone()).unwrap_or_default();
-    let done = match (&change.step, &after) {
+    let mut done = match (&change.step, &after) {
         (MigrationStep::Start { .. }, Some(row)) if row.stage == "switched" => "is switched already".to_owned(),
         (MigrationStep::Start { .. }, _) if is_shared(client, address).await => {
             "is being copied; it is a shared account, which nobody can open here until you switch it".to_owned()
@@ -185,6 +185,9 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
         }
         _ => "no longer migrates".to_owned(),
     };
+    if change.step == MigrationStep::Stop && before.is_some() {
+        done += ". Its mail was not compared and may be incomplete, so keep the source";
+    }
     // The record of what the switch has left behind ends with the migration.
     let missing = match before.filter(|row| change.step == MigrationStep::Finish && has_left_behind(row)) {
         Some(row) => {
