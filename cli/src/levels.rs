@@ -371,6 +371,7 @@ mod tests {
             weakened: Vec::new(),
             certificates: Vec::new(),
             audit: Default::default(),
+            unchecked_accounts: Default::default(),
             sending: Default::default(),
             filters: Vec::new(),
             screening: Default::default(),

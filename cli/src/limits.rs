@@ -132,7 +132,9 @@ pub const LEVEL_ADOPTION_TIMEOUT: Duration = Duration::from_secs(600);
 pub const RESTART_TIMEOUT: Duration = Duration::from_secs(600);
 /// How long `status` waits for a new leader of a group whose replicas are all running.
 pub const LEADER_TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
-/// Interval between polls while `status` waits for a new leader.
+/// How long `status` waits until new leaders have compared their accounts with the directory.
+pub const ACCOUNT_CHECK_TIMEOUT: Duration = Duration::from_secs(30);
+/// Interval between polls while `status` waits for a new leader, or for that comparison.
 pub const LEADER_TRANSFER_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// First delay before `upgrade finish` checks again whether all groups have adopted a level. It doubles each time.
 pub const LEVEL_POLL_DELAY_MIN: Duration = Duration::from_millis(300);
@@ -244,7 +246,7 @@ pub const SITE_CHANGE_ERROR_TIMEOUT: Duration = Duration::from_secs(60);
 mail_model::limits_table!("cli":
     SITE_CHANGE_ERROR_TIMEOUT,
     CONNECT_TIMEOUT as "CONNECT_WITHIN", REPLY_TIMEOUT as "ANSWER_WITHIN", STATUS_TIMEOUT as "STATUS_WITHIN",
-    STATUS_DEAD_NODE_TIMEOUT,
+    STATUS_DEAD_NODE_TIMEOUT, ACCOUNT_CHECK_TIMEOUT,
     PROGRESS_DELAY as "PROGRESS_AFTER", PROGRESS_REDRAW_INTERVAL as "PROGRESS_EVERY",
     TERMINAL_WIDTH_DEFAULT as "TERMINAL_WIDTH", WRAPPED_COLUMN_WIDTH_MIN as "TABLE_WRAPPED_MIN",
     TRACE_RECORDS_DEFAULT as "TRACE_RECORDS", TRACE_RECORDS_MAX, EVENT_ROWS_DEFAULT as "EVENTS_SHOWN",

@@ -281,6 +281,9 @@ pub struct NodeReport {
     /// The accounts that the directory lists and their group lacks, in the groups that the node leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_accounts: Vec<MissingAccounts>,
+    /// Why `missing_accounts` may be incomplete, one sentence each. This is normal for a moment after an election.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unchecked_accounts: Vec<String>,
     /// What DMARC and TLS reports say against the cluster. Only the node that reads them has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub report_problems: Vec<ReportProblem>,

@@ -3,11 +3,12 @@
 use std::sync::Arc;
 use std::time::SystemTime;
 
+use accounts::reconcile::AccountChecks;
 use admin::HeldMail;
 use backup::BackupStatus;
 use cluster_config::admin::{
-    CapacityWarning, HoldWarning, MissingAccounts, NodeReport, NodeSettings, ReportProblem, SeatsReport,
-    SuspectedAccount, UndeliverableMail,
+    CapacityWarning, HoldWarning, NodeReport, NodeSettings, ReportProblem, SeatsReport, SuspectedAccount,
+    UndeliverableMail,
 };
 use directory_sync::SourceSync;
 use dkim::Dkim;
@@ -54,7 +55,7 @@ pub(crate) struct NodeStatus {
     pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
     pub(crate) capacity_warnings: watch::Sender<Vec<CapacityWarning>>,
     pub(crate) hold_warnings: watch::Sender<Vec<HoldWarning>>,
-    pub(crate) missing_accounts: watch::Sender<Vec<MissingAccounts>>,
+    pub(crate) account_checks: Arc<AccountChecks>,
     /// What incoming DMARC and TLS reports show.
     pub(crate) report_problems: watch::Sender<Vec<ReportProblem>>,
     pub(crate) report_counts: Option<Arc<ReportCounts>>,
@@ -92,6 +93,8 @@ impl NodeStatus {
         let health = node_context.replicator.health();
         let view = node_context.directory_view.borrow().clone();
         let backup_summary = self.backup.borrow().summary();
+        let replicas = node_context.replica_rows();
+        let (missing_accounts, unchecked_accounts) = self.account_checks.report(&replicas);
         NodeReport {
             cluster: node_context.plan.cluster.to_string(),
             node: node_context.name.clone(),
@@ -102,7 +105,7 @@ impl NodeStatus {
             state_dir_encrypted: self.state_dir_encryption.current(),
             spaces: node_context.shelf_spaces(|shelf| self.config_watch.written_weight(&node_context.name, shelf)),
             capacity_warnings: self.capacity_warnings.borrow().clone(),
-            replicas: node_context.replica_rows(),
+            replicas,
             dead_nodes: health.dead.iter().map(|node| node_context.names.node(*node)).collect(),
             last_group: node_context.plan.last_contiguous_group(),
             clock: node_context.clock_warning(),
@@ -128,7 +131,8 @@ impl NodeStatus {
             ),
             audit: self.audit.problems(),
             hold_warnings: self.hold_warnings.borrow().clone(),
-            missing_accounts: self.missing_accounts.borrow().clone(),
+            missing_accounts,
+            unchecked_accounts,
             report_problems: self.report_problems(),
             held: self.held_mail.rows(),
             suspected: self.suspected.borrow().clone(),

@@ -10,14 +10,14 @@ use admin_api::{FilterRow, NodeReport, ShelfRow, ShelfState, UndeliverableMail};
 use anyhow::bail;
 use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState, SiteStatus};
 use inspect::failure_domains::Layout;
-use inspect::problem::Problem;
+use inspect::problem::{Problem, ProblemKind};
 use tokio::time::{Instant, sleep};
 
 use self::reports::Answers;
 use super::Global;
 use crate::admin_client::{AdminClient, CallError, ensure_not_refused, format_admin_address};
 use crate::exit::{NEEDS_ATTENTION, NO_LEADER};
-use crate::limits::{LEADER_TRANSFER_POLL_INTERVAL, LEADER_TRANSFER_TIMEOUT};
+use crate::limits::{ACCOUNT_CHECK_TIMEOUT, LEADER_TRANSFER_POLL_INTERVAL, LEADER_TRANSFER_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show the state of nodes, shelves and groups, and which failures the cluster would survive now
@@ -70,7 +70,13 @@ pub(super) fn run(global: &Global, options: &Status) -> anyhow::Result<ExitCode>
         &client,
         status_from_replies(&client, answers),
     ))?;
-    let status = status.with_layout(&layout);
+    let status = global.block_on(wait_for_account_checks(&client, status, |now| now.problems.is_empty()))?;
+    let mut status = status.with_layout(&layout);
+    if status.problems.is_empty() {
+        let advice = "repeat holdfast status, and see holdfast events if this remains";
+        let problem = |text: &String| Problem::new(ProblemKind::AccountsMissing, "unchecked", text, advice);
+        status.problems = status.unchecked_accounts.iter().map(problem).collect();
+    }
     if global.json {
         output::json(&status)?;
     } else if !all_unreachable {
@@ -100,6 +106,20 @@ async fn wait_for_leader_transfers(client: &AdminClient, mut status: ClusterStat
     while status.groups.iter().any(is_transferring) && Instant::now() < deadline {
         sleep(LEADER_TRANSFER_POLL_INTERVAL).await;
         status = fetch_status(client).await;
+    }
+    status
+}
+
+/// Polls again while the status `seems_well`, but a leader does not yet know whether its group has all its accounts.
+pub(super) async fn wait_for_account_checks(
+    client: &AdminClient,
+    mut status: ClusterStatus,
+    seems_well: fn(&ClusterStatus) -> bool,
+) -> ClusterStatus {
+    let deadline = Instant::now() + ACCOUNT_CHECK_TIMEOUT;
+    while seems_well(&status) && !status.unchecked_accounts.is_empty() && Instant::now() < deadline {
+        sleep(LEADER_TRANSFER_POLL_INTERVAL).await;
+        status = wait_for_leader_transfers(client, fetch_status(client).await).await;
     }
     status
 }

@@ -148,3 +148,28 @@ fn problem_does_not_look_like_a_record() {
         "{stdout}"
     );
 }
+
+#[test]
+fn status_waits_until_a_new_leader_has_checked_its_accounts() {
+    let missing = json!([{"group": 1, "count": 1, "addresses": ["ann@a.org"], "are_erased": false}]);
+    for (found, code) in [(json!([]), 0), (missing, 3)] {
+        let (mut site, mut polls) = (Site::new(), 0);
+        site.node(0, Some((200, &report(true))));
+        site.mock_node(1, move |path| {
+            polls += usize::from(path == GetNode::PATH);
+            let mut report: Value = serde_json::from_str(&report(false)).unwrap();
+            report["node"] = json!("n2");
+            report["replicas"] = json!([]);
+            if polls <= 2 {
+                report["unchecked_accounts"] = json!(["accounts in group 1 may be unavailable"]);
+            } else {
+                report["missing_accounts"] = found.clone();
+            }
+            Some((200, report.to_string()))
+        });
+        let output = site.output(&["status"]);
+        let stdout = String::from_utf8(output.stdout).unwrap();
+        assert_eq!(output.status.code(), Some(code), "{stdout}");
+        assert_eq!(stdout.contains("ann@a.org"), code == 3, "{stdout}");
+    }
+}

@@ -253,7 +253,7 @@ pub async fn run(
         capacity_warnings: watch::Sender::default(),
         report_problems: watch::Sender::default(),
         report_counts: wiring.report_counts.clone(),
-        missing_accounts: watch::Sender::default(),
+        account_checks: Arc::default(),
         hold_warnings: watch::Sender::default(),
         backup: watch::Sender::default(),
         old_server: Arc::new(OldServerAccess::new(node_context.clone(), directory.clone())),

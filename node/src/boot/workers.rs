@@ -198,7 +198,11 @@ pub(super) fn start(
         workers.start(Reconciler {
             store: store.clone(),
             directory: directory.clone(),
-            missing: status.missing_accounts.clone(),
+            replicas: Box::new({
+                let local = local.clone();
+                move || local.replica_rows()
+            }),
+            checks: status.account_checks.clone(),
         }),
         workers.start(FolderExpiry {
             store: store.clone(),

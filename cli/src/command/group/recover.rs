@@ -13,7 +13,7 @@ use clap::Args;
 use cluster_config::NodeConfig;
 use futures::future::join_all;
 use inspect::amounts::bytes;
-use inspect::cluster_status::NodeStatus;
+use inspect::cluster_status::{ClusterStatus, NodeStatus};
 use inspect::problem::ProblemKind;
 use mail_model::Level;
 
@@ -101,6 +101,7 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
 /// The system group is recovered first, because it tracks the other groups.
 async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) -> anyhow::Result<Outcome> {
     let status = status::fetch_status(client).await;
+    let status = status::wait_for_account_checks(client, status, ClusterStatus::all_groups_have_leader).await;
     for group in &args.empty {
         anyhow::ensure!(
             status.groups.iter().any(|row| row.group == *group),
@@ -110,6 +111,11 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
     let down = status.groups.iter().filter(|group| group.leader.is_none());
     let (system, mail): (Vec<u32>, Vec<u32>) = down.map(|group| group.group).partition(|group| *group == DIRECTORY);
     let mut outcome = Outcome::default();
+    if status.all_groups_have_leader() {
+        for text in &status.unchecked_accounts {
+            outcome.add_trouble(text.clone());
+        }
+    }
     let is_older = |node: &NodeStatus| node.version.is_some() && node.knows < Some(Level::ONE_ZERO.0);
     if args.accept_data_loss && status.nodes.iter().any(is_older) {
         refuse_empty_survivors(client, args, &mail).await?;

@@ -7,26 +7,20 @@
 //! - An account that the directory does not know is left alone, because the directory may be the one that is older.
 //! - Only an administrator creates the mailboxes of a missing account, because empty ones hide the loss.
 
+mod worker;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::MissingAccounts;
-use cluster_directory::{AccountState, Directory, Read, Unavailable};
+use cluster_directory::{AccountState, Directory, MoveStage, Read, Unavailable};
 use futures::future::BoxFuture;
-use mail_model::{AccountId, GroupId, HoldTerms, Level};
+use mail_model::{AccountId, GroupId, HoldTerms};
 use mailstore::Mailstore;
 use mailstore::command::HoldUpdate;
 use mailstore::record::Originator;
-use node_base::poll::next_poll;
-use node_base::worker::Worker;
-use tokio::sync::watch;
-use tokio::time::{Instant, sleep};
 
+pub use self::worker::{AccountChecks, Reconciler};
 use crate::holds::{HoldError, apply_to_account};
-use crate::limits::{
-    MISSING_ADDRESSES_MAX, RECONCILE_INTERVAL, RECONCILE_POLL_INTERVAL, RECONCILE_REST_FACTOR, RECONCILE_REST_MAX,
-    RECREATED_COUNTER_SKIP,
-};
-use crate::scan_interval::scan_interval;
+use crate::limits::RECREATED_COUNTER_SKIP;
 
 /// An account in use that its group does not serve.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,7 +40,17 @@ pub struct GroupAccounts {
     pub missing: Vec<MissingAccount>,
     /// The number of accounts that were erased again.
     pub erased_again: u64,
+    /// The address of an account that the group does not serve until the mover takes its next step.
+    moving: Option<String>,
     listed: usize,
+}
+
+impl GroupAccounts {
+    /// Names an account that waits for a move. Every move has such a moment, so this is a fault only if it lasts.
+    #[must_use]
+    pub fn unfinished_move(&self) -> Option<String> {
+        Some(format!("{} waits for a move between groups", self.moving.as_ref()?))
+    }
 }
 
 /// The result for each group.
@@ -62,10 +66,11 @@ pub fn compare<'a>(
     groups: &'a [GroupId],
 ) -> BoxFuture<'a, Result<Outcomes, Unavailable>> {
     Box::pin(async move {
-        // The fresh read also brings the local replica up to date. Groups below this level cannot list their accounts.
-        if groups.is_empty() || directory.level(Read::Fresh).await? < Level::ACCOUNT_MOVES {
+        if groups.is_empty() {
             return Ok(Vec::new());
         }
+        // This brings the local replica up to date.
+        directory.level(Read::Fresh).await?;
         let mut listed = BTreeMap::from_iter(groups.iter().map(|group| (*group, BTreeSet::new())));
         let (mut after, mut has_more) = (None, true);
         while has_more {
@@ -90,12 +95,13 @@ async fn compare_group(
     directory: &Directory,
     store: &Mailstore,
     group: GroupId,
-    mut unseen: BTreeSet<AccountId>,
+    listed: BTreeSet<AccountId>,
 ) -> Result<GroupAccounts, HoldError> {
     let mut found = GroupAccounts {
-        listed: unseen.len(),
+        listed: listed.len(),
         ..GroupAccounts::default()
     };
+    let mut unseen = listed.clone();
     for (account, _) in store.account_sizes(group).await? {
         // The mover deletes the copies that a move has left behind.
         if !unseen.remove(&account)
@@ -113,10 +119,14 @@ async fn compare_group(
             found.erased_again += 1;
         }
     }
+    // A group also has the rows of copies that it does not serve.
+    for (account, marker) in store.move_markers(group).await? {
+        if marker.redirect().is_some() && listed.contains(&account) {
+            unseen.insert(account);
+        }
+    }
     for account in unseen {
-        found
-            .missing
-            .extend(confirm_missing(directory, store, group, account).await?);
+        confirm_missing(directory, store, group, account, &mut found).await?;
     }
     Ok(found)
 }
@@ -147,21 +157,31 @@ async fn confirm_missing(
     store: &Mailstore,
     group: GroupId,
     id: AccountId,
-) -> Result<Option<MissingAccount>, HoldError> {
+    found: &mut GroupAccounts,
+) -> Result<(), HoldError> {
     let holding = store.holding(id, group).await?;
     let place = directory.account_place(id, Read::Fresh).await?;
-    if holding.is_live() || place.group != Some(group) || place.current_move.is_some() {
-        return Ok(None);
+    if holding.is_live() || place.group != Some(group) {
+        return Ok(());
     }
-    let account = directory.account(id, Read::Local).await?;
-    Ok(account.map(|account| MissingAccount {
-        address: account
-            .primary()
-            .map_or_else(|| format!("account {id}"), ToString::to_string),
-        is_erased: holding.is_erased,
-        id,
-        quota_bytes: place.quota_bytes,
-    }))
+    let Some(account) = directory.account(id, Read::Local).await? else {
+        return Ok(());
+    };
+    let address = account
+        .primary()
+        .map_or_else(|| format!("account {id}"), ToString::to_string);
+    let is_moving = place.current_move.is_some_and(|row| row.stage != MoveStage::Failed);
+    if !holding.is_erased && (is_moving || holding.marker.is_some()) {
+        found.moving = Some(address);
+    } else {
+        found.missing.push(MissingAccount {
+            address,
+            is_erased: holding.is_erased,
+            id,
+            quota_bytes: place.quota_bytes,
+        });
+    }
+    Ok(())
 }
 
 /// Gives a missing account empty mailboxes, under the holds that it has.
@@ -216,124 +236,103 @@ pub async fn erase_queued_again(directory: &Directory, store: &Mailstore, group:
     Ok(())
 }
 
-/// The worker that compares the groups which this node leads: when it begins to lead one, after a recovery of the directory, while
-/// accounts are missing, and at intervals.
-pub struct Reconciler {
-    /// The groups.
-    pub store: Mailstore,
-    /// Lists the accounts.
-    pub directory: Directory,
-    /// Where the missing accounts are published.
-    pub missing: watch::Sender<Vec<MissingAccounts>>,
-}
-
-impl Worker for Reconciler {
-    const NAME: &'static str = "account-check";
-
-    /// Runs forever. Cancel safe: every step may be repeated.
-    fn work(&self) -> BoxFuture<'_, ()> {
-        Box::pin(async move {
-            let (mut next_checks, mut seen_version) = (BTreeMap::<GroupId, Instant>::new(), None);
-            loop {
-                next_poll(RECONCILE_POLL_INTERVAL).await;
-                // This version also changes with each recovery of the directory.
-                let version = self.directory.holds_version(Read::Local).await.ok();
-                let (mut groups, started) = (BTreeSet::from_iter(self.store.led_groups()), Instant::now());
-                self.missing
-                    .send_modify(|rows| rows.retain(|row| groups.contains(&GroupId(row.group))));
-                next_checks.retain(|group, at| version == seen_version && started < *at && groups.remove(group));
-                seen_version = version;
-                if groups.is_empty() {
-                    continue;
-                }
-                let (whole_groups, accounts) = self.run_round(&Vec::from_iter(groups)).await;
-                let next = Instant::now() + scan_interval(RECONCILE_INTERVAL, accounts);
-                next_checks.extend(whole_groups.into_iter().map(|group| (group, next)));
-                sleep((started.elapsed() * RECONCILE_REST_FACTOR).min(RECONCILE_REST_MAX)).await;
-            }
-        })
-    }
-}
-
-impl Reconciler {
-    /// Publishes what `groups` lack. Returns those that need no early repetition, and the number of compared accounts.
-    async fn run_round(&self, groups: &[GroupId]) -> (BTreeSet<GroupId>, usize) {
-        let Ok(outcomes) = compare(&self.directory, &self.store, groups).await else {
-            return (BTreeSet::new(), 0);
-        };
-        let (mut whole_groups, mut accounts) = (BTreeSet::from_iter(groups.iter().copied()), 0);
-        for (group, outcome) in outcomes {
-            if !outcome.as_ref().is_ok_and(|found| found.missing.is_empty()) {
-                whole_groups.remove(&group);
-            }
-            match outcome {
-                Ok(found) => {
-                    accounts += found.listed;
-                    // The command that recovered the group may have been interrupted.
-                    if found.erased_again > 0
-                        && let Err(error) = Box::pin(erase_queued_again(&self.directory, &self.store, group)).await
-                    {
-                        tracing::warn!(%group, %error, "failed to erase the queued mail of erased accounts");
-                    }
-                    self.missing.send_modify(|rows| {
-                        rows.retain(|row| row.group != group.0);
-                        rows.extend(report_rows(group, &found.missing));
-                    });
-                }
-                Err(error) => tracing::debug!(%group, %error, "failed to compare the accounts of a group, will retry"),
-            }
-        }
-        (whole_groups, accounts)
-    }
-}
-
-fn report_rows(group: GroupId, missing: &[MissingAccount]) -> Vec<MissingAccounts> {
-    let mut rows = Vec::from([false, true].map(|are_erased| {
-        let accounts = missing.iter().filter(|account| account.is_erased == are_erased);
-        MissingAccounts {
-            group: group.0,
-            count: accounts.clone().count() as u64,
-            addresses: accounts
-                .take(MISSING_ADDRESSES_MAX)
-                .map(|account| account.address.clone())
-                .collect(),
-            are_erased,
-        }
-    }));
-    rows.retain(|row| row.count > 0);
-    rows
-}
-
 #[cfg(test)]
 mod tests {
+    use cluster_config::admin::ReplicaRow;
     use cluster_directory::testing::Replica as DirectoryReplica;
-    use cluster_directory::{AddHold, BeginErasure, ChangeHolds, EndErasure, HoldScope, RemoveAccount};
-    use mail_model::FlagSet;
+    use cluster_directory::{
+        AccountMoveStep, AddHold, BeginErasure, ChangeAccountMove, ChangeHolds, EndErasure, HoldScope, RemoveAccount,
+    };
+    use mail_model::{FlagSet, Level, LogIndex};
+    use mailstore::command::MoveStep;
     use mailstore::front::{Freshness, NewMessage};
     use mailstore::testing::{Cluster, DATE, ONE, TWO, message, name, uid};
 
     use super::*;
 
     /// A directory with one account, and groups that lack it.
-    fn without_mailboxes() -> (Cluster, Reconciler, AccountId, GroupId) {
-        let mut replica = DirectoryReplica::with_domain_at("a.org", Level::HOLDS);
+    fn without_mailboxes(level: Level) -> (Cluster, Reconciler, AccountId, GroupId) {
+        let mut replica = DirectoryReplica::with_domain_at("a.org", level);
         let account = replica.add_active_account("ann@a.org");
         let (cluster, group) = (Cluster::new(&[ONE, TWO]), replica.account(account).group);
         let worker = Reconciler {
             store: cluster.mailstore().clone(),
             directory: Directory::new(replica.into_group()),
-            missing: watch::Sender::default(),
+            replicas: Box::new(Vec::new),
+            checks: Default::default(),
         };
         (cluster, worker, account, group)
     }
 
+    /// The replicas of a node that leads `group` and the directory, in these terms.
+    fn leading(group: GroupId, terms: [u64; 2]) -> [ReplicaRow; 2] {
+        [(group.0, terms[0]), (0, terms[1])].map(|(group, term)| ReplicaRow {
+            replica: group.into(),
+            group,
+            leads: true,
+            term,
+            committed_index: 1,
+            applied_index: 1,
+            members: Vec::new(),
+            stopped: None,
+        })
+    }
+
+    /// Runs a round, and returns the missing addresses and the sentences of the report.
+    async fn check(worker: &Reconciler, replicas: &[ReplicaRow]) -> String {
+        worker.run_round(replicas).await;
+        let (missing, unchecked) = worker.checks.report(replicas);
+        missing
+            .into_iter()
+            .flat_map(|row| row.addresses)
+            .chain(unchecked)
+            .collect()
+    }
+
+    #[tokio::test]
+    async fn group_is_unchecked_after_each_election_until_it_is_compared() {
+        let (_cluster, worker, account, group) = without_mailboxes(Level::HOLDS);
+        worker.store.account(account, group).ensure(None).await.unwrap();
+        for terms in [[1, 1], [2, 1], [2, 2]] {
+            let replicas = leading(group, terms);
+            assert_eq!(worker.checks.report(&replicas).1.len(), 1);
+            assert_eq!(check(&worker, &replicas).await, "");
+            assert!(!worker.run_round(&replicas).await);
+        }
+    }
+
+    #[tokio::test]
+    async fn missing_account_is_reported_at_the_first_level() {
+        let (cluster, worker, _, group) = without_mailboxes(Level::FIRST);
+        cluster.set_level(group, Level::FIRST);
+        assert_eq!(check(&worker, &leading(group, [1, 1])).await, "ann@a.org");
+    }
+
+    #[tokio::test]
+    async fn moving_account_is_reported_while_its_group_does_not_serve_it() {
+        let (_cluster, worker, account, group) = without_mailboxes(Level::HOLDS);
+        let (store, other) = (&worker.store, if group == ONE { TWO } else { ONE });
+        let expected =
+            format!("accounts in group {group} may be unavailable: ann@a.org waits for a move between groups");
+        let step = AccountMoveStep::Start(other);
+        worker
+            .directory
+            .change(ChangeAccountMove { account, step })
+            .await
+            .unwrap();
+        assert_eq!(check(&worker, &leading(group, [1, 1])).await, expected);
+        store.account(account, group).ensure(None).await.unwrap();
+        assert_eq!(check(&worker, &leading(group, [1, 1])).await, "");
+        let step = MoveStep::Supersede(other);
+        store.change_move(account, (group, LogIndex(0)), step).await.unwrap();
+        assert_eq!(check(&worker, &leading(group, [2, 1])).await, expected);
+    }
+
     #[tokio::test]
     async fn missing_account_is_reported_until_an_administrator_creates_it() {
-        let (_cluster, worker, _, group) = without_mailboxes();
+        let (_cluster, worker, _, group) = without_mailboxes(Level::HOLDS);
         for _ in 0..2 {
-            assert!(!worker.run_round(&[ONE, TWO]).await.0.contains(&group));
-            let rows = worker.missing.borrow().clone();
-            assert_eq!((rows.len(), rows[0].addresses.join(" ")), (1, "ann@a.org".to_owned()));
+            assert_eq!(check(&worker, &leading(group, [1, 1])).await, "ann@a.org");
         }
         let (_, found) = compare(&worker.directory, &worker.store, &[group])
             .await
@@ -343,8 +342,7 @@ mod tests {
         create_empty(&worker.directory, &worker.store, group, account)
             .await
             .unwrap();
-        assert_eq!(worker.run_round(&[ONE, TWO]).await.0.len(), 2);
-        assert!(worker.missing.borrow().is_empty());
+        assert_eq!(check(&worker, &leading(group, [1, 1])).await, "");
         let ann = worker.store.account(account.id, group);
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
         assert!(inbox.highest_modseq.0 > u64::from(RECREATED_COUNTER_SKIP));
@@ -352,7 +350,7 @@ mod tests {
 
     #[tokio::test]
     async fn erasure_that_only_the_directory_has_finished_is_completed() {
-        let (cluster, worker, account, group) = without_mailboxes();
+        let (cluster, worker, account, group) = without_mailboxes(Level::HOLDS);
         let (directory, store) = (&worker.directory, &worker.store);
         let ann = store.account(account, group);
         ann.ensure(None).await.unwrap();
@@ -379,13 +377,13 @@ mod tests {
             .await
             .unwrap();
         directory.change(EndErasure { account }).await.unwrap();
-        worker.run_round(&[group]).await;
+        worker.run_round(&leading(group, [1, 1])).await;
         cluster.assert_erased(group, &[account]);
     }
 
     #[tokio::test]
     async fn group_that_has_missed_a_release_and_an_erasure_erases_again() {
-        let (_cluster, worker, account, group) = without_mailboxes();
+        let (_cluster, worker, account, group) = without_mailboxes(Level::HOLDS);
         let (directory, store, unknown) = (&worker.directory, &worker.store, AccountId(999));
         for id in [account, unknown] {
             store.account(id, group).ensure(None).await.unwrap();
@@ -400,7 +398,7 @@ mod tests {
             .await
             .unwrap();
         directory.change(RemoveAccount { account }).await.unwrap();
-        worker.run_round(&[group]).await;
+        worker.run_round(&leading(group, [1, 1])).await;
         assert!(store.holding(account, group).await.unwrap().is_live());
         directory
             .change(BeginErasure {
@@ -410,7 +408,7 @@ mod tests {
             .await
             .unwrap();
         directory.change(EndErasure { account }).await.unwrap();
-        worker.run_round(&[group]).await;
+        worker.run_round(&leading(group, [2, 1])).await;
         assert!(store.holding(account, group).await.unwrap().is_erased);
         assert!(store.holding(unknown, group).await.unwrap().is_live());
     }

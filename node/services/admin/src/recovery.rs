@@ -364,6 +364,7 @@ pub(super) async fn reconcile_groups(node: CallContext, call: ReconcileGroups) -
         let repair = async {
             let found = outcome?;
             reply.erased += found.erased_again;
+            reply.troubles.extend(found.unfinished_move());
             reconcile::erase_queued_again(directory, store, group).await?;
             for account in found.missing {
                 let address = &account.address;

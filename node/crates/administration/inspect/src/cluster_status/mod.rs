@@ -91,6 +91,9 @@ pub struct ClusterStatus {
     /// Problems with the audit log. JSON has them only among the problems.
     #[serde(skip)]
     pub audit: BTreeSet<String>,
+    /// See [`NodeReport::unchecked_accounts`]. They are problems only for a caller that has waited for them to end.
+    #[serde(skip)]
+    pub unchecked_accounts: BTreeSet<String>,
     /// Mail held by rate limits. It does not block a restart.
     pub held: Vec<HeldRow>,
     /// Retained undeliverable forwarded mail. It is not a warning, because any remote sender can cause it.
@@ -266,6 +269,7 @@ impl ClusterStatus {
             filters,
             screening,
             audit,
+            unchecked_accounts: reports().flat_map(|report| report.unchecked_accounts.clone()).collect(),
             held,
             undeliverable,
             backup,

@@ -19,7 +19,8 @@ pub struct Usage {
 }
 
 impl Mailstore {
-    /// Returns the stored bytes of every account that has rows in a group, also of removed ones. Needs level 20.
+    /// Returns the stored bytes of every account that has rows in a group, also of removed ones. A replica whose release
+    /// predates level 20 refuses the query.
     ///
     /// # Errors
     /// See [`StoreError`].
