@@ -1,6 +1,7 @@
 //! Tests of the module `mail_transfer::digest`.
 
 use mail_transfer::digest::{Digest, ShortHash, hash_bytes};
+use mail_transfer::protocol::Description;
 use mail_transfer::{Sameness, StoredDigest};
 use minicbor::{Decode, Encode};
 
@@ -73,4 +74,26 @@ fn identity_that_older_tools_read_still_ignores_every_tag() {
     let released: Released = minicbor::decode(&minicbor::to_vec(stored).unwrap()).unwrap();
     let id_and_text = hash_bytes(b"<1@a>\n\ntext\n");
     assert_eq!(released.0, hash_bytes(&[&id_and_text[..], b"\n\n\nhi\n"].concat()));
+}
+
+#[test]
+fn identities_and_their_announcement_have_their_golden_bytes() {
+    let golden = format!(
+        "8450{}",
+        ["01", "02", "03", "04"].map(|byte| byte.repeat(16)).join("50")
+    );
+    let stored: StoredDigest = minicbor::decode(&hex::decode(&golden).unwrap()).unwrap();
+    let kinds = [
+        Sameness::IdAndText,
+        Sameness::UntaggedHeaderAndText,
+        Sameness::HeaderAndText,
+    ];
+    assert_eq!(kinds.map(|kind| stored.select(kind).unwrap().identity[0]), [1, 3, 4]);
+    assert_eq!(hex::encode(minicbor::to_vec(stored).unwrap()), golden);
+
+    for (golden, has_tag_identity) in [("85078080f6f5", None), ("86078080f6f5f5", Some(true))] {
+        let description: Description = minicbor::decode(&hex::decode(golden).unwrap()).unwrap();
+        assert_eq!(description.has_tag_identity, has_tag_identity);
+        assert_eq!(hex::encode(minicbor::to_vec(description).unwrap()), golden);
+    }
 }

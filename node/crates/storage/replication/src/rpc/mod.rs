@@ -247,18 +247,4 @@ impl OutcomeRow {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn large_parts_of_a_request_are_not_copied_and_small_ones_are_joined() {
-        let (small, large) = (
-            Bytes::from_static(b"head"),
-            Bytes::from(vec![7; SHARED_REQUEST_BYTES_MAX + 1]),
-        );
-        let parts = [small.clone(), small.clone(), large.clone(), small, Bytes::new()];
-        let joined = join_small_parts(&parts);
-        assert_eq!(joined.concat(), parts.concat());
-        assert_eq!((joined.len(), joined[1].as_ptr()), (3, large.as_ptr()));
-    }
-}
+mod tests;
