@@ -6,6 +6,7 @@ use std::time::SystemTime;
 
 use anyhow::Context;
 use cluster_config::{ClusterConfig, PolicyPlan};
+use mail_model::{Level, LevelMark};
 use serde::Serialize;
 
 use super::backup::rebuild::Summary;
@@ -80,7 +81,22 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     }
     let bootstrap = bootstrap::prepare(&config, locations, init.default_quota.limit(), now)
         .context("the cluster was not created")?;
-    complete(global, &config, (bootstrap, None), true)
+    complete(global, &config, (bootstrap, None), true)?;
+    if !(global.json || global.quiet) {
+        warn_if_draft();
+    }
+    Ok(())
+}
+
+/// A new cluster starts at the highest level, which in a pre-release is a draft.
+pub(super) fn warn_if_draft() {
+    let mark = LevelMark::of(Level::MAX_SUPPORTED);
+    if mark.is_draft() {
+        note(&format!(
+            "warning: holdfast {} is a pre-release: no other version, not even a later one, will open this cluster or its backups",
+            mark.release
+        ));
+    }
 }
 
 /// The directory for the files of nodes on other machines.

@@ -555,6 +555,8 @@ fn init_shows_a_valid_recovery_key_and_config_check_passes() {
     let init_output = site.holdfast_with_stdin("", &["init"]);
     let stdout = String::from_utf8(init_output.stdout).unwrap();
     assert!(init_output.status.success(), "{stdout}");
+    let has_warning = String::from_utf8_lossy(&init_output.stderr).contains("is a pre-release");
+    assert_eq!(has_warning, mail_model::Level::MAX_SUPPORTED.is_draft());
     let plan = BootstrapPlan::load(&site.path("n1")).unwrap();
     assert!(stdout.contains(&plan.cluster.to_string()), "{stdout}");
     assert!(

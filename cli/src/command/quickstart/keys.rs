@@ -19,7 +19,7 @@ use cluster_config::{ClusterConfig, PLAN_FILE, tls};
 
 use super::{CONFIG_DIR, STATE_DIR, Target};
 use crate::bootstrap::{self, NodeLocations, PlannedCluster};
-use crate::command::init::{DEFAULT_QUOTA, print_recovery_key};
+use crate::command::init::{DEFAULT_QUOTA, print_recovery_key, warn_if_draft};
 use crate::command::size::Size;
 use crate::output;
 
@@ -84,7 +84,10 @@ pub(super) fn create(config: &ClusterConfig, restored: Option<NewCluster>) -> an
     let recovery_key = match (authority()?, restored) {
         (Some(_), _) => None,
         (None, Some(restored)) => write_bundles(restored)?,
-        (None, None) => write_bundles(plan_bundles(config, plan_empty_cluster)?)?,
+        (None, None) => {
+            warn_if_draft();
+            write_bundles(plan_bundles(config, plan_empty_cluster)?)?
+        }
     };
     if_found(rename(&path(BUNDLES_DIR).join(ADMIN_BUNDLE), &path(ADMIN_DIR)))
         .with_context(|| format!("create {}", path(ADMIN_DIR).display()))?;
