@@ -88,6 +88,12 @@ pub struct StartMerge {
     pub is_final: bool,
     /// If set, the job only reports what it would copy.
     pub dry_run: bool,
+    /// If set, the job only ends the access that the old site had ended. It copies nothing, and records no group as merged.
+    #[serde(default)]
+    pub only_access: bool,
+    /// The groups in which that access may not have ended yet. Queued mail for their accounts is left for a later merge.
+    #[serde(default)]
+    pub unchecked_groups: Vec<u32>,
 }
 
 /// The result of a merge for one group, apart from its accounts.

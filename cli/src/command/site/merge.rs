@@ -23,6 +23,9 @@ use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows};
 use crate::progress::Progress;
 
+const OLDER_NODE: &str =
+    "these nodes run a release that ends no access; upgrade them before a merge, or ask users to check their shares";
+
 /// Copy what only the former primary site has into the cluster, after a promotion
 ///
 /// The nodes of that site must run. Messages, folders, cards, events and queued mail of the lost seconds come back, whatever the
@@ -49,6 +52,9 @@ struct Report {
     ended_access: Vec<String>,
     left_out: Vec<LeftOut>,
     troubles: Vec<String>,
+    /// The nodes whose release ends no access in a merge.
+    #[serde(skip)]
+    older_nodes: Vec<String>,
 }
 
 /// The most complete replica of each group, and its node.
@@ -119,6 +125,11 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
         };
         changes = client.call(node, &call).await?;
     }
+    let mut unchecked_groups = Vec::from_iter(sources.keys().copied());
+    if !has_all_replicas {
+        unchecked_groups.extend(&state.unmerged_groups);
+    }
+    let mut jobs = Vec::new();
     for node in &client.config().nodes {
         let own = sources.values().filter(|(_, holder)| holder.name == node.name);
         let call = StartMerge {
@@ -127,11 +138,33 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
             // Without the old directory, the mail of an account that only it has may be overlooked.
             is_final: has_all_replicas && directory.is_some(),
             dry_run,
+            ..StartMerge::default()
         };
         if !call.replicas.is_empty() {
-            run_job((client, node), &call, progress, &mut report).await;
+            jobs.push((node, call));
         }
     }
+    // A group's queue may have mail for the accounts of any group, so a first round ends the access in all of them. The second
+    // round tries again where that has failed.
+    let mut first_round = Report::default();
+    for (node, call) in &jobs {
+        let checked: Vec<u32> = if dry_run || report.older_nodes.contains(&node.name.to_string()) {
+            let own = sources.iter().filter(|(_, (_, holder))| holder.name == node.name);
+            own.map(|(group, _)| *group).collect()
+        } else {
+            let call = StartMerge {
+                only_access: true,
+                ..call.clone()
+            };
+            run_job((client, *node), &call, progress, &mut first_round).await
+        };
+        unchecked_groups.retain(|group| !checked.contains(group));
+    }
+    for (node, mut call) in jobs {
+        call.unchecked_groups.clone_from(&unchecked_groups);
+        run_job((client, node), &call, progress, &mut report).await;
+    }
+    add_first_round(&mut report, first_round);
     let is_final = report.troubles.is_empty() && !dry_run && report.groups.iter().all(|group| group.is_merged);
     if let Some((KeptReplicaRow { replica, .. }, node)) = directory.filter(|_| is_final) {
         let call = MergeDirectory {
@@ -149,7 +182,32 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
     }
     (report.left_out, report.is_complete) = (changes.left_out, changes.is_complete);
     report.ended_access = changes.ended_access;
+    if !report.older_nodes.is_empty() {
+        report.left_out.push(LeftOut {
+            kind: "access check".to_owned(),
+            count: report.older_nodes.len() as u64,
+            names: report.older_nodes.clone(),
+            reason: OLDER_NODE.to_owned(),
+            needs_attention: !state.unmerged_groups.is_empty(),
+        });
+    }
     Ok(report)
+}
+
+/// Adds the access that the first round has ended, so that each account still has one row.
+fn add_first_round(report: &mut Report, first_round: Report) {
+    for row in first_round.accounts {
+        match report.accounts.iter_mut().find(|other| other.address == row.address) {
+            Some(other) => other.ended_access.extend(row.ended_access),
+            None => report.accounts.push(row),
+        }
+    }
+    // If the reply of a job was lost, that job may have ended access that is not listed.
+    for text in first_round.troubles {
+        if !report.troubles.contains(&text) {
+            report.troubles.push(text);
+        }
+    }
 }
 
 /// The archive has the old site's history only for times before the promotion.
@@ -176,6 +234,9 @@ async fn find_sources<'c>(client: &'c AdminClient, report: &mut Report) -> Sourc
             Ok(kept) => {
                 let troubles = kept.troubles.iter().map(|text| format!("node {}: {text}", node.name));
                 report.troubles.extend(troubles);
+                if kept.promoted_ms.is_none() && !kept.replicas.is_empty() {
+                    report.older_nodes.push(node.name.to_string());
+                }
                 for row in kept.replicas {
                     if sources
                         .get(&row.group)
@@ -194,12 +255,13 @@ async fn find_sources<'c>(client: &'c AdminClient, report: &mut Report) -> Sourc
     sources
 }
 
+/// Returns the groups in which nothing has failed.
 async fn run_job(
     (client, node): (&AdminClient, &NodeConfig),
     call: &StartMerge,
     progress: &Progress,
     report: &mut Report,
-) {
+) -> Vec<u32> {
     let mut rows = RestoreReport::default();
     let outcome = match client.call(node, call).await {
         Ok(job) => follow((client, node), job, progress, &mut rows).await,
@@ -209,16 +271,27 @@ async fn run_job(
     report
         .troubles
         .extend(trouble.map(|text| format!("node {}: {text}", node.name)));
-    for row in rows.accounts {
+    add_rows(report, rows.accounts)
+}
+
+/// The row of a group follows those of its accounts. Returns the groups in which nothing has failed.
+fn add_rows(report: &mut Report, rows: Vec<RestoredAccount>) -> Vec<u32> {
+    let (mut succeeded, mut has_failed) = (Vec::new(), false);
+    for row in rows {
+        has_failed |= row.trouble.is_some();
         let Some(group) = row.merged_group else {
             report.accounts.push(row);
             continue;
         };
+        if !std::mem::take(&mut has_failed) {
+            succeeded.push(group.group);
+        }
         report.groups.push(group);
         report
             .troubles
             .extend(row.trouble.map(|text| format!("group {}: {text}", group.group)));
     }
+    succeeded
 }
 
 fn show(global: &Global, report: &Report) -> anyhow::Result<()> {
@@ -263,7 +336,10 @@ fn show(global: &Global, report: &Report) -> anyhow::Result<()> {
         }
         note_left_out(address, &account.left_out);
     }
-    note_left_out("directory", &report.left_out);
+    let mut left_out = report.left_out.clone();
+    // The list of ended access says what has become of these passwords.
+    left_out.retain(|row| row.kind != "password" || report.ended_access.is_empty());
+    note_left_out("directory", &left_out);
     for text in &report.troubles {
         say(text);
     }
@@ -343,6 +419,27 @@ fn note_left_out(subject: &str, rows: &[LeftOut]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn group_with_a_failed_account_stays_unchecked_and_the_account_keeps_one_row() {
+        let group = |group| RestoredAccount {
+            merged_group: Some(MergedGroup {
+                group,
+                ..MergedGroup::default()
+            }),
+            ..RestoredAccount::default()
+        };
+        let failed = RestoredAccount {
+            trouble: Some("no leader".to_owned()),
+            ended_access: vec!["a link".to_owned()],
+            ..RestoredAccount::default()
+        };
+        let (mut first_round, mut report) = (Report::default(), Report::default());
+        assert_eq!(add_rows(&mut first_round, vec![failed, group(1), group(2)]), [2]);
+        add_rows(&mut report, vec![RestoredAccount::default()]);
+        add_first_round(&mut report, first_round);
+        assert_eq!((report.accounts.len(), ended_access(&report).len()), (1, 1));
+    }
 
     #[test]
     fn account_that_lacks_nothing_has_no_row() {

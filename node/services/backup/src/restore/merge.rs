@@ -4,7 +4,8 @@
 //! Invariants
 //! - An erased account gets nothing, and nothing that it has sent is queued again. A removed account gets its mail.
 //! - The mail of an account that only the old directory has goes only to an account that was created after the promotion.
-//! - An account gets no mail before the access that the old site had ended is ended again.
+//! - An account gets no mail before the access that the old site had ended is ended again. A queue has mail for the accounts of
+//!   any group, so the tool first runs a job with `only_access` for all groups.
 //! - The quota does not apply, because the mail was accepted.
 //! - A group is recorded as merged only if the comparison finds nothing missing in any of its accounts (DESIGN D43).
 //!   An account that has lost its hold lacks what that hold kept.
@@ -19,7 +20,9 @@ use anyhow::{Context, anyhow, ensure};
 use cluster_config::admin::{LeftOut, LostAccount, MergedGroup, RestoredAccount, StartMerge};
 use cluster_directory::{Directory, Fork, MergeStep, Read, RecordSiteMerge, SiteMerge};
 use mail_model::{AccountId, Address, GroupId};
-use mailstore::front::{Freshness, LostCommands, LostWrites, RestoreFilter, RestoreMode, RestoreSelection};
+use mailstore::front::{
+    Freshness, LostCommands, LostWrites, OutboundKeys, RestoreFilter, RestoreMode, RestoreSelection,
+};
 use mailstore::query::OutboundEntry;
 use mailstore::record::{ListFolder, MoveState, Originator};
 use mailstore::{Account, Mailstore};
@@ -28,7 +31,7 @@ use scheduling::Scheduling;
 
 use super::JobProgress;
 use super::compare::{Comparison, Place, Side};
-use super::ended_access::{AccountAccess, MergeMode, departed_members};
+use super::ended_access::{AccountAccess, MergeMode, departed_members, lost_restrictions};
 use super::gauge::ClusterGauge;
 use super::held::merge_held;
 use super::job::{copy_mail, copy_objects, fill_report_row, format_time};
@@ -65,12 +68,17 @@ struct OldGroup {
     fork: Fork,
     /// What its entries after the fork have done to each account. `None` if its log no longer has all of them.
     commands: Option<BTreeMap<AccountId, LostCommands>>,
+    outbound_keys: OutboundKeys,
 }
 
 impl OldGroup {
     async fn open(kept: &KeptReplica, fork: Fork) -> anyhow::Result<Self> {
         let mut commands = BTreeMap::new();
-        let mut collect = |payload: &[u8]| LostCommands::add_payload(&mut commands, payload);
+        let mut keys = OutboundKeys::default();
+        let mut collect = |payload: &[u8]| {
+            LostCommands::add_payload(&mut commands, payload);
+            keys.add_payload(payload);
+        };
         let has_whole_log = kept.visit_commands(fork.index, &mut collect).await?;
         let client = kept.open().await?;
         Ok(Self {
@@ -78,6 +86,7 @@ impl OldGroup {
             store: Mailstore::of_backup(client),
             fork,
             commands: has_whole_log.then_some(commands),
+            outbound_keys: if has_whole_log { keys } else { OutboundKeys::default() },
         })
     }
 
@@ -151,16 +160,18 @@ impl Merge {
             // Without a row, the merge could count as complete although this group has failed.
             None => self.record(group, MergeStep::Promoted(fork)).await?,
         }
-        let mut is_whole = true;
+        let mut is_whole = !self.spec.only_access;
         if kept.last.index > fork.index || self.spec.lost_accounts.iter().any(|lost| lost.group == group.0) {
             progress.set_activity(format!("reading the old replica of group {group}"));
             let old = Box::pin(OldGroup::open(kept, fork)).await?;
             for (id, _) in old.store.account_sizes(group).await? {
                 let mut row = RestoredAccount::default();
                 let mut outcome = Box::pin(self.merge_account(&old, id, space, &mut row, progress)).await;
-                match Box::pin(self.merge_submissions(&old, id, &mut row)).await {
-                    Ok(count) => result.held += count,
-                    Err(error) => outcome = outcome.and(Err(error)),
+                if !self.spec.only_access {
+                    match Box::pin(self.merge_submissions(&old, id, &mut row)).await {
+                        Ok(count) => result.held += count,
+                        Err(error) => outcome = outcome.and(Err(error)),
+                    }
                 }
                 row.trouble = outcome.as_ref().err().map(|error| format!("{error:#}"));
                 is_whole &= outcome.unwrap_or(false);
@@ -171,6 +182,9 @@ impl Merge {
                     }
                     progress.push_finished_account(row);
                 }
+            }
+            if self.spec.only_access {
+                return Ok(());
             }
             progress.set_activity(format!("the queues of group {group}"));
             let (incoming, outgoing) = (
@@ -215,8 +229,8 @@ impl Merge {
         // Ids rise, so a lower one is from before the promotion, and may be another person's.
         ensure!(
             successor_id > id,
-            "the old site gave this address to a new account, but here the earlier account still has it: remove that account or \
-             its address, create the new one with holdfast account add, and merge again"
+            "the old site gave this address to a new account, but here the earlier account still has it: rename or remove that \
+             account as the listed calls did, free the address, create the new one with holdfast account add, and merge again"
         );
         Ok(Target::Account(successor_id, account.group))
     }
@@ -259,6 +273,9 @@ impl Merge {
         };
         let commands = old.lost_commands(id).await?;
         let (has_commands, commands) = (commands.is_some(), commands.unwrap_or_default());
+        if self.spec.only_access && (!has_commands || self.lost_account(id).is_some()) {
+            return Ok(false);
+        }
         let mut lost = past.writes_since(since_ms, &commands).await?;
         let has_data = !lost.is_empty() || past.has_hold().await?;
         // Without data to copy, an account that only the old site has need not be created.
@@ -292,7 +309,14 @@ impl Merge {
             let ended = Box::pin(access.end(&commands, &lost)).await;
             ended.context("end the access that the old site had ended")?;
         }
-        row.left_out.extend(lost_hold(&self.directory, &past, &account).await?);
+        if self.spec.only_access {
+            if *row == unchanged_row {
+                row.address.clear();
+            }
+            return Ok(false);
+        }
+        row.left_out
+            .extend(lost_hold(&self.directory, (&past, &account), &commands).await?);
         let mut notes = Vec::from_iter(lost.has_scripts().then(filter_change));
         if is_list {
             notes.extend(Box::pin(departed_members(&past, &account, since_ms)).await?);
@@ -307,6 +331,7 @@ impl Merge {
             Box::pin(merge_held((&past, &account), space, row)).await?;
         }
         notes.extend(Box::pin(lost_deleted_mail(&past, &account, since_ms)).await?);
+        notes.extend(Box::pin(lost_restrictions((&past, &account), &commands, is_list)).await?);
         // Repeating the merge would not bring what the notes name.
         let is_whole = row.lacking == 0 && row.left_out.iter().all(|it| !it.needs_attention);
         row.left_out.extend(notes);
@@ -387,12 +412,20 @@ impl Merge {
     async fn merge_queue(&self, old: &OldGroup, count: &mut u64) -> anyhow::Result<()> {
         let (queue, group) = (old.store.queue(old.group), self.queue_group(old)?);
         let (mut page, mut outcome) = (queue.page(None).await?, Ok(()));
+        let is_unchecked = |group: GroupId| self.spec.unchecked_groups.contains(&group.0);
         while let Some(last) = page.last().cloned() {
             page.retain(|delivery| delivery.row().queued_ms >= old.fork.time_ms);
             for delivery in &page {
                 match self.target(delivery.row().account).await {
                     Ok(Target::Erased) => {}
                     Ok(Target::Account(..)) if self.spec.dry_run => *count += 1,
+                    Ok(Target::Account(_, its_group))
+                        if is_unchecked(its_group) || is_unchecked(delivery.row().group) =>
+                    {
+                        outcome = Err(anyhow!(
+                            "some wait until the merge has checked the access in group {its_group}"
+                        ));
+                    }
                     Ok(Target::Account(id, its_group)) => {
                         let queued = self.store.restore_queued(group, (&queue, delivery), (id, its_group));
                         match Box::pin(queued).await {
@@ -425,7 +458,7 @@ impl Merge {
                     *count += 1;
                     continue;
                 }
-                match Box::pin(self.store.restore_outbound(group, (&queue, entry))).await {
+                match Box::pin(self.store.restore_outbound(group, (&queue, entry), &old.outbound_keys)).await {
                     Ok(is_new) => *count += u64::from(is_new),
                     Err(error) => outcome = Err(anyhow::Error::from(error)),
                 }
@@ -477,8 +510,13 @@ async fn lost_deleted_mail(past: &Account, account: &Account, since_ms: u64) -> 
     }))
 }
 
-/// Reports a hold of the old site that keeps more than the account's present holds, unless a later release explains that.
-async fn lost_hold(directory: &Directory, past: &Account, account: &Account) -> anyhow::Result<Option<LeftOut>> {
+/// Reports a hold of the old site that keeps more than the account's present holds, unless a later release explains that. It
+/// does not if the lost entries have set the holds, because the release may have been that of another hold.
+async fn lost_hold(
+    directory: &Directory,
+    (past, account): (&Account, &Account),
+    commands: &LostCommands,
+) -> anyhow::Result<Option<LeftOut>> {
     let old = past.hold_status(Freshness::Latest).await?.hold;
     if !old.terms.is_active() {
         return Ok(None);
@@ -486,7 +524,8 @@ async fn lost_hold(directory: &Directory, past: &Account, account: &Account) -> 
     let live = account.hold_status(Freshness::Latest).await?.hold;
     let holds = directory.account_holds(&[account.id()], Read::Fresh).await?;
     let is_released = holds.iter().any(|it| it.applied.released_version > old.version);
-    let is_lost = live.terms.union(old.terms) != live.terms && !is_released;
+    let was_known = !commands.sets_hold && past.id() == account.id();
+    let is_lost = live.terms.union(old.terms) != live.terms && !(is_released && was_known);
     Ok(is_lost.then(|| LeftOut {
         kind: "hold".to_owned(),
         count: 1,

@@ -15,7 +15,9 @@ pub const LOST_CALL_KIND: &str = "administrative change";
 
 const NEW_ACCOUNT: &str = "only the old directory has it; its mail goes to an account that you create with its address";
 const REMAINING_ACCESS: &str = "the cluster may still give access that the old site had ended";
-const NEW_APP_PASSWORD: &str = "only the old directory has it, so the owner has to make a new one";
+const NEW_CREDENTIALS: &str = "the old site had changed the password or ended the sessions; tell the owner";
+const CHANGED_APP_PASSWORD: &str =
+    "a new one does not work; one that was revoked is valid until the merge revokes it again";
 const LOST_CALL: &str = "the cluster may lack its effect; repeat it if it is still needed";
 
 /// Compares a kept replica of the system group with the `live` directory, which has continued from `fork`, and ends the access
@@ -32,21 +34,27 @@ pub async fn directory_changes(
     let client = kept.open().await?;
     let old = Directory::new(client);
     let access = Box::pin(DirectoryAccess::run(kept, (&old, live), fork, mode)).await?;
-    let (mut lost_accounts, mut app_passwords, mut after) = (Vec::new(), Vec::new(), None);
+    let (mut lost_accounts, mut app_passwords, mut after) = (Vec::new(), access.app_passwords, None);
+    // Scripts and older tools read lost passwords from `left_out`, so they are listed there even if the merge has set them.
+    let mut new_credentials = Vec::new();
     loop {
         let page = old.account_records(after, Read::Fresh).await?;
         after = page.rows.last().map(|(id, _)| *id);
         for (id, account) in page.rows {
             // The id of an app password is a log index.
             let made = Vec::from_iter(account.app_passwords.iter().filter(|it| it.id > fork.index.0));
-            if account.created_ms < fork.time_ms && made.is_empty() {
+            let has_new_credentials = account.credential_version > fork.index.0;
+            if account.created_ms < fork.time_ms && !has_new_credentials && made.is_empty() {
                 continue;
             }
             let place = live.account_place(id, Read::Fresh).await?;
             let address = account.primary().map(ToString::to_string).unwrap_or_default();
             match place.group {
                 _ if place.is_erased => {}
-                Some(_) => app_passwords.extend(made.iter().map(|it| format!("{address}: {:?}", it.name))),
+                Some(_) => {
+                    app_passwords.extend(made.iter().map(|it| format!("{address}: {:?} was made", it.name)));
+                    new_credentials.extend(has_new_credentials.then_some(address));
+                }
                 None => lost_accounts.push(LostAccount {
                     account: id.0,
                     group: account.group.0,
@@ -63,8 +71,9 @@ pub async fn directory_changes(
     let calls = calls_after((&old, live), fork.time_ms).await?;
     let kinds = [
         ("account", NEW_ACCOUNT, new_accounts),
+        ("password", NEW_CREDENTIALS, new_credentials),
         ("access change", REMAINING_ACCESS, access.remaining),
-        ("app password", NEW_APP_PASSWORD, app_passwords),
+        ("app password", CHANGED_APP_PASSWORD, app_passwords),
         (LOST_CALL_KIND, LOST_CALL, calls),
     ];
     let found = kinds.into_iter().filter(|(_, _, names)| !names.is_empty());

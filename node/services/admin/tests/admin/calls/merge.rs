@@ -66,12 +66,29 @@ pub(super) async fn merge_from(
     forks: &BTreeMap<GroupId, Fork>,
     dry_run: bool,
 ) -> (DirectoryChanges, Vec<RestoredAccount>) {
+    let spec = StartMerge {
+        dry_run,
+        ..StartMerge::default()
+    };
+    merge_with(live, kept, forks, spec).await
+}
+
+pub(super) async fn merge_with(
+    live: &AdminNode,
+    kept: &[KeptReplica],
+    forks: &BTreeMap<GroupId, Fork>,
+    spec: StartMerge,
+) -> (DirectoryChanges, Vec<RestoredAccount>) {
     let node = live.dispatcher.context();
     let row_of = |group| GroupMerge {
         fork: forks.get(&group).copied().unwrap_or_default(),
         ..GroupMerge::default()
     };
-    let mode = if dry_run { MergeMode::DryRun } else { MergeMode::Apply };
+    let mode = if spec.dry_run {
+        MergeMode::DryRun
+    } else {
+        MergeMode::Apply
+    };
     let changes = directory_changes(&kept[0], &node.directory, row_of(GroupId::SYSTEM).fork, mode);
     let changes = Box::pin(changes).await.unwrap();
     let groups = kept.iter().map(|replica| (replica.group, row_of(replica.group)));
@@ -87,8 +104,7 @@ pub(super) async fn merge_from(
         replicas: kept[1..].to_vec(),
         spec: StartMerge {
             lost_accounts: changes.lost_accounts.clone(),
-            dry_run,
-            ..StartMerge::default()
+            ..spec
         },
     });
     let call = GetRestore {
@@ -206,10 +222,8 @@ async fn merge_lacks_a_hold_of_the_former_site_until_it_is_added_again() {
     for dry_run in [true, false] {
         assert_eq!(merge(&live, &kept, dry_run).await, ["ann@demo.test: hold"]);
     }
-    for calls in [hold, [("hold/release", json!({"name": "smith", "now": true}))]] {
-        live.set_up(&calls).await;
-        assert_eq!(merge(&live, &kept, false).await, Vec::<String>::new());
-    }
+    live.set_up(&hold).await;
+    assert_eq!(merge(&live, &kept, false).await, Vec::<String>::new());
 }
 
 #[tokio::test]

@@ -3,28 +3,33 @@
 use std::collections::BTreeMap;
 
 use admin::testing::AdminNode;
+use admin_api::StartMerge;
 use admin_api::mailing_lists::NewMember;
 use cluster_directory::testing::credential;
 use cluster_directory::{
-    AddAlias, AddAppPassword, ApiToken, ChangeApiToken, ChangeRoles, ChangeTeam, DirectoryCommand, Fork, LoginChange,
-    Members, Read, RemoveAccount, RemoveAlias, RemoveAppPasswords, RemoveApplication, RemoveShare, RevokeSessions,
-    Role, RoleAssignment, RoleHolder, SendAs, SetApplication, SetCredentials, SetForwarding, SetSendAs, SetShare,
-    Share, Target, UpdateAccount,
+    AddAlias, AddAppPassword, ApiToken, ChangeApiToken, ChangeRoles, ChangeSuspicion, ChangeTeam, DirectoryCommand,
+    Fork, LoginChange, Members, Read, RemoveAccount, RemoveAlias, RemoveAppPasswords, RemoveApplication, RemoveShare,
+    RevokeSessions, Role, RoleAssignment, RoleHolder, SendAs, SetApplication, SetCredentials, SetForwarding, SetSendAs,
+    SetShare, Share, SuspicionChange, Target, UpdateAccount,
 };
-use mail_model::{AccountId, Address, CollectionId, Grantee, GroupId, LogIndex, Rights, ScriptName};
-use mailstore::Account;
+use mail_model::{AccountId, Address, CollectionId, CollectionKind, Grantee, GroupId, LogIndex, Rights, ScriptName};
 use mailstore::command::{
-    CalendarOperation, CollectionOperation, GrantChange, GrantUpdate, ScriptChange, WebSessionChange,
+    CalendarOperation, CollectionOperation, GrantChange, GrantUpdate, PushChange, QueuedRecipient, ScriptChange,
+    WebSessionChange,
 };
 use mailstore::front::{Freshness, LostCommands, LostWrites};
-use mailstore::record::{CollectionSettings, LinkHash, ObjectValue, WebSession};
-use mailstore::testing::{name, uid};
+use mailstore::record::{
+    BookingPolicy, BusyAudience, Collection, CollectionSettings, LinkHash, LoginCredential, ObjectValue, PushEndpoint,
+    PushId, PushLogin, PushStage, PushSubscription, SchedulingSettings, WebSession,
+};
+use mailstore::testing::{Cluster, ONE, message, name, uid};
+use mailstore::{Account, DeliveryKey};
 use node_base::clock::now_ms;
 use replication::GroupClient;
 use serde_json::json;
 use sieve::{Forward, Settings};
 
-use super::merge::{append_to, handle, merge_from, promote, retire};
+use super::merge::{append_to, handle, merge_from, merge_with, promote, retire};
 
 /// Two nodes with the same accounts: Ann, Bob and Cy.
 struct Sites {
@@ -187,6 +192,172 @@ async fn merge_ends_revoked_grants_and_leaves_newer_ones() {
     assert_eq!(grantees, [bob, cy, bob].map(Grantee::Account));
 }
 
+async fn trips(owner: &Account) -> CollectionId {
+    let calendars = owner.calendars().list(Freshness::Latest).await.unwrap();
+    calendars.named("trips").unwrap().id
+}
+
+#[tokio::test]
+async fn first_round_ends_access_to_deleted_collections_and_busy_times_and_copies_no_mail() {
+    let sites = Sites::new().await;
+    let [ann, bob, _] = sites.ids;
+    let (past, live) = (handle(&sites.former, ann).await, handle(&sites.live, ann).await);
+    for owner in [&past, &live] {
+        owner.create(name("Gone")).await.unwrap();
+        grant(owner, "Gone", bob, "lr").await;
+        let settings = CollectionSettings::new("trips".to_owned(), "Trips".to_owned());
+        owner
+            .calendars()
+            .run(CollectionOperation::CreateCollection(settings))
+            .await
+            .unwrap();
+        let calendar = Collection::of(CollectionKind::Calendars, trips(owner).await);
+        let change = GrantChange::Replace(Rights::from_letters("lr").unwrap());
+        owner
+            .store_grants(calendar, GrantUpdate::of(Grantee::Account(bob), change))
+            .await
+            .unwrap();
+    }
+    let forks = sites.fork().await;
+    past.rename(name("Gone"), name("Trashed")).await.unwrap();
+    past.delete(name("Trashed")).await.unwrap();
+    let deletion = CollectionOperation::DeleteCollection(trips(&past).await, true);
+    past.calendars().run(deletion).await.unwrap();
+    append_to(&past, "INBOX").await;
+    let settings = SchedulingSettings {
+        busy_audience: BusyAudience::Grantees,
+        booking: None,
+    };
+    past.calendars()
+        .run(CalendarOperation::SetScheduling(settings).into())
+        .await
+        .unwrap();
+
+    let spec = StartMerge {
+        only_access: true,
+        ..StartMerge::default()
+    };
+    merge_with(&sites.live, &retire(&sites.former).await, &forks, spec).await;
+    assert!(live.all_stored_grants(Freshness::Latest).await.unwrap().is_empty());
+    assert_eq!(
+        live.calendars().list(Freshness::Latest).await.unwrap().scheduling,
+        settings
+    );
+    assert_eq!(live.quota(Freshness::Latest).await.unwrap().messages, 0);
+}
+
+#[tokio::test]
+async fn queued_mail_waits_until_the_access_in_its_group_is_checked() {
+    let sites = Sites::new().await;
+    let (account, forks) = (sites.ids[0], sites.fork().await);
+    let group = handle(&sites.live, account).await.group();
+    let recipient = QueuedRecipient {
+        account,
+        group,
+        prefix: Vec::new(),
+        key: DeliveryKey([1; 16]),
+        recipient: "ann@demo.test".to_owned(),
+        enforces_quota: false,
+        requested_dsn: None,
+        is_junk: false,
+        calendar_author: None,
+    };
+    // A healthy node queues nothing by itself.
+    let source = Cluster::new(&[ONE]);
+    source.enqueue(ONE, &message(1), "x@b.org", recipient);
+    let (queue, store) = (source.mailstore().queue(ONE), &sites.former.node.services.store);
+    let page = queue.page(None).await.unwrap();
+    let queued = store.restore_queued(group, (&queue, &page[0]), (account, group));
+    assert!(Box::pin(queued).await.unwrap());
+    let kept = retire(&sites.former).await;
+
+    for (only_access, is_unchecked, expected) in [(true, false, 0), (false, true, 0), (false, false, 1)] {
+        let spec = StartMerge {
+            only_access,
+            unchecked_groups: Vec::from_iter(is_unchecked.then_some(group.0)),
+            ..StartMerge::default()
+        };
+        let (_, rows) = merge_with(&sites.live, &kept, &forks, spec).await;
+        assert_eq!(rows.iter().any(|row| row.trouble.is_some()), is_unchecked, "{rows:?}");
+        let groups = rows.iter().filter_map(|row| row.merged_group);
+        assert_eq!(groups.map(|it| it.queued).sum::<u64>(), expected);
+    }
+}
+
+#[tokio::test]
+async fn release_of_another_hold_does_not_hide_a_lost_one() {
+    let sites = Sites::new().await;
+    let hold =
+        |name: &str, accounts: &[&str]| ("hold/add", json!({"name": name, "reason": "law", "accounts": accounts}));
+    for site in [&sites.former, &sites.live] {
+        site.set_up(&[hold("known", &["ann@demo.test", "bob@demo.test"])]).await;
+    }
+    let forks = sites.fork().await;
+    sites.former.set_up(&[hold("lost", &["ann@demo.test"])]).await;
+    append_to(&handle(&sites.former, sites.ids[1]).await, "INBOX").await;
+    let kept = retire(&sites.former).await;
+    let release = json!({"name": "known", "now": true});
+    sites.live.set_up(&[("hold/release", release)]).await;
+
+    let (_, mut rows) = merge_from(&sites.live, &kept, &forks, false).await;
+    rows.retain(|row| row.left_out.iter().any(|it| it.kind == "hold"));
+    assert_eq!(
+        Vec::from_iter(rows.into_iter().map(|row| row.address)),
+        ["ann@demo.test"]
+    );
+}
+
+#[tokio::test]
+async fn merge_names_lost_passwords_and_the_restrictions_that_it_cannot_repeat() {
+    let sites = Sites::new().await;
+    let [ann, bob, _] = sites.ids;
+    for site in [&sites.former, &sites.live] {
+        add_app_password(site, bob, "phone").await;
+        let owner = handle(site, ann).await;
+        append_to(&owner, "INBOX").await;
+        grant(&owner, "INBOX", bob, "lr").await;
+    }
+    let forks = sites.fork().await;
+    let suspicion = ChangeSuspicion {
+        account: ann,
+        change: SuspicionChange::Suspect {
+            reason: "it sends spam".to_owned(),
+            reset_ms: 0,
+        },
+    };
+    change(
+        &sites.former,
+        vec![password(bob, "lost"), DirectoryCommand::ChangeSuspicion(suspicion)],
+    )
+    .await;
+    let settings = SchedulingSettings {
+        booking: Some(BookingPolicy::default()),
+        ..SchedulingSettings::default()
+    };
+    let past = handle(&sites.former, ann).await;
+    let inbox = past.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+    past.delete_retaining(inbox, &[uid(1)]).await.unwrap();
+    past.calendars()
+        .run(CalendarOperation::SetScheduling(settings).into())
+        .await
+        .unwrap();
+
+    let (mut changes, rows) = merge_from(&sites.live, &retire(&sites.former).await, &forks, false).await;
+    changes.left_out.extend(rows.into_iter().flat_map(|row| row.left_out));
+    changes.left_out.retain(|it| it.needs_attention);
+    let lines = changes
+        .left_out
+        .iter()
+        .map(|it| format!("{}: {}", it.kind, it.names.join("; ")));
+    let expected = [
+        "password: bob@demo.test",
+        "access change: ann@demo.test: the old site may have changed the suspicion that it is stolen",
+        "app password: bob@demo.test: \"phone\" was revoked",
+        "access change: the removal of messages from the shared folder INBOX; the rules for bookings",
+    ];
+    assert_eq!(Vec::from_iter(lines), expected);
+}
+
 #[tokio::test]
 async fn without_the_old_log_every_grant_that_the_former_site_lacks_counts_as_revoked() {
     let sites = Sites::new().await;
@@ -200,7 +371,7 @@ async fn without_the_old_log_every_grant_that_the_former_site_lacks_counts_as_re
 }
 
 #[tokio::test]
-async fn merge_names_the_members_who_had_left_a_list() {
+async fn merge_names_the_members_who_had_left_a_list_or_were_moderated() {
     let (sites, list) = (Sites::new().await, "news@demo.test");
     let members = ["leaves@b.org", "stays@b.org"].map(|address| NewMember {
         address: address.to_owned(),
@@ -218,10 +389,37 @@ async fn merge_names_the_members_who_had_left_a_list() {
     let forks = sites.fork().await;
     let removal = json!({"list": list, "members": [{"address": "leaves@b.org"}]});
     sites.former.set_up(&[("mailing-list/member/remove", removal)]).await;
+    let moderation = json!({"list": list, "address": "stays@b.org", "change": {"is_moderated": true}});
+    sites.former.set_up(&[("mailing-list/member/set", moderation)]).await;
 
     let (_, rows) = merge_from(&sites.live, &retire(&sites.former).await, &forks, false).await;
     let left_out = rows.into_iter().flat_map(|row| row.left_out);
-    assert_eq!(Vec::from_iter(left_out.flat_map(|it| it.names)), ["leaves@b.org"]);
+    assert_eq!(
+        Vec::from_iter(left_out.flat_map(|it| it.names)),
+        ["leaves@b.org", "the moderation or pause of the member stays@b.org"]
+    );
+}
+
+fn subscription() -> PushChange {
+    PushChange::Create(Box::new(PushSubscription {
+        login: PushLogin {
+            credential: LoginCredential::Password,
+            credential_version: 0,
+            missing_ms: None,
+        },
+        device_client_id: "tablet".to_owned(),
+        endpoint: PushEndpoint {
+            url: "https://push.test/a".to_owned(),
+            keys: None,
+            vapid_key: "key".to_owned(),
+            verification_code: "code".to_owned(),
+        },
+        types: None,
+        has_contacts: false,
+        created_ms: now_ms(),
+        expires_ms: u64::MAX,
+        stage: PushStage::Created,
+    }))
 }
 
 #[tokio::test]
@@ -262,6 +460,7 @@ async fn merge_ends_links_web_sessions_and_the_forwarding_of_filters() {
             .unwrap();
         owner.change_web_sessions(session("kiosk", 1)).await.unwrap();
         owner.change_web_sessions(session("desk", 1)).await.unwrap();
+        owner.change_push(PushId([1; 16]), subscription()).await.unwrap();
         let forward = ScriptChange::SetSettings(settings.to_bytes().map(ObjectValue));
         for change in [forward, script("redirect \"y@b.org\";")] {
             owner.change_scripts(change, None).await.unwrap();
@@ -280,11 +479,13 @@ async fn merge_ends_links_web_sessions_and_the_forwarding_of_filters() {
     for change in [ScriptChange::SetSettings(None), script("keep;")] {
         past.change_scripts(change, None).await.unwrap();
     }
+    past.change_push(PushId([1; 16]), PushChange::Remove).await.unwrap();
     live.change_web_sessions(session("phone", now_ms() + 1)).await.unwrap();
 
     let expected = [
         "a public link to the calendar Calendar",
         "the forwarding to x@b.org",
+        "the push notifications to tablet",
         "the redirect to y@b.org, by deactivating the Sieve script \"main\"",
         "the web session of kiosk",
     ];

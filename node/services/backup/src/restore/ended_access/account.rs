@@ -1,12 +1,13 @@
-//! Ends the access that an account's own group stores: grants, calendar links, web sessions, and the forwarding of its filters.
+//! Ends the access that an account's own group stores: grants, calendar links, busy times, web sessions, push subscriptions, and
+//! the forwarding of its filters.
 
 use std::collections::BTreeSet;
 
 use cluster_directory::{ChangeError, Directory, RemoveShare};
-use mailstore::command::{CalendarOperation, GrantChange, GrantUpdate, ScriptChange, WebSessionChange};
+use mailstore::command::{CalendarOperation, GrantChange, GrantUpdate, PushChange, ScriptChange, WebSessionChange};
 use mailstore::front::{Freshness, LostCommands, LostWrites};
 use mailstore::query::ScriptList;
-use mailstore::record::ObjectValue;
+use mailstore::record::{BusyAudience, ObjectValue};
 use mailstore::{Account, StoreError};
 use sieve::{Language, Script, Settings, WrittenAction};
 
@@ -30,6 +31,10 @@ impl AccountAccess<'_> {
         Box::pin(self.end_grants(commands, lost)).await?;
         Box::pin(self.end_links()).await?;
         Box::pin(self.end_web_sessions()).await?;
+        Box::pin(self.end_push()).await?;
+        if commands.sets_scheduling {
+            Box::pin(self.end_busy_times()).await?;
+        }
         if lost.has_scripts() {
             Box::pin(self.end_forwarding()).await?;
         }
@@ -94,6 +99,22 @@ impl AccountAccess<'_> {
         Ok(())
     }
 
+    async fn end_busy_times(&mut self) -> Result<(), StoreError> {
+        let then = self.past.calendars().list(Freshness::Seen).await?.scheduling;
+        let mut now = self.live.calendars().list(Freshness::Latest).await?.scheduling;
+        if then.busy_audience == BusyAudience::Grantees && now.busy_audience == BusyAudience::Everyone {
+            now.busy_audience = BusyAudience::Grantees;
+            if self.mode == MergeMode::Apply {
+                self.live
+                    .calendars()
+                    .run(CalendarOperation::SetScheduling(now).into())
+                    .await?;
+            }
+            self.ended.push("the busy times for everyone".to_owned());
+        }
+        Ok(())
+    }
+
     async fn end_web_sessions(&mut self) -> Result<(), StoreError> {
         let kept = self.past.web_sessions().await?;
         for (id, session) in self.live.web_sessions().await? {
@@ -105,6 +126,21 @@ impl AccountAccess<'_> {
             }
             self.ended
                 .push(format!("the web session of {}", one_line(&session.device)));
+        }
+        Ok(())
+    }
+
+    async fn end_push(&mut self) -> Result<(), StoreError> {
+        let kept = self.past.push_subscriptions().await?;
+        for (id, subscription) in self.live.push_subscriptions().await? {
+            if subscription.created_ms > self.fork_ms || kept.iter().any(|(other, _)| *other == id) {
+                continue;
+            }
+            if self.mode == MergeMode::Apply {
+                self.live.change_push(id, PushChange::Remove).await?;
+            }
+            let device = one_line(&subscription.device_client_id);
+            self.ended.push(format!("the push notifications to {device}"));
         }
         Ok(())
     }

@@ -39,6 +39,8 @@ impl DirectoryAccess<'_> {
                     format!("{name}: the app password {:?}", password.name),
                     Some(password.id),
                 );
+                self.app_passwords
+                    .push(format!("{name}: {:?} was revoked", password.name));
                 self.end(text, RemoveAppPasswords { account, id }.into()).await?;
             }
         }
@@ -192,7 +194,7 @@ impl DirectoryAccess<'_> {
         if live.is_some_and(|live| live.second_factor.is_some()) {
             let name = account_name(self.live, account).await?;
             self.remaining
-                .push(format!("{name}: the recovery codes have to be replaced again"));
+                .push(format!("{name}: the recovery codes have to be replaced"));
         }
         Ok(())
     }

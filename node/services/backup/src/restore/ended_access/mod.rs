@@ -12,6 +12,7 @@
 mod account;
 mod credentials;
 mod list_members;
+mod restrictions;
 mod rights;
 mod subject;
 
@@ -20,6 +21,7 @@ use mail_model::{AccountId, Grantee};
 
 pub(super) use self::account::AccountAccess;
 pub(super) use self::list_members::departed_members;
+pub(super) use self::restrictions::lost_restrictions;
 use self::subject::{Subject, subjects_of};
 use super::kept_replicas::KeptReplica;
 
@@ -46,6 +48,8 @@ pub(super) struct DirectoryAccess<'d> {
     pub(super) ended: Vec<String>,
     /// Describes the access that an administrator has to check or end.
     pub(super) remaining: Vec<String>,
+    /// Describes the app passwords that the old site had revoked.
+    pub(super) app_passwords: Vec<String>,
 }
 
 impl<'d> DirectoryAccess<'d> {
@@ -73,6 +77,7 @@ impl<'d> DirectoryAccess<'d> {
             mode,
             promoted_ms: cluster.and_then(|cluster| cluster.recovered_ms).unwrap_or(u64::MAX),
             ended: Vec::new(),
+            app_passwords: Vec::new(),
             remaining: Vec::from_iter((!has_whole_log).then(|| PURGED_LOG.to_owned())),
         };
         // These read the version of the credentials, which the next step raises.

@@ -1,12 +1,12 @@
 //! Says which access a command of the directory may have ended.
 
 use cluster_directory::{
-    AccountStep, ChangeApiToken, ChangeRoles, DirectoryCommand, LoginChange, Members, RecoveryStep, Role, RoleHolder,
-    SendAs, Target, UpdateAccount,
+    AccountStep, ChangeApiToken, ChangeRoles, CodeAttempt, DirectoryCommand, LoginChange, Members, PasskeyStep,
+    RecoveryStep, Role, RoleHolder, SendAs, SuspicionChange, Target, UpdateAccount,
 };
 use mail_model::{AccountId, Address, Grantee};
 
-use super::DirectoryAccess;
+use super::{DirectoryAccess, account_name};
 
 /// Something to compare between the old directory and the live one.
 pub(super) enum Subject {
@@ -25,6 +25,9 @@ pub(super) enum Subject {
     Forwarding(AccountId),
     /// These targets of an alias; all if the list is empty.
     Alias(Address, Vec<Target>),
+    /// A change of an account or of the cluster that is only named. The list of lost calls is not enough, because a user or a node
+    /// may have made the change, and because a call is recorded before it runs, which may have been before the fork.
+    Unchecked(Option<AccountId>, &'static str),
 }
 
 pub(super) fn subjects_of(command: DirectoryCommand) -> Vec<Subject> {
@@ -58,9 +61,38 @@ pub(super) fn subjects_of(command: DirectoryCommand) -> Vec<Subject> {
         C::RemoveTeam(command) => Subject::Team(command.name, None),
         C::SetForwarding(command) => Subject::Forwarding(command.account),
         C::RemoveAlias(command) => Subject::Alias(command.address, command.targets),
-        _ => return Vec::new(),
+        C::TryCode(command) if matches!(command.attempt, CodeAttempt::Recovery(_)) => {
+            Subject::RecoveryCodes(command.account)
+        }
+        other => return Vec::from_iter(unchecked_subject(&other)),
     };
     vec![subject]
+}
+
+fn unchecked_subject(command: &DirectoryCommand) -> Option<Subject> {
+    use DirectoryCommand as C;
+    let (account, what) = match command {
+        C::ChangePasskeys(it) if matches!(it.step, PasskeyStep::Add { .. }) => {
+            (Some(it.account), "the second factor, by adding a passkey")
+        }
+        C::ChangeSuspicion(it) if matches!(it.change, SuspicionChange::Suspect { .. } | SuspicionChange::Secure) => {
+            (Some(it.account), "the suspicion that it is stolen")
+        }
+        C::BindOpenidSubject(it) => (Some(it.account), "the OpenID Connect identity"),
+        C::ResetOpenidSubjects(it) => (Some(it.account), "the OpenID Connect identity"),
+        C::ConvertAccount(it) => (Some(it.account), "the kind of the account"),
+        C::SetAllowance(it) => (Some(it.account), "the sending limit"),
+        C::RemoveAddress(_) | C::RenameAccount(_) => (None, "the addresses of an account"),
+        C::RemoveDomain(_) | C::RemoveDomainAlias(_) | C::SetCatchAll(_) => (None, "a domain"),
+        C::SetApplication(_) => (None, "the password of an LDAP application"),
+        C::SetPolicy(_) => (None, "the policy"),
+        C::SetListRule(_) | C::RemoveListRule(_) => (None, "the rules that allow or block senders"),
+        C::RemoveNode(_) | C::SetNodeKey(_) | C::SetSecret(_) => (None, "the nodes or their keys"),
+        C::ChangeHolds(_) | C::ChangeCases(_) => (None, "a hold or a case"),
+        C::BeginErasure(_) => (None, "a removed account, by erasing it"),
+        _ => return None,
+    };
+    Some(Subject::Unchecked(account, what))
 }
 
 fn subjects_of_update(update: UpdateAccount) -> Vec<Subject> {
@@ -69,10 +101,15 @@ fn subjects_of_update(update: UpdateAccount) -> Vec<Subject> {
         .login_changes
         .into_iter()
         .map(|change| Subject::LoginRule(account, change));
+    let hides = update
+        .person
+        .as_ref()
+        .is_some_and(|person| person.is_hidden == Some(true));
     let posix = update.person.and_then(|person| person.posix);
     let keys = posix.map(|posix| posix.remove_keys).unwrap_or_default();
     rules
         .chain(keys.into_iter().map(|line| Subject::SshKey(account, line)))
+        .chain(hides.then_some(Subject::Unchecked(Some(account), "its visibility in the directory")))
         .collect()
 }
 
@@ -92,6 +129,15 @@ impl DirectoryAccess<'_> {
             Subject::Team(name, members) => self.end_memberships(name, members).await,
             Subject::Forwarding(account) => self.end_forwarding(account).await,
             Subject::Alias(address, targets) => self.end_alias_targets(address, &targets).await,
+            Subject::Unchecked(account, what) => {
+                let name = match account {
+                    Some(id) => account_name(self.live, id).await?,
+                    None => "cluster".to_owned(),
+                };
+                self.remaining
+                    .push(format!("{name}: the old site may have changed {what}"));
+                Ok(())
+            }
         }
     }
 }

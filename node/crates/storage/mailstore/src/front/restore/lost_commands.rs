@@ -10,14 +10,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{AccountId, Grantee};
 
 use crate::codec;
-use crate::command::{AnyCommand, CollectionOperation, Operation};
-use crate::record::Collection;
+use crate::command::{AnyCommand, CalendarOperation, CollectionOperation, Operation};
+use crate::record::{Collection, SETTINGS_RECORD};
 
 /// What the lost entries may have done to one account.
 #[derive(Clone, Debug, Default)]
 pub struct LostCommands {
     /// The grants that they name. `None` stands for all collections, or all grantees.
     grants: BTreeSet<(Option<Collection>, Option<Grantee>)>,
+    /// The names of the records of a mailing list that they write.
+    pub list_records: BTreeSet<String>,
+    /// Whether they set who sees which busy times, or the rules for bookings.
+    pub sets_scheduling: bool,
+    /// Whether they set the account's holds.
+    pub sets_hold: bool,
+    pub(super) deletes_folder: bool,
+    pub(super) deletes_collection: bool,
     pub(super) creates_folder: bool,
     pub(super) creates_collection: bool,
 }
@@ -30,15 +38,25 @@ impl LostCommands {
             grants: [(None, None)].into(),
             creates_folder: true,
             creates_collection: true,
+            deletes_folder: true,
+            deletes_collection: true,
+            list_records: [SETTINGS_RECORD.to_owned()].into(),
+            sets_scheduling: true,
+            sets_hold: true,
         }
     }
 
-    /// Adds the payload of a log entry to the summary of its account, if it is a command for one account.
+    /// Adds the payload of a log entry to the summaries of its accounts. Deliveries and commands for the whole group are skipped.
     pub fn add_payload(accounts: &mut BTreeMap<AccountId, Self>, payload: &[u8]) {
         let command = match codec::decode::<AnyCommand>("command", payload) {
             Ok(AnyCommand::Acting(acting)) => acting.inner(),
             command => command.ok(),
         };
+        if let Some(AnyCommand::SetHolds(holds)) = &command {
+            for update in &holds.updates {
+                accounts.entry(update.account).or_default().sets_hold = true;
+            }
+        }
         if let Some(command) = command
             && let Some(account) = command.account()
         {
@@ -60,13 +78,34 @@ impl LostCommands {
             AnyCommand::CreateMailbox(_) | AnyCommand::CreateWithUses(_) | AnyCommand::PrepareImport(_) => {
                 self.creates_folder = true;
             }
+            AnyCommand::DeleteMailbox(_) | AnyCommand::DeleteMailboxRetaining(_) => self.deletes_folder = true,
+            AnyCommand::ChangeList(change) => {
+                let names = change.step.records.iter().map(|(name, _)| name.clone());
+                self.list_records.extend(names);
+            }
             AnyCommand::ChangeObjects(change) => {
-                let mut operations = change.operations.iter();
-                self.creates_folder |= operations.any(|it| matches!(it, Operation::CreateMailbox(_)));
+                for operation in &change.operations {
+                    match operation {
+                        Operation::CreateMailbox(_) => self.creates_folder = true,
+                        Operation::DestroyMailbox(..) => self.deletes_folder = true,
+                        _ => {}
+                    }
+                }
             }
             AnyCommand::ChangeCollections(change) => {
-                let mut operations = change.operations.iter();
-                self.creates_collection |= operations.any(|it| matches!(it, CollectionOperation::CreateCollection(_)));
+                for operation in &change.operations {
+                    match operation {
+                        CollectionOperation::CreateCollection(_) => self.creates_collection = true,
+                        CollectionOperation::DeleteCollection(..) => self.deletes_collection = true,
+                        CollectionOperation::UpdateCollection(_, update) => {
+                            self.sets_scheduling |= update.is_transparent.is_some();
+                        }
+                        CollectionOperation::Calendar(CalendarOperation::SetScheduling(_)) => {
+                            self.sets_scheduling = true;
+                        }
+                        _ => {}
+                    }
+                }
             }
             _ => {}
         }

@@ -12,6 +12,7 @@ use super::LostCommands;
 use crate::front::{Account, Freshness, StoreError};
 use crate::limits::DETAILS_PER_QUERY;
 use crate::query::{ListExpunged, MailboxInfo, MailboxList};
+use crate::record::Collection;
 
 /// What an account has gained since a time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -189,6 +190,30 @@ impl Account {
         let (filed, stored) = (past.copies_below(None).await?, Box::pin(self.stored_emails()).await?);
         deleted.retain(|email| !filed.contains_key(email) && !stored.contains(email));
         Ok(deleted.len() as u64)
+    }
+
+    /// The names of the folders with grants in which this live account still has a message that `past` has removed from them.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn shared_folders_with_removed(&self, past: &Self) -> Result<Vec<String>, StoreError> {
+        let (grants, mut names) = (self.all_stored_grants(Freshness::Latest).await?, Vec::new());
+        let past_list = past.list(Freshness::Seen).await?;
+        for live in self.list(Freshness::Seen).await?.mailboxes {
+            if live.messages == 0 || !grants.contains_key(&Collection::from(live.id)) {
+                continue;
+            }
+            let Some(info) = past_list.mailboxes.iter().find(|info| info.id == live.id) else {
+                continue;
+            };
+            // A promotion skips UIDs, so the messages that have arrived since are above this range.
+            let kept = BTreeSet::from_iter(past.uids_in(info.id, 1, info.uid_next).await?);
+            let shown = self.uids_in(info.id, 1, info.uid_next).await?;
+            if shown.iter().any(|uid| !kept.contains(uid)) {
+                names.push(live.name);
+            }
+        }
+        Ok(names)
     }
 
     async fn expunged_since(&self, since_ms: u64) -> Result<BTreeSet<EmailId>, StoreError> {
