@@ -4,8 +4,8 @@
 //! The library has no unit tests, so that it is compiled once. Modules with `#[doc(hidden)]` are public only for the tests in
 //! `tests/suite/harness`.
 //!
-//! Must not know: openraft, RocksDB. Of a node's internals it uses only IMAP, JMAP, SMTP, delivery, the guards and the mover of
-//! accounts, to run them in the simulator.
+//! Must not know: openraft, RocksDB. Of a node's internals it uses only IMAP, JMAP, SMTP, delivery, the guards, the status and the
+//! mover of accounts, to run them in the simulator.
 
 pub mod balance;
 pub mod campaign;

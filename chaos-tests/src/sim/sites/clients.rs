@@ -212,6 +212,12 @@ impl<'a> Clients<'a> {
         (missing.count(), writes.len())
     }
 
+    /// Whether `text` has every acknowledged message, even those that a promotion may lose.
+    pub(super) fn are_all_in(&self, text: &str) -> bool {
+        let writes = self.acknowledged.borrow();
+        writes.iter().all(|write| text.contains(&message(write.number)))
+    }
+
     /// Compares the inboxes with the acknowledgements. Returns the numbers of acknowledged and of lost messages.
     pub(super) async fn audit(&self) -> Result<(usize, usize), String> {
         let acknowledged = self.acknowledged.borrow().clone();

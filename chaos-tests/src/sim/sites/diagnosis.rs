@@ -54,7 +54,7 @@ pub(super) async fn describe(cluster: &Cluster, clients: &Clients<'_>) -> String
 }
 
 /// The values on all disks, as text. Short messages are stored uncompressed.
-fn stored_values(cluster: &Cluster) -> String {
+pub(super) fn stored_values(cluster: &Cluster) -> String {
     let mut text = String::new();
     for (_, disk) in cluster.world.machines.iter().flat_map(|machine| &machine.disks) {
         for column in Column::ALL {

@@ -12,8 +12,9 @@ use membership::guard::{self, Change};
 use membership::upkeep::retire_shelf;
 use placement::{SeatGoal, SiteRole};
 
-use super::{Careless, Disk};
+use super::{Careless, Disk, Primary};
 use crate::sim::sites::cluster::{GROUPS, Node, directory_of};
+use crate::sim::sites::diagnosis::stored_values;
 use crate::sim::sites::layout::Layout;
 use crate::sim::sites::promotion::Step;
 use crate::sim::sites::standby::first_promotion;
@@ -32,6 +33,8 @@ pub(super) enum Command {
     LowerReplicas,
     SetStandby,
     EndStandby,
+    Discard,
+    Merge,
 }
 
 impl Command {
@@ -46,7 +49,7 @@ impl Command {
             Self::LowerReplicas,
         ];
         if layout.standby.is_some() {
-            commands.extend([Self::SetStandby, Self::EndStandby]);
+            commands.extend([Self::SetStandby, Self::EndStandby, Self::Discard, Self::Merge]);
         }
         commands
     }
@@ -62,6 +65,8 @@ impl Command {
             Self::LowerReplicas => "group resize --replicas 1",
             Self::SetStandby => "site standby",
             Self::EndStandby => "site standby --none",
+            Self::Discard => "site standby --discard",
+            Self::Merge => "site merge",
         }
     }
 }
@@ -74,7 +79,7 @@ impl Careless<'_> {
         if command == Command::ReplaceShelf {
             nodes.retain(|(index, _)| *index == disk.node && self.absent.borrow().contains(&disk));
         }
-        if nodes.is_empty() {
+        if nodes.is_empty() || command == Command::Discard && !self.may_discard() {
             return;
         }
         let (index, node) = cluster.world.pick(&nodes);
@@ -91,6 +96,11 @@ impl Careless<'_> {
         }
     }
 
+    /// `--discard` would accept a loss before the merge. After it, an unfinished promotion cannot be repeated.
+    fn may_discard(&self) -> bool {
+        !self.is_primary_lost() || self.is_promoted.get() && self.primary.get() != Primary::Unmerged
+    }
+
     async fn handle(&self, at: &Node, command: Command, disk: Disk) -> Answer {
         let machine = &self.cluster.world.machines[disk.node];
         let node_shelves = Vec::from_iter(machine.disks.iter().map(|(shelf, _)| *shelf));
@@ -100,7 +110,10 @@ impl Careless<'_> {
         let give_up = is_refused && at.health().dead.contains(&node);
         let (change, entry): (Change, DirectoryCommand) = match command {
             Command::ReplaceShelf => return Box::pin(self.replace(at, disk)).await,
-            Command::SetStandby | Command::EndStandby => return Box::pin(self.set_standby(at, command)).await,
+            Command::Merge => return Ok(self.merge()?),
+            Command::SetStandby | Command::EndStandby | Command::Discard => {
+                return Box::pin(self.set_standby(at, command)).await;
+            }
             Command::DrainShelf => (
                 Change::Drain(vec![shelf]),
                 DrainShelf {
@@ -166,10 +179,20 @@ impl Careless<'_> {
         outcome.map_err(|refusal| refusal.to_string())
     }
 
-    /// The simulator has no merge. It counts as complete when the former primary has returned.
+    /// The real merge needs a whole node. This one only checks that the disks still have all mail, including the lag.
+    pub(super) fn merge(&self) -> Result<(), String> {
+        if self.primary.get() != Primary::Unmerged || !self.is_promoted.get() {
+            return Err("no unmerged former primary runs".to_owned());
+        }
+        if !self.clients.are_all_in(&stored_values(self.cluster)) {
+            return Err("mail of the former primary was deleted before the merge".to_owned());
+        }
+        self.primary.set(Primary::Merged);
+        Ok(())
+    }
+
     async fn ensure_merged(&self, at: &Node, topology: &Topology) -> Result<(), String> {
-        let old_site = first_promotion(self.cluster, self.clients).old_site;
-        if self.cluster.running(&self.cluster.at(old_site)).is_empty() {
+        if self.primary.get() != Primary::Merged {
             return Err("the former primary has not been merged".to_owned());
         }
         self.check(at, topology, Change::ReleaseFormer).await
@@ -190,22 +213,24 @@ impl Careless<'_> {
     async fn set_standby(&self, at: &Node, command: Command) -> Answer {
         let (cluster, topology) = (self.cluster, Box::pin(fresh_topology(at)).await?);
         let former = topology.site_roles.site_with(SiteRole::Former);
-        if former.is_some() {
+        if former.is_some() && command != Command::Discard {
             self.ensure_merged(at, &topology).await?;
-            cluster.former.set(None);
-        } else {
+        } else if former.is_none() || self.primary.get() != Primary::Destroyed {
             let groups = topology.groups.iter().map(|info| info.id).collect();
             self.check(at, &topology, Change::Reduce(groups)).await?;
         }
+        if former.is_some() {
+            cluster.former.set(None);
+        }
         let promotion = first_promotion(cluster, self.clients);
-        let site = if self.is_primary_lost.get() {
+        let site = if self.is_primary_lost() {
             promotion.old_site
         } else {
             promotion.site
         };
         let entry = SetSiteRoles {
             epoch: topology.site_roles.epoch,
-            standby: (command == Command::SetStandby).then(|| site.to_owned()),
+            standby: (command != Command::EndStandby).then(|| site.to_owned()),
             releases_former: former.is_some(),
         };
         Box::pin(directory_of(at).change(entry)).await?;

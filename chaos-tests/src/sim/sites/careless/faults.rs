@@ -1,6 +1,6 @@
 //! The faults during which the careless administrator acts, and their end.
 
-use super::{Careless, Disk};
+use super::{Careless, Disk, Primary};
 use crate::sim::sites::faults::{cut_both_ways, lose_site};
 use crate::sim::sites::standby::{first_promotion, switch_off_old_site};
 
@@ -18,7 +18,7 @@ impl Careless<'_> {
         if let Some(disk) = standby_disk
             && world.random(2) == 0
         {
-            self.is_primary_lost.set(true);
+            self.primary.set(Primary::Unmerged);
             (second, behind) = (*disk, *disk);
         }
         // A replica that has just returned lacks the last writes.
@@ -26,7 +26,7 @@ impl Careless<'_> {
         if is_behind {
             Box::pin(self.write_without(behind)).await?;
         }
-        if self.is_primary_lost.get() {
+        if self.is_primary_lost() {
             self.lose_primary();
         } else if world.random(2) == 0 {
             self.destroy(first).await;
@@ -47,6 +47,7 @@ impl Careless<'_> {
         let (cluster, promotion) = (self.cluster, first_promotion(self.cluster, self.clients));
         switch_off_old_site(&promotion);
         if cluster.world.random(2) == 0 {
+            self.primary.set(Primary::Destroyed);
             cluster.record("destroyed site", promotion.old_site);
             for index in cluster.at(promotion.old_site) {
                 cluster.world.destroy(&cluster.world.machines[index]);
@@ -108,7 +109,7 @@ impl Careless<'_> {
             }
         }
         let nodes = match cluster.layout.standby {
-            Some(site) if self.is_primary_lost.get() => cluster.at(site),
+            Some(site) if self.is_primary_lost() => cluster.at(site),
             _ => cluster.all(),
         };
         Box::pin(cluster.start(&nodes)).await

@@ -8,8 +8,8 @@ use cluster_directory::{DrainShelf, Topology};
 use placement::{Assignment, by_group, is_complete_group, vacancies};
 use replication::simulation;
 
-use super::Careless;
 use super::commands::Command;
+use super::{Careless, Primary};
 use crate::sim::sites::cluster::{COMMAND_TIMEOUT, POLL_INTERVAL};
 
 /// The pause before a refused replacement is repeated.
@@ -40,6 +40,9 @@ impl Careless<'_> {
             simulation::sleep(POLL_INTERVAL).await;
         }
         Box::pin(self.wipe_removed()).await;
+        if self.primary.get() == Primary::Unmerged {
+            self.merge()?;
+        }
         Box::pin(self.clients.check_service(&cluster.all(), COMMAND_TIMEOUT)).await
     }
 
@@ -54,6 +57,10 @@ impl Careless<'_> {
                 accept_risk: false,
             };
             Box::pin(self.cluster.change(command.into())).await?;
+        }
+        // After `--discard`, the destroyed nodes are due to get replicas.
+        if self.primary.get() == Primary::Destroyed && self.cluster.former.get().is_none() {
+            return Ok(());
         }
         for (group, rows) in by_group(&topology.assignments()) {
             if !is_complete_group(&rows, group) && !may_stay_vacant(&topology, &vacancies(&rows, group)) {

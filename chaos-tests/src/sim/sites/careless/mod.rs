@@ -4,6 +4,7 @@
 //! Invariant: the faults alone lose nothing but the lag of a standby. They destroy one disk or the primary site at most, and do so
 //! before the first command.
 
+mod advice;
 mod commands;
 mod faults;
 mod healing;
@@ -38,6 +39,17 @@ struct Disk {
     shelf: ShelfId,
 }
 
+/// What has happened to the first primary site.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Primary {
+    /// It has only temporary faults, or there is no standby.
+    Active,
+    /// It is switched off until the promotion has finished.
+    Unmerged,
+    Merged,
+    Destroyed,
+}
+
 /// The state of one run.
 pub(super) struct Careless<'a> {
     cluster: &'a Cluster,
@@ -46,7 +58,8 @@ pub(super) struct Careless<'a> {
     /// The disks that are unplugged or destroyed, and have not been replaced.
     absent: RefCell<BTreeSet<Disk>>,
     destroyed: Cell<Option<Disk>>,
-    is_primary_lost: Cell<bool>,
+    primary: Cell<Primary>,
+    is_promoted: Cell<bool>,
 }
 
 impl<'a> Careless<'a> {
@@ -57,8 +70,13 @@ impl<'a> Careless<'a> {
             guard,
             absent: RefCell::default(),
             destroyed: Cell::new(None),
-            is_primary_lost: Cell::new(false),
+            primary: Cell::new(Primary::Active),
+            is_promoted: Cell::new(false),
         }
+    }
+
+    fn is_primary_lost(&self) -> bool {
+        self.primary.get() != Primary::Active
     }
 
     /// Random faults hit the replicas of one group, and random commands follow.
@@ -78,13 +96,14 @@ impl<'a> Careless<'a> {
         join3(commands, Box::pin(self.react(FAULT_MS_MAX)), late_fault).await;
 
         Box::pin(self.end_faults()).await?;
-        if self.is_primary_lost.get() {
+        if self.is_primary_lost() {
             let promotion = first_promotion(cluster, self.clients);
             Box::pin(promotion.run_until(Step::Finish)).await?;
+            self.is_promoted.set(true);
             Box::pin(cluster.start(&cluster.all())).await?;
         }
         let commands = Box::pin(self.issue_random(COMMANDS_AFTER_FAULTS, &disks, CATCH_UP_MS_MAX));
-        join(commands, Box::pin(self.replace_absent(CATCH_UP_MS_MAX))).await;
+        join(commands, Box::pin(self.follow_advice(CATCH_UP_MS_MAX))).await;
         Box::pin(self.heal()).await
     }
 
@@ -148,24 +167,11 @@ impl<'a> Careless<'a> {
         join_all(commands).await;
     }
 
-    /// Does what `holdfast status` advises for a lost primary site, and for shelves that are down.
+    /// The advice changes after a promotion.
     async fn react(&self, delay_ms_max: u64) {
-        if self.is_primary_lost.get() {
-            self.cluster.pause(delay_ms_max / 2).await;
-            let outcome = Box::pin(self.promote()).await;
-            self.cluster.record_command("site promote", "", &outcome);
+        if self.is_primary_lost() {
+            Box::pin(self.follow_advice(delay_ms_max / 2)).await;
         }
-        Box::pin(self.replace_absent(delay_ms_max)).await;
-    }
-
-    async fn replace_absent(&self, delay_ms_max: u64) {
-        let disks = self.absent.borrow().clone();
-        let commands = disks.into_iter().map(|disk| {
-            Box::pin(async move {
-                self.cluster.pause(delay_ms_max).await;
-                self.issue(Command::ReplaceShelf, disk).await;
-            })
-        });
-        join_all(commands).await;
+        Box::pin(self.follow_advice(delay_ms_max)).await;
     }
 }
