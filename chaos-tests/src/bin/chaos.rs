@@ -73,7 +73,7 @@ enum Command {
         #[arg(long, default_value_t = campaign::NODES,
               value_parser = clap::value_parser!(u16).range(i64::from(campaign::NODES)..=i64::from(DEMO_NODES_MAX)))]
         nodes: u16,
-        /// Instead, let a careless administrator give commands during one or two faults in each round
+        /// Instead, let a careless administrator give commands during one or two faults, at one site, at three, and with a standby
         #[arg(long, conflicts_with = "harms")]
         careless: bool,
     },
@@ -389,7 +389,9 @@ fn careless_campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32) -> Exi
     let network = PrivateNetwork::enter();
     let (mut total, mut total_commands, mut failed) = (campaign::Counts::default(), CommandCounts::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
-        match campaign::careless::run(&network, nodes, seed, rounds) {
+        let scenario = campaign::careless::Scenario::of_seed(seed, nodes);
+        println!("seed {seed}: {scenario:?}");
+        match campaign::careless::run(&network, scenario, seed, rounds) {
             Ok((counts, commands)) => {
                 println!("seed {seed}: all holds: {counts}");
                 total += counts;

@@ -28,6 +28,12 @@ pub(super) const CARELESS_GROUPS: u32 = 3;
 pub(super) const CARELESS_COMMANDS_MAX: u32 = 8;
 /// No random command starts later than this after the faults. Without a quorum, each command waits for its timeout.
 pub(super) const CARELESS_COMMANDS_TIMEOUT: Duration = Duration::from_secs(15);
+/// The administrator interrupts `holdfast site standby` after this time. It waits for copies, which a fault may prevent.
+pub(super) const STANDBY_COMMAND_TIMEOUT: Duration = Duration::from_secs(10);
+/// Shelves of a node that has all voters.
+pub(super) const SINGLE_NODE_SHELVES: u16 = 3;
+/// Further accounts, which get mail just before the primary site is lost.
+pub(super) const DISASTER_ACCOUNTS: u32 = 2 * CARELESS_GROUPS;
 
 /// Sending clients for each protocol.
 pub(super) const SENDERS: u64 = 2;

@@ -193,7 +193,11 @@ pub(super) fn user(account: u32) -> String {
 impl World {
     pub(super) fn new(cluster: &Cluster, seed: u64) -> Self {
         let node = |node| Node::with_ports(|standard_port| cluster.port(node, standard_port));
-        Self::of_nodes(cluster.nodes().map(node).collect(), seed)
+        let world = Self::of_nodes(cluster.nodes().map(node).collect(), seed);
+        for node in cluster.nodes().filter(|node| !cluster.is_running(*node)) {
+            world.mark_down(node);
+        }
+        world
     }
 
     /// Creates a world with one node, on whose ports nothing listens.

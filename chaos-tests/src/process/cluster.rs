@@ -116,6 +116,13 @@ impl Cluster {
         Self::start_with(shape, Programs::under_test())
     }
 
+    /// Like [`Self::bootstrap`], with the demo's option `--sites`.
+    pub(crate) fn bootstrap_at_sites(shape: Shape, sites: u16) -> Self {
+        let mut cluster = Self::new(shape, Ports::reserve(shape.nodes), temporary_dir());
+        cluster.start_demo_with(&["--sites", &sites.to_string()]);
+        cluster
+    }
+
     /// Like [`Self::bootstrap`], with the programs of another release.
     ///
     /// # Panics

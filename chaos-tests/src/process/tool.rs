@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
@@ -219,6 +219,15 @@ impl Cluster {
     #[must_use]
     pub fn tool(&self, arguments: &[&str]) -> Output {
         self.tool_command().args(arguments).output().expect("the tool runs")
+    }
+
+    /// Like [`Self::tool`], but interrupts the tool after `limit`.
+    pub(crate) fn tool_with_timeout(&self, limit: Duration, arguments: &[&str]) -> Output {
+        let tool = self.tool_command();
+        let mut command = Command::new("timeout");
+        command.arg(limit.as_secs().to_string()).arg(tool.get_program());
+        command.args(tool.get_args()).args(arguments);
+        command.output().expect("the tool runs")
     }
 
     /// Like [`Self::tool`], with a line on standard input.

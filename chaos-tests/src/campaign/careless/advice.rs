@@ -3,7 +3,7 @@
 /// The commands on storage. Other advice, such as a restore of the whole cluster, needs things that the campaign lacks.
 const TOPICS: [&str; 5] = ["shelf", "node", "group", "site", "plan"];
 
-fn accepts_risk(word: &str) -> bool {
+pub(super) fn accepts_risk(word: &str) -> bool {
     word.starts_with("--accept") || word == "--discard"
 }
 

@@ -3,11 +3,15 @@
 //! The administrator gives random commands that give up copies, and follows the advice of `holdfast status`, but never accepts a
 //! risk or a loss. The old disk of a replaced shelf is thrown away. When the faults have ended, every group must serve again.
 //!
-//! Invariant: the faults alone lose nothing. They destroy at most one disk in a run, before the first command.
+//! Invariant: the faults alone lose nothing but the lag of a standby. They destroy one disk or the primary site at most, and do so
+//! before the first command.
 
 #[doc(hidden)]
 pub mod advice;
+mod disaster;
 mod disks;
+mod scenario;
+mod sites;
 
 use std::collections::BTreeSet;
 use std::thread;
@@ -16,31 +20,43 @@ use std::time::{Duration, Instant};
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
+use serde_json::Value;
 
+use self::disaster::Disaster;
 use self::disks::Disk;
-use super::limits::{CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, SHELVES, UP_MS_MAX};
-use super::{Counts, Violation, World, run_with_clients, shape_of};
+pub use self::scenario::{PrimaryLoss, Scenario};
+use super::limits::{
+    CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, STANDBY_COMMAND_TIMEOUT, UP_MS_MAX,
+};
+use super::{Counts, Violation, World, run_with_clients};
 use crate::command_counts::CommandCounts;
 use crate::process::client::retry_while_temporary;
 use crate::process::tool::is_fully_replicated;
-use crate::process::{Cluster, PrivateNetwork, Shape};
+use crate::process::{Cluster, PrivateNetwork};
 
-/// Runs `rounds` rounds on a new cluster of `nodes` nodes, and prints each fault, command and answer.
+/// Runs `rounds` rounds on a new cluster, and prints each fault, command and answer.
 ///
 /// # Errors
 /// The first violation. The cluster's directory is then preserved, and the text names it.
 ///
 /// # Panics
 /// When the cluster cannot be run at all.
-pub fn run(network: &PrivateNetwork, nodes: u16, seed: u64, rounds: u32) -> Result<(Counts, CommandCounts), Violation> {
-    let mut cluster = Cluster::bootstrap(Shape {
-        groups: CARELESS_GROUPS,
-        ..shape_of(nodes)
-    });
+pub fn run(
+    network: &PrivateNetwork,
+    scenario: Scenario,
+    seed: u64,
+    rounds: u32,
+) -> Result<(Counts, CommandCounts), Violation> {
+    let mut cluster = scenario.bootstrap();
+    let disaster = match scenario {
+        Scenario::Disaster(loss) => Some(Disaster::inject(&mut cluster, network, seed, loss)),
+        _ => None,
+    };
     let mut commands = CommandCounts::default();
     let counts = run_with_clients(&mut cluster, seed, true, |world, cluster| {
         let mut campaign = Campaign {
             world,
+            scenario,
             nodes: cluster.nodes().collect(),
             cluster,
             network,
@@ -51,13 +67,21 @@ pub fn run(network: &PrivateNetwork, nodes: u16, seed: u64, rounds: u32) -> Resu
             destroyed: None,
             nodes_with_new_disks: BTreeSet::new(),
         };
-        (1..=rounds).try_for_each(|round| campaign.run_round(round))
+        match &disaster {
+            Some(disaster) => campaign.run_disaster(disaster),
+            None => (1..=rounds).try_for_each(|round| campaign.run_round(round)),
+        }
     })?;
     Ok((counts, commands))
 }
 
+fn has_leader(group: &Value) -> bool {
+    group["leader"].is_string()
+}
+
 struct Campaign<'a> {
     world: &'a World,
+    scenario: Scenario,
     cluster: &'a mut Cluster,
     network: &'a PrivateNetwork,
     commands: &'a mut CommandCounts,
@@ -79,19 +103,29 @@ impl Campaign<'_> {
         thread::sleep(Duration::from_millis(UP_MS_MAX));
         self.world.begin_outage();
         let victims = self.inject_faults(round);
+        self.issue_commands(&victims);
+        self.end_faults();
+        self.wait_for_nodes();
+        self.wait_until_healed()?;
+        self.end_round()
+    }
+
+    /// Gives random commands, and follows the advice once.
+    fn issue_commands(&mut self, victims: &[Disk]) {
         let deadline = Instant::now() + CARELESS_COMMANDS_TIMEOUT;
         let advice_turn = self.rng.random_range(0..3);
         for turn in 0..CARELESS_COMMANDS_MAX {
             if turn == advice_turn {
                 self.follow_advice();
             }
-            let command = self.random_command(&victims);
+            let command = self.random_command(victims);
             if Instant::now() < deadline {
                 self.issue(&command);
             }
         }
-        self.end_faults();
-        self.wait_until_healed()?;
+    }
+
+    fn end_round(&self) -> Result<(), Violation> {
         self.world.end_outage();
         self.tool("queue retry");
         self.world.verdict()
@@ -138,24 +172,31 @@ impl Campaign<'_> {
                 self.world.mark_down(disk.node);
                 self.network.isolate(self.cluster.port(disk.node, 900));
             }
-            2 | 3 if round == 1 && self.destroyed.is_none() => {
-                self.log(&format!("{disk} is destroyed"));
-                disk.unplug(self.cluster);
-                disk.destroy(self.cluster);
-                self.destroyed = Some(disk);
-            }
-            _ => {
-                self.log(&format!("{disk} is unplugged"));
-                disk.unplug(self.cluster);
-                self.unplugged.insert(disk);
-            }
+            2 | 3 if round == 1 && self.destroyed.is_none() => self.destroy(disk),
+            _ => self.unplug(disk),
         }
     }
 
+    fn destroy(&mut self, disk: Disk) {
+        self.log(&format!("{disk} is destroyed"));
+        disk.unplug(self.cluster);
+        disk.destroy(self.cluster);
+        self.destroyed = Some(disk);
+    }
+
+    fn unplug(&mut self, disk: Disk) {
+        self.log(&format!("{disk} is unplugged"));
+        disk.unplug(self.cluster);
+        self.unplugged.insert(disk);
+    }
+
     fn random_command(&mut self, victims: &[Disk]) -> String {
+        if self.scenario.has_standby() && self.rng.random_ratio(2, 5) {
+            return self.random_site_command();
+        }
         let any_disk = Disk {
             node: *self.nodes.choose(&mut self.rng).expect("a node is left"),
-            shelf: self.rng.random_range(1..=SHELVES),
+            shelf: self.rng.random_range(1..=self.scenario.shape().shelves),
         };
         let disks = [victims, &[any_disk]].concat();
         let disk = disks.choose(&mut self.rng).expect("the list is not empty");
@@ -181,6 +222,7 @@ impl Campaign<'_> {
             self.log(&format!("status reports {problem}"));
             let [text, subject] = ["advice", "subject"].map(|field| problem[field].as_str().expect("a text"));
             for command in advice::commands_in(text, subject) {
+                let command = self.with_site_names(&command);
                 let answer = self.issue(&command);
                 if command.starts_with("shelf explain") {
                     for next in advice::commands_in(&answer, subject) {
@@ -193,7 +235,12 @@ impl Campaign<'_> {
 
     /// Returns whether the command ended with 0, and its output on one line.
     fn tool(&self, command: &str) -> (bool, String) {
-        let output = self.cluster.tool(&Vec::from_iter(command.split(' ')));
+        let words = Vec::from_iter(command.split(' '));
+        let output = if command.starts_with("site standby") {
+            self.cluster.tool_with_timeout(STANDBY_COMMAND_TIMEOUT, &words)
+        } else {
+            self.cluster.tool(&words)
+        };
         let bytes = [output.stdout, output.stderr].concat();
         let answer = Vec::from_iter(String::from_utf8_lossy(&bytes).split_whitespace()).join(" ");
         self.log(&format!("holdfast {command}: {}: {answer}", output.status));
@@ -206,7 +253,9 @@ impl Campaign<'_> {
         // `node refuse` ends with 3 if another node has not confirmed it.
         let is_accepted = is_success || answer.contains("is refused; it also had");
         let words = Vec::from_iter(command.split(' '));
-        self.commands.record(&words[..2].join(" "), is_accepted);
+        let mut name = words[..2].to_vec();
+        name.extend(words.iter().copied().filter(|word| advice::accepts_risk(word)));
+        self.commands.record(&name.join(" "), is_accepted);
         match words[..] {
             ["shelf", "remove", name] if is_accepted && Disk::named(name) == self.destroyed => self.destroyed = None,
             ["node", "remove" | "refuse", name] if is_accepted => {
@@ -237,6 +286,9 @@ impl Campaign<'_> {
                 self.cluster.start_node(node);
             }
         }
+    }
+
+    fn wait_for_nodes(&mut self) {
         for &node in &self.nodes {
             self.cluster.wait_until_up(node);
             self.world.mark_up(node);
@@ -245,36 +297,41 @@ impl Campaign<'_> {
 
     /// Replaces the destroyed disk, cancels the drains, and waits for the new replicas.
     fn wait_until_healed(&mut self) -> Result<(), Violation> {
-        self.wait_for_groups("has a leader", |group| group["leader"].is_string())?;
+        self.wait_for_groups("has a leader", has_leader)?;
         if let Some(disk) = self.destroyed.take() {
-            self.wait(&format!("{disk} is replaced"), || {
-                disk.is_replaced(self.cluster) || self.tool(&format!("shelf replace {disk}")).0
+            self.wait(&format!("{disk} is replaced"), |this| {
+                disk.is_replaced(this.cluster) || this.tool(&format!("shelf replace {disk}")).0
             })?;
             self.nodes_with_new_disks.insert(disk.node);
         }
-        for node in &self.nodes {
+        for node in self.nodes.clone() {
             let command = format!("node drain n{node} --cancel");
-            self.wait("the drains are cancelled", || self.tool(&command).0)?;
+            self.wait("the drains are cancelled", |this| this.tool(&command).0)?;
         }
-        if self.nodes_with_new_disks.len() > 1 || self.nodes.len() < self.cluster.nodes().count() {
-            // After losses at two nodes, the planner may make no replica for ten minutes. A removed node has no substitute.
+        let nodes = self.nodes.len();
+        if self.nodes_with_new_disks.len() > 1 || nodes < self.cluster.nodes().count() || self.scenario.has_standby() {
+            // After losses at two nodes, the planner may make no replica for ten minutes. A removed node has no substitute, nor
+            // has a removed shelf of a node with all voters.
             self.world.allow_missing_replicas();
             return Ok(());
         }
-        self.wait_for_groups("has all its replicas", |group| {
-            is_fully_replicated(group, self.nodes.len())
+        self.wait_for_groups("has all its replicas", |group| is_fully_replicated(group, nodes))
+    }
+
+    fn groups(&self) -> Vec<Value> {
+        let (status, _) = self.cluster.status();
+        status["groups"].as_array().expect("a list").clone()
+    }
+
+    fn wait_for_groups(&mut self, condition: &str, is_met: impl Fn(&Value) -> bool) -> Result<(), Violation> {
+        self.wait(&format!("every group {condition}"), |this| {
+            this.groups().iter().all(&is_met)
         })
     }
 
-    fn wait_for_groups(&self, condition: &str, is_met: impl Fn(&serde_json::Value) -> bool) -> Result<(), Violation> {
-        self.wait(&format!("every group {condition}"), || {
-            let (status, _) = self.cluster.status();
-            status["groups"].as_array().expect("a list").iter().all(&is_met)
-        })
-    }
-
-    fn wait(&self, condition: &str, is_met: impl Fn() -> bool) -> Result<(), Violation> {
-        retry_while_temporary(|_| true, || is_met().then_some(()).ok_or(())).map_err(|()| {
+    fn wait(&mut self, condition: &str, is_met: impl Fn(&mut Self) -> bool) -> Result<(), Violation> {
+        let outcome = retry_while_temporary(|_| true, || is_met(self).then_some(()).ok_or(()));
+        outcome.map_err(|()| {
             self.tool("plan show");
             let (status, _) = self.cluster.status();
             let (problems, groups) = (&status["problems"], &status["groups"]);
