@@ -91,7 +91,8 @@ pub struct BackupSource {
     /// the replicas cannot differ.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub raises_uid_next: bool,
-    /// Whether the mail groups below level 30 hold their overdue scheduled mail. It is the same on every node in the same way.
+    /// Whether the mail groups below level 30 hold their overdue scheduled mail, and keep their waiting invitations. It is the
+    /// same on every node in the same way.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub holds_overdue_mail: bool,
     /// The same on every node. They are not in the plan, which stays, and which older releases must be able to read.

@@ -165,7 +165,7 @@ impl FilterArgs {
 /// For a restore or a promotion below level 30.
 pub(super) const CANCELLED_MAIL_WARNING: &str = "warning: below level 30, scheduled and webmail messages that fell due during the outage \
     wait with the reason held: see holdfast queue list --scheduled. Below level 23 they are cancelled instead. \
-    Calendar invitations that had not left are dropped";
+    Vacation replies and rejection notices that had not left are dropped";
 
 const NO_SUCH_MAIL: &str =
     "no such mail waits: holdfast queue shows what does, and holdfast trace what became of a message";

@@ -18,7 +18,7 @@ use cluster_directory::{
 };
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, Level, LevelMark, LogPosition, ReplicaId};
-use mailstore::command::{ChangeMove, EnsureAccount, HoldsBeforeReopen, MoveStep, Reopen, Reopened};
+use mailstore::command::{ChangeMove, EnsureAccount, MoveStep, Reopen, Reopened};
 use mailstore::{MailMachine, Mailstore};
 use node_base::events::EventKind;
 use node_base::limits::BLOCK_CACHE_BYTES;
@@ -92,10 +92,18 @@ impl<'a> Seeder<'a> {
             skip_count: planned_group.skipped,
             accounts: self.accounts.get(&group).cloned().unwrap_or_default(),
         };
-        let commands = match group {
+        let mut commands = match group {
             GroupId::SYSTEM => self.initial_directory_commands()?,
             _ => initial_mail_commands(reopen, self.raises_uid_next),
         };
+        let [holds, later] = if self.holds_overdue_mail {
+            past.state()
+                .commands_around(commands[0].clone(), self.plan.time_ms)
+                .await?
+        } else {
+            [Vec::new(), Vec::new()]
+        };
+        commands.extend(later);
         let is_empty = planned_group.position() == LogPosition::default();
         let rebootstrap = Rebootstrap {
             members,
@@ -103,9 +111,6 @@ impl<'a> Seeder<'a> {
             time_ms: self.plan.time_ms,
             commands,
         };
-        let past = Arc::new(past);
-        let holds = self.hold_commands(group, &past).await?;
-        let past = Arc::into_inner(past).context("the state of the group is still in use")?;
         let past = apply_first_entries(past, &self.relocations, holds, rebootstrap).await?;
 
         let mut state = past.state().snapshot().await?;
@@ -125,23 +130,6 @@ impl<'a> Seeder<'a> {
         }
         tracing::info!(%group, pieces = blobs.len(), "group restored");
         Ok(())
-    }
-
-    /// See [`HoldsBeforeReopen`].
-    async fn hold_commands(&self, group: GroupId, past: &Arc<PastGroup>) -> anyhow::Result<Vec<Bytes>> {
-        if group == GroupId::SYSTEM || !self.holds_overdue_mail {
-            return Ok(Vec::new());
-        }
-        let reopen_ms = self.plan.time_ms.max(past.state().position().time_ms);
-        let Some(mut holds) = HoldsBeforeReopen::begin(past.state().level(), reopen_ms) else {
-            return Ok(Vec::new());
-        };
-        let queue = Mailstore::of_backup(Arc::new(Past::new([past.clone()]))).outbound(group);
-        let mut after = None;
-        while let Some(last) = holds.add_page(&queue.unfinished_submissions(after).await?) {
-            after = Some(last);
-        }
-        Ok(holds.payloads)
     }
 
     async fn open_past_group(&self, group: GroupId) -> anyhow::Result<(PastGroup, RestoredGroup)> {
@@ -213,7 +201,7 @@ pub(super) async fn apply_first_entries(
     let count = rebootstrap.commands.len();
     let replies = past.state_mut().rebootstrap(rebootstrap).await?;
     ensure!(replies.len() == count, "the group skipped one of its initial commands");
-    // What follows `Reopen` in a mail group cannot be refused.
+    // What follows `Reopen` in a mail group is refused only for an account that the group does not serve.
     let checked_count = if group == GroupId::SYSTEM { count } else { 1 };
     for reply in replies[earlier_count..].iter().take(checked_count) {
         expect_done(group, reply)?;

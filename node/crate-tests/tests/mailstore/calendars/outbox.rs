@@ -2,20 +2,23 @@
 
 use std::time::Duration;
 
+use mail_model::{Level, Rights};
 use mailstore::command::CalendarOperation::{AdvanceOutbox, FinishOutbox};
 use mailstore::command::CollectionOperation::DeleteCollection;
 use mailstore::command::CollectionRejection::{ConditionFailed, NoSuchItem, OutboxFull, OverQuota};
 use mailstore::command::{Announcement, ItemCondition, PutItem, Reopen, ResumeAfterRecovery};
 use mailstore::limits::{OUTBOX_BYTES_PER_ACCOUNT, OUTBOX_ROWS_PER_ACCOUNT};
 use mailstore::query::GetOutboxChange;
-use mailstore::record::{Amount, SchedulingRow};
-use mailstore::tables::AccountTable;
+use mailstore::record::{Amount, SchedulingRow, ScriptLine};
+use mailstore::tables::{AccountTable, PENDING_REPLY};
 use mailstore::testing::{ANN, BOB, Cluster, MailReplica, ONE};
-use mailstore::{codec, key};
+use mailstore::{MailMachine, codec, key};
+use replication::StateMachine;
 
-use super::builders::{DEFAULT, announced, cancel, decline_unstored, delete, event};
-use super::{new_group, run, work};
+use super::builders::{DEFAULT, announced, cancel, change, decline_unstored, delete, event, filed, invitation};
+use super::{deliver, new_group, run, work};
 use crate::contacts::Group;
+use crate::sharing::{acting, bob_with};
 
 /// Each waiting change as `BEFORE>AFTER`.
 fn waiting(group: &Group) -> Vec<String> {
@@ -112,11 +115,50 @@ fn a_recovery_and_a_restored_cluster_keep_the_outbox() {
     group.run(ResumeAfterRecovery);
     assert_eq!(waiting(&group), [">one"]);
     assert!(!group.head().has_had(seen), "a new history begins");
-    group.run(Reopen {
-        skip_count: 10,
-        accounts: Vec::new(),
-    });
+    group.replica.now_ms += 1_000_000_000;
+    let restored_ms = group.replica.now_ms;
+    reopen(&mut group);
     assert_eq!(waiting(&group), [">one"]);
+    assert!(work(&group).outbox[0].changed_ms >= restored_ms, "it has not aged");
+    group.check();
+}
+
+/// Applies what a restore, a promotion or a recovery from an older copy applies.
+fn reopen(group: &mut Group) {
+    let (skip_count, accounts, replica) = (10, Vec::new(), &mut group.replica);
+    let first = Reopen { skip_count, accounts }.into_payload();
+    let around = MailMachine.commands_around(&replica.view(), replica.level, replica.now_ms, &first);
+    let [earlier, later] = around.unwrap();
+    for payload in earlier.into_iter().chain([first]).chain(later) {
+        replica.apply_payload(payload, None);
+    }
+}
+
+#[test]
+fn a_restore_keeps_the_replies_of_filters_from_level_30_on() {
+    for (level, is_kept) in [(Level(29), false), (Level::ONE_ZERO, true)] {
+        let (mut group, mut recipient) = (new_group(), filed(None));
+        group.replica.level = level;
+        let actions = recipient.filtering.as_mut().unwrap().actions.as_mut().unwrap();
+        actions.failure = Some((ScriptLine::default(), "failed".to_owned()));
+        deliver(&mut group, invitation(1, recipient));
+        reopen(&mut group);
+        let has_reply = group.replica.rows().into_iter().any(|(row, _)| row[0] == PENDING_REPLY);
+        assert_eq!(has_reply, is_kept);
+    }
+}
+
+#[test]
+fn below_level_30_a_restore_adds_waiting_invitations_again_with_their_authors() {
+    let mut group = new_group();
+    group.replica.level = Level(29);
+    group.operate(announced(event(DEFAULT, "a", "one")));
+    let by_bob = acting(&bob_with(Rights::PRESET_MANAGE), change([cancel(DEFAULT, "a")]));
+    group.replica.apply_payload(codec::encode(&by_bob).into(), None);
+    reopen(&mut group);
+    assert_eq!(waiting(&group), [">one", "one>"]);
+    let authors = Vec::from_iter(work(&group).outbox.iter().map(|row| row.changed_by));
+    assert_eq!(authors, [None, Some(BOB)]);
     group.check();
 }
 

@@ -330,8 +330,9 @@ fn below_level_30_a_recovery_holds_what_its_reopening_would_cancel() {
         accounts: vec![ensure(ANN, None)],
     };
     let first = reopen.clone().into_payload();
-    let earlier = MailMachine.commands_before(&group.replica.view(), level, group.replica.now_ms, &first);
-    for payload in earlier.unwrap() {
+    let around = MailMachine.commands_around(&group.replica.view(), level, group.replica.now_ms, &first);
+    let [earlier, _] = around.unwrap();
+    for payload in earlier {
         group.replica.apply_payload(payload, None);
     }
     group.run(reopen);

@@ -7,7 +7,7 @@ use mail_model::{Level, LogIndex, ReplicaId};
 use replication::{AppliedAt, KeyRange, ShelfError, StateMachine, StateTxn, StateView};
 
 use crate::codec;
-use crate::command::{Answer, AnyCommand, HoldsBeforeReopen, ResumeAfterRecovery};
+use crate::command::{Answer, AnyCommand, ResumeAfterRecovery, commands_around_reopen};
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::BodyRow;
@@ -93,19 +93,19 @@ impl StateMachine for MailMachine {
         Ok(checksum)
     }
 
-    fn commands_before(
+    fn commands_around(
         &self,
         view: &StateView,
         level: Level,
         time_ms: u64,
         first: &[u8],
-    ) -> Result<Vec<Bytes>, ShelfError> {
+    ) -> Result<[Vec<Bytes>; 2], ShelfError> {
         if !matches!(codec::decode::<AnyCommand>("command", first), Ok(AnyCommand::Reopen(_))) {
-            return Ok(Vec::new());
+            return Ok([Vec::new(), Vec::new()]);
         }
-        match HoldsBeforeReopen::read(view, level, time_ms) {
+        match commands_around_reopen(view, level, time_ms) {
             Ok(payloads) => Ok(payloads),
-            Err(Failure::Rejected(_)) => Ok(Vec::new()),
+            Err(Failure::Rejected(_)) => Ok([Vec::new(), Vec::new()]),
             Err(Failure::Shelf(error)) => Err(error),
         }
     }

@@ -69,18 +69,19 @@ pub trait StateMachine: Send + Sync + 'static {
         None
     }
 
-    /// The payloads that a recovery of the state `view` must apply before its first payload `first`, whose log time is `time_ms`.
+    /// The payloads that a recovery of the state `view` must apply before and after its own. Those begin with `first`, and have
+    /// the log time `time_ms`.
     ///
     /// # Errors
     /// Only shelf errors.
-    fn commands_before(
+    fn commands_around(
         &self,
         _view: &StateView,
         _level: Level,
         _time_ms: u64,
         _first: &[u8],
-    ) -> Result<Vec<Bytes>, ShelfError> {
-        Ok(Vec::new())
+    ) -> Result<[Vec<Bytes>; 2], ShelfError> {
+        Ok([Vec::new(), Vec::new()])
     }
 
     /// The retired replicas, of any group, that the state lists. Only the cluster directory lists any.

@@ -12,7 +12,8 @@ use crate::command::{Answer, AnyCommand, EnsureAccount, GroupCommand};
 use crate::record::{Hold, OutboundRow, QueuedRow};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{
-    AccountTxn, OutboundTxn, clear_outboxes, interrupt_moves, move_row, move_rows, stop_overdue_submissions,
+    AccountTxn, OutboundTxn, all_outbox_rows, interrupt_moves, move_row, move_rows, remove_from_outbox,
+    stop_overdue_submissions,
 };
 use crate::{codec, key};
 
@@ -95,14 +96,7 @@ impl GroupCommand for Reopen {
             (row.is_restored, row.queued_ms) = (true, buffer.now_ms());
             buffer.put(row_key, &row);
         }
-        // The former cluster has probably sent these, and they are out of date.
-        for (row_key, _) in buffer.rows(&key::pending_replies(None), usize::MAX)? {
-            buffer.delete(row_key);
-        }
-        // From level 30 on, invitations and their answers are sent: a calendar recognizes one that it gets twice.
-        if buffer.level() < Level::ONE_ZERO {
-            clear_outboxes(buffer)?;
-        }
+        reopen_automatic_mail(buffer)?;
         let rows = buffer.rows(&key::outbound_rows_from(0), usize::MAX)?;
         let mut queue = OutboundTxn::begin(buffer)?;
         for (row, _) in rows {
@@ -112,6 +106,25 @@ impl GroupCommand for Reopen {
         queue.finish()?;
         Ok(reopened)
     }
+}
+
+/// From level 30 on, waiting invitations and the replies of filters are sent, because a second copy of them does no harm.
+fn reopen_automatic_mail(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    if buffer.level() >= Level::ONE_ZERO {
+        for (account, mut row) in all_outbox_rows(buffer)? {
+            // A long outage must not let the row expire before its first attempt.
+            row.changed_ms = buffer.now_ms();
+            buffer.put(key::calendars::outbox_row(account, row.number), &row);
+        }
+        return Ok(());
+    }
+    for (row_key, _) in buffer.rows(&key::pending_replies(None), usize::MAX)? {
+        buffer.delete(row_key);
+    }
+    for (account, row) in all_outbox_rows(buffer)? {
+        remove_from_outbox(buffer, account, &row)?;
+    }
+    Ok(())
 }
 
 fn hold_list_tasks(buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<(), Failure> {

@@ -86,7 +86,7 @@ pub struct OutboxRow {
     /// With the account, it identifies the change in the whole cluster.
     #[n(0)]
     pub number: u64,
-    /// The log time of the change, in milliseconds since 1970.
+    /// The log time of the change, or of a later `Reopen`, in milliseconds since 1970.
     #[n(1)]
     pub changed_ms: u64,
     /// Who has made it, unless the owner has.

@@ -96,7 +96,7 @@ pub(crate) use rights::{
     REVEALING_RIGHTS, Visitor, administered_grants, allow_if, collection_grants, require, settable_flags,
 };
 pub(crate) use scheduling::{
-    add_incoming, add_to_outbox, announce_calendar_work, clear_outboxes, fetch_states, incoming_row, outbox_row,
+    add_incoming, add_to_outbox, all_outbox_rows, announce_calendar_work, fetch_states, incoming_row, outbox_row,
     outbox_texts, remove_from_outbox, remove_incoming, scheduling_row, set_fetch_state,
 };
 pub(crate) use sending::{remember_recipients, sending_activity, unknown_recipients};

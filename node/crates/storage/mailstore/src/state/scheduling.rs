@@ -84,16 +84,16 @@ pub(crate) fn remove_from_outbox(
     Ok(())
 }
 
-/// Removes the outbox rows of all accounts. A move deletes those of a partial copy.
-pub(crate) fn clear_outboxes(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
-    for (row_key, bytes) in buffer.rows(&key::whole_table(AccountTable::ScheduleOutbox), usize::MAX)? {
+/// The outbox rows of all accounts, except those of a partial copy, which a move deletes.
+pub(crate) fn all_outbox_rows(rows: &impl Rows) -> Result<Vec<(AccountId, OutboxRow)>, Failure> {
+    let mut found = Vec::new();
+    for (row_key, bytes) in rows.rows(&key::whole_table(AccountTable::ScheduleOutbox), usize::MAX)? {
         let account = key::account_of(&row_key).ok_or_else(|| missing("account of an outbox row"))?;
-        if !is_partial(buffer, account)? {
-            let row: OutboxRow = codec::decode("outbox row", &bytes)?;
-            remove_from_outbox(buffer, account, &row)?;
+        if !is_partial(rows, account)? {
+            found.push((account, codec::decode("outbox row", &bytes)?));
         }
     }
-    Ok(())
+    Ok(found)
 }
 
 /// Adds an incoming row, and gives it its number. An account that has too many gets none: its owner can answer from the mail.

@@ -72,6 +72,19 @@ impl Rebootstrap {
 }
 
 impl Replay {
+    /// What [`crate::StateMachine::commands_around`] asks for, if the new cluster begins with `first` at `time_ms`.
+    ///
+    /// # Errors
+    /// Shelf errors.
+    pub async fn commands_around(&self, first: Bytes, time_ms: u64) -> Result<[Vec<Bytes>; 2], ShelfError> {
+        let (machine, time_ms) = (self.machine.clone(), time_ms.max(self.position.time_ms));
+        let read = move || {
+            let view = machine.store().state_view()?;
+            machine.app().commands_around(&view, machine.level(), time_ms, &first)
+        };
+        self.machine.store().shelf().run_io(read).await
+    }
+
     /// Applies the first entries of the new cluster, and returns the replies to the commands.
     ///
     /// # Errors
