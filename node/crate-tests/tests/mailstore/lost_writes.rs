@@ -3,12 +3,15 @@
 use std::time::Duration;
 
 use mail_model::{MailboxId, SystemFlags};
-use mailstore::command::{CollectionOperation, QueuedRecipient};
-use mailstore::front::{Freshness, LostCommands, NewMessage, RestoreFilter};
+use mailstore::command::{
+    AnyCommand, CloseDeliveries, CloseScope, ClosedDelivery, CollectionOperation, EnqueueOutbound, Enqueued,
+    QueuedRecipient,
+};
+use mailstore::front::{Freshness, LostCommands, NewMessage, OutboundKeys, RestoreFilter};
 use mailstore::record::Hold;
-use mailstore::state::INBOX;
-use mailstore::testing::{ANN, Cluster, DATE, ONE, flags, message, name, outgoing, uid};
-use mailstore::{Account, DeliveryKey};
+use mailstore::state::{BodySource, INBOX};
+use mailstore::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, message, name, outgoing, uid};
+use mailstore::{Account, DeliveryKey, codec};
 
 use super::contacts::builders::{DEFAULT, delete, put};
 use super::full_accounts::expunge;
@@ -158,11 +161,55 @@ async fn queued_mail_is_merged_once_and_outbound_mail_is_held() {
         let queued = store.restore_queued(ONE, (&queue, &deliveries[0]), (ANN, ONE));
         assert_eq!(queued.await.unwrap(), is_first);
         for entry in &entries {
-            assert_eq!(store.restore_outbound(ONE, (&outbound, entry)).await.unwrap(), is_first);
+            let restored = store
+                .restore_outbound(ONE, (&outbound, entry), &OutboundKeys::default())
+                .await;
+            assert_eq!(restored.unwrap(), is_first);
         }
     }
     assert_eq!(store.queue(ONE).page(None).await.unwrap().len(), 1);
     let merged = store.outbound(ONE).page(None).await.unwrap();
     let holds = Vec::from_iter(merged.iter().map(|entry| entry.row.hold));
     assert_eq!(holds, [Some(Hold::Restored); 2]);
+}
+
+#[tokio::test]
+async fn mail_that_both_sites_have_queued_under_an_open_key_leaves_once() {
+    let Sites { former, promoted, .. } = Sites::new().await;
+    former.submit_outgoing(&message(11), outgoing(&["x@b.org"])).await;
+    promoted.submit_outgoing(&message(11), outgoing(&["y@b.org"])).await;
+    let (outbound, store) = (former.mailstore().outbound(ONE), promoted.mailstore());
+    let entry = outbound.page(None).await.unwrap().remove(0);
+    let body = store.outbound(ONE).page(None).await.unwrap()[0].message.body;
+    let (delivery, key) = (entry.id.delivery, DeliveryKey([1; 16]));
+    let command = EnqueueOutbound {
+        source: BodySource::Stored { body },
+        delivery,
+        date: DATE,
+        received_ms: 0,
+        message_id: None,
+        envelope: entry.message.envelope.clone(),
+        recipients: vec![(outgoing(&["x@b.org"]).recipients.remove(0), key)],
+        allowance: None,
+        stored_sender: None,
+        bounce_for: None,
+    };
+    let mut keys = OutboundKeys::default();
+    keys.add_payload(&codec::encode(&AnyCommand::from(command.clone())));
+    promoted.advance_time(ONE, Duration::from_secs(1));
+    let released = promoted.replica(ONE, |replica| replica.apply(command, None));
+    assert_eq!(released.unwrap(), Enqueued::Queued);
+    promoted.advance_time(ONE, Duration::from_secs(1));
+    assert!(!store.restore_outbound(ONE, (&outbound, &entry), &keys).await.unwrap());
+
+    // Once the key was closed, the same text is another message.
+    let deliveries = vec![ClosedDelivery {
+        account: ANN,
+        key,
+        delivery,
+        scope: CloseScope::Outbound,
+        acknowledged_ms: 0,
+    }];
+    keys.add_payload(&codec::encode(&AnyCommand::from(CloseDeliveries { deliveries })));
+    assert!(store.restore_outbound(ONE, (&outbound, &entry), &keys).await.unwrap());
 }

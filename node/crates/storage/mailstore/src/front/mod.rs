@@ -114,8 +114,8 @@ pub use preferences::{AccountLanguages, Preferences, is_preference_name};
 pub use push::PushFeed;
 pub use queued::{BatchError, GeneratedMessage, GeneratedRecipient, GroupQueue, QueueBatch, QueuedDelivery};
 pub use restore::{
-    LostCommands, LostWrites, MissingItems, RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress,
-    RestoreSelection, RestoreSpace, RestoredEntries, RestoredHeld, RevokedGrant, Unreadable,
+    LostCommands, LostWrites, MissingItems, OutboundKeys, RestoreError, RestoreFilter, RestoreFolder, RestoreMode,
+    RestoreProgress, RestoreSelection, RestoreSpace, RestoredEntries, RestoredHeld, RevokedGrant, Unreadable,
 };
 pub use resync::Resync;
 pub use sweeper::Sweeper;

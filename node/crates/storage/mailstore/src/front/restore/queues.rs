@@ -1,7 +1,7 @@
 //! Copies mail that waits in the queues of another state of a group into the queues of a live group.
 //!
 //! Invariants
-//! - Each copy has a key for duplicate detection that derives from its row, so a repetition within five days adds nothing. A
+//! - Each copy keeps its key for duplicate detection, or gets one from its row, so a repetition within five days adds nothing. A
 //!   submission keeps its id instead, which the account remembers for three days after its end.
 //! - Outbound mail and submissions are held for an administrator, because they may have been sent already.
 
@@ -9,6 +9,7 @@ use bytes::Bytes;
 use mail_message::Received;
 use mail_model::{AccountId, GroupId, SubmissionId};
 
+use super::OutboundKeys;
 use crate::command::{Enqueue, EnqueueOutbound, Enqueued, QueuedRecipient, RemoteRecipient, RestoreSubmission};
 use crate::front::queued::{copy_body, key_of};
 use crate::front::{
@@ -94,6 +95,7 @@ impl Mailstore {
         &self,
         group: GroupId,
         (source, entry): (&OutboundQueue, &OutboundEntry),
+        keys: &OutboundKeys,
     ) -> Result<bool, StoreError> {
         let (id, mut envelope) = (entry.id, entry.message.envelope.clone());
         let row_key = key_of(&[
@@ -114,7 +116,8 @@ impl Mailstore {
                 node: None,
                 forwarded: to.forwarded,
             };
-            (recipient, key_of(&[&row_key.0, to.mailbox.to_string().as_bytes()]))
+            let derived = key_of(&[&row_key.0, to.mailbox.to_string().as_bytes()]);
+            (recipient, keys.open_key(entry, &to.mailbox).unwrap_or(derived))
         };
         let recipients = Vec::from_iter(entry.row.pending_recipients().map(keyed));
         let reader = source.read(Bytes::new(), entry.message.body).await?;
