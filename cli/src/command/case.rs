@@ -111,6 +111,9 @@ pub(super) struct Open {
     /// Search the accounts of this domain; may be repeated
     #[arg(long)]
     domain: Vec<String>,
+    /// Open the case even if a legal hold on its teams or domains covers other accounts, such as former members
+    #[arg(long)]
+    present_members: bool,
     /// A hit contains this word or phrase; if repeated, all of them
     #[arg(long, value_name = "TEXT")]
     word: Vec<String>,
@@ -215,6 +218,7 @@ impl Open {
             accounts: self.account.clone(),
             teams: self.team.clone(),
             holds: self.hold.clone(),
+            present_members: self.present_members,
             domains: self.domain.clone(),
             words: self.word.clone(),
             any_words: self.any_word.clone(),

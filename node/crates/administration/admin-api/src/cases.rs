@@ -34,6 +34,9 @@ pub struct OpenCase {
     /// The holds whose accounts are searched, with those that have left a team or a domain of the hold.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
+    /// Opens the case even if a legal hold on one of its teams or domains covers accounts that it does not search. Replies omit it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub present_members: bool,
     /// A hit contains all of these words or phrases.
     #[serde(default)]
     pub words: Vec<String>,

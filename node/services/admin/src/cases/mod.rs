@@ -6,6 +6,7 @@
 pub(crate) mod access;
 pub mod copies;
 pub mod criteria;
+mod former_members;
 mod scan;
 mod terms;
 pub mod worker;
@@ -32,6 +33,9 @@ pub(super) async fn switch(node: CallContext, call: SwitchCases) -> Result<Done,
 
 pub(super) async fn open(node: CallContext, call: OpenCase) -> Result<CaseRow, ApiError> {
     let terms = Box::new(Box::pin(terms::parse(&node, &call)).await?);
+    if !call.present_members {
+        Box::pin(former_members::ensure_included(&node.directory, &terms.scope)).await?;
+    }
     let (name, opener) = (terms.name.clone(), party(&node).await?);
     node.directory.change(ChangeCases::Open(terms, opener)).await?;
     get(node, GetCase { name }).await.map_err(ApiError::uncertain)
