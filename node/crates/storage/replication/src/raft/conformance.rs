@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use bytes::Bytes;
-use futures::{FutureExt, Stream};
+use futures::FutureExt;
 use mail_model::{ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::testing::log::{StoreBuilder, Suite};
@@ -88,13 +88,6 @@ impl RaftLogReader<TokioTypes> for FromZero {
         range: RB,
     ) -> Result<Vec<Entry>, io::Error> {
         RaftLogReader::<TokioTypes>::try_get_log_entries(&mut self.0, range).await
-    }
-
-    async fn entries_stream<RB>(&mut self, range: RB) -> impl Stream<Item = Result<Entry, io::Error>> + OptionalSend
-    where
-        RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
-    {
-        RaftLogReader::<TokioTypes>::entries_stream(&mut self.0, range).await
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {

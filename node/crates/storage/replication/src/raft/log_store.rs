@@ -20,7 +20,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
-use futures::{Stream, StreamExt, stream};
 use mail_model::{GroupId, LogIndex};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend};
@@ -242,32 +241,6 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
         range: RB,
     ) -> Result<Vec<Entry>, io::Error> {
         self.read_without_blobs(half_open(&range)).await
-    }
-
-    /// Reads in pages, because the backlog after a restart may be large.
-    async fn entries_stream<RB>(&mut self, range: RB) -> impl Stream<Item = Result<Entry, io::Error>> + OptionalSend
-    where
-        RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
-    {
-        let log = self.clone();
-        let pages = stream::unfold(Some(half_open(&range)), move |remaining| {
-            let log = log.clone();
-            async move {
-                let remaining = remaining.filter(|remaining| !remaining.is_empty())?;
-                match log.read_page(remaining.clone()).await {
-                    Ok(page) => {
-                        let next = page.last()?.index.0 + 1;
-                        let entries: Vec<_> = page
-                            .iter()
-                            .map(|stored| Entry::from_record(&stored.head).map_err(io::Error::from))
-                            .collect();
-                        Some((entries, Some(next..remaining.end)))
-                    }
-                    Err(error) => Some((vec![Err(error)], None)),
-                }
-            }
-        });
-        Box::pin(pages.flat_map(stream::iter))
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {
