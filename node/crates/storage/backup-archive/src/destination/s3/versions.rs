@@ -16,6 +16,8 @@ use futures::future::BoxFuture;
 use object_store::aws::AwsAuthorizer;
 use object_store::client::{HttpErrorKind, HttpRequestBody, HttpService};
 use parking_lot::Mutex;
+use quick_xml::Reader;
+use quick_xml::events::Event;
 use tokio::sync::OnceCell;
 use tokio::time::sleep;
 
@@ -61,6 +63,18 @@ fn elements<'x>(xml: &'x str, name: &str) -> Vec<&'x str> {
     let (start, end) = (format!("<{name}>"), format!("</{name}>"));
     let rests = xml.split(&start).skip(1);
     rests.filter_map(|rest| Some(rest.split_once(&end)?.0)).collect()
+}
+
+/// S3 may answer 200 and then break off the document, after it has already said that the listing is not truncated.
+fn is_whole_document(xml: &str) -> bool {
+    let mut reader = Reader::from_str(xml);
+    loop {
+        match reader.read_event() {
+            Ok(Event::Start(root)) => return reader.read_to_end(root.name()).is_ok(),
+            Ok(Event::Eof) | Err(_) => return false,
+            Ok(_) => {}
+        }
+    }
 }
 
 fn text(xml: &str, name: &str) -> Option<String> {
@@ -134,7 +148,7 @@ impl Versions {
         while folder.files.len() + folder.folders.len() <= FOLDER_FILES_MAX {
             let page = self.request_page(&prefix, &marker).await?;
             // A server without versions may ignore the parameter, and list the current files.
-            if page.contains("<Contents>") {
+            if page.contains("<Contents>") || !is_whole_document(&page) {
                 return Err(malformed());
             }
             folder.add_page(&page, &prefix, self.since_ms).ok_or_else(malformed)?;

@@ -27,6 +27,8 @@ struct Bucket {
     files: BTreeMap<String, Bytes>,
     /// Every write and deletion. Its position is its version id, and its time in seconds since 1970.
     versions: Vec<(String, Option<Bytes>)>,
+    /// Whether a page of versions ends in the middle.
+    cuts_off_versions: bool,
     /// The HTTP status and S3 error code of each of the next responses.
     refusals: VecDeque<(u16, &'static str)>,
     /// Whether the server rejects a write without a checksum, as with a default retention of Object Lock.
@@ -123,7 +125,11 @@ impl Bucket {
                 page += &format!("<NextKeyMarker>{key}</NextKeyMarker><NextVersionIdMarker>{id}</NextVersionIdMarker>");
             }
         }
-        format!("<ListVersionsResult>{page}</ListVersionsResult>")
+        let mut document = format!("<?xml version=\"1.0\"?>\n<ListVersionsResult>{page}</ListVersionsResult>");
+        if self.cuts_off_versions {
+            document.truncate(document.len() / 2);
+        }
+        document
     }
 
     fn page(&self, query: &BTreeMap<String, String>) -> String {
@@ -247,6 +253,18 @@ async fn older_versions_have_the_originals_of_overwritten_and_deleted_files() {
         DestinationErrorKind::NotFound
     );
     assert!(view.create("d/new", Bytes::new()).await.is_err() && view.delete("d/later").await.is_err());
+}
+
+#[tokio::test]
+async fn list_of_versions_that_breaks_off_is_an_error() {
+    let (credential, bucket) = server().await;
+    let current = connect_to("s3://bucket/mail", &credential).unwrap();
+    current.create("d/file", "good".into()).await.unwrap();
+    let view = connect_to("s3://bucket/mail@versions", &credential).unwrap();
+    bucket.lock().cuts_off_versions = true;
+    assert!(view.list("d").await.is_err());
+    bucket.lock().cuts_off_versions = false;
+    assert_eq!(view.read("d/file", None).await.unwrap(), "good");
 }
 
 #[tokio::test]
