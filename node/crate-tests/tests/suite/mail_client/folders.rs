@@ -192,7 +192,11 @@ async fn second_personal_namespace_is_listed_and_an_alias_in_it_is_virtual() {
 
 #[tokio::test]
 async fn list_of_folders_that_the_server_calls_shortened_is_an_error() {
-    for end in ["S: h2 OK [LIMIT] too many", "S: * NO [LIMIT] too many\nS: h2 OK"] {
+    for end in [
+        "S: h2 OK [LIMIT] too many",
+        "S: * NO [LIMIT] too many\nS: h2 OK",
+        "S: * NO [UNAVAILABLE] a backend is down\nS: h2 OK",
+    ] {
         let mut client = imap("", &format!("C: h2 LIST \"\" \"*\"\nS: * LIST () NIL a\n{end}")).await;
         assert!(client.folders(&[]).await.unwrap_err().to_string().contains("shortened"));
     }

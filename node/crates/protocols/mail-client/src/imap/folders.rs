@@ -170,8 +170,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             ensure_at_most(entries.len(), OLD_SERVER_FOLDERS_MAX, "folders")
         })
         .await?;
-        if self.has_reached_limit {
-            let text = "it has shortened the list because of a limit".to_owned();
+        if self.is_reply_partial {
+            let text = "it has shortened the list because of a limit or a fault".to_owned();
             return Err(ClientError::Refused { command: name, text });
         }
         Ok(entries)

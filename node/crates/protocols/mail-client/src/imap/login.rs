@@ -33,7 +33,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             commands_sent: 0,
             running: None,
             exists: None,
-            has_reached_limit: false,
+            is_reply_partial: false,
             uid_next: Uid::MAX,
             fetch: BodyFetch::default(),
         };

@@ -33,6 +33,9 @@ use crate::connection::{Connection, Sink};
 use crate::error::{ClientError, Result, ensure_at_most, printable, unless_refused};
 use crate::limits::{OLD_SERVER_LOGOUT_TIMEOUT, OLD_SERVER_RESPONSES_MAX};
 
+/// Response codes with which a server says that its reply lacks something, even if the command ends with OK (RFC 5530).
+const PARTIAL_REPLY_CODES: [&str; 4] = ["CORRUPTION", "LIMIT", "SERVERBUG", "UNAVAILABLE"];
+
 /// A session with an IMAP server, after the login.
 pub struct ImapClient<S> {
     connection: Connection<S>,
@@ -47,8 +50,8 @@ pub struct ImapClient<S> {
     exists: Option<u32>,
     /// The UIDNEXT of the folder when it was opened.
     uid_next: Uid,
-    /// Whether the server has answered the last command with the response code LIMIT (RFC 5530).
-    has_reached_limit: bool,
+    /// Whether the server has answered the last command with one of [`PARTIAL_REPLY_CODES`].
+    is_reply_partial: bool,
     fetch: BodyFetch,
 }
 
@@ -128,7 +131,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
 
     async fn send(&mut self, command: Command) -> Result<()> {
         self.discard_running().await?;
-        self.has_reached_limit = false;
+        self.is_reply_partial = false;
         self.commands_sent += 1;
         self.running = Some(Running {
             name: command.name(),
@@ -190,7 +193,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             }
             Response::Data(data) => self.update_exists(data),
             Response::Tagged(_, status) | Response::Untagged(status) => {
-                self.has_reached_limit |= status.code("LIMIT").is_some()
+                self.is_reply_partial |= PARTIAL_REPLY_CODES.iter().any(|code| status.code(code).is_some());
             }
             Response::Continue => {}
         }
