@@ -16,6 +16,7 @@ mod input;
 mod mailing_lists;
 mod manual;
 mod messages;
+mod migrate;
 mod node_restore;
 mod node_rules;
 mod posix;

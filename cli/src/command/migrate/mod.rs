@@ -13,6 +13,7 @@ use mail_transfer::ServerSettings;
 
 use super::transfer::ACCOUNTS_HELP;
 use super::transfer::old_server::ServerOptions;
+use super::transfer::quota::QuotaCheck;
 use super::{Changed, Global};
 use crate::admin_client::AdminClient;
 use crate::output;
@@ -64,6 +65,8 @@ Exits with status 3 if an account is switched without some of its mail, or witho
         /// Switch even if the old server cannot send some messages, or has suddenly lost much mail
         #[arg(long)]
         accept_missing: bool,
+        #[command(flatten)]
+        quota: QuotaCheck,
     },
     /// Compare accounts with the old server, during their migration or after it
     #[command(after_help = format!("Example:\n  holdfast migrate verify '*@example.org' --login '{{user}}'\n\n{ACCOUNTS_HELP}\n\n\
@@ -75,6 +78,8 @@ Reads all mail on both sides, and changes nothing. Exits with status 3 if a mess
         /// The user name on the old server, for accounts whose migration has ended
         #[arg(long, value_name = "NAME", default_value = "{address}")]
         login: String,
+        #[command(flatten)]
+        quota: QuotaCheck,
     },
     /// Fetch the mail that has reached the old server since the switch, compare both sides, and end the migration
     #[command(after_help = format!("Example:\n  holdfast migrate finish '*'\n\n{ACCOUNTS_HELP}\n\n\
@@ -83,6 +88,8 @@ Exits with status 3 if a message of the old server is not here."))]
         /// The accounts, which must be switched
         #[arg(required = true)]
         accounts: Vec<String>,
+        #[command(flatten)]
+        quota: QuotaCheck,
     },
     /// Give up a migration or an interrupted import, and serve accounts with the mail that they have here
     #[command(after_help = format!("Example:\n  holdfast migrate stop ann@example.org\n\n{ACCOUNTS_HELP}"))]
@@ -111,13 +118,24 @@ pub(super) fn run(global: &Global, command: &Migrate) -> anyhow::Result<ExitCode
         Migrate::Switch {
             accounts,
             accept_missing,
+            quota,
         } => {
             let accepts_missing = *accept_missing;
-            return steps::advance(global, &client, accounts, &MigrationStep::Switch { accepts_missing });
+            return steps::advance(
+                global,
+                &client,
+                accounts,
+                &MigrationStep::Switch { accepts_missing },
+                *quota,
+            );
         }
-        Migrate::Verify { accounts, login } => return verify::run(global, &client, accounts, login),
-        Migrate::Finish { accounts } => return steps::advance(global, &client, accounts, &MigrationStep::Finish),
-        Migrate::Stop { accounts } => return steps::advance(global, &client, accounts, &MigrationStep::Stop),
+        Migrate::Verify { accounts, login, quota } => return verify::run(global, &client, accounts, login, *quota),
+        Migrate::Finish { accounts, quota } => {
+            return steps::advance(global, &client, accounts, &MigrationStep::Finish, *quota);
+        }
+        Migrate::Stop { accounts } => {
+            return steps::advance(global, &client, accounts, &MigrationStep::Stop, QuotaCheck::default());
+        }
     }
     Ok(ExitCode::SUCCESS)
 }

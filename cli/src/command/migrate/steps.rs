@@ -14,6 +14,7 @@ use serde::Serialize;
 use super::status::fetch_migrations;
 use crate::admin_client::AdminClient;
 use crate::command::transfer::accounts::{self, Person, ensure_distinct};
+use crate::command::transfer::quota::QuotaCheck;
 use crate::command::{Global, block_on, note, transfer};
 use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
 use crate::limits::{MIGRATION_POLL_INTERVAL, MIGRATION_STEP_CONCURRENCY};
@@ -28,7 +29,7 @@ struct Outcome {
     error: Option<String>,
     /// The account's migration afterwards.
     migration: Option<MigrationRow>,
-    /// What a finished migration has left on the old server.
+    /// What a finished migration has left on the old server, or what only the quota there counts at a switch.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     missing: Vec<String>,
 }
@@ -57,7 +58,7 @@ pub(super) fn start(
 ) -> anyhow::Result<ExitCode> {
     let people = transfer::select_accounts(global, client, arguments)?;
     ensure_distinct(&people, |person| person.login(login))?;
-    run(global, client, &people, |person| {
+    run(global, client, &people, QuotaCheck::default(), |person| {
         Ok(MigrationStep::Start {
             login: person.login(login)?,
         })
@@ -70,25 +71,33 @@ pub(super) fn advance(
     client: &AdminClient,
     arguments: &[String],
     step: &MigrationStep,
+    quota: QuotaCheck,
 ) -> anyhow::Result<ExitCode> {
     let people = accounts::select(arguments, |_| {
         let rows = fetch_migrations(global, client)?.into_iter();
         let fitting = rows.filter(|row| *step == MigrationStep::Stop || row.stage != "importing");
         Ok(fitting.map(|row| row.address).collect())
     })?;
-    run(global, client, &people, |_| Ok(step.clone()))
+    let status = run(global, client, &people, quota, |_| Ok(step.clone()))?;
+    if *step == MigrationStep::Finish && !global.quiet {
+        note(
+            "the old server may hide mail from all its lists and counts; run holdfast migrate verify before you erase it",
+        );
+    }
+    Ok(status)
 }
 
 fn run(
     global: &Global,
     client: &AdminClient,
     people: &[Person],
+    quota: QuotaCheck,
     step_of: impl Fn(&Person) -> anyhow::Result<MigrationStep>,
 ) -> anyhow::Result<ExitCode> {
     let (progress, mut outcomes) = (global.progress(), Vec::new());
     let steps = stream::iter(people).map(async |person| {
         let address = person.address.to_string();
-        let result = async { take_step(client, &address, step_of(person)?).await }.await;
+        let result = async { take_step(client, &address, step_of(person)?, quota).await }.await;
         result.unwrap_or_else(|error| Outcome {
             address,
             done: None,
@@ -146,7 +155,12 @@ fn show(global: &Global, outcome: &Outcome, previous: Option<&Outcome>) -> std::
     Ok(())
 }
 
-async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> anyhow::Result<Outcome> {
+async fn take_step(
+    client: &AdminClient,
+    address: &str,
+    step: MigrationStep,
+    quota: QuotaCheck,
+) -> anyhow::Result<Outcome> {
     let get = GetMigration {
         address: address.to_owned(),
     };
@@ -157,7 +171,7 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
         step,
     };
     client.call_with_retries(&change).await?;
-    let after = loop {
+    let mut after = loop {
         match client.call_with_retries(&get).await? {
             Some(row) if row.is_pending && !matches!(change.step, MigrationStep::Start { .. }) => {
                 tokio::time::sleep(MIGRATION_POLL_INTERVAL).await;
@@ -188,13 +202,10 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
     if change.step == MigrationStep::Stop && before.is_some() {
         done += ". Its mail was not compared and may be incomplete, so keep the source";
     }
-    // The record of what the switch has left behind ends with the migration.
-    let missing = match before.filter(|row| change.step == MigrationStep::Finish && has_left_behind(row)) {
-        Some(row) => {
-            let compared = super::verify::compare(client, address, row.login, &AtomicU64::new(0)).await;
-            compared.map_or(row.notes, |verification| verification.missing)
-        }
-        None => Vec::new(),
+    let missing = match (&change.step, before, &mut after) {
+        (MigrationStep::Switch { .. }, _, Some(row)) => Vec::from_iter(quota.take_excess(&mut row.notes)),
+        (MigrationStep::Finish, Some(row), _) => still_missing(client, address, row, quota).await,
+        _ => Vec::new(),
     };
     Ok(Outcome {
         address: address.to_owned(),
@@ -203,6 +214,16 @@ async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> 
         migration: after,
         missing,
     })
+}
+
+/// Compares a finished account again if the switch has left something behind, because that record ends with the migration.
+async fn still_missing(client: &AdminClient, address: &str, row: MigrationRow, quota: QuotaCheck) -> Vec<String> {
+    let had_excess = quota.take_excess(&mut row.notes.clone()).is_some();
+    if !had_excess && !has_left_behind(&row) {
+        return Vec::new();
+    }
+    let compared = super::verify::compare(client, address, row.login, quota, &AtomicU64::new(0)).await;
+    compared.map_or(row.notes, |verification| verification.missing)
 }
 
 /// Only chooses the words for a step that is done, so a failed call is no error.

@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use crate::admin_client::AdminClient;
 use crate::command::transfer::accounts::Person;
+use crate::command::transfer::quota::QuotaCheck;
 use crate::command::{Global, block_on, note, transfer};
 use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
 use crate::limits::{MIGRATION_STEP_CONCURRENCY, PROGRESS_REDRAW_INTERVAL};
@@ -29,12 +30,13 @@ pub(super) fn run(
     client: &AdminClient,
     arguments: &[String],
     login: &str,
+    quota: QuotaCheck,
 ) -> anyhow::Result<ExitCode> {
     let people = transfer::select_accounts(global, client, arguments)?;
     let (progress, messages, mut outcomes) = (global.progress(), AtomicU64::new(0), Vec::new());
     let comparisons = stream::iter(&people).map(async |person: &Person| {
         let address = person.address.to_string();
-        let result = async { compare(client, &address, person.login(login)?, &messages).await }.await;
+        let result = async { compare(client, &address, person.login(login)?, quota, &messages).await }.await;
         Outcome {
             address,
             error: result.as_ref().err().map(|error| format!("{error:#}")),
@@ -74,6 +76,7 @@ pub(super) async fn compare(
     client: &AdminClient,
     address: &str,
     login: String,
+    quota: QuotaCheck,
     total: &AtomicU64,
 ) -> anyhow::Result<Verification> {
     let (address, run, mut counted) = (address.to_owned(), rand::random(), 0);
@@ -84,7 +87,13 @@ pub(super) async fn compare(
                 total.fetch_add(messages.saturating_sub(counted), Relaxed);
                 counted = counted.max(messages);
             }
-            Ok(VerificationState::Done(verification)) => return Ok(verification),
+            Ok(VerificationState::Done(mut verification)) => {
+                if let Some(excess) = quota.take_excess(&mut verification.notes) {
+                    verification.missing_count += 1;
+                    verification.missing.push(excess);
+                }
+                return Ok(verification);
+            }
             Err(error) if error.is_unknown_call() => anyhow::bail!("the nodes need release 0.23.0 for this command"),
             Err(error) => return Err(error.into()),
         }

@@ -4,6 +4,7 @@ pub(super) mod accounts;
 pub(super) mod endpoint;
 pub(super) mod exported_rights;
 pub(super) mod old_server;
+pub(super) mod quota;
 mod report;
 pub(super) mod rights;
 pub(super) mod source;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use anyhow::ensure;
 use mail_model::{Address, MailboxName, Secret};
-use mail_transfer::source::{AccountSource, FileSource, ImapSource, LiveSource};
+use mail_transfer::source::{AccountSource, FileSource, ImapSource, LiveSource, Problem};
 use mail_transfer::{
     CopyOptions, Error, FetchedScripts, FolderMap, Login, Progress, ReadOptions, Report, Server, copy,
 };
@@ -13,6 +13,7 @@ use mail_transfer::{
 use super::accounts::{Person, ensure_distinct};
 use super::endpoint::RemoteEndpoint;
 use super::old_server::ServerOptions;
+use super::quota::QuotaCheck;
 use crate::admin_client::AdminClient;
 use crate::command::{note, sieve};
 
@@ -31,6 +32,9 @@ pub(in crate::command) struct SourceOptions {
     /// Leave out a folder, and those below it
     #[arg(long, value_name = "FOLDER")]
     exclude: Vec<String>,
+    /// Leave out a file or directory of the source directory, such as .thunderbird
+    #[arg(long, value_name = "PATH")]
+    exclude_path: Vec<PathBuf>,
     /// Also add the messages that the owner has deleted here
     #[arg(long)]
     include_deleted: bool,
@@ -43,6 +47,8 @@ pub(in crate::command) struct SourceOptions {
     /// Read and compare everything, and change nothing
     #[arg(long)]
     pub(in crate::command) dry_run: bool,
+    #[command(flatten)]
+    quota: QuotaCheck,
     #[command(flatten)]
     server: ServerOptions,
 }
@@ -69,6 +75,7 @@ pub(in crate::command) enum Sources<'o> {
         master: Option<String>,
         password: Secret,
         is_public: bool,
+        quota: QuotaCheck,
     },
 }
 
@@ -140,6 +147,10 @@ impl SourceOptions {
 
     fn resolve_server(&self, url: &str, people: &[Person]) -> anyhow::Result<Sources<'_>> {
         ensure!(self.inbox.is_none(), "--inbox is for files, and the source is a server");
+        ensure!(
+            self.exclude_path.is_empty(),
+            "--exclude-path is for files; --exclude leaves out a folder of a server"
+        );
         let (settings, user) = self.server.parse(url)?;
         let (user, master) = (
             user.unwrap_or_else(|| "{address}".to_owned()),
@@ -159,6 +170,7 @@ impl SourceOptions {
             master,
             password: Secret::new(password),
             is_public: false,
+            quota: self.quota,
         })
     }
 
@@ -222,10 +234,13 @@ impl Sources<'_> {
                 let source = RemoteEndpoint::new(client, &address.map_err(permanent)?);
                 copy(&mut AccountSource::new(&source), &target, options, progress).await
             }
-            Self::Imap { .. } => {
+            Self::Imap { quota, .. } => {
                 let mut source = self.imap(person)?.expect("the source is a server");
-                let report = copy(&mut source, &target, options, progress).await?;
+                let mut report = copy(&mut source, &target, options, progress).await?;
                 source.close().await;
+                if let Some(excess) = quota.take_excess(&mut report.notes) {
+                    report.record(Problem::Missing(excess));
+                }
                 Ok(report)
             }
         }
@@ -246,8 +261,13 @@ impl Sources<'_> {
         };
         let missing = || Error::Permanent(format!("{} does not exist", person.fill(path).unwrap_or_default()));
         let (path, inbox) = files.files_of(path, person).ok_or_else(missing)?;
-        let (mboxrd, labels) = (files.mboxrd, files.label.clone());
-        Ok(Some(FileSource::new(path, ReadOptions { inbox, mboxrd, labels })))
+        let options = ReadOptions {
+            inbox,
+            mboxrd: files.mboxrd,
+            labels: files.label.clone(),
+            excluded_paths: files.exclude_path.clone(),
+        };
+        Ok(Some(FileSource::new(path, options)))
     }
 
     pub(super) fn imap(&self, person: &Person) -> Result<Option<ImapSource>, Error> {
@@ -257,6 +277,7 @@ impl Sources<'_> {
             master,
             password,
             is_public,
+            ..
         } = self
         else {
             return Ok(None);

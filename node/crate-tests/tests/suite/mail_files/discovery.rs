@@ -193,3 +193,40 @@ fn mail_that_no_folder_has_is_a_loss_wherever_it_is() {
         );
     }
 }
+
+#[test]
+fn hidden_link_out_of_the_tree_is_a_loss_only_where_a_server_would_show_it() {
+    for (link, is_loss) in [("mail/.archive", true), ("mail/.imap", false), (".config", false)] {
+        let directory = Directory::new();
+        directory.write("ann/mail/Work", SEPARATOR);
+        directory.write("elsewhere/2019", SEPARATOR);
+        symlink(directory.path("elsewhere"), directory.path("ann").join(link)).unwrap();
+        let problems = open(&directory.path("ann")).problems;
+        assert!(
+            matches!(&problems[..], [only] if only.is_loss == is_loss),
+            "{link}: {problems:?}"
+        );
+    }
+}
+
+#[test]
+fn excluded_path_is_named_and_does_not_hide_the_mail_beside_it() {
+    let home = Directory::new();
+    for name in ["Maildir/cur/1", ".client/a", ".client/ab", "mh/1", "mh/2"] {
+        home.write(name, "From: ann\nSubject: hi\n\ntext\n");
+    }
+    for (excluded, lost) in [
+        ([".client/a", "mh/1"], &[".client/ab", "mh/2"][..]),
+        ([".client/", "./mh"], &[][..]),
+    ] {
+        let options = ReadOptions {
+            excluded_paths: vec![home.path(excluded[0]), excluded[1].into(), "absent".into()],
+            ..ReadOptions::default()
+        };
+        let problems = mail_files::open(&home.path(""), &options).unwrap().problems;
+        let found = Vec::from_iter(problems.into_iter().map(|problem| (problem.path, problem.is_loss)));
+        let mut expected = Vec::from(excluded.map(|name| (home.path(name), false)));
+        expected.extend(lost.iter().map(|name| (home.path(name), true)));
+        assert_eq!(found, expected);
+    }
+}

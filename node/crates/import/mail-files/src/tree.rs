@@ -22,6 +22,8 @@ pub(crate) struct Tree {
     /// Absolute, and without links.
     root: PathBuf,
     identity: (u64, u64),
+    /// What [`Tree::list`] leaves out, with everything below it.
+    excluded: Vec<PathBuf>,
 }
 
 impl Tree {
@@ -31,7 +33,25 @@ impl Tree {
         check_link_owners(path)?;
         let root = real.parent().filter(|_| !real.is_dir()).unwrap_or(&real).to_owned();
         let identity = identity(&fs::symlink_metadata(&root)?);
-        Ok((Self { root, identity }, real))
+        let excluded = Vec::new();
+        Ok((
+            Self {
+                root,
+                identity,
+                excluded,
+            },
+            real,
+        ))
+    }
+
+    /// Leaves out `path`, which is absolute or relative to the root. Returns its absolute form, if the tree has it.
+    pub(crate) fn exclude(&mut self, path: &Path) -> Option<PathBuf> {
+        let path = self.root.join(path);
+        if !path.starts_with(&self.root) || fs::symlink_metadata(&path).is_err() {
+            return None;
+        }
+        self.excluded.push(path.clone());
+        Some(path)
     }
 
     pub(crate) fn root(&self) -> &Path {
@@ -72,6 +92,9 @@ impl Tree {
         let entries = fs::read_dir(self.resolve(directory)?)?;
         let names = entries.map(|entry| Ok(entry?.file_name()));
         let mut names = names.collect::<io::Result<Vec<_>>>()?;
+        for excluded in &self.excluded {
+            names.retain(|name| !directory.join(name).starts_with(excluded));
+        }
         names.sort_unstable();
         Ok(names)
     }

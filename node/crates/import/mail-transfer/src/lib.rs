@@ -54,4 +54,4 @@ pub use report::{FolderReport, Report};
 pub use rights::{Findings, MISSING_RIGHTS, read_rights, rights_outcome};
 pub use scripts::{FetchedScripts, ImportedScripts, ScriptNames, ScriptStore, Scripts, import_scripts};
 pub use server::{Server, ServerSettings, TlsStream};
-pub use verify::{AbsentMessage, Comparison, Verifier};
+pub use verify::{AbsentMessage, Comparison, QUOTA_EXCESS, Verifier};

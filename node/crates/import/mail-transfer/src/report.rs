@@ -85,7 +85,8 @@ impl Report {
     /// Adds what the comparison misses, unless the copy has reported it.
     pub(crate) fn add_comparison(&mut self, comparison: &Comparison) {
         self.compared = Some(comparison.messages);
-        self.notes.extend(comparison.quota_hint.clone());
+        // The tool shows only the first notes.
+        self.notes.splice(..0, comparison.quota_hint.clone());
         let reported = BTreeSet::from_iter(self.missing.clone());
         let unlisted = self.missing_count as usize - self.missing.len();
         let new = comparison.missing().filter(|text| !reported.contains(text));

@@ -32,6 +32,8 @@ pub(super) enum Fault {
     OmittedMessage,
     /// FETCH sends nothing.
     EmptyFetch,
+    /// FETCH sends an empty text for one message.
+    EmptyBody,
     /// Only STATUS counts the older messages, and only while the folder is not open.
     ShortExists,
     /// LIST omits `Work`, which has a child, and `Lists`, which is subscribed.
@@ -203,6 +205,7 @@ impl Session {
         let bytes = &messages.find(|message| message.entry.uid.get() == uid).unwrap().bytes;
         let (size, text) = (bytes.len(), String::from_utf8_lossy(bytes));
         let items = match item.trim_end_matches(')').strip_prefix("BODY.PEEK") {
+            Some(section) if state.has(Fault::EmptyBody) && uid == 1 => format!("BODY{section} \"\""),
             Some(section) => format!("BODY{section} {{{size}}}\r\n{text}"),
             None => format!("FLAGS () INTERNALDATE \"02-Mar-2026 10:00:00 +0000\" RFC822.SIZE {size}"),
         };

@@ -1,7 +1,7 @@
 //! An old server that pages, shortens or omits part of a list never causes a success with mail missing, nor the removal of a copy.
 
 use cluster_directory::{TransferRequest, TransferStep};
-use mail_transfer::{FolderMap, Mirror, PassKind, Progress, Verifier};
+use mail_transfer::{FolderMap, Mirror, PassKind, Progress, QUOTA_EXCESS, Verifier};
 
 use super::copy::import;
 use super::imap_server::{Fault, ImapServer};
@@ -103,11 +103,26 @@ async fn quota_points_to_a_folder_of_which_there_is_no_other_trace() {
     let report = import(&mut server.source(), &target).await.unwrap();
     let verified = verify(&mut server.source(), &target, None, &Progress::default()).await;
     for notes in [report.notes, verified.unwrap().notes] {
-        assert!(
-            notes
-                .iter()
-                .any(|note| note.starts_with("the old server's quota counts")),
-            "{notes:?}"
-        );
+        assert!(notes.iter().any(|note| note.starts_with(QUOTA_EXCESS)), "{notes:?}");
     }
+}
+
+#[tokio::test]
+async fn comparison_that_cannot_use_the_quota_says_what_it_cannot_see() {
+    let (node, server) = (node_at_import_level(1).await, ImapServer::start(0).await);
+    let (mut options, target) = (mail_transfer::CopyOptions::default(), endpoint(&node, 1).await);
+    options.map.excluded.push("Lists".to_owned());
+    let report = mail_transfer::copy(&mut server.source(), &target, &options, &Progress::default()).await;
+    let notes = report.unwrap().notes;
+    assert!(notes[0].starts_with("no quota confirms"), "{notes:?}");
+}
+
+#[tokio::test]
+async fn empty_text_of_a_message_that_has_a_size_counts_as_missing() {
+    let (node, server) = (node_at_import_level(1).await, ImapServer::start(0).await);
+    let target = endpoint(&node, 1).await;
+    server.state.lock().fault = Some(Fault::EmptyBody);
+    let report = import(&mut server.source(), &target).await.unwrap();
+    let expected = "Work: the old server fails to send UID 1".to_owned();
+    assert!(report.missing.contains(&expected), "{report:?}");
 }

@@ -32,6 +32,8 @@ pub struct ReadOptions {
     pub mboxrd: bool,
     /// Pairs of a label of Google Takeout and its English name, or the name of its folder.
     pub labels: Vec<(String, String)>,
+    /// Files and directories that are neither imported nor searched: absolute, or relative to the directory that is read.
+    pub excluded_paths: Vec<PathBuf>,
 }
 
 /// One person's mail.
@@ -73,7 +75,7 @@ pub enum OpenError {
 /// # Errors
 /// Fails if `path` or the INBOX of the options cannot be opened, or is a file of no known format.
 pub fn open(path: &Path, options: &ReadOptions) -> Result<Store, OpenError> {
-    let (tree, real) = Tree::around(path).map_err(unreadable(path))?;
+    let (mut tree, real) = Tree::around(path).map_err(unreadable(path))?;
     let mut store = Store::default();
     let mut mbox_options = MboxOptions {
         is_mboxrd: options.mboxrd,
@@ -82,6 +84,11 @@ pub fn open(path: &Path, options: &ReadOptions) -> Result<Store, OpenError> {
     };
     if real.is_dir() {
         tree.list(&real).map_err(unreadable(path))?;
+        for excluded in options.excluded_paths.iter().filter_map(|path| tree.exclude(path)) {
+            store
+                .problems
+                .push(Problem::note(&excluded, "--exclude-path leaves it out"));
+        }
         let home = Home::inspect(&tree, &real);
         mbox_options.is_dovecot_tree = home.is_dovecot;
         Walk::run(&tree, &home, &mbox_options, &mut store);

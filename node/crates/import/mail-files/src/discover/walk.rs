@@ -2,7 +2,7 @@
 //!
 //! Each directory is visited once. Links to directories are followed last, so that a folder keeps its own name if it has one.
 //!
-//! Invariant: each file belongs to a folder, is a helper file, is reported as a problem, or was searched for mail in vain.
+//! Invariant: each file belongs to a folder, is a helper file, is excluded, is reported as a problem, or was searched for mail in vain.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::ffi::OsString;
@@ -164,8 +164,12 @@ impl<'a> Walk<'a> {
 
     /// Dovecot serves the folders in a hidden directory of its mail directory. Elsewhere, such a directory belongs to some program,
     /// and its mail may be just a cache.
+    fn serves_hidden(&self, directory: &Place) -> bool {
+        directory.is_for_mail && (self.home.is_dovecot || !self.home.mail_directories.is_empty())
+    }
+
     fn hidden_directory(&mut self, parent: &Place, path: &Path) {
-        let is_served = parent.is_for_mail && (self.home.is_dovecot || !self.home.mail_directories.is_empty());
+        let is_served = self.serves_hidden(parent);
         match stray::search(self.tree, path) {
             Search::Mail(_) | Search::Incomplete if is_served => self.pending.push_front(Place {
                 path: path.to_owned(),
@@ -194,7 +198,10 @@ impl<'a> Walk<'a> {
         if is_unrelated && error.kind() == io::ErrorKind::InvalidData && !name.to_lowercase().contains("mbox") {
             self.store.ignored.push(path.to_owned());
         } else if !is_lock {
-            let is_setting = name.starts_with('.') && !is_maildir(&parent.path) && !self.home.may_hold_mail(path);
+            // A compressed file gives `InvalidData`, and was searched for mail.
+            let is_unread = error.kind() != io::ErrorKind::InvalidData && !is_helper(&name);
+            let may_be_folder = is_maildir(&parent.path) || is_unread && self.serves_hidden(parent);
+            let is_setting = name.starts_with('.') && !may_be_folder && !self.home.may_hold_mail(path);
             self.store.problems.push(Problem {
                 is_loss: !is_unrelated && !is_setting,
                 ..Problem::loss(path, error)

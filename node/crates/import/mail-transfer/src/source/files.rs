@@ -61,7 +61,12 @@ impl Source for FileSource {
                 view: None,
             });
             let mut folders = Vec::from_iter(folders);
+            let has_losses = store.problems.iter().any(|problem| problem.is_loss);
             let mut problems = Vec::from_iter(store.problems.into_iter().map(Problem::from));
+            if has_losses {
+                let advice = "--exclude-path leaves out a file or directory that you do not need";
+                problems.push(Problem::Note(advice.to_owned()));
+            }
             problems.extend(special_use::infer(&mut folders));
             let ignored = Vec::from_iter(store.ignored.iter().map(|path| path.display().to_string()));
             problems.extend(listing("files in which no mail was recognized", &ignored).map(Problem::Note));

@@ -205,6 +205,12 @@ impl ImapSource {
                 bodies.extend(self.fetch(&[*uid], folder).await?);
             }
         }
+        // A server may send an empty text for a message that it cannot read any more (RFC 2180 section 4.1.3).
+        for message in &batch {
+            if message.size > 0 && bodies.get(&message.uid).is_some_and(Vec::is_empty) {
+                bodies.remove(&message.uid);
+            }
+        }
         // A message without a body was expunged meanwhile, if a complete list no longer has it.
         let list = if bodies.len() < uids.len() {
             self.list_again(folder.0).await?
@@ -412,7 +418,7 @@ impl Source for ImapSource {
     fn quota_usage(&mut self) -> BoxFuture<'_, Result<Option<QuotaUsage>, Error>> {
         Box::pin(async move {
             if self.is_public {
-                return Ok(None);
+                return Ok(Some(QuotaUsage::default()));
             }
             let usage = self.client().await?.quota_usage().await;
             Ok(Some(usage.inspect_err(|_| self.client = None)?))

@@ -44,7 +44,7 @@ pub trait Source: Send {
     /// The next item of the open folder. UIDs ascend.
     fn next(&mut self) -> BoxFuture<'_, Result<Item, Error>>;
 
-    /// What the source counts against the user's quota; `None` unless the source is a user's mail on a server.
+    /// What the source counts against the user's quota; `None` unless the source is a server.
     fn quota_usage(&mut self) -> BoxFuture<'_, Result<Option<QuotaUsage>, Error>> {
         Box::pin(async move { Ok(None) })
     }

@@ -14,6 +14,7 @@ use std::collections::HashMap;
 use mail_model::{InternalDate, MailboxName, Uid, UidValidity};
 
 use self::account::AccountContents;
+pub use self::quota::QUOTA_EXCESS;
 use self::source::SourceContents;
 use crate::account::{Account, Endpoint};
 use crate::digest::{Sameness, ShortHash};
@@ -45,7 +46,7 @@ pub struct Comparison {
     pub damaged: u64,
     /// What the source says about things that are not mail.
     pub notes: Vec<String>,
-    /// Says that the source's quota counts more mail than the source shows, or that there is no quota to compare with.
+    /// Says that the source's quota counts more mail than the source shows, or that no quota confirms what it shows.
     pub quota_hint: Option<String>,
 }
 

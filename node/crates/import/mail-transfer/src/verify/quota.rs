@@ -9,23 +9,26 @@ use super::source::FolderContents;
 use crate::limits::{QUOTA_TOLERANCE_BYTES, QUOTA_TOLERANCE_PERCENT};
 use crate::source::QuotaUsage;
 
-/// Returns a note for the administrator, unless the quota confirms that the folders have about all the mail.
+/// How the note begins that says that the quota counts more mail than the source shows. The tool recognizes it by this text.
+pub const QUOTA_EXCESS: &str = "the old server's quota counts";
+
+const UNCONFIRMED: &str =
+    "no quota confirms the number of messages, so mail that the old server hides completely may not be noticed";
+
+/// Returns a note for the administrator, unless the quota counts exactly the messages that the folders have.
 pub(super) fn hint(usage: QuotaUsage, folders: &[FolderContents]) -> Option<String> {
     let (messages, bytes) = shown(folders);
     let tolerated = |shown: u64| shown + shown * QUOTA_TOLERANCE_PERCENT / 100;
     let difference = match (usage.messages, usage.bytes) {
-        (None, None) => {
-            let note = "the old server reports no quota usage, so mail that it hides completely would not be noticed";
-            return Some(note.to_owned());
-        }
+        (Some(used), _) if used == messages => return None,
         (Some(used), _) if used > messages => format!("{used} messages, but it shows only {messages}"),
-        (None, Some(used)) if used > tolerated(bytes) + QUOTA_TOLERANCE_BYTES => {
+        (_, Some(used)) if used > tolerated(bytes) + QUOTA_TOLERANCE_BYTES => {
             format!("{} KiB, but it shows only {} KiB", used >> 10, bytes >> 10)
         }
-        _ => return None,
+        _ => return Some(UNCONFIRMED.to_owned()),
     };
     Some(format!(
-        "the old server's quota counts {difference}; look for hidden folders there before you erase it"
+        "{QUOTA_EXCESS} {difference}; look for hidden folders there before you erase it"
     ))
 }
 

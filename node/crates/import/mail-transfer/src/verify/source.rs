@@ -17,7 +17,7 @@ pub(super) struct SourceContents {
     pub(super) sameness: Sameness,
     pub(super) folders: Vec<FolderContents>,
     pub(super) notes: Vec<String>,
-    /// `None` if there is nothing to compare it with, because folders are excluded, or the source is no server.
+    /// `None` if the source is no server. Without numbers if folders are excluded, because the quota counts those too.
     pub(super) quota_usage: Option<QuotaUsage>,
     /// What could not be read outside the folders.
     unreadable: Vec<String>,
@@ -59,8 +59,9 @@ impl SourceContents {
     ) -> Result<(), Error> {
         let catalog = source.catalog().await?;
         self.restart(&catalog);
-        if catalog.folders.iter().all(|folder| map.name_of(&folder.name).is_some()) {
-            self.quota_usage = source.quota_usage().await?;
+        self.quota_usage = source.quota_usage().await?;
+        if catalog.folders.iter().any(|folder| map.name_of(&folder.name).is_none()) {
+            self.quota_usage = self.quota_usage.and(Some(QuotaUsage::default()));
         }
         for (index, folder) in catalog.folders.iter().enumerate() {
             if map.name_of(&folder.name).is_some() {
