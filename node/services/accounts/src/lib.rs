@@ -16,7 +16,7 @@ mod persons;
 pub mod reconcile;
 mod scan_interval;
 pub mod shares;
-mod teams;
+pub mod teams;
 pub mod web_sessions;
 
 use auth::{Authenticator, CredentialError};

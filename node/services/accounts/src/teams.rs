@@ -2,11 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use cluster_directory::{Directory, Read, Unavailable};
+use cluster_directory::{Directory, Members, Read, Unavailable};
 use mail_model::AccountId;
 
 /// The direct and nested members of `teams`, as this node's replica of the directory has them.
-pub(crate) async fn members(directory: &Directory, mut teams: Vec<String>) -> Result<BTreeSet<AccountId>, Unavailable> {
+pub(crate) async fn members(directory: &Directory, teams: Vec<String>) -> Result<BTreeSet<AccountId>, Unavailable> {
+    Ok(nested_members(directory, teams).await?.accounts)
+}
+
+/// These teams with all teams inside them, and their accounts, as this node's replica of the directory has them.
+///
+/// # Errors
+/// When the directory cannot answer.
+pub async fn nested_members(directory: &Directory, mut teams: Vec<String>) -> Result<Members, Unavailable> {
     let (mut accounts, mut visited) = (BTreeSet::new(), BTreeSet::new());
     while let Some(name) = teams.pop() {
         if visited.insert(name.clone())
@@ -16,5 +24,8 @@ pub(crate) async fn members(directory: &Directory, mut teams: Vec<String>) -> Re
             teams.extend(summary.team.members.teams);
         }
     }
-    Ok(accounts)
+    Ok(Members {
+        accounts,
+        teams: visited,
+    })
 }

@@ -3,9 +3,8 @@
 //! The directory does not record why a hold covers an account. So any held account outside the case may be a former member, and
 //! the person who opens the case has to decide.
 
-use std::collections::BTreeSet;
-
-use cluster_directory::{CaseScope, Directory, Members, Read};
+use accounts::teams::nested_members;
+use cluster_directory::{CaseScope, Directory, Read};
 use inspect::amounts::abridged;
 
 use crate::failure::ApiError;
@@ -52,18 +51,4 @@ pub(super) async fn ensure_included(directory: &Directory, scope: &CaseScope) ->
         }
     }
     Ok(())
-}
-
-/// These teams with all teams inside them, and their accounts.
-async fn nested_members(directory: &Directory, mut names: Vec<String>) -> Result<Members, ApiError> {
-    let (mut accounts, mut teams) = (BTreeSet::new(), BTreeSet::new());
-    while let Some(name) = names.pop() {
-        if let Some(found) = directory.team(&name, Read::Local).await?
-            && teams.insert(found.team.name)
-        {
-            accounts.extend(found.team.members.accounts);
-            names.extend(found.team.members.teams);
-        }
-    }
-    Ok(Members { accounts, teams })
 }
