@@ -21,7 +21,7 @@ pub(super) const SCRIPTS: &[Script] = &[
 /// Its replicas are 4, 5 and 6, on the nodes 1, 2 and 3.
 const GROUP: GroupId = GroupId(1);
 
-fn locate(node: u8, site: Option<NodeSite>) -> SetNodeSite {
+pub(super) fn locate(node: u8, site: Option<NodeSite>) -> SetNodeSite {
     let node = NodeId([node; 16]);
     SetNodeSite { node, site }
 }
@@ -33,7 +33,7 @@ fn add_node(node: u8, site: &str) -> AddNode {
     }
 }
 
-fn set_standby(epoch: u64, site: Option<&str>) -> SetSiteRoles {
+pub(super) fn set_standby(epoch: u64, site: Option<&str>) -> SetSiteRoles {
     SetSiteRoles {
         epoch,
         standby: site.map(str::to_owned),

@@ -1,11 +1,12 @@
 //! RecordSiteMerge: records where a promotion has continued a group, and that the group is merged.
 //!
-//! Invariant: within one epoch of the roles, a group's fork never changes, and a merged group stays merged.
+//! Invariant: within one epoch of the roles, a group's fork never rises. From level 30 on, a mail group that is recovered again
+//! has to be merged again, from the lower fork, because it may have lost what only the old replicas still have.
 
-use mail_model::GroupId;
+use mail_model::{GroupId, Level};
 use minicbor::{Decode, Encode};
 use placement::{SiteRole, SiteRoles};
-use replication::StateTxn;
+use replication::{AppliedAt, StateTxn};
 
 use super::ChangeReply;
 use crate::record::{Fork, GroupMerge};
@@ -35,7 +36,7 @@ pub enum MergeStep {
 }
 
 impl RecordSiteMerge {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let roles: SiteRoles = rows::read(txn, key::SITE_ROLES)?.unwrap_or_default();
         let is_outdated = matches!(self.step, MergeStep::Merged(epoch) if epoch != roles.epoch);
         if is_outdated || roles.site_with(SiteRole::Former).is_none() {
@@ -50,6 +51,15 @@ impl RecordSiteMerge {
             },
             is_merged: false,
         });
+        if let MergeStep::Promoted(fork) = self.step
+            && applied.level >= Level::ONE_ZERO
+            && self.group != GroupId::SYSTEM
+        {
+            row.is_merged = false;
+            if fork.index < row.fork.index {
+                (row.fork.index, row.fork.time_ms) = (fork.index, fork.time_ms.min(row.fork.time_ms));
+            }
+        }
         row.is_merged |= matches!(self.step, MergeStep::Merged(_));
         rows::write(txn, key::site_merge(self.group), &row);
         Ok(ChangeReply::Done)

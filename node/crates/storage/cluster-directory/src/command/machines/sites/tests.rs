@@ -258,3 +258,24 @@ fn a_merge_is_complete_when_the_groups_of_its_promotion_are_merged() {
     });
     assert!(state(&directory).groups.is_empty());
 }
+
+#[test]
+fn a_group_that_is_recovered_again_is_merged_again_from_the_lower_fork() {
+    use crate::{Fork, MergeStep, RecordSiteMerge};
+
+    let fork = |time_ms| Fork {
+        index: mail_model::LogIndex(time_ms),
+        time_ms,
+    };
+    for (level, expected) in [(Level::SITES, (5, true)), (Level::ONE_ZERO, (3, false))] {
+        let (mut directory, group) = (with_standby().at_level(level), GroupId(1));
+        directory.apply_ok(promotion());
+        let epoch = crate::query::site_merge(&directory.view()).unwrap().epoch;
+        let [first, older, newer] = [5, 3, 9].map(|at| MergeStep::Promoted(fork(at)));
+        for step in [first, MergeStep::Merged(epoch), older, newer] {
+            directory.apply_ok(RecordSiteMerge { group, step });
+        }
+        let row = crate::query::site_merge(&directory.view()).unwrap().groups[&group];
+        assert_eq!((row.fork, row.is_merged), (fork(expected.0), expected.1));
+    }
+}
