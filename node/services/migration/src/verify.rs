@@ -43,8 +43,9 @@ pub(crate) async fn compare_with_old_server(
         return Ok((comparison, cause));
     };
     let cursors = Cursors::from_record(copy);
+    let is_intact = !cursors.are_ahead_of(endpoint).await? && comparison.damaged == 0;
     let is_unread = |message: &&AbsentMessage| !message.is_in_view && !cursors.has_passed(message);
-    if comparison.damaged == 0 && shown - comparison.absent.iter().filter(is_unread).count() as u64 <= copy.messages {
+    if is_intact && shown - comparison.absent.iter().filter(is_unread).count() as u64 <= copy.messages {
         comparison.count_as_deleted(|message| cursors.has_passed(message));
     }
     // The old server may go on emptying Trash and Junk.

@@ -20,6 +20,12 @@ use crate::verify::compare_with_old_server;
 impl Job<'_> {
     /// Mail still reaches the old server from queues, and from its own users and programs.
     pub(super) async fn fetch_late_mail(&mut self, copy: &mut CopyResult) -> Result<(), Error> {
+        if Cursors::from_record(copy).are_ahead_of(self.endpoint).await? {
+            tracing::warn!(account = %self.account, "account has lost migrated mail in a recovery, fetching it again");
+            // This is recorded first, because fetching raises the import step again.
+            copy.cursors.clear();
+            self.record_copy(copy.clone()).await?;
+        }
         let mut cursors = Cursors::from_record(copy);
         // A message that the owner has sent to a list comes back with the identity of the copy in Sent.
         let options = CopyOptions {
@@ -33,6 +39,7 @@ impl Job<'_> {
         // An earlier attempt may have added the present ones. A message that has only moved on the old server does not count.
         let fetched = copy.messages + report.sum(|folder| folder.added + folder.present);
         copy.messages = fetched.min(on_old_server).max(copy.messages);
+        cursors.record_import_step(self.endpoint).await?;
         copy.cursors = cursors.into_record();
         Ok(())
     }

@@ -74,6 +74,7 @@ impl Job<'_> {
         for (name, (uid_validity, uid_next)) in &last.mirrored {
             switch.cursors.set(name, *uid_validity, uid_next.get());
         }
+        switch.cursors.record_import_step(self.endpoint).await?;
         switch.merges.insert(0, last.report);
         let copy = result(comparison.found(), &summary, &switch.merges, switch.cursors);
         self.report(TransferReport::Switched(copy)).await?;

@@ -297,6 +297,27 @@ async fn finish_brings_back_nothing_that_the_owner_has_deleted_even_without_unde
 }
 
 #[tokio::test]
+async fn mail_that_a_recovery_has_lost_is_missing_until_it_is_fetched_again() {
+    let mut migration = Box::pin(Migration::start_on(node_at_sieve_level(2).await)).await;
+    migration.request(TransferRequest::Switch).await.unwrap();
+    // The second account stands for the state of the first one before the copy.
+    let (recovered, transfer) = (endpoint(&migration.node, 2).await, migration.transfer().await.unwrap());
+    let verified = verify(&mut migration.server, &recovered, Some(&transfer), &Progress::default()).await;
+    assert_eq!(verified.unwrap().missing_count, 20);
+    let mut job = Job {
+        directory: &migration.node.services.directory,
+        account: migration.target.account.id(),
+        transfer: &transfer,
+        endpoint: &recovered,
+        source: &mut migration.server,
+        mirror: &mut migration.mirror,
+        site_language: Default::default(),
+    };
+    Box::pin(job.run()).await.unwrap();
+    assert_eq!(recovered.folders().await["Work"].messages.len(), 20);
+}
+
+#[tokio::test]
 async fn verify_does_not_take_an_old_server_that_hides_everything_for_success() {
     let mut migration = Migration::start().await;
     migration.request(TransferRequest::Switch).await.unwrap();
