@@ -79,10 +79,8 @@ pub(super) fn advance(
         Ok(fitting.map(|row| row.address).collect())
     })?;
     let status = run(global, client, &people, quota, |_| Ok(step.clone()))?;
-    if *step == MigrationStep::Finish && !global.quiet {
-        note(
-            "the old server may hide mail from all its lists and counts; run holdfast migrate verify before you erase it",
-        );
+    if *step == MigrationStep::Finish && status == ExitCode::SUCCESS && !global.quiet {
+        note("before you erase the old server, run holdfast migrate verify, which also says what it cannot check");
     }
     Ok(status)
 }

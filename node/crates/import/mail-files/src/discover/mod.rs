@@ -84,10 +84,11 @@ pub fn open(path: &Path, options: &ReadOptions) -> Result<Store, OpenError> {
     };
     if real.is_dir() {
         tree.list(&real).map_err(unreadable(path))?;
-        for excluded in options.excluded_paths.iter().filter_map(|path| tree.exclude(path)) {
-            store
-                .problems
-                .push(Problem::note(&excluded, "--exclude-path leaves it out"));
+        for path in &options.excluded_paths {
+            store.problems.push(match tree.exclude(path) {
+                Some(excluded) => Problem::note(&excluded, "--exclude-path leaves it out"),
+                None => Problem::note(path, "--exclude-path names it, but the source does not have it"),
+            });
         }
         let home = Home::inspect(&tree, &real);
         mbox_options.is_dovecot_tree = home.is_dovecot;
