@@ -213,3 +213,19 @@ async fn mail_that_both_sites_have_queued_under_an_open_key_leaves_once() {
     keys.add_payload(&codec::encode(&AnyCommand::from(CloseDeliveries { deliveries })));
     assert!(store.restore_outbound(ONE, (&outbound, &entry), &keys).await.unwrap());
 }
+
+#[tokio::test]
+async fn shared_account_names_what_only_the_former_site_has_removed() {
+    let sites = Sites::new().await;
+    let (kept, live) = (account(&sites.former), account(&sites.promoted));
+    let names = async |shares_all: bool| {
+        live.shared_with_removed(&kept, sites.since_ms, shares_all)
+            .await
+            .unwrap()
+    };
+    change_cards(&sites.promoted, put(DEFAULT, "new", "2")).await;
+    assert_eq!(names(true).await.len(), 0);
+    expunge(&kept, INBOX, &[uid(1)]).await;
+    change_cards(&sites.former, delete(DEFAULT, "old")).await;
+    assert_eq!((names(false).await.len(), names(true).await.len()), (0, 2));
+}

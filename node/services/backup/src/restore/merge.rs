@@ -199,9 +199,9 @@ impl Merge {
             progress.set_activity(format!("verifying all messages of group {group}"));
             lost_pieces = Box::pin(verify_pieces(&self.replicator, kept, fork.index, result)).await?;
         }
-        if is_whole && self.spec.is_final {
-            self.record(group, MergeStep::Merged(self.state.epoch)).await?;
-            result.is_merged = !self.spec.dry_run;
+        if is_whole && self.spec.is_final && !self.spec.dry_run {
+            self.directory.change(kept.settlement(&self.state)).await?;
+            result.is_merged = true;
         }
         report_lost_pieces(lost_pieces)
     }
@@ -331,7 +331,8 @@ impl Merge {
             Box::pin(merge_held((&past, &account), space, row)).await?;
         }
         notes.extend(Box::pin(lost_deleted_mail(&past, &account, since_ms)).await?);
-        notes.extend(Box::pin(lost_restrictions((&past, &account), &commands, is_list)).await?);
+        let restrictions = lost_restrictions(&self.directory, (&past, &account), since_ms, &commands, is_list);
+        notes.extend(Box::pin(restrictions).await?);
         // Repeating the merge would not bring what the notes name.
         let is_whole = row.lacking == 0 && row.left_out.iter().all(|it| !it.needs_attention);
         row.left_out.extend(notes);

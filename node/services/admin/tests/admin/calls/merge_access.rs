@@ -353,7 +353,7 @@ async fn merge_names_lost_passwords_and_the_restrictions_that_it_cannot_repeat()
         "password: bob@demo.test",
         "access change: ann@demo.test: the old site may have changed the suspicion that it is stolen",
         "app password: bob@demo.test: \"phone\" was revoked",
-        "access change: the removal of messages from the shared folder INBOX; the rules for bookings",
+        "access change: a removal or an edit in INBOX, which is shared; the rules for bookings",
     ];
     assert_eq!(Vec::from_iter(lines), expected);
 }

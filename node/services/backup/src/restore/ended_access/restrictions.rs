@@ -1,6 +1,7 @@
 //! Names the restrictions of shared folders, calendars and mailing lists that only the old site may have. Their owners repeat them.
 
 use cluster_config::admin::LeftOut;
+use cluster_directory::{Directory, Read};
 use mailing_list::{Member, MemberState};
 use mailstore::front::{Freshness, LostCommands};
 use mailstore::record::{CollectionRow, MEMBER_RECORDS, ObjectValue, SETTINGS_RECORD};
@@ -11,17 +12,18 @@ use crate::one_line;
 
 /// Reports where `live` may show or allow more than `past`. It compares only the settings that `commands` may have changed.
 pub(in crate::restore) async fn lost_restrictions(
+    directory: &Directory,
     (past, live): (&Account, &Account),
+    fork_ms: u64,
     commands: &LostCommands,
     is_list: bool,
-) -> Result<Option<LeftOut>, StoreError> {
+) -> anyhow::Result<Option<LeftOut>> {
     let mut names = Vec::new();
     if past.id() == live.id() {
-        for folder in Box::pin(live.shared_folders_with_removed(past)).await? {
-            names.push(format!(
-                "the removal of messages from the shared folder {}",
-                one_line(&folder)
-            ));
+        let shares = directory.given_shares(live.id(), Read::Fresh).await?;
+        let shares_all = shares.iter().any(|given| !given.share.rights.is_empty());
+        for name in Box::pin(live.shared_with_removed(past, fork_ms, shares_all)).await? {
+            names.push(format!("a removal or an edit in {}, which is shared", one_line(&name)));
         }
     }
     if commands.sets_scheduling {

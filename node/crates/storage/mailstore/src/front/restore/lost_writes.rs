@@ -192,15 +192,21 @@ impl Account {
         Ok(deleted.len() as u64)
     }
 
-    /// The names of the folders with grants in which this live account still has a message that `past` has removed from them.
+    /// The names of the shared folders, address books and calendars in which this live account still shows what `past` has removed
+    /// or replaced since a log time. `shares_all` says that the whole account is shared.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn shared_folders_with_removed(&self, past: &Self) -> Result<Vec<String>, StoreError> {
+    pub async fn shared_with_removed(
+        &self,
+        past: &Self,
+        since_ms: u64,
+        shares_all: bool,
+    ) -> Result<Vec<String>, StoreError> {
         let (grants, mut names) = (self.all_stored_grants(Freshness::Latest).await?, Vec::new());
         let past_list = past.list(Freshness::Seen).await?;
         for live in self.list(Freshness::Seen).await?.mailboxes {
-            if live.messages == 0 || !grants.contains_key(&Collection::from(live.id)) {
+            if live.messages == 0 || !(shares_all || grants.contains_key(&Collection::from(live.id))) {
                 continue;
             }
             let Some(info) = past_list.mailboxes.iter().find(|info| info.id == live.id) else {
@@ -211,6 +217,24 @@ impl Account {
             let shown = self.uids_in(info.id, 1, info.uid_next).await?;
             if shown.iter().any(|uid| !kept.contains(uid)) {
                 names.push(live.name);
+            }
+        }
+        for kind in CollectionKind::ALL {
+            let (then, now) = (past.collections(kind), self.collections(kind));
+            let mut list = now.list(Freshness::Seen).await?;
+            list.collections
+                .retain(|row| shares_all || row.grants.is_some() || !row.links.is_empty());
+            if list.collections.is_empty() {
+                continue;
+            }
+            let kept = then.own_item_rows(&then.list(Freshness::Seen).await?).await?;
+            let kept = BTreeSet::from_iter(kept.iter().map(|item| (item.place.collection, item.tag.0)));
+            let mut removed = now.own_item_rows(&list).await?;
+            removed.retain(|item| item.modified_ms <= since_ms && !kept.contains(&(item.place.collection, item.tag.0)));
+            for row in list.collections {
+                if removed.iter().any(|item| item.place.collection == row.id) {
+                    names.push(row.settings.title);
+                }
             }
         }
         Ok(names)
