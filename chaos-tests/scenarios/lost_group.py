@@ -1,4 +1,4 @@
-"""A group loses its only disk, and is recovered from a backup with one damaged piece. Then the disk comes back.
+"""A group loses its only disk, and is recovered from a backup with one damaged piece. Then the disk is merged.
 
 For `tests/system/restore.rs`; needs root. Usage: lost_group.py PROGRAMS
 """
@@ -67,6 +67,9 @@ def main(programs: str, work: Path) -> None:
         demo.kill(1)
         away.rename(shelf)
         demo.restart(1)
+        until("status names the newer replica", lambda: "newer-replica" in demo.attempt("status").stdout)
+        until("it is merged", lambda: demo.attempt("group", "merge").returncode == 0)
+        assert sorted(uids(demo)) == ["archived", "lost", "new"]
         until("the retired replica is deleted", lambda: demo.attempt("shelf", "purge").returncode == 0)
         assert list(map(subject_of, demo.inbox(1, BOB))) == ["damaged"]
         demo.discard()

@@ -56,8 +56,8 @@ pub use index::{IndexReport, IndexShelfRow, IndexShelfState};
 pub use ldap_source::{LastSync, SourceReport, SourceServerRow, SyncChange, SyncOutcome, SyncProgress};
 pub use lists::{Effect, SubscriptionRow};
 pub use merge::{
-    DirectoryChanges, KeptReplicaRow, KeptReplicas, ListKeptReplicas, LostAccount, MergeDirectory, MergedGroup,
-    StartMerge,
+    DirectoryChanges, DiscardNewerReplica, KeptReplicaRow, KeptReplicas, ListKeptReplicas, LostAccount, MergeDirectory,
+    MergedGroup, StartMerge,
 };
 pub use migration::{StuckTransfers, Verification, VerificationState};
 pub use outbound::RouteFailure;
@@ -284,6 +284,9 @@ pub struct NodeReport {
     /// Why `missing_accounts` may be incomplete, one sentence each. This is normal for a moment after an election.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unchecked_accounts: Vec<String>,
+    /// The shelves of this node whose retired replicas have changes that a recovery has lost, each with those groups.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub newer_replicas: Vec<(String, Vec<u32>)>,
     /// What DMARC and TLS reports say against the cluster. Only the node that reads them has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub report_problems: Vec<ReportProblem>,

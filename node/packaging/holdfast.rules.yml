@@ -245,6 +245,14 @@ groups:
           summary: "A group lacks the mailboxes of some accounts, so their logins and deliveries fail"
           description: "`holdfast status` names the accounts."
           runbook: "docs/admin/runbooks.md#accounts-missing"
+      - alert: HoldfastNewerReplica
+        expr: max(holdfast_problems{kind="newer-replica"}) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A disk that has come back has changes that a recovery has lost"
+          description: "Keep the disk, and run `holdfast group merge`."
+          runbook: "docs/admin/runbooks.md#newer-replica"
       - alert: HoldfastLegalHoldProblem
         expr: max(holdfast_problems{kind="legal-hold"}) > 0
         for: 15m

@@ -133,6 +133,7 @@ impl NodeStatus {
             hold_warnings: self.hold_warnings.borrow().clone(),
             missing_accounts,
             unchecked_accounts,
+            newer_replicas: node_context.newer_replicas(),
             report_problems: self.report_problems(),
             held: self.held_mail.rows(),
             suspected: self.suspected.borrow().clone(),

@@ -278,6 +278,11 @@ fn given_up_nodes_follow_the_recovery_once_they_learn_of_it() {
     cluster.start_node(3);
     cluster.wait_until_up(3);
     cluster.wait_until_fully_replicated();
+    // The two nodes keep what they have accepted meanwhile, until an administrator decides.
+    let has_newer_replicas = || cluster.status().0.to_string().contains("newer-replica");
+    wait_until("the newer replicas are reported", has_newer_replicas);
+    tool(&cluster, &["group", "merge", "--discard", "--accept-data-loss"], true);
+    wait_until("they are given up", || !has_newer_replicas());
     for node in [1, 2, 3] {
         assert_serves(&cluster, node, &mut delivered);
     }
@@ -294,6 +299,8 @@ fn single_shelf_without_acknowledgement_record_serves_its_data() {
     let mut delivered = 0;
     (0..3).for_each(|_| assert_serves(&cluster, 1, &mut delivered));
     cluster.kill(1);
+    let refusal = tool(&cluster, &["group", "recover", "--accept-data-loss"], false);
+    assert!(refusal.contains("backup restore PLACE --cluster"), "{refusal}");
     lose_all_but_one_shelf(&cluster, 1);
     restore(&mut cluster, 1, &[]);
 

@@ -1,5 +1,6 @@
 //! `holdfast group`: resizes groups, and recovers those that have permanently lost most of their replicas.
 
+mod merge;
 mod recover;
 mod resize;
 
@@ -25,10 +26,11 @@ pub(super) enum Group {
     #[command(
         after_help = "Examples:\n  holdfast group recover\n  holdfast group recover --accept-data-loss\n  \
         holdfast group recover --from-backup /mnt/backup --accept-data-loss\n\n\
-        Exit status: 0 every group has a majority, or has one again; 3 some have none, or lack accounts or pieces of messages; 1 not done; \
-        2 wrong usage; 5 the outcome is unknown"
+        Exit status: 0 every group has a majority, or has one again; 3 some have none, lack accounts or pieces of messages, or may \
+        have deleted data or ended access back; 1 not done; 2 wrong usage; 5 the outcome is unknown"
     )]
     Recover(Box<recover::Recover>),
+    Merge(merge::Merge),
     /// Change the number of replicas, of directory voters, or of mail groups
     ///
     /// The command returns at once, and the cluster serves mail during the change. New replicas vote only when they are complete
@@ -43,6 +45,7 @@ pub(super) enum Group {
 pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
     match group {
         Group::Recover(args) => recover::run(global, args),
+        Group::Merge(args) => merge::run(global, args),
         Group::Resize(args) => resize::run(global, args),
     }
 }

@@ -361,6 +361,7 @@ fn the_fields_of_lists_are_documented() {
             to: Some(text("n1/b")),
             lost_pieces: 0,
             alternatives: vec![text("a")],
+            to_review: vec![text("r")],
             copying: Some((text("n1"), 1)),
         },
     );

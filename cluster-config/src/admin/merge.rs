@@ -1,18 +1,19 @@
-//! Merging the replicas that a former primary site keeps. The calls go to the nodes of that site.
+//! Merging the replicas that a former primary site keeps. The calls go to the nodes of that site. While no site is former,
+//! they merge the *newer* replicas of any node: retired ones with changes that a recovery has lost.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::LeftOut;
 
-/// Lists the replicas that a node keeps for a merge. It is refused unless a site is former.
+/// Lists the replicas that a node keeps for a merge. It is refused unless a site is former, or the node has a newer replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListKeptReplicas {}
 
 /// The reply to [`ListKeptReplicas`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct KeptReplicas {
-    /// The former site.
+    /// The former site. Empty for newer replicas.
     pub site: String,
     /// When the directory was last recovered, as the promotion did, in milliseconds since 1970.
     #[serde(default)]
@@ -38,6 +39,13 @@ pub struct KeptReplicaRow {
     pub leader: u64,
     /// The index of that entry.
     pub index: u64,
+}
+
+/// Gives up the changes that only a newer replica of this node has. The cluster then deletes it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct DiscardNewerReplica {
+    /// The replica.
+    pub replica: u64,
 }
 
 /// Names the changes that only a kept replica of the directory has, and ends the access that it had ended.

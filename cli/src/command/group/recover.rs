@@ -17,7 +17,7 @@ use inspect::cluster_status::{ClusterStatus, NodeStatus};
 use inspect::problem::ProblemKind;
 use mail_model::Level;
 
-use crate::admin_client::{AdminClient, CallError};
+use crate::admin_client::{AdminClient, CallError, if_known};
 use crate::command::backup::access::{KeyOption, LocationOptions, note_versions};
 use crate::command::backup::restore::reach_archive;
 use crate::command::{Global, note, status};
@@ -27,6 +27,9 @@ use crate::output::{self, Rows};
 
 /// The group number of the directory.
 const DIRECTORY: u32 = 0;
+
+const NO_DIRECTORY: &str = "It can continue only on one of its current replicas, not on a retired one. Start a node that has one, \
+    or promote the standby. If none is left, keep all disks, and create a new cluster with holdfast backup restore PLACE --cluster";
 
 #[derive(Args)]
 pub(in crate::command) struct Recover {
@@ -60,6 +63,8 @@ struct Outcome {
     notes: Vec<String>,
     /// Whether a group stays down, or an account cannot be served.
     needs_attention: bool,
+    /// The call at which the command has stopped.
+    failure: Option<CallError>,
 }
 
 impl Outcome {
@@ -78,11 +83,15 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
         backup = Some((archive, key));
     }
     let mut outcome = global.block_on(Box::pin(recover(&client, args, backup.as_ref())))??;
+    if let Some(error) = outcome.failure.take_if(|_| outcome.reports.is_empty()) {
+        return Err(error.into());
+    }
     if global.json {
         output::json(&outcome.reports)?;
     } else if !outcome.needs_attention || !outcome.reports.is_empty() {
         show(&outcome.reports)?;
     }
+    describe_undone_changes(&mut outcome);
     if !args.accept_data_loss && !outcome.reports.is_empty() {
         let text = "nothing was changed. If any of the replicas that would be given up may come back, wait for them. \
                     If not, repeat the command with --accept-data-loss";
@@ -90,6 +99,9 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
     }
     for text in &outcome.notes {
         note(&output::escaped(text));
+    }
+    if let Some(error) = outcome.failure {
+        return Err(error.into());
     }
     Ok(if outcome.needs_attention {
         NEEDS_ATTENTION.into()
@@ -102,6 +114,10 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
 async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) -> anyhow::Result<Outcome> {
     let status = status::fetch_status(client).await;
     let status = status::wait_for_account_checks(client, status, ClusterStatus::all_groups_have_leader).await;
+    anyhow::ensure!(
+        status.groups.iter().any(|row| row.group == DIRECTORY),
+        "no node reports the directory. {NO_DIRECTORY}"
+    );
     for group in &args.empty {
         anyhow::ensure!(
             status.groups.iter().any(|row| row.group == *group),
@@ -117,12 +133,30 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
         }
     }
     let is_older = |node: &NodeStatus| node.version.is_some() && node.knows < Some(Level::ONE_ZERO.0);
-    if args.accept_data_loss && status.nodes.iter().any(is_older) {
-        refuse_empty_survivors(client, args, &mail).await?;
+    let older = Vec::from_iter(
+        status
+            .nodes
+            .iter()
+            .filter(|node| is_older(node))
+            .map(|node| node.name.as_str()),
+    );
+    if !older.is_empty() && !mail.is_empty() {
+        outcome.notes.push(format!(
+            "these nodes run an older release, which offers no retired replica and does not check what comes back: {}",
+            older.join(", ")
+        ));
+        if args.accept_data_loss {
+            refuse_empty_survivors(client, args, &mail, &older).await?;
+        }
     }
     let mut serving = BTreeSet::from_iter(status.groups.iter().map(|group| group.group));
     for batch in [&system[..]].into_iter().chain(mail.chunks(GROUP_RECOVERY_CONCURRENCY)) {
-        let results = join_all(batch.iter().map(|group| recover_group(client, args, backup, *group))).await;
+        let results = join_all(
+            batch
+                .iter()
+                .map(|group| recover_group(client, args, backup, *group, &older)),
+        )
+        .await;
         for (group, result) in batch.iter().zip(results) {
             match result {
                 Ok(report) => outcome.reports.push(report),
@@ -135,8 +169,15 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
                     serving.remove(group);
                     outcome.add_trouble(format!("group {group} stays down: {}", distinct_causes(&errors)));
                 }
-                Err(error) => return Err(error.into()),
+                Err(CallError::AllNodesFailed(errors)) => {
+                    anyhow::bail!("the directory stays down: {}. {NO_DIRECTORY}", distinct_causes(&errors))
+                }
+                // The reports of the other groups are given only once.
+                Err(error) => outcome.failure = Some(error),
             }
+        }
+        if outcome.failure.is_some() {
+            return Ok(outcome);
         }
     }
     let missing = Vec::from_iter(
@@ -151,17 +192,22 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
             outcome.add_trouble(format!("{}; {advice}", problem.description));
         }
     } else if !(outcome.reports.is_empty() && missing.is_empty()) {
-        if missing.is_empty() {
+        if missing.is_empty() && system.is_empty() {
             serving.retain(|group| mail.contains(group));
         }
         describe_copies(&mut outcome);
-        reconcile(client, Vec::from_iter(serving), &mut outcome).await;
+        reconcile(client, Vec::from_iter(serving), &older, &mut outcome).await;
     }
     Ok(outcome)
 }
 
 /// A node of an older release would take an empty replica without being asked to.
-async fn refuse_empty_survivors(client: &AdminClient, args: &Recover, groups: &[u32]) -> anyhow::Result<()> {
+async fn refuse_empty_survivors(
+    client: &AdminClient,
+    args: &Recover,
+    groups: &[u32],
+    older: &[&str],
+) -> anyhow::Result<()> {
     for batch in groups.chunks(GROUP_RECOVERY_CONCURRENCY) {
         let previews = batch.iter().map(|&group| async move {
             let call = RecoverGroup {
@@ -170,7 +216,7 @@ async fn refuse_empty_survivors(client: &AdminClient, args: &Recover, groups: &[
                 allow_empty: false,
                 reports_progress: false,
             };
-            client.call_in_order(nodes_for(client, group), &call).await
+            client.call_in_order(nodes_for(client, group, older), &call).await
         });
         for report in join_all(previews).await.into_iter().flatten() {
             let (group, from) = (report.group, &report.from);
@@ -184,11 +230,13 @@ async fn refuse_empty_survivors(client: &AdminClient, args: &Recover, groups: &[
     Ok(())
 }
 
-/// The nodes in an order that depends on the group, so that new replicas are spread over them.
-fn nodes_for(client: &AdminClient, group: u32) -> Vec<&NodeConfig> {
+/// The nodes in an order that depends on the group, so that new replicas are spread over them. The `older` nodes come last,
+/// because they would overlook a better copy.
+fn nodes_for<'c>(client: &'c AdminClient, group: u32, older: &[&str]) -> Vec<&'c NodeConfig> {
     let mut nodes = client.nodes_in_order();
     let first = group as usize % nodes.len().max(1);
     nodes.rotate_left(first);
+    nodes.sort_by_key(|node| older.contains(&node.name.as_str()));
     nodes
 }
 
@@ -198,6 +246,7 @@ async fn recover_group(
     args: &Recover,
     backup: Option<&Backup>,
     group: u32,
+    older: &[&str],
 ) -> Result<GroupRecoveryReport, CallError> {
     let call = RecoverGroup {
         group,
@@ -205,7 +254,7 @@ async fn recover_group(
         allow_empty: args.empty.contains(&group),
         reports_progress: true,
     };
-    let mut nodes = nodes_for(client, group);
+    let mut nodes = nodes_for(client, group, older);
     loop {
         let report = match backup {
             Some((archive, key)) if group != DIRECTORY => {
@@ -247,6 +296,36 @@ fn distinct_causes(errors: &[CallError]) -> String {
     Vec::from_iter(causes).join("; ")
 }
 
+/// Says, before and after a recovery, what an older copy brings back.
+fn describe_undone_changes(outcome: &mut Outcome) {
+    if outcome.reports.iter().any(|report| report.group == DIRECTORY) {
+        let text = "the recovery of group 0 undoes its changes after the last write shown, and no record of them remains: old \
+                    passwords, and ended shares, roles and tokens work again until you repeat those changes";
+        outcome.notes.push(text.to_owned());
+    }
+    if outcome
+        .reports
+        .iter()
+        .any(|report| report.group != DIRECTORY && !report.from.is_empty())
+    {
+        let text = "the recovery of a mail group ends its web sessions, and undoes its changes after the last write shown: deleted \
+                    and forgotten mail comes back, and so do ended folder rights, calendar links, forwardings, list members and \
+                    visible busy times";
+        outcome.notes.push(text.to_owned());
+    }
+    for report in outcome.reports.iter().filter(|report| !report.to_review.is_empty()) {
+        outcome.needs_attention = true;
+        outcome.notes.push(format!(
+            "group {} serves again. Repeat these commands, and ask the owners whether they had ended this access. Save the list, \
+             because it is shown only once:",
+            report.group
+        ));
+        outcome
+            .notes
+            .extend(report.to_review.iter().map(|text| format!("  {text}")));
+    }
+}
+
 /// Says what an administrator has to do about the groups that continue on a new replica.
 fn describe_copies(outcome: &mut Outcome) {
     if outcome
@@ -255,12 +334,7 @@ fn describe_copies(outcome: &mut Outcome) {
         .any(|report| report.to.is_some() && !report.from.is_empty())
     {
         let text = "outgoing mail that was queued in a copy is held, because it may have been sent: see holdfast queue list \
-                    --reason restored";
-        outcome.notes.push(text.to_owned());
-    }
-    if outcome.reports.iter().any(|report| report.from == "backup") {
-        let text = "folder rights and web sessions that were ended after the last write shown are valid again, and mail that was \
-                    deleted since then is back: tell the owners, and repeat such commands from holdfast audit";
+                    --reason restored. Below level 30, mail from webmail is listed with --scheduled instead";
         outcome.notes.push(text.to_owned());
     }
     let lost_pieces: u64 = outcome.reports.iter().map(|report| report.lost_pieces).sum();
@@ -272,9 +346,15 @@ fn describe_copies(outcome: &mut Outcome) {
     }
 }
 
-async fn reconcile(client: &AdminClient, groups: Vec<u32>, outcome: &mut Outcome) {
-    match client.call_if_known(&ReconcileGroups { groups }).await {
+async fn reconcile(client: &AdminClient, groups: Vec<u32>, older: &[&str], outcome: &mut Outcome) {
+    match if_known(
+        client
+            .call_in_order(nodes_for(client, DIRECTORY, older), &ReconcileGroups { groups })
+            .await,
+    ) {
         Ok(Some(reply)) => {
+            // The preview of a recovery could not name these accounts.
+            outcome.needs_attention |= !reply.created.is_empty() && !outcome.reports.is_empty();
             for address in reply.created {
                 let advice = "holdfast backup restore brings back what the backup has";
                 outcome.notes.push(format!(

@@ -43,28 +43,43 @@ pub(in crate::command) struct Merge {
 
 /// The result of a merge, as `--json` shows it.
 #[derive(Default, Serialize)]
-struct Report {
+pub(in crate::command) struct Report {
     site: String,
     dry_run: bool,
-    is_complete: bool,
+    pub(in crate::command) is_complete: bool,
     groups: Vec<MergedGroup>,
     accounts: Vec<RestoredAccount>,
     ended_access: Vec<String>,
     left_out: Vec<LeftOut>,
-    troubles: Vec<String>,
+    pub(in crate::command) troubles: Vec<String>,
     /// The nodes whose release ends no access in a merge.
     #[serde(skip)]
     older_nodes: Vec<String>,
 }
 
+impl Report {
+    pub(in crate::command) fn new(site: String, dry_run: bool) -> Self {
+        Self {
+            site,
+            dry_run,
+            ..Self::default()
+        }
+    }
+}
+
 /// The most complete replica of each group, and its node.
-type Sources<'c> = BTreeMap<u32, (KeptReplicaRow, &'c NodeConfig)>;
+pub(in crate::command) type Sources<'c> = BTreeMap<u32, (KeptReplicaRow, &'c NodeConfig)>;
 
 pub(super) fn run(global: &Global, merge: &Merge) -> anyhow::Result<ExitCode> {
     let (client, progress) = (global.strict_client()?, global.progress());
     let report = block_on(&progress, Box::pin(merge_site(&client, merge.dry_run, &progress)))??;
     drop(progress);
-    show(global, &report)?;
+    conclude(global, &report)
+}
+
+/// Shows the result of a merge, and returns the exit status.
+pub(in crate::command) fn conclude(global: &Global, report: &Report) -> anyhow::Result<ExitCode> {
+    show(global, report)?;
     let lacks_something = |account: &RestoredAccount| {
         account.trouble.is_some() || account.lacking > 0 || account.left_out.iter().any(|row| row.needs_attention)
     };
@@ -73,7 +88,7 @@ pub(super) fn run(global: &Global, merge: &Merge) -> anyhow::Result<ExitCode> {
         || report.left_out.iter().any(|row| row.needs_attention)
         || report.accounts.iter().any(lacks_something)
         // Somebody may have given the same access again on purpose.
-        || !ended_access(&report).is_empty();
+        || !ended_access(report).is_empty();
     Ok(if needs_attention {
         NEEDS_ATTENTION.into()
     } else {
@@ -83,12 +98,12 @@ pub(super) fn run(global: &Global, merge: &Merge) -> anyhow::Result<ExitCode> {
 
 async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) -> anyhow::Result<Report> {
     let state = client.call_any(&ListKeptReplicas {}).await?;
-    let mut report = Report {
-        site: state.site,
-        dry_run,
-        ..Report::default()
-    };
-    let mut sources = find_sources(client, &mut report).await;
+    anyhow::ensure!(
+        !state.site.is_empty(),
+        "no site keeps replicas from before a promotion: use holdfast group merge"
+    );
+    let mut report = Report::new(state.site, dry_run);
+    let sources = find_sources(client, &mut report).await;
     anyhow::ensure!(
         !sources.is_empty() || report.troubles.is_empty(),
         "no replica at site {} can be read, and nothing changed:\n{}\n{}",
@@ -109,7 +124,25 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
     if state.unmerged_groups.iter().any(|group| !sources.contains_key(group)) {
         report.troubles.push(backup_advice(state.promoted_ms));
     }
-    let directory = sources.remove(&GroupId::SYSTEM.0);
+    Box::pin(merge_sources(
+        client,
+        sources,
+        (has_all_replicas, &state.unmerged_groups),
+        progress,
+        report,
+    ))
+    .await
+}
+
+/// Merges the chosen replicas. If `report` names no site, they are newer replicas, each of which can be merged without the others.
+pub(in crate::command) async fn merge_sources(
+    client: &AdminClient,
+    mut sources: Sources<'_>,
+    (has_all_replicas, unmerged_groups): (bool, &[u32]),
+    progress: &Progress,
+    mut report: Report,
+) -> anyhow::Result<Report> {
+    let (directory, dry_run) = (sources.remove(&GroupId::SYSTEM.0), report.dry_run);
     anyhow::ensure!(
         directory.is_some() || has_all_replicas,
         "no old replica of the directory can be read, so merged mail could reach people whose access had ended. Nothing \
@@ -125,9 +158,17 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
         };
         changes = client.call(node, &call).await?;
     }
+    for lost in &changes.lost_accounts {
+        if report.site.is_empty() && !sources.contains_key(&lost.group) {
+            report.troubles.push(format!(
+                "no newer replica of group {} has the mail of {}: restore it from a backup, then use --discard",
+                lost.group, lost.address
+            ));
+        }
+    }
     let mut unchecked_groups = Vec::from_iter(sources.keys().copied());
     if !has_all_replicas {
-        unchecked_groups.extend(&state.unmerged_groups);
+        unchecked_groups.extend(unmerged_groups);
     }
     let mut jobs = Vec::new();
     for node in &client.config().nodes {
@@ -136,7 +177,7 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
             replicas: own.map(|(row, _)| row.replica).collect(),
             lost_accounts: changes.lost_accounts.clone(),
             // Without the old directory, the mail of an account that only it has may be overlooked.
-            is_final: has_all_replicas && directory.is_some(),
+            is_final: has_all_replicas && (directory.is_some() || report.site.is_empty()),
             dry_run,
             ..StartMerge::default()
         };
@@ -188,7 +229,7 @@ async fn merge_site(client: &AdminClient, dry_run: bool, progress: &Progress) ->
             count: report.older_nodes.len() as u64,
             names: report.older_nodes.clone(),
             reason: OLDER_NODE.to_owned(),
-            needs_attention: !state.unmerged_groups.is_empty(),
+            needs_attention: !unmerged_groups.is_empty(),
         });
     }
     Ok(report)
@@ -224,7 +265,6 @@ fn backup_advice(promoted_ms: Option<u64>) -> String {
 
 async fn find_sources<'c>(client: &'c AdminClient, report: &mut Report) -> Sources<'c> {
     let mut sources: Sources<'c> = BTreeMap::new();
-    let log_end = |row: &KeptReplicaRow| (row.term, row.leader, row.index);
     for node in &client.config().nodes {
         // A node without a site in this tool's cluster file may belong to the former one.
         if node.site.as_ref().is_some_and(|site| site.name != report.site) {
@@ -237,14 +277,7 @@ async fn find_sources<'c>(client: &'c AdminClient, report: &mut Report) -> Sourc
                 if kept.promoted_ms.is_none() && !kept.replicas.is_empty() {
                     report.older_nodes.push(node.name.to_string());
                 }
-                for row in kept.replicas {
-                    if sources
-                        .get(&row.group)
-                        .is_none_or(|(best, _)| log_end(best) < log_end(&row))
-                    {
-                        sources.insert(row.group, (row, node));
-                    }
-                }
+                add_sources(&mut sources, node, kept.replicas);
             }
             Err(error) => report.troubles.push(format!(
                 "node {} may have more mail: start it, or remove it if it is lost: {error}",
@@ -253,6 +286,19 @@ async fn find_sources<'c>(client: &'c AdminClient, report: &mut Report) -> Sourc
         }
     }
     sources
+}
+
+/// Takes those replicas of a node that are more complete than the chosen ones.
+pub(in crate::command) fn add_sources<'c>(sources: &mut Sources<'c>, node: &'c NodeConfig, rows: Vec<KeptReplicaRow>) {
+    let log_end = |row: &KeptReplicaRow| (row.term, row.leader, row.index);
+    for row in rows {
+        if sources
+            .get(&row.group)
+            .is_none_or(|(best, _)| log_end(best) < log_end(&row))
+        {
+            sources.insert(row.group, (row, node));
+        }
+    }
 }
 
 /// Returns the groups in which nothing has failed.
@@ -344,6 +390,9 @@ fn show(global: &Global, report: &Report) -> anyhow::Result<()> {
         say(text);
     }
     let site = &report.site;
+    if site.is_empty() {
+        return Ok(());
+    }
     if report.is_complete && !global.quiet {
         say(&format!(
             "the merge is complete: holdfast site standby {site} deletes the old replicas, and makes that site the standby"
@@ -394,8 +443,7 @@ fn note_ended_access(report: &Report) {
     if !lines.is_empty() {
         let verb = if report.dry_run { "would end" } else { "has ended" };
         note(&format!(
-            "the merge {verb} this access, which site {} no longer gave:",
-            report.site
+            "the merge {verb} this access, which the old replicas no longer gave:"
         ));
     }
     for line in lines {

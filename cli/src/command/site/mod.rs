@@ -2,7 +2,7 @@
 
 mod guards;
 mod list;
-mod merge;
+pub(super) mod merge;
 mod promote;
 mod roles;
 mod start;

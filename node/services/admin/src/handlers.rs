@@ -270,6 +270,7 @@ pub fn all() -> Handlers {
         .call(merge::list)
         .call(merge::directory)
         .call(merge::start)
+        .call(merge::discard)
         .call(dkim::get)
         .call(dkim::rotate)
         .call(backup::get)

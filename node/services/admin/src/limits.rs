@@ -298,6 +298,8 @@ pub const REPORT_SUMMED_ROWS_MAX: usize = 100_000;
 
 /// Time after which a node that copies a group for a recovery replies with its progress.
 pub const RECOVERY_PROGRESS_INTERVAL: Duration = Duration::from_secs(60);
+/// Timeout for ending the web sessions of a recovered group, and for listing what an administrator has to review.
+pub const RECOVERY_REVIEW_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for checking the moved accounts, before a recovered group gets the accounts that it lacks.
 pub const RECOVERY_MOVE_AUDIT_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -336,5 +338,5 @@ mail_model::limits_table!("node":
     HOLD_ACCOUNTS_PER_CALL, HOLD_PENDING_SHOWN_MAX, HOLD_RELEASE_DELAY_MS, CASE_ACCOUNT_FOLDERS_MAX,
     CASE_NAME_BYTES_MAX, CASE_WORDS_MAX, CASE_ADDRESSES_MAX, CASE_POLL_INTERVAL, CASE_SEARCH_STEP,
     CASE_FOLDER_PASSES_MAX, CASE_PENDING_BYTES, CASE_ORIGINS_PER_MESSAGE,
-    RECOVERY_PROGRESS_INTERVAL, RECOVERY_MOVE_AUDIT_TIMEOUT,
+    RECOVERY_PROGRESS_INTERVAL, RECOVERY_REVIEW_TIMEOUT, RECOVERY_MOVE_AUDIT_TIMEOUT,
 );

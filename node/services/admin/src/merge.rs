@@ -1,11 +1,15 @@
-//! Merges the replicas that this node keeps since its site was the primary. The tool chooses the most complete one of each group.
+//! Merges the replicas that this node keeps since its site was the primary, or because they are newer than the copy that a
+//! recovery has used. The tool chooses the most complete one of each group.
+
+use std::collections::BTreeMap;
 
 use admin_api::{
-    DirectoryChanges, KeptReplicaRow, KeptReplicas, ListKeptReplicas, MergeDirectory, Permission, Scope, StartMerge,
+    DirectoryChanges, DiscardNewerReplica, Done, KeptReplicaRow, KeptReplicas, ListKeptReplicas, MergeDirectory,
+    Permission, Scope, StartMerge,
 };
 use backup::{KeptReplica, LOST_CALL_KIND, Merge, MergeMode, directory_changes, kept_replicas};
-use cluster_directory::{MergeStep, Read, RecordSiteMerge, SiteMerge};
-use mail_model::GroupId;
+use cluster_directory::{Fork, GroupMerge, Read, RecoveryFork, SiteMerge};
+use mail_model::{GroupId, LogIndex};
 use placement::SiteRole;
 
 use super::CallContext;
@@ -15,9 +19,8 @@ use super::failure::ApiError;
 async fn read_kept(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>, Vec<String>), ApiError> {
     let state = node.directory.site_merge(Read::Fresh).await?;
     if state.former.is_none() {
-        return Err(ApiError::refused(
-            "there is nothing to merge: no site keeps replicas from before a promotion",
-        ));
+        let (state, replicas) = read_newer(node).await?;
+        return Ok((state, replicas, Vec::new()));
     }
     let topology = node.directory.shared_topology(Read::Fresh).await?;
     let site = topology.and_then(|topology| topology.site_of(node.local.id));
@@ -27,6 +30,53 @@ async fn read_kept(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>, V
         Default::default()
     };
     Ok((state, replicas, troubles))
+}
+
+/// This node's most complete newer replica of each group, and their forks.
+async fn read_newer(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>), ApiError> {
+    let topology = node.directory.shared_topology(Read::Fresh).await?;
+    let forks = topology.map(|topology| topology.forks()).unwrap_or_default();
+    // What cannot be read is not settled either, and can be merged later.
+    let (mut retired, _) = kept_replicas(&node.local.shelves).await;
+    retired.sort_by_key(|kept| kept.last);
+    let (mut state, mut newer) = (SiteMerge::default(), BTreeMap::new());
+    for kept in retired {
+        if let Some(forks) = forks.get(&kept.group)
+            && let Some(recovery) = RecoveryFork::that_lost(forks, kept.replica, kept.last)
+        {
+            // The recovered copy may have had the longer log, with entries of a deposed leader.
+            let index = recovery
+                .position
+                .entry
+                .index
+                .min(LogIndex(kept.last.index.0.saturating_sub(1)));
+            let fork = Fork {
+                index,
+                time_ms: recovery.position.time_ms,
+            };
+            state.groups.insert(
+                kept.group,
+                GroupMerge {
+                    fork,
+                    ..GroupMerge::default()
+                },
+            );
+            newer.insert(kept.group, kept);
+        }
+    }
+    if newer.is_empty() {
+        return Err(ApiError::refused(
+            "there is nothing to merge: no site keeps replicas from before a promotion",
+        ));
+    }
+    Ok((state, newer.into_values().collect()))
+}
+
+pub(super) async fn discard(node: CallContext, call: DiscardNewerReplica) -> Result<Done, ApiError> {
+    let (state, replicas) = read_newer(&node).await?;
+    let kept = find(&replicas, call.replica, true).or_else(|_| find(&replicas, call.replica, false))?;
+    node.directory.change(kept.settlement(&state)).await?;
+    Ok(Done {})
 }
 
 fn find(replicas: &[KeptReplica], id: u64, is_directory: bool) -> Result<KeptReplica, ApiError> {
@@ -81,8 +131,7 @@ pub(super) async fn directory(node: CallContext, call: MergeDirectory) -> Result
         }
     }
     if call.is_final {
-        let (group, step) = (GroupId::SYSTEM, MergeStep::Merged(state.epoch));
-        node.directory.change(RecordSiteMerge { group, step }).await?;
+        node.directory.change(kept.settlement(&state)).await?;
         state = node.directory.site_merge(Read::Fresh).await?;
     }
     changes.is_complete = state.is_complete();

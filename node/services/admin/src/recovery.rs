@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use accounts::reconcile;
 use admin_api::{GroupRecoveryReport, ReconcileGroups, ReconciledGroups, RecoverGroup, RecoverGroupFromBackup};
 use backup::recovery::Recovery;
+use backup::review_recovery;
 use cluster_directory::{Read, Subject};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
@@ -28,7 +29,7 @@ use tokio::time::{Instant, timeout};
 use super::CallContext;
 use super::failure::ApiError;
 use super::recovery_backup::BackupSource;
-use crate::limits::{RECOVERY_MOVE_AUDIT_TIMEOUT, RECOVERY_PROGRESS_INTERVAL};
+use crate::limits::{RECOVERY_MOVE_AUDIT_TIMEOUT, RECOVERY_PROGRESS_INTERVAL, RECOVERY_REVIEW_TIMEOUT};
 
 /// The groups that this node copies to a new replica.
 #[derive(Default)]
@@ -166,7 +167,7 @@ async fn recover_on_survivor(
     // The replica is new, and an interrupted recovery may have filled it.
     let is_new = !survivor.is_member && survivor.written_ms > 0 && group != GroupId::SYSTEM;
     let others = survivor.other_members.iter();
-    let report = GroupRecoveryReport {
+    let mut report = GroupRecoveryReport {
         group: group.0,
         to: is_new.then(|| from.clone()),
         from,
@@ -179,6 +180,10 @@ async fn recover_on_survivor(
     if !call.accept_data_loss {
         return Ok(report);
     }
+    let recovery = recovery_of(node, group);
+    if recovery.is_serving().await {
+        return Err(RecoveryError::HasMajority(group).into());
+    }
     // Retire the other replicas before the group continues without them. The system group retires its other replicas once it
     // resumes.
     if group != GroupId::SYSTEM {
@@ -186,12 +191,20 @@ async fn recover_on_survivor(
         given_up.map_err(ApiError::unavailable)?;
     }
     if is_new {
-        let reopened = Box::pin(recovery_of(node, group).reopen(&survivor, 0)).await;
+        let reopened = Box::pin(recovery.reopen(&survivor, 0)).await;
         reopened.map_err(|error| ApiError::uncertain(format!("{error:#}")))?;
+    } else if group == GroupId::SYSTEM {
+        local.replicator.recover_alone(&survivor, None).await?;
+        if let Err(error) = recovery.record_fork(&survivor).await {
+            let text = format!("the recovery was not recorded, so a newer directory that returns is deleted: {error}");
+            report.to_review.push(text);
+        }
     } else {
+        recovery.record_fork(&survivor).await.map_err(ApiError::uncertain)?;
         local.replicator.recover_alone(&survivor, None).await?;
     }
-    record(node, &report, &format!("from its replica on {} alone", report.from));
+    let origin = format!("from its replica on {} alone", report.from);
+    Box::pin(finish(node, &mut report, &origin)).await;
     Ok(report)
 }
 
@@ -260,6 +273,15 @@ async fn alternatives(
     copies: &RemainingCopies,
 ) -> Vec<String> {
     let mut sentences = Vec::new();
+    if node
+        .local
+        .allowed_level
+        .last_seen()
+        .is_some_and(|mark| mark.level < Level::ONE_ZERO)
+    {
+        let text = "the upgrade is not finished, so a disk that returns after this recovery is emptied, even if it has newer mail";
+        sentences.push(text.to_owned());
+    }
     let silent = Vec::from_iter(copies.silent_nodes.iter().map(|id| node.local.names.node(*id)));
     if !silent.is_empty() {
         sentences.push(format!(
@@ -327,11 +349,12 @@ async fn copy_group(
         CopyFailure::Unfinished(format!("the recovery of group {group} is not finished: {error:#}"))
     })?;
     (report.to, report.lost_pieces) = (Some(rebuilt.shelf), rebuilt.lost_pieces);
-    record(&node, &report, &origin);
+    Box::pin(finish(&node, &mut report, &origin)).await;
     Ok(report)
 }
 
-fn record(node: &CallContext, report: &GroupRecoveryReport, origin: &str) {
+/// Records the event of a recovery, and reviews what the older copy may have brought back.
+async fn finish(node: &CallContext, report: &mut GroupRecoveryReport, origin: &str) {
     node.move_audit.restart();
     let group = GroupId(report.group);
     let mut text = format!("group {group} goes on {origin}, as an administrator wants");
@@ -341,6 +364,20 @@ fn record(node: &CallContext, report: &GroupRecoveryReport, origin: &str) {
     node.local
         .journal
         .record(EventKind::GroupRecovered, Subject::Group(group), text);
+    if group != GroupId::SYSTEM {
+        let review = review_recovery(
+            &node.directory,
+            &node.store,
+            group,
+            report.written_ms,
+            &mut report.to_review,
+        );
+        let outcome = timeout(RECOVERY_REVIEW_TIMEOUT, review).await;
+        if let Err(error) = outcome.unwrap_or_else(|elapsed| Err(elapsed.into())) {
+            let text = format!("all other commands, web sessions and rights, which were not checked: {error}");
+            report.to_review.push(text);
+        }
+    }
 }
 
 /// Describes what a shelf of this node has lost.
@@ -365,6 +402,7 @@ pub(super) async fn reconcile_groups(node: CallContext, call: ReconcileGroups) -
             let found = outcome?;
             reply.erased += found.erased_again;
             reply.troubles.extend(found.unfinished_move());
+            reply.troubles.extend(unknown_accounts(&node, group).await?);
             reconcile::erase_queued_again(directory, store, group).await?;
             for account in found.missing {
                 let address = &account.address;
@@ -395,6 +433,26 @@ pub(super) async fn reconcile_groups(node: CallContext, call: ReconcileGroups) -
         reply.troubles.push(text.to_owned());
     }
     Ok(reply)
+}
+
+/// Names the accounts of a group whose creation the directory has lost.
+async fn unknown_accounts(node: &CallContext, group: GroupId) -> anyhow::Result<Option<String>> {
+    let mut ids = Vec::new();
+    if node.local.replicator.level(group) >= Level::ACCOUNT_MOVES {
+        for (id, _) in node.store.account_sizes(group).await? {
+            let place = node.directory.account_place(id, Read::Local).await?;
+            if place.group.is_none() && !place.is_erased {
+                ids.push(id.to_string());
+            }
+        }
+    }
+    Ok((!ids.is_empty()).then(|| {
+        format!(
+            "group {group} has accounts that the directory has lost, so mail for them is rejected (ids {}): create them again, and \
+             restore their mail from a backup, with --at set to a time before the recovery",
+            abridged(&ids)
+        )
+    }))
 }
 
 impl From<RecoveryError> for ApiError {

@@ -101,10 +101,10 @@ pub const MISSING_BODIES_LISTED_MAX: usize = 100;
 /// Bytes of the cache of the scratch databases of a check by replay.
 pub const REPLAY_CACHE_BYTES: usize = 64 << 20;
 
-/// Time for which a group must confirm no read before it is recovered on a new replica. An election takes less.
-pub const RECOVERY_QUORUM_TIMEOUT: Duration = Duration::from_secs(5);
-/// Timeout for the start of that replica, and for the first read of the recovered group.
+/// Timeout for the start of the new replica of a recovery, and for the first read of the recovered group.
 pub const RECOVERY_STEP_TIMEOUT: Duration = Duration::from_secs(60);
+/// A call is recorded before it runs. So one that was recorded this long before the end of a copy may be missing from that copy.
+pub const RECOVERY_AUDIT_MARGIN_MS: u64 = 120_000;
 /// Attempts to add that replica to the directory.
 pub const RECOVERY_SEAT_ATTEMPTS_MAX: usize = 5;
 
@@ -127,5 +127,5 @@ mail_model::limits_table!("node: backup":
     BASE_BLOB_BATCH_MAX as "BASE_BLOBS_AT_ONCE", SEGMENT_READAHEAD as "SEGMENTS_AHEAD",
     SEED_BLOB_BATCH_MAX as "SEED_BLOBS_AT_ONCE", SEED_READ_CONCURRENCY as "SEED_READS_AT_ONCE", MERGE_READ_CONCURRENCY,
     SCRATCH_CLOSE_TIMEOUT as "SCRATCH_CLOSED_WITHIN",
-    RECOVERY_QUORUM_TIMEOUT, RECOVERY_STEP_TIMEOUT, RECOVERY_SEAT_ATTEMPTS_MAX,
+    RECOVERY_STEP_TIMEOUT, RECOVERY_AUDIT_MARGIN_MS, RECOVERY_SEAT_ATTEMPTS_MAX,
 );

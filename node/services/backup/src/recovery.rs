@@ -5,7 +5,7 @@
 //! | check that the group does not answer, and choose a shelf | nothing has changed |
 //! | the directory retires all replicas of the group, and adds a learner on that shelf | they keep their data; a repetition retires the learner too |
 //! | the learner gets the state (`replication/src/members/refill.rs`) | a repetition recovers the group from the learner |
-//! | after a promotion, the directory records the fork for the merge | the same |
+//! | the directory records the fork, for the merge of a former site or of a newer replica | the same |
 //! | the learner becomes the only member, and applies [`Reopen`] | it leads, reports the seat step `Restart`, and the group grows |
 //!
 //! Invariants
@@ -17,8 +17,11 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use anyhow::{Context, bail, ensure};
-use cluster_directory::{ChangeError, ChangeSeats, Directory, Fork, MergeStep, Read, RecordSiteMerge, RetireReplicas};
-use mail_model::{GroupId, Level, ReplicaId, ShelfId};
+use cluster_directory::{
+    ChangeError, ChangeSeats, Directory, Fork, ForkStep, MergeStep, Read, RecordRecovery, RecordSiteMerge,
+    RetireReplicas,
+};
+use mail_model::{GroupId, Level, LogPosition, ReplicaId, ShelfId};
 use mailstore::command::Reopen;
 use mailstore::limits::RECOVERY_COUNTER_SKIP;
 use membership::context::NodeContext;
@@ -30,7 +33,7 @@ use replication::limits::RECOVERY_TERM_GAP;
 use replication::{CopySource, FreeSpaceClass, GroupClient, Refill, ReplicaPlace, Survivor};
 use tokio::time::{sleep, timeout};
 
-use crate::limits::{RECOVERY_QUORUM_TIMEOUT, RECOVERY_SEAT_ATTEMPTS_MAX, RECOVERY_STEP_TIMEOUT};
+use crate::limits::{RECOVERY_SEAT_ATTEMPTS_MAX, RECOVERY_STEP_TIMEOUT};
 use crate::past::finished_accounts;
 
 /// The recovery of one mail group.
@@ -52,10 +55,17 @@ pub struct Rebuilt {
 }
 
 impl Recovery {
-    /// Whether the group confirms a read, within the time that an election takes.
+    /// Whether the guard finds a quorum. It needs none of the directory.
     pub async fn is_serving(&self) -> bool {
-        let read = self.local.replicator.read_index(self.group, RECOVERY_QUORUM_TIMEOUT);
-        read.await.is_ok()
+        let rows = self
+            .local
+            .directory_view
+            .borrow()
+            .groups
+            .get(&self.group)
+            .cloned()
+            .unwrap_or_default();
+        !membership::guard::may_recover(&self.local.replicator, self.group, &rows).await
     }
 
     /// The local shelf for the new replica: the one with the most space left, after the other copies that it is receiving.
@@ -85,9 +95,13 @@ impl Recovery {
             let incoming = rows.filter(|row| row.place.shelf == shelf.id && !row.retired && row.stage != Stage::Member);
             let incoming_bytes: u64 = incoming.map(|row| view.capacity.group_bytes(row.group)).sum();
             let snapshot = shelf.snapshot();
+            // The copy stops at the fill limit.
+            let reserved_percent = 100 - u64::from(local.config.limits.shelf_full_percent);
             let free_bytes = snapshot
                 .space
-                .map_or(0, |space| space.free)
+                .map_or(0, |space| {
+                    space.free.saturating_sub(space.total / 100 * reserved_percent)
+                })
                 .saturating_sub(incoming_bytes);
             if snapshot.space_level < FreeSpaceClass::NoGrowth && free_bytes >= view.capacity.group_bytes(group) {
                 candidates.push((free_bytes, shelf.id));
@@ -96,8 +110,9 @@ impl Recovery {
         let best = candidates.into_iter().max().map(|(_, shelf)| shelf);
         best.with_context(|| {
             format!(
-                "node {} has no shelf with free space for group {group}: add one",
-                local.name
+                "node {} has no shelf with {} of free space for group {group}: add one",
+                local.name,
+                inspect::amounts::bytes(view.capacity.group_bytes(group))
             )
         })
     }
@@ -121,6 +136,16 @@ impl Recovery {
             "group {group} answers, so it needs no recovery"
         );
         let shelf = self.choose_shelf()?;
+        // Below that level a fork is never lowered, so the merge would skip the older mail that this recovery loses.
+        if local.replicator.level(GroupId::SYSTEM) < Level::ONE_ZERO {
+            let index = source.as_ref().map_or(0, |source| source.last().entry.index.0);
+            let merge = self.directory.site_merge(Read::Fresh).await?;
+            ensure!(
+                merge.groups.get(&group).is_none_or(|row| row.fork.index.0 <= index),
+                "the former primary site has a newer copy of group {group}: start its nodes and repeat the command, or give its \
+                 replicas up with holdfast site standby --none --discard"
+            );
+        }
         let known_term = Box::pin(self.known_term()).await?;
         let source_term = source.as_ref().map_or(0, |source| source.last().entry.term);
         let replica = Box::pin(self.replace_all_replicas(ReplicaPlace { node: local.id, shelf })).await?;
@@ -147,7 +172,7 @@ impl Recovery {
         let (replicator, group) = (&self.local.replicator, self.group);
         if replicator.site_layout().is_promoted(self.local.id) {
             let step = MergeStep::Promoted(Fork {
-                index: survivor.last_index,
+                index: survivor.last.index,
                 time_ms: survivor.written_ms,
             });
             self.directory.change(RecordSiteMerge { group, step }).await?;
@@ -166,6 +191,7 @@ impl Recovery {
         let rows = self.rows().await?;
         let is_listed = rows.iter().any(|row| row.replica == survivor.replica && !row.retired);
         ensure!(is_listed, "another recovery of group {group} has begun meanwhile");
+        self.record_fork(survivor).await?;
         let first_command = (replicator.level(group) >= Level::BACKUP).then_some(reopen);
         replicator.recover_alone(survivor, first_command).await?;
         let read = replicator.read_index(group, RECOVERY_STEP_TIMEOUT).await;
@@ -179,6 +205,23 @@ impl Recovery {
         let is_recorded = timeout(RECOVERY_STEP_TIMEOUT, view.wait_for(is_seated)).await.is_ok();
         ensure!(is_recorded, "the directory has not recorded the new voter yet");
         sleep(2 * PLACEMENT_INTERVAL).await;
+        Ok(())
+    }
+
+    /// Records where the group continues, so that a replica which returns with later entries is kept. All other replicas must be
+    /// retired.
+    ///
+    /// # Errors
+    /// When the directory cannot be reached.
+    pub async fn record_fork(&self, survivor: &Survivor) -> anyhow::Result<()> {
+        if self.directory.level(Read::Fresh).await? >= Level::ONE_ZERO {
+            let step = ForkStep::Continued(LogPosition {
+                entry: survivor.last,
+                time_ms: survivor.written_ms,
+            });
+            let group = self.group;
+            self.directory.change(RecordRecovery { group, step }).await?;
+        }
         Ok(())
     }
 

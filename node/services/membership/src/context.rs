@@ -64,6 +64,18 @@ pub struct NodeContext {
 }
 
 impl NodeContext {
+    /// See [`NodeReport::newer_replicas`].
+    pub fn newer_replicas(&self) -> Vec<(String, Vec<u32>)> {
+        let mut rows = Vec::new();
+        for shelf in self.shelves.iter() {
+            let groups = Vec::from_iter(shelf.newer_groups.lock().iter().map(|group| group.0));
+            if !groups.is_empty() {
+                rows.push((shelf.name.clone(), groups));
+            }
+        }
+        rows
+    }
+
     /// The keys that wrap the secrets in the directory, such as those of the backup.
     pub async fn wrapping_keys(&self, directory: &Directory, read: Read) -> anyhow::Result<WrappingKeys> {
         let secret = directory.keyring(SecretName::CertificateKeys, read).await?.secret;

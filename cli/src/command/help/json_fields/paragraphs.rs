@@ -325,8 +325,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (&["index rebuild"], "It adds the `nodes` that have queued it."),
     (
-        &["site merge"],
-        "The former `site`, `dry_run`, whether the merge `is_complete`; `groups`: `group`, `queued` and `held` mail, \
+        &["site merge", "group merge"],
+        "The former `site` (empty for `group merge`), `dry_run`, whether the merge `is_complete`; `groups`: `group`, `queued` and `held` mail, \
          `repaired_pieces`, `is_merged`; `accounts` and the directory's `left_out` changes, as in `backup restore`; \
          `ended_access`, for the directory and in each account; `troubles`.",
     ),
@@ -514,7 +514,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         "Array of `group`, the shelf `from` which it continues, `written_ms` (the last write there), what that \
          replica `lacks`, as far as known, and the shelves whose replicas are `given_up`. `to` is the shelf of a new \
          replica, `lost_pieces` counts what was damaged in every copy, and `copying` has the node and the bytes of a copy \
-         that still runs. `alternatives` say where a more complete copy may be.",
+         that still runs. `alternatives` say where a more complete copy may be, and `to_review` names the deleted \
+         data and the ended access that may be back.",
     ),
     (
         &["config check"],

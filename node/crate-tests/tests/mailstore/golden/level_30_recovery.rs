@@ -1,6 +1,9 @@
-//! The script of level 30 for accounts that a recovery has lost.
+//! The scripts of level 30 for accounts and entries that a recovery has lost.
 
+use cluster_directory::testing::bootstrap_command;
+use cluster_directory::{ForkStep, RecordRecovery, RetireReplicas};
 use mail_model::AccountId;
+use mail_model::{EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
 use mailstore::Rejection;
 use mailstore::command::{EraseAccount, RecreateAccount};
 use mailstore::query::{AnyQuery, GroupQuery, ListErasures};
@@ -8,10 +11,13 @@ use mailstore::testing::{ANN, BOB};
 
 use super::Script;
 use super::builders::ensure;
-use super::log::Machine::Mail;
+use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
 
-pub(super) const SCRIPTS: &[Script] = &[("level-30/mail-recreated-accounts", Mail, recreated_accounts)];
+pub(super) const SCRIPTS: &[Script] = &[
+    ("level-30/mail-recreated-accounts", Mail, recreated_accounts),
+    ("level-30/directory-recovery-forks", Directory, forks),
+];
 
 fn recreated_accounts(log: &mut Recorder) {
     let recreate = |account| RecreateAccount {
@@ -35,4 +41,29 @@ fn query_for_erasures_has_its_golden_bytes() {
     assert_eq!(hex::encode(minicbor::to_vec(query).unwrap()), "8219041a818107");
     let reply: <ListErasures as GroupQuery>::Reply = vec![(AccountId(7), true)];
     assert_eq!(hex::encode(minicbor::to_vec(reply).unwrap()), "818207f5");
+}
+
+fn forks(log: &mut Recorder) {
+    let record = |group, step| RecordRecovery {
+        group: GroupId(group),
+        step,
+    };
+    let entry = |index| EntryId {
+        term: 2,
+        leader: ReplicaId(4),
+        index: LogIndex(index),
+    };
+    let continued = ForkStep::Continued(LogPosition {
+        entry: entry(10),
+        time_ms: 1_000,
+    });
+    log.expect_changed(bootstrap_command());
+    log.expect_changed(RetireReplicas {
+        replicas: vec![ReplicaId(4), ReplicaId(5)],
+        accept_data_loss: true,
+    });
+    log.describe("a group records its recovery, and how far the lost entries are settled");
+    log.expect_unchanged(record(99, continued));
+    log.expect_changed(record(1, continued));
+    log.expect_changed(record(1, ForkStep::Settled(ReplicaId(4), entry(12))));
 }

@@ -251,6 +251,7 @@ calls! {
     change RecoverGroup, "group/recover" -> GroupRecoveryReport, needs Certificate;
     change RecoverGroupFromBackup, "group/recover-from-backup" -> GroupRecoveryReport,
         needs Certificate, level SITES;
+    change DiscardNewerReplica, "group/discard" -> Done, needs Certificate, level ONE_ZERO;
     change ReconcileGroups, "group/reconcile" -> ReconciledGroups, needs Certificate, retry safe;
 
     read GetConfig, "config" -> NodeSettings, needs ViewSettings, at each;

@@ -124,6 +124,9 @@ pub struct GroupRecoveryReport {
     /// Where a more complete copy may be, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub alternatives: Vec<String>,
+    /// After the recovery: the deleted data and the ended access that may be back, one sentence each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub to_review: Vec<String>,
     /// Present while the copy runs: the node that copies, and the bytes so far.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub copying: Option<(String, u64)>,

@@ -48,6 +48,8 @@ pub enum ProblemKind {
     StandbyBehind,
     /// The former primary site has not been merged and given a role.
     SiteFormer,
+    /// A retired replica has changes that a recovery has lost.
+    NewerReplica,
     /// A node has a problem with its clock, key, inventory or workers.
     NodeFault,
     /// A node's cluster file is invalid, so the node would not start again.
@@ -92,7 +94,7 @@ pub enum ProblemKind {
 
 impl ProblemKind {
     /// All kinds.
-    pub const ALL: [Self; 33] = [
+    pub const ALL: [Self; 34] = [
         Self::NoLeader,
         Self::SitePromotion,
         Self::SiteWaiting,
@@ -106,6 +108,7 @@ impl ProblemKind {
         Self::ShelfFilling,
         Self::StandbyBehind,
         Self::SiteFormer,
+        Self::NewerReplica,
         Self::NodeFault,
         Self::ConfigInvalid,
         Self::ConfigDiffers,
@@ -155,6 +158,7 @@ impl ProblemKind {
             Self::ShelfFilling => ("shelf-filling", "space"),
             Self::StandbyBehind => ("standby-behind", "standby"),
             Self::SiteFormer => ("site-former", "merge"),
+            Self::NewerReplica => ("newer-replica", "merge"),
             Self::NodeFault => ("node-fault", "fault"),
             Self::ConfigInvalid => ("config-invalid", "config"),
             Self::ConfigDiffers => ("config-differs", "config"),

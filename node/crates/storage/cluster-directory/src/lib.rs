@@ -79,7 +79,7 @@ pub use command::{ChangeTransfer, SetOldServer, TransferReport, TransferStep};
 pub use command::{CodeAttempt, RemoveSecondFactor, SetRecoveryCodes, SetSecondFactor, TryCode};
 pub use command::{CountListHits, RemoveListRule, SetListRule};
 pub use command::{FirstPassword, LoginChange, PersonChange, RecordLogins, SetMoved, UpdateAccount};
-pub use command::{MergeStep, RecordSiteMerge};
+pub use command::{ForkStep, MergeStep, RecordRecovery, RecordSiteMerge};
 pub use command::{RebootstrapCluster, SetFloatingHolder, SetPublicEndpoints};
 pub use command::{RecordSourcePassword, RecordSync, SourcePassword, SyncAccount};
 pub use command::{SetAllowance, SetForwarding};
@@ -142,7 +142,7 @@ pub use record::{
     Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfAttributes,
 };
 pub use record::{FloatingTerm, PublicEndpoints};
-pub use record::{Fork, GroupMerge};
+pub use record::{Fork, GroupMerge, RecoveryFork};
 pub use record::{HourStatistics, Traffic};
 pub use record::{ListRule, RuleEffect, RuleName, RuleTerms};
 pub use record::{OpenidBinding, OpenidSubject, SubjectMatch};

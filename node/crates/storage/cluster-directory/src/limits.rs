@@ -266,6 +266,8 @@ const _: () = assert!(LARGE_BOOTSTRAP_SHELVES_MAX <= LIFETIME_SHELVES_MAX);
 /// The number of account, group and replica ids that are skipped after the directory is recovered without its last entries. It
 /// exceeds the number of ids that those entries can have allocated.
 pub const RECOVERY_ID_GAP: u32 = 1 << 20;
+/// The recoveries of one group for which a replica that returns is recognized as newer.
+pub const RECOVERY_FORKS_MAX: usize = 16;
 
 const _: () = assert!(RECOVERY_ID_GAP as usize > REPLICAS_MAX);
 
@@ -468,7 +470,7 @@ mail_model::limits_table!("mailstore: directory":
     SUPPRESSIONS_MAX, SUPPRESSION_TEXT_BYTES_MAX, BOUNCE_SUPPRESSION_MS, SUPPRESSION_PAGE_ROWS,
     SUSPICION_REASON_BYTES_MAX, TRUST_PERIOD_MS, UNCHECKED_RECIPIENTS_MAX, UNCHECKED_WINDOW_MS,
     MOVE_ERROR_CHARS_MAX, MAIL_GROUPS_MAX, LARGE_BOOTSTRAP_SHELVES_MAX, LARGE_BOOTSTRAP_REPLICAS_MAX,
-    SITE_NAME_BYTES_MAX,
+    SITE_NAME_BYTES_MAX, RECOVERY_FORKS_MAX,
     CLASS_NAME_BYTES_MAX, DOMAIN_CLASSES_MAX, MEASURED_DOMAINS_MAX, USAGE_HISTORY_DAYS, GROWTH_DAYS_MIN,
     GROWTH_INTERVAL_MS_MIN, TOPOLOGY_CHANGES_MAX, TOPOLOGY_CHANGE_ROWS_MAX,
     OLD_SERVER_BYTES_MAX, TRANSFER_BYTES_MAX, ENTRY_NAME_BYTES_MAX, TEAM_ACCOUNTS_MAX, TEAM_TEAMS_MAX, TEAM_ADDRESSES_MAX,

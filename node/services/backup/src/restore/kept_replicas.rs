@@ -1,7 +1,8 @@
-//! Finds the old replicas that a node of a former primary site keeps on its shelves.
+//! Finds the old replicas that a node keeps on its shelves: those of a former primary site, or newer ones after a recovery.
 
 use std::sync::Arc;
 
+use cluster_directory::{DirectoryCommand, ForkStep, MergeStep, RecordRecovery, RecordSiteMerge, SiteMerge};
 use mail_model::{EntryId, GroupId, LogIndex, ReplicaId};
 use membership::shelves::Shelves;
 use replication::{ShelfError, retired_log_end, visit_retired_commands};
@@ -22,6 +23,18 @@ pub struct KeptReplica {
 }
 
 impl KeptReplica {
+    /// The command which records that the cluster needs nothing more of this replica.
+    #[must_use]
+    pub fn settlement(&self, state: &SiteMerge) -> DirectoryCommand {
+        let group = self.group;
+        if state.former.is_some() {
+            let step = MergeStep::Merged(state.epoch);
+            return RecordSiteMerge { group, step }.into();
+        }
+        let step = ForkStep::Settled(self.replica, self.last);
+        RecordRecovery { group, step }.into()
+    }
+
     /// A retired replica of a shelf; `None` if its data was removed.
     ///
     /// # Errors

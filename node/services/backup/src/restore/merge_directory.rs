@@ -68,7 +68,7 @@ pub async fn directory_changes(
     }
     add_removed_accounts((&old, live), fork, &mut lost_accounts).await?;
     let new_accounts = Vec::from_iter(lost_accounts.iter().map(|lost| lost.address.clone()));
-    let calls = calls_after((&old, live), fork.time_ms).await?;
+    let calls = calls_after((&old, live), fork.time_ms, &|_| true).await?;
     let kinds = [
         ("account", NEW_ACCOUNT, new_accounts),
         ("password", NEW_CREDENTIALS, new_credentials),
@@ -125,7 +125,11 @@ async fn add_removed_accounts(
 }
 
 /// Describes the calls in the audit log that may have changed something after a log time, the newest first.
-async fn calls_after((old, live): (&Directory, &Directory), time_ms: u64) -> Result<Vec<String>, Unavailable> {
+pub(super) async fn calls_after(
+    (old, live): (&Directory, &Directory),
+    time_ms: u64,
+    is_wanted: &(dyn Fn(&AuditSummary) -> bool + Sync),
+) -> Result<Vec<String>, Unavailable> {
     let (mut calls, mut before) = (Vec::new(), None);
     loop {
         let page = old.audit_records(None, before).await?;
@@ -134,7 +138,7 @@ async fn calls_after((old, live): (&Directory, &Directory), time_ms: u64) -> Res
                 return Ok(calls);
             }
             let may_have_effect = matches!(row.record.outcome.as_deref(), None | Some("done" | "outcome-unknown"));
-            if row.record.kind == AuditKind::Change && may_have_effect {
+            if row.record.kind == AuditKind::Change && may_have_effect && is_wanted(row) {
                 // Only the first calls are shown, and the others are counted.
                 let text = if calls.len() < LEFT_OUT_NAMES_MAX {
                     describe_call(row, live).await?

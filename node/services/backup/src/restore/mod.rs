@@ -20,6 +20,7 @@ mod merge;
 mod merge_directory;
 mod merge_pieces;
 mod moved;
+mod recovery_review;
 mod sources;
 mod space;
 
@@ -44,6 +45,7 @@ pub use self::job::Job;
 pub use self::kept_replicas::{KeptReplica, kept_replicas};
 pub use self::merge::Merge;
 pub use self::merge_directory::{LOST_CALL_KIND, directory_changes};
+pub use self::recovery_review::review_recovery;
 use self::space::SpaceGuard;
 use super::ArchivedCopy;
 use super::limits::{

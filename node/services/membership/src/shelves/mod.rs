@@ -32,7 +32,7 @@ use std::time::{Duration, Instant};
 
 use cluster_config::admin::{Encrypted, ShelfRow, ShelfState};
 use futures::future::{BoxFuture, join_all};
-use mail_model::{NodeId, ShelfId};
+use mail_model::{GroupId, NodeId, ShelfId};
 use node_base::events::Journal;
 use node_base::replicator::NodeReplicator;
 use replication::FreeSpaceClass;
@@ -109,6 +109,8 @@ pub struct ShelfHandle {
     conditions: Arc<ShelfConditions>,
     /// Has a single permit, which the replacement in progress holds.
     replacement_permit: Semaphore,
+    /// The groups of which the shelf has a newer replica (`upkeep/newer_replicas.rs`).
+    pub(crate) newer_groups: parking_lot::Mutex<Vec<GroupId>>,
 }
 
 /// Spawns the supervisor of a shelf.
@@ -147,6 +149,7 @@ fn spawn_supervisor(spec: ShelfSpec, context: &ShelfContext, conditions: &Arc<Sh
         status: status_rx,
         commands: command_tx,
         replacement_permit: Semaphore::new(1),
+        newer_groups: parking_lot::Mutex::default(),
         scrubs,
         conditions: conditions.clone(),
     }

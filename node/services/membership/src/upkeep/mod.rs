@@ -11,16 +11,17 @@ mod groups;
 mod last_repair;
 mod levels;
 mod moves;
+mod newer_replicas;
 mod retire;
 mod seats;
 mod shelf_steps;
 mod shelves;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use cluster_directory::{Directory, Part, Read, Subject, Topology};
+use cluster_directory::{Directory, Part, Read, RecoveryFork, Subject, Topology};
 use futures::future::BoxFuture;
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use node_base::directory_follower::DirectoryFollower;
@@ -38,6 +39,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout_at};
 
 use self::levels::Levels;
+pub use self::newer_replicas::keep_newer_replicas;
 pub use self::retire::{RetireError, retire, retire_all_but, retire_shelf};
 use self::shelf_steps::Removal;
 pub use self::shelf_steps::permitted_steps;
@@ -90,6 +92,7 @@ pub struct DirectoryView {
     pub capacity: Arc<Capacity>,
     retired_ids: Arc<RetiredReplicaIds>,
     removal: Removal,
+    forks: Arc<BTreeMap<GroupId, Vec<RecoveryFork>>>,
     /// The index up to which this node had applied the directory's log when the view was read.
     pub applied_index: u64,
     /// The epoch of the sites' roles in which the merge of a former primary site was completed.
@@ -260,6 +263,7 @@ impl Upkeep {
             capacity: topology.capacity.clone().into(),
             retired_ids: topology.deleted_replicas.clone().into(),
             removal: Removal::on(self.node, topology),
+            forks: topology.forks().into(),
             applied_index: as_of,
         });
     }

@@ -13,7 +13,7 @@ use tokio::sync::watch;
 use super::last_repair::LastRepairs;
 use super::retire::record_losses;
 use super::shelf_steps::{ShelfSteps, permitted_steps};
-use super::{DirectoryView, Upkeep};
+use super::{DirectoryView, Upkeep, keep_newer_replicas};
 use crate::limits::REPLICA_RESTART_INTERVAL;
 use crate::shelves::{ShelfHandle, state_machine_for};
 
@@ -72,7 +72,9 @@ impl Upkeep {
                 let planned = self.planned_replicas().await;
                 steps.retain(|step| !matches!(step, LocalStep::Make(replica, _) if !planned.contains(replica)));
             }
-            for step in self.guarded(steps, &stored_replicas).await {
+            let newer = keep_newer_replicas(&shelf, &stored_replicas, &current_view.forks, &mut steps).await;
+            *handle.newer_groups.lock() = newer;
+            for step in self.guarded(steps, &stored_replicas, &current_view).await {
                 if let LocalStep::Remove(replica) = step
                     && let Some(info) = stored_replicas.iter().find(|info| info.id == replica)
                     && !last_repairs
@@ -125,12 +127,19 @@ impl Upkeep {
         Ok(())
     }
 
-    /// Applies [`permitted_steps`]. Without a fresh read of the newest directory, no copy is given up.
-    async fn guarded(&self, mut steps: Vec<LocalStep>, on_shelf: &[StoredReplica]) -> Vec<LocalStep> {
+    /// Applies [`permitted_steps`]. Without a fresh read of the newest directory, no copy is given up. Nor is one if `view` has
+    /// missed a recovery.
+    async fn guarded(
+        &self,
+        mut steps: Vec<LocalStep>,
+        on_shelf: &[StoredReplica],
+        view: &DirectoryView,
+    ) -> Vec<LocalStep> {
         let gives_up = |step: &LocalStep| matches!(step, LocalStep::GiveUp(_) | LocalStep::Remove(_));
         if steps.iter().any(gives_up)
             && let Ok(Some(topology)) = self.directory.shared_topology(Read::Fresh).await
             && self.is_newest(&topology)
+            && topology.forks() == *view.forks
         {
             return permitted_steps(&self.replicator, &topology, self.node, on_shelf, steps).await;
         }

@@ -23,6 +23,7 @@ pub(super) fn from_reports(reports: &[&NodeReport]) -> Vec<Problem> {
     problems.extend(reports.iter().filter_map(|report| invalid_file(report)));
     problems.extend(differing_files(reports));
     problems.extend(missing_accounts(reports));
+    problems.extend(newer_replicas(reports));
     problems.extend(suspected_accounts(reports));
     problems.extend(mail_report_problems(reports));
     problems.extend(hold_problems(reports));
@@ -402,6 +403,23 @@ fn missing_accounts(reports: &[&NodeReport]) -> Vec<Problem> {
         };
         let description = format!("group {group} {cause} the mailboxes of {names}, so logins and deliveries fail");
         problems.push(Problem::new(Kind::AccountsMissing, &subject, &description, advice));
+    }
+    problems
+}
+
+fn newer_replicas(reports: &[&NodeReport]) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for report in reports {
+        for (shelf, groups) in &report.newer_replicas {
+            let (shelf, groups) = (format!("{}/{shelf}", report.node), group_list(groups.iter().copied()));
+            let description = format!("shelf {shelf} has changes of {groups} that a recovery has lost");
+            problems.push(Problem::new(
+                Kind::NewerReplica,
+                &shelf,
+                &description,
+                "keep that disk, and run holdfast group merge",
+            ));
+        }
     }
     problems
 }

@@ -406,6 +406,16 @@ fn every_cause_of_an_unhealthy_cluster_is_a_problem() {
 }
 
 #[test]
+fn newer_replica_is_a_problem() {
+    let status = status_after(|[n1, ..]| n1.newer_replicas = vec![("a".to_owned(), vec![1, 2])]);
+    let descriptions = Vec::from_iter(status.problems.iter().map(|problem| problem.description.as_str()));
+    assert_eq!(
+        descriptions,
+        ["shelf n1/a has changes of groups 1, 2 that a recovery has lost"]
+    );
+}
+
+#[test]
 fn accounts_that_their_group_lacks_are_a_problem() {
     let status = status_after(|[n1, ..]| {
         n1.missing_accounts.push(cluster_config::admin::MissingAccounts {

@@ -76,6 +76,7 @@ into_command!(
     SetNodeKey,
     SetNodeSite,
     SetSiteRoles,
+    RecordRecovery,
     RecordSiteMerge,
     SetSecret,
     AdvanceOrder,

@@ -49,6 +49,7 @@ mod raise_level;
 mod rebootstrap;
 mod record_foreign_from;
 mod record_logins;
+mod record_recovery;
 mod record_site_merge;
 mod recover_from_replica;
 mod release_addresses;
@@ -138,6 +139,7 @@ pub use raise_level::RaiseLevel;
 pub use rebootstrap::RebootstrapCluster;
 pub use record_foreign_from::RecordForeignFrom;
 pub use record_logins::RecordLogins;
+pub use record_recovery::{ForkStep, RecordRecovery};
 pub use record_site_merge::{MergeStep, RecordSiteMerge};
 pub use recover_from_replica::RecoverFromReplica;
 pub use remove_account::RemoveAccount;
@@ -426,6 +428,8 @@ pub enum DirectoryCommand {
     ChangeCases(#[n(0)] ChangeCases),
     #[n(880)]
     RecordSiteMerge(#[n(0)] RecordSiteMerge),
+    #[n(890)]
+    RecordRecovery(#[n(0)] RecordRecovery),
 }
 
 impl DirectoryCommand {
@@ -516,6 +520,7 @@ impl DirectoryCommand {
             {
                 Level::FORWARDING
             }
+            Self::RecordRecovery(_) => Level::ONE_ZERO,
             Self::RecordSiteMerge(_) => Level::SITES,
             Self::ChangeAccountMove(_) => Level::ACCOUNT_MOVES,
             Self::SetOldServer(SetOldServer { server: Some(server) }) if server.sieve_port.is_some() => {

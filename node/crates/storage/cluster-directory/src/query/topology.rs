@@ -11,7 +11,9 @@ use replication::{DirectoryRetiredReplicas, KeyRange, ReplicaPlace, ShelfError};
 use crate::group_choice::{self, Candidate};
 use crate::key;
 use crate::limits::{LIFETIME_NODES_MAX, LIFETIME_SHELVES_MAX, MAIL_GROUPS_MAX, REPLICAS_MAX};
-use crate::record::{self, Cluster, FloatingTerm, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf};
+use crate::record::{
+    self, Cluster, FloatingTerm, Group, Node, RecoveryFork, RemovedNode, RemovedShelf, Replica, Shelf,
+};
 use crate::rows::{self, Rows};
 
 /// A node with its id.
@@ -106,6 +108,13 @@ pub struct Topology {
 }
 
 impl Topology {
+    /// The recoveries of the groups that have had any.
+    #[must_use]
+    pub fn forks(&self) -> BTreeMap<GroupId, Vec<RecoveryFork>> {
+        let recovered = self.groups.iter().filter(|info| !info.record.forks.is_empty());
+        recovered.map(|info| (info.id, info.record.forks.clone())).collect()
+    }
+
     /// The site of each node, with its role. Empty unless every node has a site.
     #[must_use]
     pub fn sites(&self) -> BTreeMap<NodeId, Site> {

@@ -4,7 +4,7 @@ use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, Replic
 use minicbor::{Decode, Encode};
 use placement::{Assignment, NodeSite, Stage, VoteChange};
 
-use super::{NodeAddress, NodeKey, PublicEndpoints, ShelfAttributes};
+use super::{NodeAddress, NodeKey, PublicEndpoints, RecoveryFork, ShelfAttributes};
 
 /// The cluster and its id counters. The counters only increase, so no id is reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -142,6 +142,9 @@ pub struct Group {
     /// The level in force in the group, as the directory knows it. The group itself may briefly be at a higher level.
     #[cbor(n(1), skip_if = "Level::is_first")]
     pub level: Level,
+    /// Its latest recoveries, the oldest first. From [`Level::ONE_ZERO`] on.
+    #[cbor(n(2), skip_if = "Vec::is_empty")]
+    pub forks: Vec<RecoveryFork>,
 }
 
 /// One replica. Its row is deleted some time after it is retired, and its id is never reused.
@@ -264,7 +267,7 @@ mod tests {
         golden::check(&drained, "01835002020202020202020202020202020202616ef5");
         let group = Group {
             accounts: 24,
-            level: Level::FIRST,
+            ..Group::default()
         };
         golden::check(&group, "01811818");
         let level = Level(7);

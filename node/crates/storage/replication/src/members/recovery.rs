@@ -18,13 +18,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::join_all;
-use mail_model::{GroupId, LevelMark, LogIndex, NodeId, ReplicaId, Votes, is_majority};
+use mail_model::{EntryId, GroupId, LevelMark, LogIndex, NodeId, ReplicaId, Votes, is_majority};
 use openraft::EntryPayload;
 use openraft::type_config::TypeConfigExt;
 use placement::SiteRole;
 use shelf::{LogEntry, ReplicaStore, ShelfError};
 
 use super::Groups;
+use crate::archiving::entry_id;
 use crate::limits::{MAJORITY_CHECK_INTERVAL_MS, MAJORITY_CHECKS, RECOVERY_TERM_GAP};
 use crate::raft::{durably, state_rows};
 use crate::record::{Record, encode_record};
@@ -50,7 +51,7 @@ pub struct Survivor {
     /// Whether the replica is in its own membership. Otherwise it has a copied state, or only the beginning of the log.
     pub is_member: bool,
     /// The last entry of the replica's log.
-    pub last_index: LogIndex,
+    pub last: EntryId,
     /// Log time of the last entry that the replica has applied, in milliseconds since 1970.
     pub written_ms: u64,
     /// The locations of the other members.
@@ -207,7 +208,7 @@ impl<C: GroupTypes> Groups<C> {
             place,
             is_doubtful: best.is_doubtful,
             is_member,
-            last_index: LogIndex(best.last.map_or(0, |last| last.index)),
+            last: best.last.map(entry_id).unwrap_or_default(),
             written_ms,
             other_members: other_rows.map(|(_, place, _)| *place).collect(),
         })
@@ -265,7 +266,7 @@ impl<C: GroupTypes> Groups<C> {
             log_time_ms: self.peers.timeline().stamp_ms(),
         };
         let io_spec = spec.clone();
-        let complete = move || first_entries.with_commands_before(&io_spec);
+        let complete = move || first_entries.with_commands_around(&io_spec);
         let first_entries = spec.store.shelf().run_io(complete).await?;
         self.replicas.remove(spec.store.id()).await;
         let write_result = append_sole_membership(&spec.store, spec.place, first_entries).await;
@@ -287,8 +288,8 @@ struct FirstEntries {
 }
 
 impl FirstEntries {
-    /// Adds what [`crate::StateMachine::commands_before`] asks for. Blocks on the disk.
-    fn with_commands_before(mut self, spec: &ReplicaSpec) -> Result<Self, ShelfError> {
+    /// Adds what [`crate::StateMachine::commands_around`] asks for. Blocks on the disk.
+    fn with_commands_around(mut self, spec: &ReplicaSpec) -> Result<Self, ShelfError> {
         let Some(first) = self.payloads.first() else {
             return Ok(self);
         };
@@ -298,8 +299,9 @@ impl FirstEntries {
         };
         let view = spec.store.state_view()?;
         let time_ms = self.log_time_ms.max(state_rows::log_time(&spec.store, &view)?);
-        let earlier = spec.app.commands_before(&view, level, time_ms, first)?;
+        let [earlier, later] = spec.app.commands_around(&view, level, time_ms, first)?;
         self.payloads.splice(..0, earlier);
+        self.payloads.extend(later);
         Ok(self)
     }
 }

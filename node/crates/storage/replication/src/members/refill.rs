@@ -88,7 +88,7 @@ impl<C: GroupTypes> Groups<C> {
             place,
             is_doubtful: true,
             is_member: false,
-            last_index: last.entry.index,
+            last: last.entry,
             written_ms: last.time_ms,
             other_members: Vec::new(),
         };

@@ -13,6 +13,7 @@ mod notices;
 mod other_features;
 mod other_nodes;
 mod passkeys;
+mod recovery;
 mod refusals;
 mod repair;
 mod requests;

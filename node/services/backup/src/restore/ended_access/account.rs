@@ -179,7 +179,7 @@ impl AccountAccess<'_> {
     }
 }
 
-fn settings_of(list: &ScriptList) -> Settings {
+pub(in crate::restore) fn settings_of(list: &ScriptList) -> Settings {
     let stored = list.settings.as_ref();
     stored
         .and_then(|value| Settings::from_bytes(&value.0))
@@ -187,7 +187,10 @@ fn settings_of(list: &ScriptList) -> Settings {
 }
 
 /// The addresses that the active script, or one that it includes, redirects to or notifies.
-async fn redirects(account: &Account, list: &ScriptList) -> Result<BTreeSet<String>, StoreError> {
+pub(in crate::restore) async fn redirects(
+    account: &Account,
+    list: &ScriptList,
+) -> Result<BTreeSet<String>, StoreError> {
     let (mut addresses, mut visited) = (BTreeSet::new(), BTreeSet::new());
     let mut pending = Vec::from_iter(list.active.clone());
     while let Some(name) = pending.pop() {

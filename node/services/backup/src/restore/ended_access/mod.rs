@@ -19,7 +19,7 @@ mod subject;
 use cluster_directory::{ChangeError, Directory, DirectoryCommand, Fork, Read, Unavailable};
 use mail_model::{AccountId, Grantee};
 
-pub(super) use self::account::AccountAccess;
+pub(super) use self::account::{AccountAccess, redirects, settings_of};
 pub(super) use self::list_members::departed_members;
 pub(super) use self::restrictions::lost_restrictions;
 use self::subject::{Subject, subjects_of};

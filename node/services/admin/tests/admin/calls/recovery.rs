@@ -1,0 +1,131 @@
+//! What follows the recovery of a group: the review of what has come back, and the replicas that return with later entries.
+
+use std::collections::BTreeMap;
+
+use admin::testing::AdminNode;
+use admin_api::{ReconcileGroups, StartMerge};
+use cluster_directory::{ForkStep, Read, RecordRecovery, RetireReplicas, SetShare, Share};
+use mail_model::{AccountId, Grantee, LogPosition, Rights};
+use mailstore::command::{GrantChange, GrantUpdate, WebSessionChange};
+use mailstore::front::Freshness;
+use mailstore::record::WebSession;
+use mailstore::testing::name;
+use membership::upkeep::keep_newer_replicas;
+use placement::LocalStep;
+use serde_json::json;
+
+use super::merge::{append_to, handle, merge_with, retire};
+
+const ANN: &str = "ann@demo.test";
+
+#[tokio::test]
+async fn recovery_ends_web_sessions_and_names_later_commands_and_remaining_rights() {
+    let admin = AdminNode::new().await;
+    let (ann, bob) = (admin.account(ANN).await, admin.account("bob@demo.test").await);
+    let (account, services) = (handle(&admin, ann).await, &admin.node.services);
+    let (directory, store, group) = (&services.directory, &services.store, account.group());
+    let review = |written_ms| async move {
+        let mut findings = Vec::new();
+        Box::pin(backup::review_recovery(
+            directory,
+            store,
+            group,
+            written_ms,
+            &mut findings,
+        ))
+        .await
+        .unwrap();
+        findings
+    };
+    let session = WebSession {
+        credential_version: 0,
+        awaits_code: false,
+        is_by_openid: false,
+        created_ms: 1,
+        used_ms: 1,
+        expires_ms: u64::MAX,
+        device: String::new(),
+        client: String::new(),
+        authenticated_ms: 1,
+    };
+    account
+        .change_web_sessions(WebSessionChange::Start("id".to_owned(), session))
+        .await
+        .unwrap();
+    let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+    let grantee = Grantee::Account(bob);
+    let update = GrantUpdate::of(grantee, GrantChange::Replace(Rights::from_letters("lr").unwrap()));
+    account.store_grants(inbox.into(), update).await.unwrap();
+    assert!(review(0).await.is_empty(), "a grant without a share gives no access");
+    assert!(account.web_sessions().await.unwrap().is_empty());
+
+    let share = SetShare {
+        owner: ann,
+        grantee,
+        share: Share::default(),
+        keeps_existing: false,
+    };
+    directory.change(share).await.unwrap();
+    admin
+        .set_up(&[(
+            "mailbox/forget",
+            json!({"address": ANN, "filter": {"subject": "salary"}}),
+        )])
+        .await;
+    let rights = "ann@demo.test: the rights of bob@demo.test on folders, address books or calendars";
+    assert_eq!(review(u64::MAX).await, [rights]);
+    let findings = review(0).await;
+    assert!(
+        findings[0].contains("mailbox/forget") && findings[0].contains(ANN),
+        "{findings:?}"
+    );
+}
+
+#[tokio::test]
+async fn account_that_the_directory_has_lost_is_named() {
+    let admin = AdminNode::new().await;
+    let group = handle(&admin, admin.account(ANN).await).await.group();
+    admin
+        .node
+        .services
+        .store
+        .account(AccountId(77), group)
+        .ensure(None)
+        .await
+        .unwrap();
+    let reply = admin.call(ReconcileGroups { groups: vec![group.0] }).await;
+    assert!(reply.troubles.concat().contains("(ids 77)"), "{reply:?}");
+}
+
+#[tokio::test]
+async fn newer_replica_is_not_deleted_before_its_mail_is_merged() {
+    let (old, live) = (AdminNode::new().await, AdminNode::new().await);
+    let ann = old.account(ANN).await;
+    assert_eq!(live.account(ANN).await, ann);
+    append_to(&handle(&old, ann).await, "INBOX").await;
+    let (kept, account) = (retire(&old).await, handle(&live, ann).await);
+    let (directory, group) = (&live.node.services.directory, account.group());
+    let replica = kept.iter().find(|kept| kept.group == group).unwrap().replica;
+    let retirement = RetireReplicas {
+        replicas: vec![replica],
+        accept_data_loss: true,
+    };
+    directory.change(retirement).await.unwrap();
+    let step = ForkStep::Continued(LogPosition::default());
+    directory.change(RecordRecovery { group, step }).await.unwrap();
+
+    let shelf = &old.node.shelf;
+    for (dry_run, is_kept) in [(true, true), (false, false)] {
+        let spec = StartMerge {
+            dry_run,
+            is_final: true,
+            ..StartMerge::default()
+        };
+        let (_, rows) = merge_with(&live, &kept, &BTreeMap::new(), spec).await;
+        let forks = directory.topology(Read::Fresh).await.unwrap().unwrap().forks();
+        let mut steps = vec![LocalStep::Remove(replica)];
+        let newer = keep_newer_replicas(shelf, &shelf.replicas().unwrap(), &forks, &mut steps).await;
+        assert_eq!((steps.is_empty(), newer == [group]), (is_kept, is_kept), "{rows:?}");
+    }
+    assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 1);
+}
