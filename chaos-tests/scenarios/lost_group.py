@@ -68,6 +68,8 @@ def main(programs: str, work: Path) -> None:
         away.rename(shelf)
         demo.restart(1)
         until("status names the newer replica", lambda: "newer-replica" in demo.attempt("status").stdout)
+        removal = ("shelf", "remove", f"n1/{shelf.name}")
+        until("its removal is refused", lambda: "holdfast group merge" in str(demo.attempt(*removal)))
         until("it is merged", lambda: demo.attempt("group", "merge").returncode == 0)
         assert sorted(uids(demo)) == ["archived", "lost", "new"]
         until("the retired replica is deleted", lambda: demo.attempt("shelf", "purge").returncode == 0)

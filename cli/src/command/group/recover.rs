@@ -114,10 +114,6 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
 async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) -> anyhow::Result<Outcome> {
     let status = status::fetch_status(client).await;
     let status = status::wait_for_account_checks(client, status, ClusterStatus::all_groups_have_leader).await;
-    anyhow::ensure!(
-        status.groups.iter().any(|row| row.group == DIRECTORY),
-        "no node reports the directory. {NO_DIRECTORY}"
-    );
     for group in &args.empty {
         anyhow::ensure!(
             status.groups.iter().any(|row| row.group == *group),

@@ -144,8 +144,8 @@ fn cause_of(obstacle: &PurgeObstacle, place_name: impl Fn(ReplicaPlace) -> Strin
             return (cause, Some(*group));
         }
         PurgeObstacle::InactiveReplica(group) => {
-            let cause = "a replica that does not run keeps its data until it is replaced (see holdfast plan), or until its \
-                         site is no longer a former primary (see holdfast site list)";
+            let cause = "a replica that does not run keeps its data until it is replaced (see holdfast plan) or merged \
+                         (see holdfast status), or until its site is no longer a former primary (see holdfast site list)";
             return (cause.to_owned(), Some(*group));
         }
         PurgeObstacle::NotInUse => "it is not in use; holdfast shelf explain says why".to_owned(),

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use admin_api::{Removal, RemoveNode, RemoveShelf, group_list};
+use admin_api::{GetNode, Removal, RemoveNode, RemoveShelf, group_list};
 use cluster_directory::{DirectoryCommand, Read, Rejection, Topology};
 use mail_model::{GroupId, NodeId, ShelfId};
 use membership::guard::{self, Change};
 use placement::{Assignment, ReplicaPlace, SiteRole};
+use tokio::time::timeout;
 
 use super::failure::ApiError;
 use super::{CallContext, inventory};
+use crate::limits::SHELF_ADVICE_TIMEOUT;
 
 pub(super) async fn remove_node(node: CallContext, call: RemoveNode) -> Result<Removal, ApiError> {
     let topology = inventory::changeable_topology(&node).await?;
@@ -96,7 +98,29 @@ pub(super) async fn ensure_dispensable(
     );
     shelves.retain(|id| shelf.is_none_or(|shelf| shelf == *id));
     guard::check(&node.local.replicator, topology, Change::Abandon(shelves)).await?;
+    if !accept_risk && !topology.forks().is_empty() && Box::pin(has_newer_replica(node, owner, shelf)).await {
+        return Err(ApiError::refused(
+            "it has changes that a recovery has lost. Nothing was changed. Run holdfast group merge first, or add --accept-risk \
+             to give them up",
+        ));
+    }
     ensure_merged(node, topology, owner, accept_risk).await
+}
+
+/// False if `owner` does not answer, because the recovery has accepted the loss of what does not come back.
+async fn has_newer_replica(node: &CallContext, owner: NodeId, shelf: Option<ShelfId>) -> bool {
+    let (local, cluster) = (&node.local, node.local.cluster());
+    let rows = if owner == local.id {
+        local.newer_replicas()
+    } else if let Some(other) = cluster.node(&local.names.node(owner))
+        && let Ok(Ok(report)) = timeout(SHELF_ADVICE_TIMEOUT, node.meter.reports.calls.call(other, &GetNode {})).await
+    {
+        report.newer_replicas
+    } else {
+        return false;
+    };
+    rows.iter()
+        .any(|(name, _)| shelf.is_none_or(|shelf| local.names.shelf(shelf) == *name))
 }
 
 /// Refuses to give up a shelf of `owner`, if that is at a former primary whose mail is not safe at the promoted site yet.

@@ -95,13 +95,9 @@ impl Recovery {
             let incoming = rows.filter(|row| row.place.shelf == shelf.id && !row.retired && row.stage != Stage::Member);
             let incoming_bytes: u64 = incoming.map(|row| view.capacity.group_bytes(row.group)).sum();
             let snapshot = shelf.snapshot();
-            // The copy stops at the fill limit.
-            let reserved_percent = 100 - u64::from(local.config.limits.shelf_full_percent);
             let free_bytes = snapshot
                 .space
-                .map_or(0, |space| {
-                    space.free.saturating_sub(space.total / 100 * reserved_percent)
-                })
+                .map_or(0, |space| space.bytes_before(local.config.limits.shelf_full_percent))
                 .saturating_sub(incoming_bytes);
             if snapshot.space_level < FreeSpaceClass::NoGrowth && free_bytes >= view.capacity.group_bytes(group) {
                 candidates.push((free_bytes, shelf.id));

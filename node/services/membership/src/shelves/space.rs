@@ -24,6 +24,12 @@ pub struct Space {
 }
 
 impl Space {
+    /// The bytes that can be written before the usage reaches `percent`.
+    #[must_use]
+    pub fn bytes_before(self, percent: u32) -> u64 {
+        (self.used.saturating_add(self.free) / 100 * u64::from(percent)).saturating_sub(self.used)
+    }
+
     /// Queries the file system, and blocks if that hangs. Returns `None` on error.
     pub fn of(path: &Path) -> Option<Self> {
         let stats = nix::sys::statvfs::statvfs(path).ok()?;
