@@ -281,8 +281,10 @@ fn given_up_nodes_follow_the_recovery_once_they_learn_of_it() {
     // The two nodes keep what they have accepted meanwhile, until an administrator decides.
     let has_newer_replicas = || cluster.status().0.to_string().contains("newer-replica");
     wait_until("the newer replicas are reported", has_newer_replicas);
-    tool(&cluster, &["group", "merge", "--discard", "--accept-data-loss"], true);
-    wait_until("they are given up", || !has_newer_replicas());
+    let discard = ["group", "merge", "--discard", "--accept-data-loss"];
+    wait_until("they are given up", || {
+        cluster.tool(&discard).status.success() && !has_newer_replicas()
+    });
     for node in [1, 2, 3] {
         assert_serves(&cluster, node, &mut delivered);
     }

@@ -64,7 +64,7 @@ struct Outcome {
     /// Whether a group stays down, or an account cannot be served.
     needs_attention: bool,
     /// The call at which the command has stopped.
-    failure: Option<CallError>,
+    failure: Option<anyhow::Error>,
 }
 
 impl Outcome {
@@ -84,7 +84,7 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
     }
     let mut outcome = global.block_on(Box::pin(recover(&client, args, backup.as_ref())))??;
     if let Some(error) = outcome.failure.take_if(|_| outcome.reports.is_empty()) {
-        return Err(error.into());
+        return Err(error);
     }
     if global.json {
         output::json(&outcome.reports)?;
@@ -101,7 +101,7 @@ pub(super) fn run(global: &Global, args: &Recover) -> anyhow::Result<ExitCode> {
         note(&output::escaped(text));
     }
     if let Some(error) = outcome.failure {
-        return Err(error.into());
+        return Err(error);
     }
     Ok(if outcome.needs_attention {
         NEEDS_ATTENTION.into()
@@ -157,7 +157,7 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
             match result {
                 Ok(report) => outcome.reports.push(report),
                 Err(CallError::Failed { failure }) if failure.code == FailureCode::NeedsUpgrade => {
-                    anyhow::bail!(failure.error)
+                    outcome.failure = Some(anyhow::anyhow!(failure.error));
                 }
                 // For example, the group is about to elect a leader.
                 Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused => note(&failure.error),
@@ -169,7 +169,7 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
                     anyhow::bail!("the directory stays down: {}. {NO_DIRECTORY}", distinct_causes(&errors))
                 }
                 // The reports of the other groups are given only once.
-                Err(error) => outcome.failure = Some(error),
+                Err(error) => outcome.failure = Some(error.into()),
             }
         }
         if outcome.failure.is_some() {

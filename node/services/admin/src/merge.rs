@@ -65,6 +65,11 @@ async fn read_newer(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>),
         }
     }
     if newer.is_empty() {
+        if !forks.is_empty()
+            && let Some(shelf) = node.local.shelves.iter().find(|shelf| !shelf.is_in_use())
+        {
+            return Err(ApiError::unavailable(format!("shelf {} is not in use", shelf.name)));
+        }
         return Err(ApiError::refused(
             "there is nothing to merge: no site keeps replicas from before a promotion",
         ));

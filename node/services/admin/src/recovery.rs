@@ -438,12 +438,10 @@ pub(super) async fn reconcile_groups(node: CallContext, call: ReconcileGroups) -
 /// Names the accounts of a group whose creation the directory has lost.
 async fn unknown_accounts(node: &CallContext, group: GroupId) -> anyhow::Result<Option<String>> {
     let mut ids = Vec::new();
-    if node.local.replicator.level(group) >= Level::ACCOUNT_MOVES {
-        for (id, _) in node.store.account_sizes(group).await? {
-            let place = node.directory.account_place(id, Read::Local).await?;
-            if place.group.is_none() && !place.is_erased {
-                ids.push(id.to_string());
-            }
+    for (id, _) in node.store.account_sizes(group).await? {
+        let place = node.directory.account_place(id, Read::Local).await?;
+        if place.group.is_none() && !place.is_erased {
+            ids.push(id.to_string());
         }
     }
     Ok((!ids.is_empty()).then(|| {
