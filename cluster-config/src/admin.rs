@@ -287,6 +287,9 @@ pub struct NodeReport {
     /// The shelves of this node whose retired replicas have changes that a recovery has lost, each with those groups.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub newer_replicas: Vec<(String, Vec<u32>)>,
+    /// The groups of which this node knows a damaged piece of a message that another shelf may still have intact.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups_awaiting_repair: Vec<u32>,
     /// What DMARC and TLS reports say against the cluster. Only the node that reads them has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub report_problems: Vec<ReportProblem>,

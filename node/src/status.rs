@@ -134,6 +134,7 @@ impl NodeStatus {
             missing_accounts,
             unchecked_accounts,
             newer_replicas: node_context.newer_replicas(),
+            groups_awaiting_repair: node_context.groups_awaiting_repair(),
             report_problems: self.report_problems(),
             held: self.held_mail.rows(),
             suspected: self.suspected.borrow().clone(),

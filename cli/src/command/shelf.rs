@@ -109,7 +109,8 @@ pub(super) struct Drain {
 pub(super) struct Replace {
     #[command(flatten)]
     which: ShelfArg,
-    /// Create the shelf even if no disk seems to be mounted at its directory, or its site is a former primary that is not merged
+    /// Create the shelf even if no disk seems to be mounted at its directory, its site is a former primary that is not merged,
+    /// or the old disk may have the last intact copy of a damaged message
     #[arg(long)]
     accept_risk: bool,
 }

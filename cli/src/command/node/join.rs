@@ -32,7 +32,8 @@ pub(in crate::command) struct Add {
 pub(in crate::command) struct Replace {
     #[command(flatten)]
     new: Add,
-    /// Replace the node even though it is running; redundancy is reduced until its replicas are rebuilt
+    /// Replace the node even though it is running; redundancy is reduced until its replicas are rebuilt, and a damaged
+    /// message that awaits repair may be lost
     #[arg(long)]
     accept_risk: bool,
 }

@@ -29,7 +29,8 @@ pub(in crate::command) struct Remove {
     /// The name of the node
     #[arg(value_name = "NODE")]
     node: String,
-    /// Abandon the replicas that the node still holds; redundancy is reduced until they are rebuilt
+    /// Abandon the replicas that the node still holds; redundancy is reduced until they are rebuilt, and a damaged
+    /// message that awaits repair may be lost
     #[arg(long)]
     accept_risk: bool,
 }

@@ -13,7 +13,8 @@ use crate::command::{Changed, Global, note};
 pub(in crate::command) struct Remove {
     #[command(flatten)]
     which: ShelfArg,
-    /// Abandon the replicas that the shelf still holds; redundancy is reduced until they are rebuilt
+    /// Abandon the replicas that the shelf still holds; redundancy is reduced until they are rebuilt, and a damaged
+    /// message that awaits repair may be lost
     #[arg(long)]
     accept_risk: bool,
 }

@@ -104,7 +104,22 @@ pub(super) async fn ensure_dispensable(
              to give them up",
         ));
     }
+    Box::pin(ensure_repaired(node, topology, accept_risk)).await?;
     ensure_merged(node, topology, owner, accept_risk).await
+}
+
+/// Refuses to give up a disk while it may have the last intact copy of a message that is known to be damaged.
+pub(super) async fn ensure_repaired(
+    node: &CallContext,
+    topology: &Topology,
+    accept_risk: bool,
+) -> Result<(), ApiError> {
+    if accept_risk {
+        return Ok(());
+    }
+    let answers = node.meter.reports.answers().await;
+    let reports = Vec::from_iter(answers.into_iter().filter_map(|(_, report)| report.ok()));
+    Ok(guard::check_pieces(topology, &reports)?)
 }
 
 /// False if `owner` does not answer, because the recovery has accepted the loss of what does not come back.

@@ -52,7 +52,7 @@ pub(super) async fn set_standby(node: CallContext, call: SetStandby) -> Result<D
         )));
     }
     let change = match former {
-        Some(_) if call.discard => Change::Reduce(groups_with_kept_replicas(&node).await?),
+        Some(_) if call.discard => Change::Reduce(groups_with_kept_replicas(&node, &topology).await?),
         Some(_) if !call.accept_risk => Change::ReleaseFormer,
         _ => Change::Reduce(topology.groups.iter().map(|info| info.id).collect()),
     };
@@ -65,9 +65,12 @@ pub(super) async fn set_standby(node: CallContext, call: SetStandby) -> Result<D
     Ok(Done {})
 }
 
-/// The groups of which a reachable node of the former primary has a replica.
-async fn groups_with_kept_replicas(node: &CallContext) -> Result<BTreeSet<GroupId>, ApiError> {
+/// The groups of which a reachable node of the former primary has a replica. A shelf that it cannot list yet may have any.
+async fn groups_with_kept_replicas(node: &CallContext, topology: &Topology) -> Result<BTreeSet<GroupId>, ApiError> {
     let nodes = call_each(node, &ListKeptReplicas {}).await?.replies;
+    if nodes.iter().any(|other| !other.reply.troubles.is_empty()) {
+        return Ok(topology.groups.iter().map(|info| info.id).collect());
+    }
     let kept = nodes.iter().flat_map(|other| &other.reply.replicas);
     Ok(kept.map(|row| GroupId(row.group)).collect())
 }

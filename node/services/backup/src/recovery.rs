@@ -57,15 +57,7 @@ pub struct Rebuilt {
 impl Recovery {
     /// Whether the guard finds a quorum. It needs none of the directory.
     pub async fn is_serving(&self) -> bool {
-        let rows = self
-            .local
-            .directory_view
-            .borrow()
-            .groups
-            .get(&self.group)
-            .cloned()
-            .unwrap_or_default();
-        !membership::guard::may_recover(&self.local.replicator, self.group, &rows).await
+        !membership::guard::may_recover(&self.local.replicator, self.group).await
     }
 
     /// The local shelf for the new replica: the one with the most space left, after the other copies that it is receiving.

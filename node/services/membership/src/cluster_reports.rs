@@ -31,7 +31,7 @@ impl ClusterReports {
     }
 
     /// Returns each node's name with its report, or why there is none.
-    pub(crate) async fn answers(&self) -> Vec<(String, Result<NodeReport, String>)> {
+    pub async fn answers(&self) -> Vec<(String, Result<NodeReport, String>)> {
         join_all(self.node.cluster().nodes.iter().map(|node| self.node_report(node))).await
     }
 

@@ -64,6 +64,11 @@ pub struct NodeContext {
 }
 
 impl NodeContext {
+    /// See [`NodeReport::groups_awaiting_repair`].
+    pub fn groups_awaiting_repair(&self) -> Vec<u32> {
+        Vec::from_iter(self.replicator.groups_awaiting_repair().iter().map(|group| group.0))
+    }
+
     /// See [`NodeReport::newer_replicas`].
     pub fn newer_replicas(&self) -> Vec<(String, Vec<u32>)> {
         let mut rows = Vec::new();

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use cluster_config::admin::group_list;
+use cluster_config::admin::{NodeReport, group_list};
 use cluster_directory::Topology;
 use futures::future::join_all;
 use mail_model::{GroupId, ReplicaId, ShelfId};
@@ -115,6 +115,24 @@ pub async fn check(survey: &dyn CopySurvey, topology: &Topology, change: Change)
             missing.extend(bad.filter_map(|row| shelf_name(topology, row.place.shelf)));
         }
     }
+    refuse_for(topology, groups, Vec::from_iter(missing))
+}
+
+/// Checks that no node knows a piece that awaits repair, before a disk leaves the cluster. Every group counts, because the
+/// directory forgets where retired replicas are. The other changes keep the pieces until `upkeep/last_repair.rs` has read them all.
+pub fn check_pieces(topology: &Topology, reports: &[NodeReport]) -> Result<(), Refusal> {
+    let groups = reports.iter().flat_map(|report| &report.groups_awaiting_repair);
+    let groups = groups.map(|group| (GroupId(*group), Shortfall::DamagedPiece));
+    refuse_for(topology, groups.collect(), Vec::new())
+}
+
+/// Whether a recovery may give up replicas of a group: only while [`check`] finds no quorum, and so advises a recovery.
+pub async fn may_recover(survey: &dyn CopySurvey, group: GroupId) -> bool {
+    // The rows may be stale while the directory is down, so only the actual members are asked.
+    !survey.survey(group, &[]).await.has_quorum
+}
+
+fn refuse_for(topology: &Topology, groups: BTreeMap<GroupId, Shortfall>, missing: Vec<String>) -> Result<(), Refusal> {
     if groups.is_empty() {
         return Ok(());
     }
@@ -124,7 +142,7 @@ pub async fn check(survey: &dyn CopySurvey, topology: &Topology, change: Change)
     Err(Refusal {
         groups,
         accounts,
-        missing: Vec::from_iter(missing),
+        missing,
     })
 }
 
@@ -154,6 +172,7 @@ impl fmt::Display for Refusal {
                 "no majority that runs and is up to date would remain in",
             ),
             (Shortfall::TooFewCopies, "only one complete copy would remain of"),
+            (Shortfall::DamagedPiece, "a damaged message awaits repair in"),
         ] {
             let groups = self.groups.iter().filter(|(_, own)| **own == shortfall);
             let groups = Vec::from_iter(groups.map(|(group, _)| group.0));
@@ -182,6 +201,10 @@ impl fmt::Display for Refusal {
             Some(Shortfall::TooFewCopies) => {
                 ". Wait until holdfast status shows a second replica, which needs a second shelf at this site. To \
                  continue with one copy, add --accept-risk"
+            }
+            Some(Shortfall::DamagedPiece) => {
+                ". A disk that is down or drained may have its last intact copy, so keep all disks, and bring back what is \
+                 down. holdfast check --mail names the message. To give up that copy, add --accept-risk"
             }
         })
     }

@@ -105,7 +105,9 @@ pub const FIRST_COMPARISON_DELAY: Duration = Duration::from_secs(3_600);
 pub const COMPARISON_RETRY_DELAY: Duration = Duration::from_secs(600);
 /// Interval between checks for replicas that have stopped by themselves. Each is restarted.
 pub const REPLICA_RESTART_INTERVAL: Duration = Duration::from_secs(10);
-/// Delay before a group is asked again to verify its pieces, so that a retired replica can be deleted.
+/// Pieces that a node below level 30 reads from a group concurrently, before it deletes a retired replica.
+pub const LAST_REPAIR_READ_CONCURRENCY: usize = 8;
+/// Delay before a failed repair of pieces is repeated, or their verification for a retired replica.
 pub const LAST_REPAIR_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// That delay doubles with each failure up to this limit, because each attempt may read most of the group.
 pub const LAST_REPAIR_RETRY_DELAY_MAX: Duration = Duration::from_secs(6 * 3_600);
@@ -194,7 +196,7 @@ mail_model::limits_table!("node":
     PLACEMENT_INTERVAL_MIN as "PLACEMENT_PAUSE", MEMBERSHIP_STEP_DELAY as "MENDED_AGAIN_AFTER",
     COMPARISON_CONCURRENCY as "COMPARED_AT_ONCE", COMPARISON_INTERVAL as "COMPARED_EVERY",
     FIRST_COMPARISON_DELAY as "COMPARED_FIRST_AFTER", COMPARISON_RETRY_DELAY as "COMPARED_AGAIN_AFTER",
-    LAST_REPAIR_RETRY_DELAY, LAST_REPAIR_RETRY_DELAY_MAX,
+    LAST_REPAIR_READ_CONCURRENCY, LAST_REPAIR_RETRY_DELAY, LAST_REPAIR_RETRY_DELAY_MAX,
     REPLICA_RESTART_INTERVAL as "RESTARTED_EVERY", WORKING_SPACE_BYTES as "WORKING_BYTES",
     DERIVED_DATA_MARGIN_PERMILLE, PEER_RESOLVE_INTERVAL_MIN, READINESS_READ_TIMEOUT, READINESS_GROUP_TIMEOUT,
     PEER_RESOLVE_INTERVAL as "PEERS_EVERY", WATCHED_NODES_INTERVAL as "WATCHED_NODES_EVERY",

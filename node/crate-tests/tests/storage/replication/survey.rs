@@ -26,7 +26,7 @@ async fn survey_counts_only_the_replicas_that_answer() {
 
     rig.wires.partitioned.lock().insert(followers[0].place.node);
     let evidence = home.replicator.survey(GROUP, &rows).await;
-    assert!(evidence.has_quorum);
+    assert!(evidence.has_quorum && home.replicator.survey(GROUP, &[]).await.has_quorum);
     assert_eq!(evidence.complete, BTreeSet::from([leader, followers[1].replica]));
 
     for follower in followers {

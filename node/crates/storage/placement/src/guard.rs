@@ -45,6 +45,8 @@ pub enum Shortfall {
     NoMajority,
     /// Fewer complete copies stay than the caller requires.
     TooFewCopies,
+    /// A piece of a message awaits repair, so any other copy may be its last intact one.
+    DamagedPiece,
 }
 
 /// Decides whether the group of `rows` can do without the replicas in `leaving`, and without its retired replicas. At least

@@ -351,6 +351,8 @@ pub const NEARBY_COPY_TIMEOUT_MS: u64 = 15_000;
 pub const VERIFY_STEP_MS: u64 = 2_000;
 /// Timeout for one such step, in milliseconds. The replica may also have to catch up, and to fetch a piece.
 pub const VERIFY_TIMEOUT_MS: u64 = 45_000;
+/// The most damaged pieces that a node remembers as awaiting repair, and as lost. A scrub finds the others again.
+pub const KNOWN_DAMAGED_PIECES_MAX: usize = 100_000;
 
 const _: () = assert!(SITE_TRANSFER_TIMEOUT_MS < ELECTION_TIMEOUT_MS_MIN && SITE_ROUND_TRIP_MS_MAX < HEARTBEAT_MS);
 const _: () = assert!(WATCH_INTERVAL_MS + SITE_ROUND_TRIP_MS_MAX < LIVENESS_TIMEOUT_MS);
@@ -397,6 +399,7 @@ mail_model::limits_table!("replication":
     SITE_SHARED_FRAME_RTT_MS_MAX, SITE_ROUND_TRIP_MS_MAX, SITE_APPEND_BYTES_PER_SECOND_MIN, SITE_TRANSFER_TIMEOUT_MS,
     SITE_AWAKE_GROUPS_MAX, LOG_ENDS_INTERVAL_MS, LOG_ENDS_TIMEOUT_MS, PENDING_LOG_ENDS_MAX,
     LOG_STANDBY_RETENTION_FACTOR, NEARBY_COPY_STEP_MS, NEARBY_COPY_TIMEOUT_MS, VERIFY_STEP_MS, VERIFY_TIMEOUT_MS,
+    KNOWN_DAMAGED_PIECES_MAX,
     SITE_QUERY_INTERVAL_MS, SITE_QUERY_TIMEOUT_MS, SITE_QUERY_NODES, SITE_CLEARANCE_MEMORY_MS, SITE_WAIT_LOG_ROUNDS,
     SITE_LISTEN_MS,
 );

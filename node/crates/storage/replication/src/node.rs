@@ -245,6 +245,17 @@ impl<C: Runtime> Replicator<C> {
         Box::pin(self.node.requests.verify_pieces(group)).await
     }
 
+    /// The groups of which this node knows a damaged piece that another shelf may still have intact.
+    #[must_use]
+    pub fn groups_awaiting_repair(&self) -> BTreeSet<GroupId> {
+        self.node.requests.groups_awaiting_repair()
+    }
+
+    /// Tries once to repair those pieces. Cancel safe.
+    pub async fn repair_known_damage(&self) {
+        Box::pin(self.node.requests.repair_known_damage()).await;
+    }
+
     /// Replaces a local replica's damaged piece with an intact copy. Returns once the piece is replaced or no longer referenced.
     ///
     /// # Errors

@@ -109,3 +109,17 @@ async fn former_primary_keeps_its_replicas_until_the_promoted_site_has_two() {
         assert_eq!(refusal.groups, BTreeMap::from([(GROUP, shortfall)]));
     }
 }
+
+#[tokio::test]
+async fn no_shelf_is_given_up_while_a_piece_awaits_repair() {
+    let (_, topology) = cluster().await;
+    assert_eq!(check_pieces(&topology, &[NodeReport::default()]), Ok(()));
+    let report = NodeReport {
+        groups_awaiting_repair: vec![GROUP.0],
+        ..NodeReport::default()
+    };
+    let refusal = check_pieces(&topology, &[report]).unwrap_err().to_string();
+    for part in ["of 1 account ", "in group 1.", "--accept-risk"] {
+        assert!(refusal.contains(part), "{refusal}");
+    }
+}

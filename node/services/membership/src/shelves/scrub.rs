@@ -59,6 +59,10 @@ pub(super) async fn run(
     let shelf_clone = shelf.clone();
     if let Ok(Some(last)) = shelf.run_io(move || shelf_clone.last_scrub()).await {
         scrubs.record_completion(&last);
+        // A restarted node has forgotten which pieces await repair. The supervisor handles a failed write.
+        if last.damaged > last.repaired {
+            let _ = scrubs.request(&shelf).await;
+        }
     }
     // Resume an interrupted scrub soon. Delay a new scrub, because a node is busy right after startup.
     let mut pause = SCRUB_RESUME_DELAY;

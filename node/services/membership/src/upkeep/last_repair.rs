@@ -1,49 +1,50 @@
-//! Delays the deletion of a retired replica until its group has verified its own pieces, and has repaired the damaged ones
-//! (DESIGN D50). A disk that comes back may have the only intact copy of a message.
+//! Delays the deletion of a retired replica until its group has proved that it needs none of its pieces (DESIGN D50). A disk that
+//! comes back may have the only intact copy of a message.
 //!
 //! Invariants
-//! - A moved replica does not wait: its successor has verified every piece while this replica could still supply it.
+//! - A moved replica waits too. Its successor has a placeholder for each piece that no member supplied in time.
 //! - A shelf has one verification running at most, and its other steps do not wait for it.
 //! - Nothing is stored. After a restart, each retired replica that still has data waits for a new verification.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use mail_model::{GroupId, Level, ReplicaId};
+use anyhow::ensure;
+use futures::future::try_join_all;
+use mail_model::{BlobId, GroupId, Level, LogIndex, ReplicaId};
 use node_base::replicator::NodeReplicator;
-use placement::Assignment;
-use replication::GroupClient;
-use shelf::Shelf;
+use replication::{GroupClient, ReadError, Replay};
+use shelf::{ErrorClass, Shelf, piece};
+use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-use crate::limits::{LAST_REPAIR_RETRY_DELAY, LAST_REPAIR_RETRY_DELAY_MAX};
+use crate::limits::{
+    LAST_REPAIR_READ_CONCURRENCY, LAST_REPAIR_RETRY_DELAY, LAST_REPAIR_RETRY_DELAY_MAX, PIECE_REPAIR_TIMEOUT,
+};
+use crate::shelves::state_machine_for;
+
+#[derive(Clone, Copy)]
+enum Verification {
+    Started,
+    /// The time of the failure, and the delay before the next attempt.
+    Failed(Instant, Duration),
+    Passed,
+}
 
 /// The verifications for the retired replicas of one shelf.
-#[derive(Default)]
 pub(super) struct LastRepairs {
-    /// The replicas that were running while their successors were copied.
-    moved: BTreeSet<ReplicaId>,
-    verified: BTreeSet<ReplicaId>,
-    /// The time of the last failure, and the delay before the next attempt.
-    failures: BTreeMap<ReplicaId, (Instant, Duration)>,
-    running: JoinSet<(ReplicaId, bool)>,
+    states: BTreeMap<ReplicaId, Verification>,
+    tasks: JoinSet<(ReplicaId, Verification)>,
+    turn: Arc<Semaphore>,
 }
 
 impl LastRepairs {
-    /// Records which replicas are being moved. Call it for each new view of the directory.
-    pub(super) fn observe(&mut self, rows: &[Assignment], is_running: impl Fn(ReplicaId) -> bool) {
-        let predecessors = rows.iter().filter(|row| !row.retired).filter_map(|row| row.succeeds);
-        let predecessors = BTreeSet::from_iter(predecessors);
-        for row in rows {
-            if row.lost_ms.is_some() {
-                self.moved.remove(&row.replica);
-            } else if !row.retired {
-                if predecessors.contains(&row.replica) && is_running(row.replica) {
-                    self.moved.insert(row.replica);
-                } else {
-                    self.moved.remove(&row.replica);
-                }
-            }
+    pub(super) fn new() -> Self {
+        Self {
+            states: BTreeMap::new(),
+            tasks: JoinSet::new(),
+            turn: Arc::new(Semaphore::new(1)),
         }
     }
 
@@ -55,44 +56,94 @@ impl LastRepairs {
         replica: ReplicaId,
         group: GroupId,
     ) -> bool {
-        match self.running.try_join_next() {
-            Some(Ok((finished, true))) => {
-                self.verified.insert(finished);
-            }
-            Some(Ok((failed, false))) => {
-                let delay = self
-                    .failures
-                    .get(&failed)
-                    .map_or(LAST_REPAIR_RETRY_DELAY, |(_, delay)| *delay * 2);
-                self.failures
-                    .insert(failed, (Instant::now(), delay.min(LAST_REPAIR_RETRY_DELAY_MAX)));
-            }
-            Some(Err(_)) | None => {}
+        while let Some(finished) = self.tasks.try_join_next() {
+            self.states.extend(finished.ok());
         }
-        let can_verify = group != GroupId::SYSTEM && replicator.level(group) >= Level::ONE_ZERO;
-        if !can_verify || self.moved.contains(&replica) || self.verified.contains(&replica) {
-            return true;
-        }
+        let delay = match self.states.get(&replica).copied() {
+            None => LAST_REPAIR_RETRY_DELAY,
+            Some(Verification::Failed(at, delay)) if at.elapsed() >= delay => {
+                LAST_REPAIR_RETRY_DELAY_MAX.min(delay * 2)
+            }
+            Some(Verification::Started | Verification::Failed(..)) => return false,
+            Some(Verification::Passed) => return true,
+        };
         let io_shelf = shelf.clone();
-        if matches!(shelf.run_io(move || io_shelf.has_data_of(replica)).await, Ok(false)) {
+        let has_data = shelf.run_io(move || io_shelf.has_data_of(replica)).await;
+        if matches!(has_data, Ok(false)) || !replicator.mail_groups().contains(&group) {
             return true;
         }
-        let failure = self.failures.get(&replica);
-        if self.running.is_empty() && failure.is_none_or(|(at, delay)| at.elapsed() >= *delay) {
-            let (replicator, shelf) = (replicator.clone(), shelf.clone());
-            self.running
-                .spawn(async move { (replica, verify(&replicator, &shelf, group).await) });
-        }
+        self.states.insert(replica, Verification::Started);
+        let (replicator, shelf, turn) = (replicator.clone(), shelf.clone(), self.turn.clone());
+        self.tasks.spawn(async move {
+            let _turn = turn.acquire_owned().await;
+            let Err(error) = ensure_pieces_are_elsewhere(&replicator, &shelf, replica, group).await else {
+                return (replica, Verification::Passed);
+            };
+            tracing::warn!(shelf = %shelf.label().name, %group, %error, "keeping a retired replica until its group has verified its pieces");
+            (replica, Verification::Failed(Instant::now(), delay))
+        });
         false
     }
 }
 
-/// Returns whether the group has taken all that it needs from the shelf.
-async fn verify(replicator: &NodeReplicator, shelf: &Shelf, group: GroupId) -> bool {
-    if let Err(error) = replicator.verify_pieces(group).await {
-        tracing::info!(shelf = %shelf.label().name, %group, %error, "keeping a retired replica until its group has verified its pieces");
-        return false;
+/// Fails if a retired replica may have the last intact copy of a piece. From level 30 on, the group takes such pieces from it.
+pub async fn ensure_pieces_are_elsewhere(
+    replicator: &NodeReplicator,
+    shelf: &Shelf,
+    replica: ReplicaId,
+    group: GroupId,
+) -> anyhow::Result<()> {
+    if replicator.level(group) >= Level::ONE_ZERO {
+        replicator.verify_pieces(group).await?;
+        // A shelf that has failed or was closed meanwhile has supplied nothing.
+        return Ok(shelf.run_io(|| Ok(())).await?);
     }
-    // A shelf that has failed or was closed meanwhile has supplied nothing.
-    shelf.run_io(|| Ok(())).await.is_ok()
+    // The voters cannot be asked to verify their pieces, so this node reads each piece that the replica could supply.
+    Replay::of_retired(shelf, replica, state_machine_for(group)).await?;
+    let mut from = LogIndex(0);
+    loop {
+        let io_shelf = shelf.clone();
+        let list = shelf.run_io(move || {
+            let view = io_shelf.retired_replica(replica)?.state_view()?;
+            state_machine_for(group).live_blobs(&view, from, LAST_REPAIR_READ_CONCURRENCY)
+        });
+        let mut reads = Vec::new();
+        for index in list.await? {
+            reads.push(ensure_piece_is_elsewhere(
+                replicator,
+                shelf,
+                replica,
+                BlobId { group, index },
+            ));
+            from = LogIndex(index.0 + 1);
+        }
+        if try_join_all(reads).await?.is_empty() {
+            return Ok(());
+        }
+    }
+}
+
+async fn ensure_piece_is_elsewhere(
+    replicator: &NodeReplicator,
+    shelf: &Shelf,
+    replica: ReplicaId,
+    blob: BlobId,
+) -> anyhow::Result<()> {
+    match replicator.read_blob(blob, PIECE_REPAIR_TIMEOUT).await {
+        Ok(_) | Err(ReadError::NoSuchBlob(_)) => return Ok(()),
+        Err(ReadError::Damaged(_)) => {}
+        Err(error) => return Err(error.into()),
+    }
+    let io_shelf = shelf.clone();
+    let read = shelf.run_io(move || io_shelf.retired_replica(replica)?.state_view()?.blob(blob.index));
+    let record = match read.await {
+        Err(error) if error.class() == ErrorClass::Medium => None,
+        outcome => outcome?,
+    };
+    ensure!(
+        record.is_none_or(|record| piece::verify(&record).is_err()),
+        "it has the only intact copy of piece {blob}, and the repair needs level {}",
+        Level::ONE_ZERO
+    );
+    Ok(())
 }

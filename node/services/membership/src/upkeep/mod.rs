@@ -8,6 +8,7 @@
 //! - While the system group has no quorum, nothing changes. Groups continue with their current members.
 
 mod groups;
+mod known_damage;
 mod last_repair;
 mod levels;
 mod moves;
@@ -38,6 +39,8 @@ use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout_at};
 
+use self::known_damage::repair_known_damage;
+pub use self::last_repair::ensure_pieces_are_elsewhere;
 use self::levels::Levels;
 pub use self::newer_replicas::keep_newer_replicas;
 pub use self::retire::{RetireError, retire, retire_all_but, retire_shelf};
@@ -126,6 +129,7 @@ impl Worker for Upkeep {
             tokio::join!(
                 self.watch_directory(view_tx),
                 shelves,
+                repair_known_damage(&self.replicator),
                 self.maintain_groups(view_rx.clone())
             );
         })

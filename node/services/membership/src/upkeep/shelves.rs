@@ -44,7 +44,7 @@ impl Upkeep {
     /// Reconciles the replicas on a shelf with the directory.
     async fn maintain_shelf(&self, handle: &ShelfHandle, mut view: watch::Receiver<DirectoryView>) {
         let mut shelf_steps = ShelfSteps::new(handle.id);
-        let mut last_repairs = LastRepairs::default();
+        let mut last_repairs = LastRepairs::new();
         let mut last_restart = Instant::now();
         while view.changed().await.is_ok() {
             if handle.is_in_use() && last_restart.elapsed() >= REPLICA_RESTART_INTERVAL {
@@ -61,7 +61,6 @@ impl Upkeep {
             let Some(mut steps) = shelf_steps.plan(&current_view, &stored_replicas) else {
                 continue;
             };
-            last_repairs.observe(&current_view.rows, |replica| self.replicator.is_running(replica));
             let place = ReplicaPlace {
                 node: self.node,
                 shelf: handle.id,

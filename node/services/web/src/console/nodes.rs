@@ -298,7 +298,7 @@ static REPLACE: Action<ReplaceShelf> = Action {
         keys: &["node", "shelf"],
         fields: &[Field::check(
             "anyway",
-            "Use the directory even if no disk of its own is mounted there",
+            "Replace it even if no disk of its own is mounted there, or the old disk may have the last copy of some mail",
         )],
         risk: Risk::Loss,
         done: "The shelf is replaced. Its replicas are being copied.",

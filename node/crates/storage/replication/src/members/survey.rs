@@ -18,6 +18,7 @@ use crate::types::{GroupTypes, LogId};
 /// Collects the evidence for [`placement::may_give_up`].
 pub trait CopySurvey: Send + Sync {
     /// Asks the replicas in `rows`, which are all rows of `group`. Takes a few seconds at most, and changes nothing.
+    /// Without rows, it only finds out whether the group has a quorum.
     fn survey<'a>(&'a self, group: GroupId, rows: &'a [Assignment]) -> BoxFuture<'a, Evidence>;
 }
 
@@ -31,7 +32,7 @@ impl<C: GroupTypes> Groups<C> {
         pending.retain(|row| !row.retired && row.stage != Stage::Planned);
         pending = self.poll_log_ends(pending, &mut ends).await;
         // Waiting for a leader is pointless if too many replicas are known to be down.
-        if may_give_up(rows, &BTreeSet::new(), &Evidence::assumed(&pending), 1).is_err() {
+        if !rows.is_empty() && may_give_up(rows, &BTreeSet::new(), &Evidence::assumed(&pending), 1).is_err() {
             return evidence_from(&ends, None);
         }
         let timeout = Duration::from_millis(SURVEY_QUORUM_TIMEOUT_MS);

@@ -45,6 +45,8 @@ impl<C: GroupTypes> Requests<C> {
         let mut backoff = Backoff::new(index.0);
         let blob = BlobId { group, index };
         let (mut known_checksum, mut has_asked_retired) = (None, false);
+        // These are not asked again, because a read of a damaged piece is slow and counts against its disk.
+        let mut damaged_places = Vec::<ReplicaPlace>::new();
         loop {
             let (mut members, sites) = (self.replicas.members(group), self.peers.sites());
             // Local replicas were already tried and may be stalled.
@@ -56,12 +58,13 @@ impl<C: GroupTypes> Requests<C> {
                     sites.is_remote(place.node),
                 )
             });
-            let (mut have_all_answered, mut damaged_count) = (!members.is_empty(), 0);
+            let mut have_all_answered = !members.is_empty();
+            members.retain(|(_, place, _)| !damaged_places.contains(place));
             for (_, place, votes) in members {
                 match self.request_blob(group, index, place, deadline).await {
                     Some(BlobCopy::Intact(record)) => return Ok(record),
                     Some(BlobCopy::Unusable { is_damaged, checksum }) => {
-                        damaged_count += usize::from(is_damaged);
+                        damaged_places.extend(is_damaged.then_some(place));
                         known_checksum = known_checksum.or(checksum);
                     }
                     None => have_all_answered &= sites.is_standby_learner(place, votes),
@@ -78,7 +81,7 @@ impl<C: GroupTypes> Requests<C> {
                 }
             }
             if have_all_answered {
-                return Err(match damaged_count {
+                return Err(match damaged_places.len() {
                     0 => ReadError::NoSuchBlob(blob),
                     _ => ReadError::Damaged(blob),
                 });
@@ -226,6 +229,9 @@ impl<C: GroupTypes> Requests<C> {
         }
         if is_behind {
             return refused(format!("entry {index} is not applied here yet"));
+        }
+        if is_damaged {
+            self.known_damage.lock().record(BlobId { group, index });
         }
         let found = false;
         let checksum = self.local_checksum(group, index).await.map(Vec::from);

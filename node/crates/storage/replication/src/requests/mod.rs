@@ -16,6 +16,7 @@
 mod bodies;
 mod events;
 mod handlers;
+mod known_damage;
 mod proposals;
 mod queries;
 mod read_index;
@@ -36,6 +37,7 @@ use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::sync::mpsc::Sender;
 
+use self::known_damage::KnownDamage;
 use self::read_index::ReadIndexes;
 use self::sessions::ClientSessions;
 use self::shared_reads::SharedReads;
@@ -57,6 +59,7 @@ pub(crate) struct Requests<C: GroupTypes> {
     leader_hints: Mutex<HashMap<GroupId, ReplicaPlace>>,
     read_indexes: ReadIndexes,
     shared_reads: SharedReads,
+    known_damage: Mutex<KnownDamage>,
     /// Limits long polls at other nodes, so that they leave call slots for other requests.
     long_poll_permits: Semaphore,
     /// The same for [`crate::GROUP_TOPIC`]. A large cluster has thousands of these polls, which would delay those of sessions.
@@ -71,6 +74,7 @@ impl<C: GroupTypes> Requests<C> {
             leader_hints: Mutex::default(),
             read_indexes: ReadIndexes::default(),
             shared_reads: SharedReads::default(),
+            known_damage: Mutex::default(),
             long_poll_permits: Semaphore::new(LONG_POLLS_MAX),
             group_poll_permits: Semaphore::new(LONG_POLLS_MAX),
             peers,

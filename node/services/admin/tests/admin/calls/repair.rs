@@ -7,10 +7,11 @@ use admin_api::{GetRestore, RestoredAccount, StartMerge};
 use backup::{KeptReplica, Merge};
 use bytes::Bytes;
 use cluster_directory::{Fork, GroupMerge, Read, SiteMerge};
-use mail_model::{BlobId, FlagSet, GroupId, Level, LogIndex, MailboxName, ReplicaId};
+use mail_model::{BlobId, FlagSet, GroupId, Level, LogIndex, MailboxName, ReplicaId, ShelfId};
 use mailstore::MailMachine;
 use mailstore::front::{Freshness, NewMessage};
 use mailstore::testing::{DATE, message};
+use membership::upkeep::ensure_pieces_are_elsewhere;
 use replication::piece::{self, PiecePosition};
 use replication::{GroupClient, PIECE_BYTES, ReadError, ReplicaStore, StateMachine};
 
@@ -155,4 +156,53 @@ async fn merge_below_level_30_finds_the_damage_and_asks_for_the_upgrade() {
     add_retired(&live, 90, store.group(), &pieces);
     let trouble = merge(&live, &kept).await.trouble.unwrap();
     assert!(trouble.contains("holdfast upgrade finish"), "{trouble}");
+}
+
+#[tokio::test]
+async fn damaged_piece_awaits_repair_until_it_is_repaired_or_no_shelf_has_it() {
+    let admin = AdminNode::new().await;
+    let (store, pieces) = store_message(&admin).await;
+    let (replicator, group, absent) = (&admin.node.replicator, store.group(), ShelfId([0xAB; 16]));
+    let read = async |index| replicator.read_blob(BlobId { group, index }, TIMEOUT).await;
+    lose(&store, &pieces);
+    replicator.mark_shelf_unavailable(absent);
+    assert!(read(pieces[0].0).await.is_err() && read(pieces[1].0).await.is_err());
+    replicator.repair_known_damage().await;
+    assert_eq!(Vec::from_iter(replicator.groups_awaiting_repair()), [group]);
+
+    add_retired(&admin, 90, group, &pieces[..1].to_vec());
+    replicator.mark_shelf_available(absent);
+    replicator.repair_known_damage().await;
+    assert_eq!(store.blob(pieces[0].0).unwrap(), Some(pieces[0].1.clone()));
+    assert!(read(pieces[1].0).await.is_err());
+    assert!(replicator.groups_awaiting_repair().is_empty());
+}
+
+#[tokio::test]
+async fn retired_replica_gives_its_pieces_to_the_group_before_its_deletion() {
+    let admin = AdminNode::new().await;
+    let (store, pieces) = store_message(&admin).await;
+    lose(&store, &pieces);
+    add_retired(&admin, 90, store.group(), &pieces[..1].to_vec());
+    let check = ensure_pieces_are_elsewhere(&admin.node.replicator, store.shelf(), ReplicaId(90), store.group());
+    check.await.unwrap();
+    assert_eq!(store.blob(pieces[0].0).unwrap(), Some(pieces[0].1.clone()));
+}
+
+#[tokio::test]
+async fn retired_replica_below_level_30_stays_while_it_has_the_last_intact_piece() {
+    let (live, former) = (
+        AdminNode::at_level(Level(29)).await,
+        AdminNode::at_level(Level(29)).await,
+    );
+    let ((store, pieces), (old, old_pieces)) = (store_message(&live).await, store_message(&former).await);
+    former.node.replicator.stop().await;
+    old.shelf().retire_replica(old.id()).unwrap();
+    let check = || ensure_pieces_are_elsewhere(&live.node.replicator, old.shelf(), old.id(), store.group());
+    check().await.unwrap();
+    lose(&store, &pieces);
+    let error = check().await.unwrap_err().to_string();
+    assert!(error.contains("the only intact copy"), "{error}");
+    lose(&old, &old_pieces);
+    check().await.unwrap();
 }
