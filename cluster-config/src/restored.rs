@@ -94,7 +94,7 @@ pub struct BackupSource {
     /// Whether the mail groups below level 30 hold their overdue scheduled mail, and keep their waiting invitations. It is the
     /// same on every node in the same way.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub holds_overdue_mail: bool,
+    pub keeps_waiting_mail: bool,
     /// The same on every node. They are not in the plan, which stays, and which older releases must be able to read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub relocations: Vec<Relocation>,
@@ -215,9 +215,9 @@ pub struct BackupSurvey {
     /// For [`BackupSource::raises_uid_next`].
     #[serde(default)]
     pub raises_uid_next: bool,
-    /// For [`BackupSource::holds_overdue_mail`].
+    /// For [`BackupSource::keeps_waiting_mail`].
     #[serde(default)]
-    pub holds_overdue_mail: bool,
+    pub keeps_waiting_mail: bool,
     /// For [`BackupSource::relocations`].
     #[serde(default)]
     pub relocations: Vec<Relocation>,

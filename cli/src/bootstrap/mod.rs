@@ -221,7 +221,7 @@ impl<'a> ClusterDraft<'a> {
         let mut plan = self.plan(&groups, survey.first_replica)?;
         plan.restored = Some(survey.restored);
         source.raises_uid_next = survey.raises_uid_next;
-        source.holds_overdue_mail = survey.holds_overdue_mail;
+        source.keeps_waiting_mail = survey.keeps_waiting_mail;
         source.relocations = survey.relocations;
         self.plan_files(plan, Some(&source))
     }

@@ -164,7 +164,7 @@ impl RestoreSource<'_> {
             credential: STANDARD.encode(credential.to_bytes()),
             key: archive_key.open(label)?.to_string(),
             raises_uid_next: false,
-            holds_overdue_mail: false,
+            keeps_waiting_mail: false,
             relocations: Vec::new(),
         };
         let (former_authority, recovery_key) = match archive_key {

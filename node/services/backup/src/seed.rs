@@ -41,7 +41,7 @@ pub struct Seeder<'a> {
     pool: SharedPool,
     relocations: Vec<Relocation>,
     raises_uid_next: bool,
-    holds_overdue_mail: bool,
+    keeps_waiting_mail: bool,
     /// The level of the restored directory.
     level: Level,
     /// The accounts in the restored directory, by group.
@@ -70,7 +70,7 @@ impl<'a> Seeder<'a> {
             pool: SharedPool::new(1, BLOCK_CACHE_BYTES)?,
             relocations: source.relocations.clone(),
             raises_uid_next: source.raises_uid_next,
-            holds_overdue_mail: source.holds_overdue_mail,
+            keeps_waiting_mail: source.keeps_waiting_mail,
             level: Level::BACKUP,
             accounts: BTreeMap::new(),
         };
@@ -96,7 +96,7 @@ impl<'a> Seeder<'a> {
             GroupId::SYSTEM => self.initial_directory_commands()?,
             _ => initial_mail_commands(reopen, self.raises_uid_next),
         };
-        let [holds, later] = if self.holds_overdue_mail {
+        let [holds, later] = if self.keeps_waiting_mail {
             past.state()
                 .commands_around(commands[0].clone(), self.plan.time_ms)
                 .await?

@@ -102,7 +102,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
             topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::RECOVERY_ID_GAP),
         ),
         raises_uid_next: true,
-        holds_overdue_mail: true,
+        keeps_waiting_mail: true,
         relocations,
         accounts: findings,
     })
