@@ -111,9 +111,6 @@ pub(super) struct Open {
     /// Search the accounts of this domain; may be repeated
     #[arg(long)]
     domain: Vec<String>,
-    /// Open the case even if a legal hold on its teams or domains covers other accounts, such as former members
-    #[arg(long)]
-    present_members: bool,
     /// A hit contains this word or phrase; if repeated, all of them
     #[arg(long, value_name = "TEXT")]
     word: Vec<String>,
@@ -168,6 +165,14 @@ pub(super) fn run(global: &Global, command: &Case) -> anyhow::Result<ExitCode> {
                 open.name
             );
             global.report_done(&text, &case)?;
+            if !case.omitted_accounts.is_empty() {
+                note(&output::escaped(&format!(
+                    "the case omits accounts that a legal hold on its teams or domains covers: {}. To search them too, open a \
+                     case with --hold or --account",
+                    inspect::amounts::abridged(&case.omitted_accounts)
+                )));
+                return Ok(NEEDS_ATTENTION.into());
+            }
         }
         Case::Approve(start) => {
             let name = start.name.clone();
@@ -218,7 +223,6 @@ impl Open {
             accounts: self.account.clone(),
             teams: self.team.clone(),
             holds: self.hold.clone(),
-            present_members: self.present_members,
             domains: self.domain.clone(),
             words: self.word.clone(),
             any_words: self.any_word.clone(),

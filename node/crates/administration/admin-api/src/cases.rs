@@ -34,9 +34,6 @@ pub struct OpenCase {
     /// The holds whose accounts are searched, with those that have left a team or a domain of the hold.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub holds: Vec<String>,
-    /// Opens the case even if a legal hold on one of its teams or domains covers accounts that it does not search. Replies omit it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub present_members: bool,
     /// A hit contains all of these words or phrases.
     #[serde(default)]
     pub words: Vec<String>,
@@ -190,6 +187,10 @@ pub struct CaseRow {
     pub copies: u64,
     /// Why the search does not continue at present or, after its end, why nobody can read the copies.
     pub obstacle: Option<String>,
+    /// The accounts outside the case that a legal hold on one of its teams or domains covers, such as former members. Only the
+    /// reply about a single case that waits for approval has them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub omitted_accounts: Vec<String>,
 }
 
 impl CaseRow {
@@ -234,6 +235,16 @@ impl CaseRow {
                 only_if(
                     !terms.teams.is_empty() && terms.holds.is_empty(),
                     "former members of the teams; a case on a team's hold includes them".to_owned(),
+                ),
+            ),
+            (
+                "Held, but omitted",
+                only_if(
+                    !self.omitted_accounts.is_empty(),
+                    format!(
+                        "{}; a case on their hold includes them",
+                        self.omitted_accounts.join(", ")
+                    ),
                 ),
             ),
             ("All of the words", quoted(&terms.words)),

@@ -1,20 +1,22 @@
-//! Keeps a case on a team or a domain from omitting, unnoticed, people who have left it under a legal hold.
+//! Finds the held accounts that a case on a team or a domain omits.
 //!
 //! The directory does not record why a hold covers an account. So any held account outside the case may be a former member, and
-//! the person who opens the case has to decide.
+//! whoever opens or approves the case has to decide.
+
+use std::collections::BTreeSet;
 
 use accounts::teams::nested_members;
 use cluster_directory::{CaseScope, Directory, Read};
-use inspect::amounts::abridged;
 
 use crate::failure::ApiError;
 
-/// Refuses a scope that lacks accounts of a legal hold on one of its teams or domains.
-pub(super) async fn ensure_included(directory: &Directory, scope: &CaseScope) -> Result<(), ApiError> {
+/// The addresses of the accounts outside `scope` that a legal hold on one of its teams or domains covers.
+pub(super) async fn omitted(directory: &Directory, scope: &CaseScope) -> Result<Vec<String>, ApiError> {
     if scope.teams.is_empty() && scope.domains.is_empty() {
-        return Ok(());
+        return Ok(Vec::new());
     }
     let searched = nested_members(directory, scope.teams.clone()).await?;
+    let mut omitted = BTreeSet::new();
     for hold in directory.holds(Read::Fresh).await? {
         if hold.days.is_some() {
             continue;
@@ -24,7 +26,6 @@ pub(super) async fn ensure_included(directory: &Directory, scope: &CaseScope) ->
         if held.teams.is_disjoint(&searched.teams) && !shares_domain {
             continue;
         }
-        let mut omitted = Vec::new();
         for found in directory
             .held_accounts(std::slice::from_ref(&hold), Read::Local)
             .await?
@@ -41,14 +42,6 @@ pub(super) async fn ensure_included(directory: &Directory, scope: &CaseScope) ->
                 omitted.extend(addresses.first().map(ToString::to_string));
             }
         }
-        if !omitted.is_empty() {
-            return Err(ApiError::refused(format_args!(
-                "the case would omit accounts that the legal hold {:?} covers, and that may be former members: {}. Add them \
-                 with --hold or --account, or leave them out with --present-members",
-                hold.name,
-                abridged(&omitted)
-            )));
-        }
     }
-    Ok(())
+    Ok(Vec::from_iter(omitted))
 }

@@ -33,9 +33,6 @@ pub(super) async fn switch(node: CallContext, call: SwitchCases) -> Result<Done,
 
 pub(super) async fn open(node: CallContext, call: OpenCase) -> Result<CaseRow, ApiError> {
     let terms = Box::new(Box::pin(terms::parse(&node, &call)).await?);
-    if !call.present_members {
-        Box::pin(former_members::ensure_included(&node.directory, &terms.scope)).await?;
-    }
     let (name, opener) = (terms.name.clone(), party(&node).await?);
     node.directory.change(ChangeCases::Open(terms, opener)).await?;
     get(node, GetCase { name }).await.map_err(ApiError::uncertain)
@@ -75,7 +72,14 @@ pub(super) async fn get(node: CallContext, call: GetCase) -> Result<CaseRow, Api
     let case = case.ok_or_else(|| ApiError::not_found(CaseRejection::NoSuchCase))?;
     let is_enabled = node.directory.has_cases(Read::Local).await?;
     let obstacle = obstacle_of(&node, &case, is_enabled).await?;
-    Ok(row(&node, case, obstacle))
+    let mut omitted_accounts = Vec::new();
+    if case.state == StoredState::Requested {
+        omitted_accounts = Box::pin(former_members::omitted(&node.directory, &case.terms.scope)).await?;
+    }
+    Ok(CaseRow {
+        omitted_accounts,
+        ..row(&node, case, obstacle)
+    })
 }
 
 pub(super) async fn list(node: CallContext, call: ListCases) -> Result<CasePage, ApiError> {
@@ -178,5 +182,6 @@ fn row(node: &CallContext, case: Case, obstacle: Option<String>) -> CaseRow {
         unread: case.progress.unread,
         copies: case.progress.copies,
         obstacle,
+        omitted_accounts: Vec::new(),
     }
 }

@@ -183,7 +183,6 @@ pub(super) fn show(zone: &ClusterZone, terms: CaseTerms) -> OpenCase {
         accounts: Vec::from_iter(accounts),
         teams: scope.teams,
         holds: scope.holds,
-        present_members: false,
         domains: scope.domains.iter().map(ToString::to_string).collect(),
         words: criteria.words,
         any_words: criteria.any_words,

@@ -670,22 +670,18 @@ async fn case_on_a_hold_searches_who_has_left_its_team_and_the_accounts_of_its_d
         site.code(&site.opener, on_hold("Jones")).await,
         Some(FailureCode::NotFound)
     );
-    let on_team = |name: &str, accounts: Vec<String>, present_members: bool| OpenCase {
+    let on_team = |name: &str, accounts: Vec<String>| OpenCase {
         name: name.to_owned(),
         all: false,
         teams: vec!["sales".to_owned()],
         domains: vec!["held.test".to_owned()],
         accounts,
-        present_members,
         ..request()
     };
-    for (open, code) in [
-        (on_team("omits-bob", Vec::new(), false), Some(FailureCode::Refused)),
-        (on_team("names-bob", vec!["bob@demo.test".to_owned()], false), None),
-        (on_team("present", Vec::new(), true), None),
-    ] {
-        assert_eq!(site.code(&site.opener, open).await, code);
-    }
+    let omitted = site.admin.call(on_team("omits-bob", Vec::new())).await.omitted_accounts;
+    assert_eq!(omitted, ["bob@demo.test"]);
+    let with_bob = site.admin.call(on_team("names-bob", omitted)).await;
+    assert!(with_bob.omitted_accounts.is_empty());
     site.start(on_hold("smith")).await;
     assert_eq!(site.search().await.terms.holds, ["Smith"]);
     assert_eq!(site.hits().await.0, expected);

@@ -28,10 +28,6 @@ const FIELDS: &[Field] = &[
     Field::lines("teams", "And these teams"),
     Field::lines("domains", "And these domains"),
     Field::lines("holds", "And the accounts of these holds").hint("A hold on a team also covers its former members."),
-    Field::check(
-        "present_members",
-        "Present members are enough, even if a hold covers others",
-    ),
     Field::lines("words", "All of these words").hint(
         "One word or phrase on each line, without quotes or wildcards. A phrase that spans quoted lines is missed. \
          PDF and office files are not read.",
@@ -170,7 +166,6 @@ fn open(input: &Input) -> Result<OpenCase, Fault> {
         accounts: input.list("accounts"),
         teams: lines("teams"),
         holds: lines("holds"),
-        present_members: input.has("present_members"),
         domains: input.list("domains"),
         words: lines("words"),
         any_words: lines("any_words"),
