@@ -45,6 +45,7 @@ def main(programs: str, work: Path) -> None:
         demo.tool_json("backup", "run", "--to", archive)
         demo.tool("backup stop")
         demo.submit(1, ANN, "lost")
+        demo.tool_json("mailbox", "forget", ANN, "--subject", "salary")
         demo.tool_json("account", "remove", CID)
         demo.tool_json("account", "erase", CID, "--yes")
         # This completes the erasure, so that only the recovery can repeat it.
@@ -60,6 +61,8 @@ def main(programs: str, work: Path) -> None:
         assert run.returncode == 3, run
         assert [(row["from"], row["lost_pieces"]) for row in json.loads(run.stdout)] == [("backup", 1)], run
         until("the erasure is repeated", lambda: "erased an account again" in (demo.directory / "n1/log").read_text())
+        assert "mailbox/forget" in run.stdout, run
+        until("an event lists what to review", lambda: "review these commands" in demo.run("events").stdout)
         demo.submit(1, ANN, "new")
         after = uids(demo)
         assert after.pop("new") > before.pop("lost") and after == before, (before, after)

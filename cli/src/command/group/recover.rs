@@ -168,7 +168,7 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
                 Err(CallError::AllNodesFailed(errors)) => {
                     anyhow::bail!("the directory stays down: {}. {NO_DIRECTORY}", distinct_causes(&errors))
                 }
-                // The reports of the other groups are given only once.
+                // The reports of the other groups are still shown.
                 Err(error) => outcome.failure = Some(error.into()),
             }
         }
@@ -312,8 +312,8 @@ fn describe_undone_changes(outcome: &mut Outcome) {
     for report in outcome.reports.iter().filter(|report| !report.to_review.is_empty()) {
         outcome.needs_attention = true;
         outcome.notes.push(format!(
-            "group {} serves again. Repeat these commands, and ask the owners whether they had ended this access. Save the list, \
-             because it is shown only once:",
+            "group {} serves again. Repeat these commands, and ask the owners whether they had ended this access. holdfast events \
+             has this list too:",
             report.group
         ));
         outcome

@@ -29,7 +29,7 @@ pub(super) async fn list_pending(node: CallContext, _: ListPendingEvents) -> Res
 
 fn row(node: &CallContext, number: Option<u64>, mut event: Event) -> EventRow {
     // What administrators have changed is the subject of the audit log, which has its own permission.
-    if event.kind == EventKind::AdminChange.as_str()
+    if (event.kind == EventKind::AdminChange.as_str() || event.kind == EventKind::GroupRecovered.as_str())
         && node.privileges.scope(Permission::Audit) != Some(&Scope::Cluster)
     {
         event.evidence.clear();

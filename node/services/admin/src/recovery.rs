@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A group starts without mail only if the call allows that, and no copy of it answers.
-//! - A node copies a group in one task at a time, which outlives the call.
+//! - A node copies a group in one task at a time, which outlives the call. So does the recovery of a survivor, with its review.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use accounts::reconcile;
 use admin_api::{GroupRecoveryReport, ReconcileGroups, ReconciledGroups, RecoverGroup, RecoverGroupFromBackup};
 use backup::recovery::Recovery;
 use backup::review_recovery;
+use cluster_directory::limits::EVENT_EVIDENCE_MAX;
 use cluster_directory::{Read, Subject};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
@@ -129,7 +130,8 @@ pub(super) async fn recover(node: CallContext, call: RecoverGroup) -> Result<Gro
             return Box::pin(recover_on_new_replica(&node, &call, copies, None)).await;
         }
     }
-    Box::pin(recover_on_survivor(&node, &call, copies)).await
+    let task = tokio::spawn(async move { Box::pin(recover_on_survivor(&node, &call, copies)).await });
+    task.await.map_err(ApiError::uncertain)?
 }
 
 pub(super) async fn recover_from_backup(
@@ -377,6 +379,11 @@ async fn finish(node: &CallContext, report: &mut GroupRecoveryReport, origin: &s
             let text = format!("all other commands, web sessions and rights, which were not checked: {error}");
             report.to_review.push(text);
         }
+    }
+    for (part, lines) in (1..).zip(report.to_review.chunks(EVENT_EVIDENCE_MAX)) {
+        let text = format!("review these commands and this access after the recovery of group {group} (part {part})");
+        let journal = &node.local.journal;
+        journal.record_with_evidence(EventKind::GroupRecovered, Subject::Group(group), text, lines.to_vec());
     }
 }
 
