@@ -45,7 +45,7 @@ def main(programs: str, work: Path) -> None:
         demo.tool_json("backup", "run", "--to", archive)
         demo.tool("backup stop")
         demo.submit(1, ANN, "lost")
-        demo.tool_json("mailbox", "forget", ANN, "--subject", "salary")
+        demo.tool_json("mailbox", "forget", ANN, "--subject", "salary", "--yes")
         demo.tool_json("account", "remove", CID)
         demo.tool_json("account", "erase", CID, "--yes")
         # This completes the erasure, so that only the recovery can repeat it.
