@@ -6,6 +6,7 @@ mod alias;
 mod announce;
 mod api;
 mod audit;
+mod awaited_repairs;
 mod backup;
 mod ca;
 mod calendar;

@@ -194,6 +194,9 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
             accept_risk,
         }) => {
             let accept_risk = *accept_risk;
+            if accept_risk {
+                super::awaited_repairs::warn(global, &client)?;
+            }
             let detail =
                 "a new shelf is being created; holdfast events shows when its groups have all their replicas again";
             send_shelf_command(

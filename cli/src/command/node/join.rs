@@ -112,6 +112,9 @@ fn join(global: &Global, args: &Add, replace: bool, accept_risk: bool) -> anyhow
         let ca_data = AuthorityData::find(global, &config, None)?;
         joining.write(&call.node, &config, (&ca_data.plan, &inventory), &ca_data.authority()?)?;
     }
+    if accept_risk {
+        crate::command::awaited_repairs::warn(global, &client)?;
+    }
     let registration = call_other_nodes(global, &client, name, &call);
     update_inventory(
         &mut client,

@@ -7,7 +7,7 @@ use clap::Args;
 
 use crate::admin_client::AdminClient;
 use crate::command::machines::{abandoned_replicas_note, call_other_nodes, update_inventory_after_removal};
-use crate::command::{Changed, Global, note};
+use crate::command::{Changed, Global, awaited_repairs, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::REPLY_TIMEOUT;
 
@@ -96,6 +96,9 @@ fn send_removal(global: &Global, args: &Remove, refuse: bool) -> anyhow::Result<
         refuse,
         accept_risk: args.accept_risk,
     };
+    if args.accept_risk {
+        awaited_repairs::warn(global, &client)?;
+    }
     let removal = call_other_nodes(global, &client, &args.node, &call)?;
     update_inventory_after_removal(&mut client, &removal.inventory, &format!("node {}", args.node));
     Ok((client, removal))

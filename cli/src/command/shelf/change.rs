@@ -6,7 +6,7 @@ use anyhow::Context;
 use super::ShelfArg;
 use crate::admin_client::AdminClient;
 use crate::command::machines::{abandoned_replicas_note, find_node, update_inventory, update_inventory_after_removal};
-use crate::command::{Changed, Global, note};
+use crate::command::{Changed, Global, awaited_repairs, note};
 
 /// Arguments of `shelf remove`.
 #[derive(clap::Args)]
@@ -66,6 +66,9 @@ pub(super) fn remove(global: &Global, mut client: AdminClient, args: &Remove) ->
         shelf,
         accept_risk: args.accept_risk,
     };
+    if args.accept_risk {
+        awaited_repairs::warn(global, &client)?;
+    }
     let removal = global.block_on(client.call_any(&call))??;
     let (shelf_name, done) = (&args.which.shelf, "removed");
     update_inventory_after_removal(&mut client, &removal.inventory, &format!("shelf {shelf_name}"));
