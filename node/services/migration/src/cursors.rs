@@ -1,7 +1,7 @@
 //! How far each folder of the old server has been read. Late mail is fetched from there on.
 //!
-//! Invariant: the cursors count only while the account has all import steps that it had when they were recorded. They are in the
-//! directory, so they outlive a recovery or a restore that takes the account's group back to an earlier state.
+//! Invariant: from level 30 on, the cursors count only while the account has the import step that was recorded with them. They are in
+//! the directory, so they outlive a recovery or a restore that takes the account's group back to an earlier state.
 
 use std::collections::BTreeMap;
 
@@ -11,10 +11,6 @@ use mail_transfer::{AbsentMessage, Error};
 
 use crate::endpoint::LocalEndpoint;
 use crate::old_server::temporary;
-
-/// The key of the entry that has the account's import step in place of a UIDNEXT. Earlier releases keep it like the cursor of a
-/// folder that no longer exists.
-const IMPORT_STEP_KEY: u64 = 0;
 
 /// The UIDVALIDITY and the UIDNEXT of each folder, by the hash of its name here.
 #[derive(Debug, Default)]
@@ -37,19 +33,6 @@ impl Cursors {
             .collect()
     }
 
-    /// Ties the cursors to the present state of the account, which has all mail below them.
-    pub(crate) async fn record_import_step(&mut self, endpoint: &LocalEndpoint) -> Result<(), Error> {
-        let step = import_step(endpoint).await?;
-        self.0.insert(IMPORT_STEP_KEY, (UidValidity::MIN, step));
-        Ok(())
-    }
-
-    /// Whether the account has gone back to a state that may lack mail below the cursors.
-    pub(crate) async fn are_ahead_of(&self, endpoint: &LocalEndpoint) -> Result<bool, Error> {
-        let recorded = self.0.get(&IMPORT_STEP_KEY).map_or(0, |(_, step)| *step);
-        Ok(recorded > import_step(endpoint).await?)
-    }
-
     pub(crate) fn get(&self, folder: &MailboxName) -> Option<(UidValidity, u32)> {
         self.0.get(&hash(folder)).copied()
     }
@@ -65,9 +48,10 @@ impl Cursors {
     }
 }
 
-async fn import_step(endpoint: &LocalEndpoint) -> Result<u32, Error> {
+/// Whether the account has gone back to a state that may lack mail below the cursors of `copy`.
+pub(crate) async fn has_gone_back(endpoint: &LocalEndpoint, copy: &CopyResult) -> Result<bool, Error> {
     let imports = endpoint.account.imports().await.map_err(temporary)?;
-    Ok(u32::try_from(imports.step).unwrap_or(u32::MAX))
+    Ok(copy.import_step.is_some_and(|recorded| recorded > imports.step))
 }
 
 fn hash(name: &MailboxName) -> u64 {

@@ -9,7 +9,7 @@ use mail_transfer::{
     AbsentMessage, Comparison, Error, FetchedScripts, FolderMap, Progress, ScriptStore, Verifier, is_sudden_loss,
 };
 
-use crate::cursors::Cursors;
+use crate::cursors::{Cursors, has_gone_back};
 use crate::endpoint::LocalEndpoint;
 use crate::old_server::temporary;
 use crate::rights::migrate_rights;
@@ -43,7 +43,7 @@ pub(crate) async fn compare_with_old_server(
         return Ok((comparison, cause));
     };
     let cursors = Cursors::from_record(copy);
-    let is_intact = !cursors.are_ahead_of(endpoint).await? && comparison.damaged == 0;
+    let is_intact = !has_gone_back(endpoint, copy).await? && comparison.damaged == 0;
     let is_unread = |message: &&AbsentMessage| !message.is_in_view && !cursors.has_passed(message);
     if is_intact && shown - comparison.absent.iter().filter(is_unread).count() as u64 <= copy.messages {
         comparison.count_as_deleted(|message| cursors.has_passed(message));

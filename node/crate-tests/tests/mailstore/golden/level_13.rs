@@ -170,6 +170,7 @@ fn transfers(log: &mut Recorder) {
         missing: 1,
         notes: vec!["note".to_owned()],
         cursors: vec![(5, UidValidity::MIN, 9)],
+        import_step: None,
     };
     log.expect_changed(report(Copied(Stage::OnOldServer, copy())));
     for (request, result) in [

@@ -1,7 +1,10 @@
 //! The scripts of level 30 for accounts and entries that a recovery has lost.
 
-use cluster_directory::testing::bootstrap_command;
-use cluster_directory::{ForkStep, RecordRecovery, RetireReplicas};
+use cluster_directory::testing::{bootstrap_command, domain, old_server};
+use cluster_directory::{
+    AddDomain, ChangeTransfer, CopyResult, ForkStep, RecordRecovery, RetireReplicas, SetOldServer, Stage,
+    TransferReport, TransferStep,
+};
 use mail_model::AccountId;
 use mail_model::{EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
 use mailstore::Rejection;
@@ -11,12 +14,14 @@ use mailstore::testing::{ANN, BOB};
 
 use super::Script;
 use super::builders::ensure;
+use super::level_7_forwarding::account;
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-30/mail-recreated-accounts", Mail, recreated_accounts),
     ("level-30/directory-recovery-forks", Directory, forks),
+    ("level-30/directory-import-step", Directory, import_step),
 ];
 
 fn recreated_accounts(log: &mut Recorder) {
@@ -66,4 +71,24 @@ fn forks(log: &mut Recorder) {
     log.expect_unchanged(record(99, continued));
     log.expect_changed(record(1, continued));
     log.expect_changed(record(1, ForkStep::Settled(ReplicaId(4), entry(12))));
+}
+
+fn import_step(log: &mut Recorder) {
+    log.expect_changed(bootstrap_command());
+    log.expect_changed(AddDomain {
+        domain: domain("a.org"),
+    });
+    let account = account(log, "ann@a.org");
+    let change = |step| ChangeTransfer { account, step };
+    log.expect_changed(SetOldServer {
+        server: Some(old_server()),
+    });
+    log.expect_changed(change(TransferStep::Start("ann".to_owned())));
+    let copy = CopyResult {
+        import_step: Some(7),
+        ..CopyResult::default()
+    };
+    let report = TransferStep::Report(log.last_index(), TransferReport::Copied(Stage::OnOldServer, copy));
+    log.describe("a migration records the import step of its account");
+    log.expect_changed(change(report));
 }

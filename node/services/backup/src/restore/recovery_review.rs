@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_directory::{AuditSummary, Directory, Read};
+use cluster_directory::{AuditSummary, Directory, Read, Stage};
 use mail_model::{AccountId, GroupId};
 use mailstore::command::WebSessionChange;
 use mailstore::front::Freshness;
@@ -49,6 +49,7 @@ pub async fn review_recovery(
     written_ms: u64,
     findings: &mut Vec<String>,
 ) -> anyhow::Result<()> {
+    findings.extend(unprotected_migrations(directory, group).await?);
     let ids = BTreeSet::from_iter(store.account_sizes(group).await?.into_iter().map(|(id, _)| id));
     if ids.is_empty() {
         return Ok(());
@@ -71,6 +72,27 @@ pub async fn review_recovery(
         }
     }
     Ok(())
+}
+
+/// Below level 30 a migration cannot notice that its account has lost mail, and takes that mail for deleted by the owner.
+async fn unprotected_migrations(directory: &Directory, group: GroupId) -> anyhow::Result<Vec<String>> {
+    let (mut findings, mut after) = (Vec::new(), None);
+    loop {
+        let page = directory.transfers(after, Read::Fresh).await?;
+        after = page.rows.last().map(|row| row.account);
+        for row in page.rows {
+            let lacks_step = row.transfer.copy.is_some_and(|(copy, _)| copy.import_step.is_none());
+            if row.group == group && row.transfer.stage == Stage::Switched && lacks_step {
+                findings.push(format!(
+                    "{}: its migrated mail; run holdfast mailbox merge from the old server before you erase that",
+                    row.address
+                ));
+            }
+        }
+        if !page.has_more {
+            return Ok(findings);
+        }
+    }
 }
 
 async fn lost_calls(directory: &Directory, ids: &BTreeSet<AccountId>, written_ms: u64) -> anyhow::Result<Vec<String>> {

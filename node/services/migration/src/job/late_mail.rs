@@ -12,7 +12,7 @@ use mail_transfer::{
 };
 
 use super::Job;
-use crate::cursors::Cursors;
+use crate::cursors::{Cursors, has_gone_back};
 use crate::limits::FINISH_ROUNDS_MAX;
 use crate::rights::migrate_rights;
 use crate::verify::compare_with_old_server;
@@ -20,7 +20,7 @@ use crate::verify::compare_with_old_server;
 impl Job<'_> {
     /// Mail still reaches the old server from queues, and from its own users and programs.
     pub(super) async fn fetch_late_mail(&mut self, copy: &mut CopyResult) -> Result<(), Error> {
-        if Cursors::from_record(copy).are_ahead_of(self.endpoint).await? {
+        if has_gone_back(self.endpoint, copy).await? {
             tracing::warn!(account = %self.account, "account has lost migrated mail in a recovery, fetching it again");
             // This is recorded first, because fetching raises the import step again.
             copy.cursors.clear();
@@ -39,7 +39,7 @@ impl Job<'_> {
         // An earlier attempt may have added the present ones. A message that has only moved on the old server does not count.
         let fetched = copy.messages + report.sum(|folder| folder.added + folder.present);
         copy.messages = fetched.min(on_old_server).max(copy.messages);
-        cursors.record_import_step(self.endpoint).await?;
+        copy.import_step = self.import_step().await?;
         copy.cursors = cursors.into_record();
         Ok(())
     }

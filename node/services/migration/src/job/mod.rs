@@ -13,7 +13,7 @@ use cluster_directory::{
     ChangeTransfer, CopyResult, Directory, Read, Stage, Transfer, TransferReport, TransferRequest, TransferStep,
 };
 use localization::Language;
-use mail_model::AccountId;
+use mail_model::{AccountId, Level};
 use mail_transfer::source::LiveSource;
 use mail_transfer::{Error, Mirror, PassKind, Report};
 use mailstore::Mailstore;
@@ -137,6 +137,14 @@ impl Job<'_> {
         }
     }
 
+    /// The value of [`CopyResult::import_step`] for the present state of the account.
+    async fn import_step(&self) -> Result<Option<u64>, Error> {
+        if self.directory.level(Read::Local).await.map_err(temporary)? < Level::ONE_ZERO {
+            return Ok(None);
+        }
+        Ok(Some(self.endpoint.account.imports().await.map_err(temporary)?.step))
+    }
+
     async fn record_copy(&self, copy: CopyResult) -> Result<(), Error> {
         let is_recorded =
             |(recorded, time_ms): &(CopyResult, u64)| *recorded == copy && now_ms() < time_ms + COPY_RECORD_INTERVAL_MS;
@@ -179,6 +187,7 @@ fn result(messages: u64, summary: &Report, copies: &[Report], cursors: Cursors) 
         missing: summary.missing_count,
         notes: notes.into_iter().map(shortened).collect(),
         cursors: cursors.into_record(),
+        import_step: None,
     }
 }
 

@@ -74,9 +74,9 @@ impl Job<'_> {
         for (name, (uid_validity, uid_next)) in &last.mirrored {
             switch.cursors.set(name, *uid_validity, uid_next.get());
         }
-        switch.cursors.record_import_step(self.endpoint).await?;
         switch.merges.insert(0, last.report);
-        let copy = result(comparison.found(), &summary, &switch.merges, switch.cursors);
+        let mut copy = result(comparison.found(), &summary, &switch.merges, switch.cursors);
+        copy.import_step = self.import_step().await?;
         self.report(TransferReport::Switched(copy)).await?;
         tracing::info!(account = %self.account, "account switched from the old server");
         self.retry_queued_mail().await;

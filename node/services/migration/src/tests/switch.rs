@@ -298,7 +298,7 @@ async fn finish_brings_back_nothing_that_the_owner_has_deleted_even_without_unde
 
 #[tokio::test]
 async fn mail_that_a_recovery_has_lost_is_missing_until_it_is_fetched_again() {
-    let mut migration = Box::pin(Migration::start_on(node_at_sieve_level(2).await)).await;
+    let mut migration = Box::pin(Migration::start_on(node_testing::node_at_latest_level(2).await)).await;
     migration.request(TransferRequest::Switch).await.unwrap();
     // The second account stands for the state of the first one before the copy.
     let (recovered, transfer) = (endpoint(&migration.node, 2).await, migration.transfer().await.unwrap());

@@ -526,6 +526,7 @@ impl DirectoryCommand {
             Self::SetOldServer(SetOldServer { server: Some(server) }) if server.sieve_port.is_some() => {
                 Level::OLD_SERVER_SIEVE_PORT
             }
+            Self::ChangeTransfer(command) if command.has_import_step() => Level::ONE_ZERO,
             Self::ChangeTransfer(_) | Self::SetOldServer(_) => Level::IMPORT,
             Self::UpdateAccount(_) | Self::RecordLogins(_) | Self::SetMoved(_) => Level::PERSONS,
             Self::SetPolicy(command) if command.sets_folder_expiry() => Level::PERSONS,

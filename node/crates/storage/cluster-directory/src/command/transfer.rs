@@ -81,6 +81,15 @@ pub struct SetOldServer {
 }
 
 impl ChangeTransfer {
+    pub(super) fn has_import_step(&self) -> bool {
+        match &self.step {
+            TransferStep::Report(_, TransferReport::Copied(_, copy) | TransferReport::Switched(copy)) => {
+                copy.import_step.is_some()
+            }
+            _ => false,
+        }
+    }
+
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let mut account = existing_account(txn, self.account)?;
         if matches!(self.step, TransferStep::Start(_)) {

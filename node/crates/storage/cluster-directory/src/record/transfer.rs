@@ -103,6 +103,9 @@ pub struct CopyResult {
     /// From the switch on: how far each folder was read, as a hash of its name, its UIDVALIDITY and its UIDNEXT.
     #[n(3)]
     pub cursors: Vec<(u64, UidValidity, u32)>,
+    /// The account's import step when it had all mail below the cursors. From level 30 on.
+    #[n(4)]
+    pub import_step: Option<u64>,
 }
 
 /// How to reach the old server, and log in as any of its users.
