@@ -289,3 +289,16 @@ async fn incomplete_repeated_and_new_rows_do_not_make_up_for_an_omitted_message(
     client.examine(&inbox).await.unwrap();
     assert_eq!(client.list_messages().await.unwrap().unlisted, 2);
 }
+
+#[tokio::test]
+async fn quota_of_gmail_or_of_a_whole_domain_is_known_to_be_shared() {
+    for (capabilities, root, is_shared) in [
+        ("QUOTA", "User quota", false),
+        ("QUOTA", "Domain quota", true),
+        ("QUOTA X-GM-EXT-1", "", true),
+    ] {
+        let transcript = format!("C: h2 GETQUOTAROOT INBOX\nS: * QUOTA \"{root}\" (STORAGE 2 9)\nS: h2 OK");
+        let usage = imap(capabilities, &transcript).await.quota_usage().await.unwrap();
+        assert_eq!((usage.bytes, usage.is_shared), (Some(2_048), is_shared), "{root}");
+    }
+}

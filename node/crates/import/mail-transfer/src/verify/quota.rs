@@ -27,8 +27,13 @@ pub(super) fn hint(usage: QuotaUsage, folders: &[FolderContents]) -> Option<Stri
         }
         _ => return Some(UNCONFIRMED.to_owned()),
     };
+    let quota_counts = if usage.is_shared {
+        "the old server's shared quota counts"
+    } else {
+        QUOTA_EXCESS
+    };
     Some(format!(
-        "{QUOTA_EXCESS} {difference}; look for hidden folders there before you erase it"
+        "{quota_counts} {difference}; look for hidden folders there before you erase it"
     ))
 }
 

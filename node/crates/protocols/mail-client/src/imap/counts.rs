@@ -24,6 +24,8 @@ pub struct QuotaUsage {
     pub messages: Option<u64>,
     /// Their size in bytes, if the server reports it.
     pub bytes: Option<u64>,
+    /// Whether the quota is known to count more than this user's mail.
+    pub is_shared: bool,
 }
 
 /// The answer to STATUS. A server that gives none counts no messages.
@@ -147,16 +149,22 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         if !self.offers("QUOTA") {
             return Ok(usage);
         }
+        let mut has_own_root = false;
         let asking = self.run_for("QUOTA", Command::new("GETQUOTAROOT").syntax(INBOX), |data| {
             let values = data.values().unwrap_or_default();
             let resources = values.last().map(Value::items).unwrap_or_default();
             let used = |name: &str| resources.chunks_exact(3).find(|triple| triple[0].is(name))?[1].number::<u64>();
             let bytes = used("STORAGE").map(|kibibytes| kibibytes.saturating_mul(1_024));
+            // The name of a root is free text. This word is the convention in Dovecot.
+            let root = String::from_utf8_lossy(values.first().and_then(Value::text).unwrap_or_default());
+            has_own_root |= !resources.is_empty() && !root.to_lowercase().contains("domain");
             usage.bytes = usage.bytes.into_iter().chain(bytes).min();
             usage.messages = usage.messages.into_iter().chain(used("MESSAGE")).min();
             Ok(())
         });
         unless_refused(asking.await)?;
+        // Google also counts files and photos, and Holdfast counts cards and events.
+        usage.is_shared = !has_own_root || self.is_holdfast || self.offers("X-GM-EXT-1");
         Ok(usage)
     }
 }
