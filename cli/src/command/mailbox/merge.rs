@@ -13,9 +13,9 @@ use crate::command::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
 
 /// Add the messages of another store that an account lacks
 ///
-/// Two messages are the same if their Message-ID, date, sender, subject and text are. A message that the account has in another
-/// folder, or that its owner has deleted, is not added. Existing messages keep their flags and UIDs. Each folder that changes is first
-/// copied to a hidden backup folder, which expires. A second run changes nothing.
+/// Two messages are the same if their Message-ID, date, sender, recipients, subject and text are. A message that the account has in
+/// another folder, or that its owner has deleted, is not added. Existing messages keep their flags and UIDs. Each folder that changes
+/// is first copied to a hidden backup folder, which expires. A second run changes nothing.
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast mailbox merge ann@example.org --from ann.old@example.org --dry-run\n  \
 holdfast mailbox merge carl@example.org --from dora@example.org --into Dora\n  \

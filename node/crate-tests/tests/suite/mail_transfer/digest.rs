@@ -50,6 +50,16 @@ fn different_messages_have_different_identities() {
 }
 
 #[test]
+fn recipients_count_by_their_addresses() {
+    let with = |fields: &str| identity(&format!("Message-ID: <1@a>\r\n{fields}\r\n\r\ntext"));
+    assert_eq!(with("To: Ann <ann@a>, bob@a"), with("to: <bob@A>,\r\n ann@a"));
+    assert_eq!(with("To: undisclosed-recipients:;"), with("X-Other: 1"));
+    for other in ["To: bob@a", "Cc: ann@a", "To: ann@a\r\nCc: bob@a"] {
+        assert_ne!(with("To: ann@a"), with(other), "{other}");
+    }
+}
+
+#[test]
 fn releases_read_each_others_digests() {
     #[derive(Encode, Decode)]
     struct Released(

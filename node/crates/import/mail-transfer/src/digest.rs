@@ -4,8 +4,10 @@
 //! covers only the fields that the author wrote, and the text below the header. Drafts that share a Message-ID have different
 //! identities, and so have the messages of a program that uses one Message-ID for all of them.
 
+use std::collections::BTreeSet;
+
 use blake3::Hasher;
-use mail_message::FieldReader;
+use mail_message::{FieldReader, addresses};
 use minicbor::{Decode, Encode};
 
 use crate::limits::IDENTITY_FIELDS_BYTES_MAX;
@@ -34,10 +36,10 @@ pub type ShortHash = [u8; 16];
 /// What two messages must have in common to count as one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Sameness {
-    /// Message-ID, Date, From, Subject and text. Tags that filters put before the subject, such as `[SPAM]`, are ignored.
+    /// Message-ID, Date, From, To, Cc, Subject and text. Tags that filters put before the subject, such as `[SPAM]`, are ignored.
     #[default]
     HeaderAndText,
-    /// The same, but all tags before the subject are ignored. Nodes up to 0.30.0 know no closer identity.
+    /// The same, but To, Cc and all tags before the subject are ignored. Nodes up to 0.30.0 know no closer identity.
     UntaggedHeaderAndText,
     /// Message-ID and text; the other three fields count only without a Message-ID. Nodes up to 0.22.0 know no closer identity.
     IdAndText,
@@ -138,18 +140,34 @@ fn identities(message: &[u8]) -> Identities {
     hash_text(&mut hasher, message);
     let id_and_text = shorten(hasher.finalize());
 
-    let with_subject = |subject: &[u8]| {
+    let with_subject = |subject: &[u8], recipients: &[u8]| {
         let mut hasher = Hasher::new();
         for value in [&id_and_text[..], &date, &from, subject] {
             hasher.update(value).update(b"\n");
         }
-        shorten(hasher.finalize())
+        shorten(hasher.update(recipients).finalize())
     };
     Identities {
         id_and_text,
-        untagged: with_subject(without_tags(&subject, |_| true)),
-        header_and_text: with_subject(without_tags(&subject, is_filter_tag)),
+        untagged: with_subject(without_tags(&subject, |_| true), &[]),
+        header_and_text: with_subject(without_tags(&subject, is_filter_tag), &recipients(message)),
     }
+}
+
+/// The addresses in To and Cc. Servers rewrite display names, case and order, so these do not count.
+fn recipients(message: &[u8]) -> Vec<u8> {
+    let mut reader = FieldReader::new(&["To", "Cc"], usize::MAX);
+    reader.push(message);
+    let mut lines = BTreeSet::new();
+    for field in reader.finish() {
+        for address in addresses(&field.value) {
+            if let (Some(mailbox), Some(host)) = (address.mailbox, address.host) {
+                let parts: [&[u8]; 6] = [&field.name, b":", &mailbox, b"@", &host, b"\n"];
+                lines.insert(parts.concat().to_ascii_lowercase());
+            }
+        }
+    }
+    lines.into_iter().flatten().collect()
 }
 
 fn is_filter_tag(tag: &[u8]) -> bool {
