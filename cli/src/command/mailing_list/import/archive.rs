@@ -90,7 +90,7 @@ async fn unpack(path: &Path) -> anyhow::Result<Option<NamedTempFile>> {
 
 async fn scan(files: &mut FileSource, report: &mut ListReport) -> anyhow::Result<Posts> {
     let mut record = |problem: Problem| match problem {
-        Problem::Missing(text) => report.missing.push(text),
+        Problem::Missing(text) | Problem::Shortened(_, text) => report.missing.push(text),
         Problem::Note(text) => report.notes.push(text),
     };
     let catalog = files.catalog().await?;

@@ -73,7 +73,7 @@ impl Report {
     pub fn record(&mut self, problem: Problem) {
         match problem {
             Problem::Note(text) => self.note(text),
-            Problem::Missing(text) => {
+            Problem::Missing(text) | Problem::Shortened(_, text) => {
                 self.missing_count += 1;
                 if self.missing.len() < REPORT_LINES_MAX {
                     self.missing.push(text);

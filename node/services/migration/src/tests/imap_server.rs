@@ -34,6 +34,12 @@ pub(super) enum Fault {
     EmptyFetch,
     /// FETCH sends an empty text for one message.
     EmptyBody,
+    /// FETCH omits the last line of one message.
+    ShortBody,
+    /// FETCH ends every message within its last line.
+    CutBodies,
+    /// Every size is too high.
+    EstimatedSizes,
     /// Only STATUS counts the older messages, and only while the folder is not open.
     ShortExists,
     /// LIST omits `Work`, which has a child, and `Lists`, which is subscribed.
@@ -203,10 +209,16 @@ impl Session {
     fn row(&self, state: &State, uid: u32, item: &str) -> String {
         let mut messages = state.mail.folders[&self.folder].messages.iter();
         let bytes = &messages.find(|message| message.entry.uid.get() == uid).unwrap().bytes;
-        let (size, text) = (bytes.len(), String::from_utf8_lossy(bytes));
+        let (size, sent) = match state.fault {
+            Some(Fault::ShortBody) if uid == 1 => (bytes.len(), bytes.len() - "Hello.\r\n".len()),
+            Some(Fault::CutBodies) => (bytes.len(), bytes.len() - 4),
+            Some(Fault::EstimatedSizes) => (3 * bytes.len(), bytes.len()),
+            _ => (bytes.len(), bytes.len()),
+        };
+        let text = String::from_utf8_lossy(&bytes[..sent]);
         let items = match item.trim_end_matches(')').strip_prefix("BODY.PEEK") {
             Some(section) if state.has(Fault::EmptyBody) && uid == 1 => format!("BODY{section} \"\""),
-            Some(section) => format!("BODY{section} {{{size}}}\r\n{text}"),
+            Some(section) => format!("BODY{section} {{{sent}}}\r\n{text}"),
             None => format!("FLAGS () INTERNALDATE \"02-Mar-2026 10:00:00 +0000\" RFC822.SIZE {size}"),
         };
         if self.is_uid_only {

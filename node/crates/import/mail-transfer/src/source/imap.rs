@@ -14,6 +14,7 @@ use mail_client::{
 };
 use mail_model::{AclEntry, AclIdentifier, AclScope, Rights, SEPARATOR, Uid};
 
+use super::sizes::{Sizes, is_smaller};
 use super::{Acl, Catalog, EntryList, Item, LiveSource, Problem, Selection, Source, SourceFolder, View, special_use};
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, FETCH_MESSAGES};
@@ -38,6 +39,8 @@ pub struct ImapSource {
     pending: VecDeque<RemoteMessage>,
     uidls: HashMap<Uid, String>,
     fetched: VecDeque<Item>,
+    sizes: Sizes,
+    has_noted_estimates: bool,
 }
 
 impl ImapSource {
@@ -55,6 +58,8 @@ impl ImapSource {
             pending: VecDeque::new(),
             uidls: HashMap::new(),
             fetched: VecDeque::new(),
+            sizes: Sizes::default(),
+            has_noted_estimates: false,
         }
     }
 
@@ -210,6 +215,9 @@ impl ImapSource {
             if message.size > 0 && bodies.get(&message.uid).is_some_and(Vec::is_empty) {
                 bodies.remove(&message.uid);
             }
+            if let Some(body) = bodies.get(&message.uid) {
+                self.sizes.record(message.size, body);
+            }
         }
         // A message without a body was expunged meanwhile, if a complete list no longer has it.
         let list = if bodies.len() < uids.len() {
@@ -235,6 +243,18 @@ impl ImapSource {
                 message.invalid_flags
             );
             self.fetched.push_back(Item::Problem(Problem::Note(text)));
+        }
+        if let Some(bytes) = &body
+            && is_smaller(bytes, message.size)
+        {
+            let (sent, size) = (bytes.len(), message.size);
+            let text = format!("{name}: the old server sends only {sent} of the {size} bytes of UID {uid}");
+            if self.sizes.is_shortened(bytes) {
+                self.fetched.push_back(Item::Problem(Problem::Shortened(uid, text)));
+            } else if !std::mem::replace(&mut self.has_noted_estimates, true) {
+                let text = format!("{text}; it seems to estimate sizes, so such messages count as complete");
+                self.fetched.push_back(Item::Problem(Problem::Note(text)));
+            }
         }
         self.fetched.push_back(match body {
             Some(bytes) => Item::Message(Message {

@@ -3,6 +3,7 @@
 mod account;
 mod files;
 mod imap;
+mod sizes;
 pub mod special_use;
 mod state;
 
@@ -182,6 +183,8 @@ pub enum Item {
 pub enum Problem {
     /// Mail could not be read.
     Missing(String),
+    /// The message with this UID follows, but a part of it is missing.
+    Shortened(Uid, String),
     /// No mail is affected.
     Note(String),
 }

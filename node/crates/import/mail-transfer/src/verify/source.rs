@@ -34,6 +34,8 @@ pub(super) struct FolderContents {
     /// The date, the identity and the size of each message.
     pub(super) messages: BTreeMap<Uid, (InternalDate, ShortHash, u64)>,
     unreadable: Vec<String>,
+    /// Describes those of `messages` that lack a part.
+    shortened: BTreeMap<Uid, String>,
     /// The UIDNEXT at which `messages` was complete.
     complete_at: Option<Uid>,
 }
@@ -47,7 +49,10 @@ impl SourceContents {
     }
 
     pub(super) fn unreadable(&self) -> Vec<String> {
-        let in_folders = self.folders.iter().flat_map(|folder| &folder.unreadable);
+        let in_folders = self
+            .folders
+            .iter()
+            .flat_map(|folder| folder.unreadable.iter().chain(folder.shortened.values()));
         self.unreadable.iter().chain(in_folders).cloned().collect()
     }
 
@@ -103,7 +108,7 @@ impl SourceContents {
         let earlier = std::mem::replace(self, Self::new(self.sameness)).folders;
         for problem in catalog.problems.iter().cloned() {
             match problem {
-                Problem::Missing(text) => self.unreadable.push(text),
+                Problem::Missing(text) | Problem::Shortened(_, text) => self.unreadable.push(text),
                 Problem::Note(text) => self.notes.push(text),
             }
         }
@@ -157,6 +162,9 @@ impl FolderContents {
                     );
                 }
                 Item::Problem(Problem::Missing(text)) => self.unreadable.push(text),
+                Item::Problem(Problem::Shortened(uid, text)) => {
+                    self.shortened.insert(uid, text);
+                }
                 Item::Problem(Problem::Note(_)) => {}
                 Item::End(_) => return Ok(()),
             }
@@ -179,6 +187,7 @@ impl FolderContents {
         let list = source.list(index).await?;
         let listed = BTreeMap::from_iter(list.entries.iter().map(|entry| (entry.uid, entry.date)));
         self.messages.retain(|uid, (date, ..)| listed.get(uid) == Some(date));
+        self.shortened.retain(|uid, _| self.messages.contains_key(uid));
         self.unreadable.clear();
         let new = BTreeSet::from_iter(listed.into_keys().filter(|uid| !self.messages.contains_key(uid)));
         if !new.is_empty() {
