@@ -10,7 +10,7 @@ use cluster_directory::{Read, Rejection, Stage};
 use mail_model::{AccountId, Level};
 use mail_transfer::protocol::{Request, decode_request, encode_reply};
 use mail_transfer::{Endpoint, Error};
-use migration::LocalEndpoint;
+use migration::{LocalEndpoint, has_unnoticed_loss};
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::Instant;
@@ -103,6 +103,18 @@ async fn execute(node: CallContext, address: String, request: Request) -> Result
         has_import_level,
         allows_edit_header: node.local.config.sieve.editheader,
     };
+    if request.is_change()
+        && account.stage == Some(Stage::Switched)
+        && let Some(summary) = node.directory.transfer(id, Read::Local).await?
+        && has_unnoticed_loss(&endpoint, &summary.transfer)
+            .await
+            .map_err(ApiError::uncertain)?
+    {
+        return Err(ApiError::refused(
+            "the account has lost migrated mail in a recovery: wait until the migration has fetched it again, or run \
+             holdfast migrate stop if the old server is gone",
+        ));
+    }
     answer(&endpoint, request).await
 }
 

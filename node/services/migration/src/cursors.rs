@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_directory::CopyResult;
+use cluster_directory::{CopyResult, Transfer};
 use mail_model::{MailboxName, UidValidity};
 use mail_transfer::{AbsentMessage, Error};
 
@@ -52,6 +52,18 @@ impl Cursors {
 pub(crate) async fn has_gone_back(endpoint: &LocalEndpoint, copy: &CopyResult) -> Result<bool, Error> {
     let imports = endpoint.account.imports().await.map_err(temporary)?;
     Ok(copy.import_step.is_some_and(|recorded| recorded > imports.step))
+}
+
+/// Whether the migration has yet to notice that the account has gone back. Another import must wait for that, because it would raise
+/// the import step and so hide the loss.
+///
+/// # Errors
+/// If the account cannot be read.
+pub async fn has_unnoticed_loss(endpoint: &LocalEndpoint, transfer: &Transfer) -> Result<bool, Error> {
+    match &transfer.copy {
+        Some((copy, _)) if !copy.cursors.is_empty() => has_gone_back(endpoint, copy).await,
+        _ => Ok(false),
+    }
 }
 
 fn hash(name: &MailboxName) -> u64 {

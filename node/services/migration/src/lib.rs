@@ -26,6 +26,7 @@ mod verifications;
 mod verify;
 mod worker;
 
+pub use cursors::has_unnoticed_loss;
 pub use endpoint::LocalEndpoint;
 pub use old_server::{OldServerAccess, server_settings};
 pub use queued_mail::retry_queued_mail;

@@ -304,6 +304,7 @@ async fn mail_that_a_recovery_has_lost_is_missing_until_it_is_fetched_again() {
     let (recovered, transfer) = (endpoint(&migration.node, 2).await, migration.transfer().await.unwrap());
     let verified = verify(&mut migration.server, &recovered, Some(&transfer), &Progress::default()).await;
     assert_eq!(verified.unwrap().missing_count, 20);
+    assert!(crate::has_unnoticed_loss(&recovered, &transfer).await.unwrap());
     let mut job = Job {
         directory: &migration.node.services.directory,
         account: migration.target.account.id(),
@@ -315,6 +316,8 @@ async fn mail_that_a_recovery_has_lost_is_missing_until_it_is_fetched_again() {
     };
     Box::pin(job.run()).await.unwrap();
     assert_eq!(recovered.folders().await["Work"].messages.len(), 20);
+    let transfer = migration.transfer().await.unwrap();
+    assert!(!crate::has_unnoticed_loss(&recovered, &transfer).await.unwrap());
 }
 
 #[tokio::test]
