@@ -293,7 +293,7 @@ fn show(global: &Global, client: &AdminClient, name: &str, waits: bool) -> anyho
             "Not read:", row.address, row.error
         )))?;
     }
-    if report.case.state == CaseState::Incomplete {
+    if report.case.state == CaseState::Incomplete && report.case.unread > 0 {
         note(&format!(
             "holdfast case retry {name} searches the accounts again that were not read"
         ));

@@ -133,7 +133,7 @@ pub enum CaseState {
     Requested,
     /// Its search runs.
     Searching,
-    /// Its search has ended, but could not read some accounts.
+    /// Its search has ended, but could not read some accounts, or has omitted held ones.
     Incomplete,
     /// Its search has read every account.
     Complete,
@@ -187,8 +187,8 @@ pub struct CaseRow {
     pub copies: u64,
     /// Why the search does not continue at present or, after its end, why nobody can read the copies.
     pub obstacle: Option<String>,
-    /// The accounts outside the case that a legal hold on one of its teams or domains covers, such as former members. Only the
-    /// reply about a single case that waits for approval has them.
+    /// The accounts outside the case that a legal hold on one of its teams or domains covers, such as former members. Only a
+    /// case that is requested or incomplete has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub omitted_accounts: Vec<String>,
 }

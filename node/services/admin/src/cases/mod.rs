@@ -71,15 +71,7 @@ pub(super) async fn get(node: CallContext, call: GetCase) -> Result<CaseRow, Api
     let case = node.directory.case(&call.name, Read::Fresh).await?;
     let case = case.ok_or_else(|| ApiError::not_found(CaseRejection::NoSuchCase))?;
     let is_enabled = node.directory.has_cases(Read::Local).await?;
-    let obstacle = obstacle_of(&node, &case, is_enabled).await?;
-    let mut omitted_accounts = Vec::new();
-    if case.state == StoredState::Requested {
-        omitted_accounts = Box::pin(former_members::omitted(&node.directory, &case.terms.scope)).await?;
-    }
-    Ok(CaseRow {
-        omitted_accounts,
-        ..row(&node, case, obstacle)
-    })
+    row(&node, case, is_enabled).await
 }
 
 pub(super) async fn list(node: CallContext, call: ListCases) -> Result<CasePage, ApiError> {
@@ -87,8 +79,7 @@ pub(super) async fn list(node: CallContext, call: ListCases) -> Result<CasePage,
     let enabled = node.directory.has_cases(Read::Local).await?;
     let mut rows = Vec::new();
     for case in page.rows {
-        let obstacle = obstacle_of(&node, &case, enabled).await?;
-        rows.push(row(&node, case, obstacle));
+        rows.push(row(&node, case, enabled).await?);
     }
     Ok(CasePage {
         enabled,
@@ -158,14 +149,19 @@ async fn obstacle_of(node: &CallContext, case: &Case, is_enabled: bool) -> Resul
     )))
 }
 
-fn row(node: &CallContext, case: Case, obstacle: Option<String>) -> CaseRow {
+async fn row(node: &CallContext, case: Case, is_enabled: bool) -> Result<CaseRow, ApiError> {
+    let obstacle = obstacle_of(node, &case, is_enabled).await?;
+    let mut omitted_accounts = Vec::new();
+    if matches!(case.state, StoredState::Requested | StoredState::Finished) {
+        omitted_accounts = Box::pin(former_members::omitted(&node.directory, &case.terms.scope)).await?;
+    }
     let (approved_by, approved_ms) = case.approval.map(|(party, time_ms)| (party.name, time_ms)).unzip();
     let (ended_by, ended_ms) = case.ending.unzip();
-    CaseRow {
+    Ok(CaseRow {
         state: match case.state {
             StoredState::Requested => CaseState::Requested,
             StoredState::Searching => CaseState::Searching,
-            StoredState::Finished if case.progress.unread > 0 => CaseState::Incomplete,
+            StoredState::Finished if case.progress.unread > 0 || !omitted_accounts.is_empty() => CaseState::Incomplete,
             StoredState::Finished => CaseState::Complete,
             StoredState::Rejected => CaseState::Rejected,
             StoredState::Closed => CaseState::Closed,
@@ -182,6 +178,6 @@ fn row(node: &CallContext, case: Case, obstacle: Option<String>) -> CaseRow {
         unread: case.progress.unread,
         copies: case.progress.copies,
         obstacle,
-        omitted_accounts: Vec::new(),
-    }
+        omitted_accounts,
+    })
 }

@@ -682,6 +682,12 @@ async fn case_on_a_hold_searches_who_has_left_its_team_and_the_accounts_of_its_d
     assert_eq!(omitted, ["bob@demo.test"]);
     let with_bob = site.admin.call(on_team("names-bob", omitted)).await;
     assert!(with_bob.omitted_accounts.is_empty());
+    let (name, worker, mut run) = ("omits-bob", site.worker(), Run::default());
+    assert_eq!(site.code(&site.approver, ApproveCase { name: name.into() }).await, None);
+    while Box::pin(worker.step(name, &mut run)).await.unwrap() {}
+    let ended = site.admin.call(GetCase { name: name.into() }).await;
+    assert_eq!((ended.state.name(), ended.unread), ("incomplete", 0));
+    assert_eq!(ended.omitted_accounts, ["bob@demo.test"]);
     site.start(on_hold("smith")).await;
     assert_eq!(site.search().await.terms.holds, ["Smith"]);
     assert_eq!(site.hits().await.0, expected);

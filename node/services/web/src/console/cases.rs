@@ -103,8 +103,8 @@ pub(super) async fn show(visit: Visit) -> Shown {
             visit.button(&APPROVE, &keys).map(Button::primary),
             visit.button(&REJECT, &keys),
         ],
-        CaseState::Incomplete => [visit.button(&RETRY, &keys), visit.button(&CLOSE, &keys)],
-        CaseState::Searching | CaseState::Complete => [None, visit.button(&CLOSE, &keys)],
+        CaseState::Incomplete if case.unread > 0 => [visit.button(&RETRY, &keys), visit.button(&CLOSE, &keys)],
+        CaseState::Searching | CaseState::Incomplete | CaseState::Complete => [None, visit.button(&CLOSE, &keys)],
         CaseState::Rejected | CaseState::Closed => [None, None],
     };
     let unread_section = (!unread.rows.is_empty()).then(|| {
