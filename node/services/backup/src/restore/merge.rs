@@ -12,6 +12,7 @@
 //! - Nor is it recorded as merged before every piece of the running group is verified, repaired, or known to be lost on all nodes.
 //! - A failure in one account or group does not stop the others.
 
+mod rejections;
 mod submissions;
 
 use std::collections::BTreeMap;
@@ -193,6 +194,13 @@ impl Merge {
             );
             incoming.context("queue its deliveries again")?;
             outgoing.context("queue its outgoing mail again")?;
+            if let Some(rejections) = Box::pin(self.unsent_rejections(&old)).await? {
+                progress.push_finished_account(RestoredAccount {
+                    address: format!("the filters of group {group}"),
+                    left_out: vec![rejections],
+                    ..RestoredAccount::default()
+                });
+            }
         }
         let mut lost_pieces = 0;
         if is_whole && !self.spec.dry_run {
