@@ -274,7 +274,8 @@ impl Wiring {
 pub(super) fn mover(status: &NodeStatus) -> Mover {
     let journal = status.node.journal.clone();
     let report = move |kind, group, text: String| journal.record(kind, Subject::Group(group), text);
-    Mover::new(Arc::new(status.node.replicator.clone()), Arc::new(report))
+    let replicator = Arc::new(status.node.replicator.clone());
+    Mover::new(replicator.clone(), Arc::new(report)).with_survey(replicator)
 }
 
 /// The start of the links in mails from this node. A storage-only node writes such mails while it leads a group.

@@ -105,7 +105,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("membership", &["node-base"]),
     ("auth", &["net", "node-base"]),
     ("accounts", &["auth", "membership", "node-base"]),
-    ("account-move", &["node-base"]),
+    ("account-move", &["membership", "node-base"]),
     ("mail-session", &["auth", "net", "node-base"]),
     ("dkim", &["membership", "net", "node-base"]),
     ("screening", &["net", "node-base"]),

@@ -14,8 +14,9 @@ use mailstore::front::AccountCopy;
 use mailstore::limits::{MOVE_PAUSE_MS_MAX, READ_TIMEOUT};
 use mailstore::record::MoveState;
 use mailstore::{Holding, Mailstore, StoreError};
+use membership::guard::{self, Change};
 use node_base::events::EventKind;
-use replication::{GroupClient, Token};
+use replication::{CopySurvey, GroupClient, Token};
 use tokio::time::{Instant, sleep};
 
 use crate::limits::{FIRST_PAUSE_MS, MOVE_POLL_INTERVAL, SOURCE_GRACE};
@@ -51,7 +52,7 @@ impl MoveError {
 pub enum Outcome {
     /// Nothing is left to do.
     Done,
-    /// The account has moved. Its old copy stays until the backup and the standby site have the new one.
+    /// The account has moved. Its old copy stays until a second replica, the backup and the standby site have the new one.
     WaitsForBackup,
 }
 
@@ -65,6 +66,7 @@ pub struct Mover {
     pub(crate) store: Mailstore,
     pub(crate) directory: Directory,
     report: Arc<Report>,
+    survey: Option<Arc<dyn CopySurvey>>,
 }
 
 impl Mover {
@@ -76,6 +78,16 @@ impl Mover {
             directory: Directory::new(client.clone()),
             client,
             report,
+            survey: None,
+        }
+    }
+
+    /// Lets the guard count the replicas of the target before an old copy is discarded. Groups in memory have no replicas to count.
+    #[must_use]
+    pub fn with_survey(self, survey: Arc<dyn CopySurvey>) -> Self {
+        Self {
+            survey: Some(survey),
+            ..self
         }
     }
 
@@ -109,6 +121,9 @@ impl Mover {
                 Step::Release { .. } if !std::mem::replace(&mut has_waited, true) => {
                     sleep(SOURCE_GRACE).await;
                     continue;
+                }
+                Step::Release { home, .. } if !self.has_enough_copies(home).await? => {
+                    return Ok(Outcome::WaitsForBackup);
                 }
                 Step::NoCopy(..) if !groups.is_superset(&self.all_groups().await?) => {
                     groups.extend(self.all_groups().await?);
@@ -174,6 +189,16 @@ impl Mover {
             groups.filter(|group| *group != GroupId::SYSTEM && !topology.seats.forming.contains(group))
         });
         Ok(open.collect())
+    }
+
+    /// The old copy of an account is kept as long as a retired replica of `home` would be.
+    async fn has_enough_copies(&self, home: GroupId) -> Result<bool, MoveError> {
+        let Some(survey) = &self.survey else { return Ok(true) };
+        let Some(topology) = self.directory.shared_topology(Read::Fresh).await? else {
+            return Ok(false);
+        };
+        let change = Change::Delete(BTreeSet::from([home]));
+        Ok(Box::pin(guard::check(survey.as_ref(), &topology, change)).await.is_ok())
     }
 
     /// Whether a restore from now on finds the account in `home`. Groups are restored to different moments, so until then it may

@@ -56,7 +56,9 @@ pub(super) fn describe(row: &AccountMoveRow) -> String {
         State::Copying => "copying",
         State::Switching => "switching",
         State::WaitingForBackup => "moved; the old copy stays until the backup and any standby site have the new one",
-        State::DeletingOldCopy => "moved; the old copy is being deleted",
+        State::DeletingOldCopy => {
+            "moved; the old copy is deleted as soon as the new group has enough complete replicas"
+        }
         State::Stopping => "stopping",
         State::Stopped => "stopped; the partial copy is being deleted",
         State::Failed => "failed",

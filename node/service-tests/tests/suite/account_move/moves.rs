@@ -1,5 +1,6 @@
 //! Moves that are requested, stopped, delayed by the backup, or overtaken by an erasure.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use account_move::limits::FIRST_PAUSE_MS;
@@ -15,6 +16,8 @@ use mailstore::testing::{Fault, ONE, TWO, message};
 use node_base::events::EventKind;
 use node_base::lock;
 use node_base::worker::Worker;
+use placement::{Assignment, Evidence};
+use replication::{BoxFuture, CopySurvey};
 use tokio::time::{Instant, sleep};
 
 use super::world::{World, append, mail};
@@ -263,5 +266,26 @@ async fn full_target_or_damaged_message_fails_the_move_and_loses_nothing() {
         world.check().await;
         world.move_to(TWO).await;
         assert_eq!((world.home().await, world.current_move().await), (TWO, None));
+    }
+}
+
+/// Finds this many complete replicas of the target.
+struct TargetCopies(usize);
+
+impl CopySurvey for TargetCopies {
+    fn survey<'a>(&'a self, group: GroupId, rows: &'a [Assignment]) -> BoxFuture<'a, Evidence> {
+        assert_eq!(group, TWO);
+        Box::pin(std::future::ready(Evidence::assumed(&rows[..self.0])))
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn source_is_cleared_only_when_the_target_has_two_complete_copies() {
+    let mut world = World::new().await;
+    world.request(Start(TWO)).await.unwrap();
+    for (copies, outcome) in [(1, Outcome::WaitsForBackup), (2, Outcome::Done)] {
+        world.mover = world.mover.clone().with_survey(Arc::new(TargetCopies(copies)));
+        assert_eq!(world.advance().await.unwrap(), outcome);
+        assert_eq!(world.blobs(ONE) == 0, outcome == Outcome::Done);
     }
 }
