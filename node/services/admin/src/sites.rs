@@ -51,6 +51,9 @@ pub(super) async fn set_standby(node: CallContext, call: SetStandby) -> Result<D
              first, or add --discard to delete that mail"
         )));
     }
+    if former.is_some() && call.discard {
+        ensure_promoted(&node, &topology).await?;
+    }
     let change = match former {
         Some(_) if call.discard => Change::Reduce(groups_with_kept_replicas(&node, &topology).await?),
         Some(_) if !call.accept_risk => Change::ReleaseFormer,
@@ -63,6 +66,17 @@ pub(super) async fn set_standby(node: CallContext, call: SetStandby) -> Result<D
     }
     node.directory.change(command).await?;
     Ok(Done {})
+}
+
+async fn ensure_promoted(node: &CallContext, topology: &Topology) -> Result<(), ApiError> {
+    let waiting = guard::awaiting_promotion(&node.local.replicator, topology).await;
+    if waiting.is_empty() {
+        return Ok(());
+    }
+    Err(ApiError::refused(format_args!(
+        "the promotion has not recovered {} yet. Nothing was changed. Repeat holdfast site promote first",
+        group_list(waiting)
+    )))
 }
 
 /// The groups of which a reachable node of the former primary has a replica. A shelf that it cannot list yet may have any.

@@ -132,6 +132,28 @@ pub async fn may_recover(survey: &dyn CopySurvey, group: GroupId) -> bool {
     !survey.survey(group, &[]).await.has_quorum
 }
 
+/// The groups that are down, and that a repeated promotion would recover. It can be repeated only while a site is former.
+pub async fn awaiting_promotion(survey: &dyn CopySurvey, topology: &Topology) -> Vec<u32> {
+    let (active, mut waiting) = (topology.active_site(), Vec::new());
+    let mut groups = Change::ReleaseFormer.affected_groups(topology);
+    groups.retain(|(_, rows)| rows.iter().any(|row| row.votes && !active.contains(row.place.node)));
+    for batch in groups.chunks(SURVEY_CONCURRENCY) {
+        let surveys = Vec::from_iter(batch.iter().map(|(group, rows)| survey.survey(*group, rows)));
+        let results = join_all(surveys).await;
+        for ((group, rows), evidence) in batch.iter().zip(results) {
+            let is_candidate = |row: &Assignment| {
+                row.stage == Stage::Member
+                    && active.contains(row.place.node)
+                    && evidence.answering.contains(&row.replica)
+            };
+            if !evidence.has_quorum && rows.iter().any(is_candidate) {
+                waiting.push(group.0);
+            }
+        }
+    }
+    waiting
+}
+
 fn refuse_for(topology: &Topology, groups: BTreeMap<GroupId, Shortfall>, missing: Vec<String>) -> Result<(), Refusal> {
     if groups.is_empty() {
         return Ok(());

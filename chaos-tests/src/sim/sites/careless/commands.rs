@@ -96,7 +96,7 @@ impl Careless<'_> {
         }
     }
 
-    /// `--discard` would accept a loss before the merge. After it, an unfinished promotion cannot be repeated.
+    /// `--discard` would accept a loss before the merge. It is refused during an unfinished promotion.
     fn may_discard(&self) -> bool {
         !self.is_primary_lost() || self.is_promoted.get() && self.primary.get() != Primary::Unmerged
     }

@@ -123,3 +123,14 @@ async fn no_shelf_is_given_up_while_a_piece_awaits_repair() {
         assert!(refusal.contains(part), "{refusal}");
     }
 }
+
+#[tokio::test]
+async fn group_awaits_its_promotion_while_it_is_down_and_the_promoted_site_has_a_replica() {
+    let (_, mut topology) = cluster().await;
+    for (info, site) in topology.nodes.iter_mut().zip(["a", "a", "b"]) {
+        info.record.site = Some(node_site(site));
+    }
+    topology.site_roles.inactive = Some(("a".to_owned(), SiteRole::Former));
+    assert_eq!(awaiting_promotion(&Down(&[4, 5]), &topology).await, [GROUP.0]);
+    assert!(awaiting_promotion(&Down(&[4, 5, 6]), &topology).await.is_empty());
+}
