@@ -11,6 +11,7 @@ use anyhow::bail;
 use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState, SiteStatus};
 use inspect::failure_domains::Layout;
 use inspect::problem::{Problem, ProblemKind};
+use mail_model::Level;
 use tokio::time::{Instant, sleep};
 
 use self::reports::Answers;
@@ -124,6 +125,17 @@ pub(super) async fn wait_for_account_checks(
     status
 }
 
+/// This is no problem, because a rolling upgrade waits for exit status 0 before it restarts the next node.
+fn older_leaders_line(status: &ClusterStatus) -> Option<String> {
+    let older = status
+        .nodes
+        .iter()
+        .filter(|node| node.leads > 0 && node.knows < Some(Level::ONE_ZERO.0));
+    let names = Vec::from_iter(older.map(|node| node.name.as_str())).join(", ");
+    (!names.is_empty())
+        .then(|| format!("note: these leaders run an older release, and do not check for missing accounts: {names}"))
+}
+
 /// Queries every node, and combines the replies into the cluster status.
 pub(crate) async fn fetch_status(client: &AdminClient) -> ClusterStatus {
     status_from_replies(client, reports::fetch(client).await)
@@ -161,6 +173,7 @@ fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
     let mut summary = survival_lines(status);
     let notes = status.failure_domains.sentences().into_iter();
     summary.extend(notes.map(|sentence| format!("note: {}", output::escaped(&sentence))));
+    summary.extend(older_leaders_line(status));
     summary.extend(quarantine::line(status));
     summary.extend(standby_line(status));
     summary.push(backup_line(status));

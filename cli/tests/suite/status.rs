@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::site::Site;
 
 /// The report of n1, which has the only replica of the only group.
-fn report(leads: bool) -> String {
+pub(super) fn report(leads: bool) -> String {
     let report = json!({
         "cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [], "dead_nodes": [],
         "last_group": 0, "workers": [], "crowding": [],
@@ -171,5 +171,6 @@ fn status_waits_until_a_new_leader_has_checked_its_accounts() {
         let stdout = String::from_utf8(output.stdout).unwrap();
         assert_eq!(output.status.code(), Some(code), "{stdout}");
         assert_eq!(stdout.contains("ann@a.org"), code == 3, "{stdout}");
+        assert!(stdout.contains("do not check for missing accounts: n1\n"), "{stdout}");
     }
 }

@@ -76,6 +76,8 @@ pub const HELD_SHARE_WARNING_PERCENT: u64 = 5;
 pub const RECONCILE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between comparisons of a group that lacked no account.
 pub const RECONCILE_INTERVAL: Duration = Duration::from_hours(1);
+/// The same while an account moves from or to the group.
+pub const RECONCILE_MOVE_INTERVAL: Duration = Duration::from_secs(10);
 /// After a comparison a node waits so many times as long as it took.
 pub const RECONCILE_REST_FACTOR: u32 = 10;
 /// The longest such wait.
@@ -97,5 +99,5 @@ mail_model::limits_table!("node":
     HOLD_REST_FACTOR, HOLD_GROUP_CONCURRENCY, HOLD_SINGLE_READS_MAX, HELD_SHELF_WARNING_PERCENT,
     HELD_SHARE_WARNING_PERCENT,
     RECONCILE_POLL_INTERVAL, RECONCILE_INTERVAL, RECONCILE_REST_FACTOR, RECONCILE_REST_MAX, MISSING_ADDRESSES_MAX,
-    RECREATED_COUNTER_SKIP,
+    RECREATED_COUNTER_SKIP, RECONCILE_MOVE_INTERVAL,
 );

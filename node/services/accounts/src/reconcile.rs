@@ -325,7 +325,8 @@ mod tests {
         assert_eq!(check(&worker, &leading(group, [1, 1])).await, "");
         let step = MoveStep::Supersede(other);
         store.change_move(account, (group, LogIndex(0)), step).await.unwrap();
-        assert_eq!(check(&worker, &leading(group, [2, 1])).await, expected);
+        worker.expire_moving_groups().await;
+        assert_eq!(check(&worker, &leading(group, [1, 1])).await, expected);
     }
 
     #[tokio::test]

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cluster_config::admin::{MissingAccounts, ReplicaRow, group_list};
-use cluster_directory::Directory;
+use cluster_directory::{Directory, MoveStage, Read};
 use futures::future::BoxFuture;
 use mail_model::GroupId;
 use mailstore::Mailstore;
@@ -22,7 +22,8 @@ use tokio::time::{Instant, sleep};
 
 use super::{MissingAccount, compare, erase_queued_again};
 use crate::limits::{
-    MISSING_ADDRESSES_MAX, RECONCILE_INTERVAL, RECONCILE_POLL_INTERVAL, RECONCILE_REST_FACTOR, RECONCILE_REST_MAX,
+    MISSING_ADDRESSES_MAX, RECONCILE_INTERVAL, RECONCILE_MOVE_INTERVAL, RECONCILE_POLL_INTERVAL, RECONCILE_REST_FACTOR,
+    RECONCILE_REST_MAX,
 };
 use crate::scan_interval::scan_interval;
 
@@ -94,7 +95,7 @@ fn led_groups(replicas: &[ReplicaRow]) -> BTreeMap<GroupId, Terms> {
     }))
 }
 
-/// The worker that compares a group after each election in it or in the directory, while accounts are missing, and at intervals.
+/// The worker that compares a group after each election in it or in the directory, while accounts are missing or move, and at intervals.
 pub struct Reconciler {
     /// The groups.
     pub store: Mailstore,
@@ -112,7 +113,12 @@ impl Worker for Reconciler {
     /// Runs forever. Cancel safe: every step may be repeated.
     fn work(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
+            let mut moves_read = Instant::now();
             loop {
+                if moves_read.elapsed() >= RECONCILE_MOVE_INTERVAL {
+                    self.expire_moving_groups().await;
+                    moves_read = Instant::now();
+                }
                 let (started, replicas) = (Instant::now(), (self.replicas)());
                 let pause = if self.run_round(&replicas).await {
                     sleep(
@@ -164,6 +170,21 @@ impl Reconciler {
             last.due = (last.missing.is_empty() && last.obstacle.is_none()).then_some(next);
         }
         !groups.is_empty()
+    }
+
+    /// Makes the groups of all running moves due, because a move that stalls can leave its account without a group.
+    pub(super) async fn expire_moving_groups(&self) {
+        if lock(&self.checks.groups).is_empty() {
+            return;
+        }
+        // A directory that cannot be read is reported as a problem of its own.
+        let moves = self.directory.account_moves(Read::Local).await.unwrap_or_default();
+        let mut results = lock(&self.checks.groups);
+        for (_, row) in moves.iter().filter(|(_, row)| row.stage != MoveStage::Failed) {
+            for group in [row.from, row.to] {
+                results.entry(group).and_modify(|last| last.due = None);
+            }
+        }
     }
 
     /// Also forgets the groups that this node no longer leads.
