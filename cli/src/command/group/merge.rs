@@ -8,6 +8,7 @@ use clap::Args;
 use crate::admin_client::AdminClient;
 use crate::command::site::merge::{Report, Sources, add_sources, conclude, merge_sources};
 use crate::command::{Global, block_on, note};
+use crate::output;
 use crate::progress::Progress;
 
 /// Copy the changes that a recovery has lost from a disk that has come back
@@ -45,12 +46,18 @@ pub(super) fn run(global: &Global, args: &Merge) -> anyhow::Result<ExitCode> {
 
 async fn merge(client: &AdminClient, args: &Merge, progress: &Progress) -> anyhow::Result<Report> {
     let mut report = Report::new(String::new(), args.dry_run);
-    let (sources, _) = find_sources(client).await?;
+    let (sources, unread) = find_sources(client).await?;
     if args.discard && args.accept_data_loss {
         for (row, node) in sources.into_values() {
             client.call(node, &DiscardNewerReplica { replica: row.replica }).await?;
         }
     } else {
+        anyhow::ensure!(
+            unread.is_empty() || sources.is_empty() || args.dry_run,
+            "a replica that cannot be read may have ended access, so merged mail could reach the wrong people. Nothing \
+             changed. Bring back what is down, or replace or remove it if it is lost:\n{}",
+            output::escaped(&unread.join("; "))
+        );
         report = Box::pin(merge_sources(client, sources, (true, &[]), progress, report)).await?;
     }
     let (left, troubles) = find_sources(client).await?;
@@ -68,12 +75,15 @@ async fn merge(client: &AdminClient, args: &Merge, progress: &Progress) -> anyho
     Ok(report)
 }
 
-/// The most complete newer replica of each group, and a sentence for each node that does not answer.
+/// The most complete newer replica of each group, and a sentence for each node or shelf that does not answer.
 async fn find_sources(client: &AdminClient) -> anyhow::Result<(Sources<'_>, Vec<String>)> {
     let (mut sources, mut troubles) = (Sources::new(), Vec::new());
     for node in &client.config().nodes {
         match client.call(node, &ListKeptReplicas {}).await {
-            Ok(kept) if kept.site.is_empty() => add_sources(&mut sources, node, kept.replicas),
+            Ok(kept) if kept.site.is_empty() => {
+                troubles.extend(kept.troubles.iter().map(|text| format!("node {}: {text}", node.name)));
+                add_sources(&mut sources, node, kept.replicas);
+            }
             Ok(kept) => anyhow::bail!(
                 "site {} is a former primary: run holdfast site merge and holdfast site standby first",
                 kept.site

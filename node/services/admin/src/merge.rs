@@ -20,7 +20,7 @@ async fn read_kept(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>, V
     let state = node.directory.site_merge(Read::Fresh).await?;
     if state.former.is_none() {
         let (state, replicas) = read_newer(node).await?;
-        return Ok((state, replicas, Vec::new()));
+        return Ok((state, replicas, closed_shelves(node)));
     }
     let topology = node.directory.shared_topology(Read::Fresh).await?;
     let site = topology.and_then(|topology| topology.site_of(node.local.id));
@@ -30,6 +30,13 @@ async fn read_kept(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>, V
         Default::default()
     };
     Ok((state, replicas, troubles))
+}
+
+fn closed_shelves(node: &CallContext) -> Vec<String> {
+    let closed = node.local.shelves.iter().filter(|shelf| !shelf.is_in_use());
+    closed
+        .map(|shelf| format!("shelf {} is not in use", shelf.name))
+        .collect()
 }
 
 /// This node's most complete newer replica of each group, and their forks.
@@ -66,9 +73,9 @@ async fn read_newer(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>),
     }
     if newer.is_empty() {
         if !forks.is_empty()
-            && let Some(shelf) = node.local.shelves.iter().find(|shelf| !shelf.is_in_use())
+            && let Some(text) = closed_shelves(node).pop()
         {
-            return Err(ApiError::unavailable(format!("shelf {} is not in use", shelf.name)));
+            return Err(ApiError::unavailable(text));
         }
         return Err(ApiError::refused(
             "there is nothing to merge: no site keeps replicas from before a promotion",
