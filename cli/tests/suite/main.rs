@@ -11,6 +11,7 @@ mod commands;
 mod daily;
 mod deleted;
 mod errors;
+mod group;
 mod index;
 mod input;
 mod mailing_lists;

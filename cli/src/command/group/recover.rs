@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use admin_api::{
     FailureCode, FailureKind, GetLabel, GroupRecoveryReport, Password, ReconcileGroups, RecoverGroup,
-    RecoverGroupFromBackup,
+    RecoverGroupFromBackup, group_list,
 };
 use backup_archive::destination::Address;
 use clap::Args;
@@ -36,6 +36,9 @@ pub(in crate::command) struct Recover {
     /// Perform the recovery, and accept the loss
     #[arg(long, visible_alias = "accept-risk")]
     accept_data_loss: bool,
+    /// Only give empty mailboxes to the accounts that running groups lack, and leave the groups that are down as they are
+    #[arg(long, conflicts_with_all = ["empty", "from_backup"])]
+    accounts_only: bool,
     /// Start this mail group without any mail, if no copy of it answers (repeatable)
     #[arg(long, value_name = "GROUP", value_parser = clap::value_parser!(u32).range(1..))]
     empty: Vec<u32>,
@@ -121,8 +124,17 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
         );
     }
     let down = status.groups.iter().filter(|group| group.leader.is_none());
-    let (system, mail): (Vec<u32>, Vec<u32>) = down.map(|group| group.group).partition(|group| *group == DIRECTORY);
+    let mut down = Vec::from_iter(down.map(|group| group.group));
+    let mut serving = BTreeSet::from_iter(status.groups.iter().map(|group| group.group));
     let mut outcome = Outcome::default();
+    if args.accounts_only && !down.is_empty() {
+        serving.retain(|group| !down.contains(group));
+        outcome.add_trouble(format!(
+            "there is still no leader in {}",
+            group_list(std::mem::take(&mut down))
+        ));
+    }
+    let (system, mail): (Vec<u32>, Vec<u32>) = down.into_iter().partition(|group| *group == DIRECTORY);
     if status.all_groups_have_leader() {
         for text in &status.unchecked_accounts {
             outcome.add_trouble(text.clone());
@@ -145,7 +157,6 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
             refuse_empty_survivors(client, args, &mail, &older).await?;
         }
     }
-    let mut serving = BTreeSet::from_iter(status.groups.iter().map(|group| group.group));
     for batch in [&system[..]].into_iter().chain(mail.chunks(GROUP_RECOVERY_CONCURRENCY)) {
         let results = join_all(
             batch
@@ -184,11 +195,15 @@ async fn recover(client: &AdminClient, args: &Recover, backup: Option<&Backup>) 
     );
     if !args.accept_data_loss {
         for problem in missing {
-            let advice = "--accept-data-loss creates empty ones, which holdfast backup restore can then fill";
+            let advice =
+                "--accounts-only --accept-data-loss creates empty ones, which holdfast backup restore can then fill";
             outcome.add_trouble(format!("{}; {advice}", problem.description));
         }
-    } else if !(outcome.reports.is_empty() && missing.is_empty()) {
-        if missing.is_empty() && system.is_empty() {
+    } else {
+        if missing.is_empty() && outcome.reports.is_empty() {
+            // The call then only completes the review of an interrupted recovery.
+            serving.clear();
+        } else if missing.is_empty() && system.is_empty() {
             serving.retain(|group| mail.contains(group));
         }
         describe_copies(&mut outcome);

@@ -92,6 +92,7 @@ mod purge;
 mod queue;
 mod recovery;
 mod recovery_backup;
+mod recovery_review;
 mod registry;
 mod removed;
 mod resize;

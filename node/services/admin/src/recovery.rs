@@ -11,9 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use accounts::reconcile;
 use admin_api::{GroupRecoveryReport, ReconcileGroups, ReconciledGroups, RecoverGroup, RecoverGroupFromBackup};
 use backup::recovery::Recovery;
-use backup::review_recovery;
-use cluster_directory::limits::EVENT_EVIDENCE_MAX;
-use cluster_directory::{Read, Subject};
+use cluster_directory::{ChangeError, Read, Subject};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use inspect::amounts::{abridged, time};
@@ -30,7 +28,8 @@ use tokio::time::{Instant, timeout};
 use super::CallContext;
 use super::failure::ApiError;
 use super::recovery_backup::BackupSource;
-use crate::limits::{RECOVERY_MOVE_AUDIT_TIMEOUT, RECOVERY_PROGRESS_INTERVAL, RECOVERY_REVIEW_TIMEOUT};
+use crate::limits::{RECOVERY_MOVE_AUDIT_TIMEOUT, RECOVERY_PROGRESS_INTERVAL};
+use crate::recovery_review;
 
 /// The groups that this node copies to a new replica.
 #[derive(Default)]
@@ -191,6 +190,8 @@ async fn recover_on_survivor(
     if group != GroupId::SYSTEM {
         let given_up = retire_all_but(&node.directory, group, survivor.replica).await;
         given_up.map_err(ApiError::unavailable)?;
+        let begun = recovery_review::begin(node, group, report.written_ms).await;
+        begun.map_err(ApiError::uncertain)?;
     }
     if is_new {
         let reopened = Box::pin(recovery.reopen(&survivor, 0)).await;
@@ -326,8 +327,12 @@ async fn copy_group(
 ) -> Result<GroupRecoveryReport, CopyFailure> {
     let group = GroupId(report.group);
     let recovery = recovery_of(&node, group);
+    let not_begun = |error: ChangeError| CopyFailure::NotBegun(error.to_string());
     let (rebuilt, origin) = match source {
         Source::Retired(copy) => {
+            recovery_review::begin(&node, group, report.written_ms)
+                .await
+                .map_err(not_begun)?;
             let mut reader = node.local.replicator.read_retired(group, copy);
             let reader: &mut dyn CopySource = &mut *reader;
             let rebuilt = Box::pin(recovery.rebuild(Some(reader), &copied_bytes)).await;
@@ -339,6 +344,9 @@ async fn copy_group(
         Source::Backup(backup) => {
             let mut copy = Box::pin(backup.replay(&node)).await.map_err(CopyFailure::NotBegun)?;
             report.written_ms = copy.last().time_ms;
+            recovery_review::begin(&node, group, report.written_ms)
+                .await
+                .map_err(not_begun)?;
             let rebuilt = Box::pin(recovery.rebuild(Some(&mut copy), &copied_bytes)).await;
             (rebuilt, "from its backup".to_owned())
         }
@@ -366,25 +374,7 @@ async fn finish(node: &CallContext, report: &mut GroupRecoveryReport, origin: &s
     node.local
         .journal
         .record(EventKind::GroupRecovered, Subject::Group(group), text);
-    if group != GroupId::SYSTEM {
-        let review = review_recovery(
-            &node.directory,
-            &node.store,
-            group,
-            report.written_ms,
-            &mut report.to_review,
-        );
-        let outcome = timeout(RECOVERY_REVIEW_TIMEOUT, review).await;
-        if let Err(error) = outcome.unwrap_or_else(|elapsed| Err(elapsed.into())) {
-            let text = format!("all other commands, web sessions and rights, which were not checked: {error}");
-            report.to_review.push(text);
-        }
-    }
-    for (part, lines) in (1..).zip(report.to_review.chunks(EVENT_EVIDENCE_MAX)) {
-        let text = format!("review these commands and this access after the recovery of group {group} (part {part})");
-        let journal = &node.local.journal;
-        journal.record_with_evidence(EventKind::GroupRecovered, Subject::Group(group), text, lines.to_vec());
-    }
+    recovery_review::review(node, report).await;
 }
 
 /// Describes what a shelf of this node has lost.
@@ -399,11 +389,17 @@ pub(super) async fn reconcile_groups(node: CallContext, call: ReconcileGroups) -
     let (directory, store) = (&node.directory, &node.store);
     let mut groups = store.mail_groups();
     groups.retain(|group| call.groups.contains(&group.0));
+    let mut reply = ReconciledGroups {
+        troubles: Box::pin(recovery_review::review_pending(&node)).await?,
+        ..ReconciledGroups::default()
+    };
+    if groups.is_empty() {
+        return Ok(reply);
+    }
     // The audit finds an account that is missing here because another group has it. It skips the groups that are still down.
     let is_audited = timeout(RECOVERY_MOVE_AUDIT_TIMEOUT, Box::pin(node.move_audit.run_once()))
         .await
         .is_ok();
-    let mut reply = ReconciledGroups::default();
     for (group, outcome) in reconcile::compare(directory, store, &groups).await? {
         let repair = async {
             let found = outcome?;

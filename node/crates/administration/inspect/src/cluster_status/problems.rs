@@ -398,7 +398,7 @@ fn missing_accounts(reports: &[&NodeReport]) -> Vec<Problem> {
             (
                 group.to_string(),
                 "lacks",
-                "holdfast group recover says how to create the mailboxes again",
+                "holdfast group recover --accounts-only says how to create the mailboxes again",
             )
         };
         let description = format!("group {group} {cause} the mailboxes of {names}, so logins and deliveries fail");

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use admin::internals::recovery_review;
 use admin::testing::AdminNode;
-use admin_api::{ReconcileGroups, StartMerge};
+use admin_api::{GroupRecoveryReport, ReconcileGroups, StartMerge};
 use cluster_directory::{ForkStep, Read, RecordRecovery, RetireReplicas, SetShare, Share};
-use mail_model::{AccountId, Grantee, LogPosition, Rights};
+use mail_model::{AccountId, Grantee, Level, LogPosition, Rights};
 use mailstore::command::{GrantChange, GrantUpdate, WebSessionChange};
 use mailstore::front::Freshness;
 use mailstore::record::WebSession;
@@ -79,6 +80,30 @@ async fn recovery_ends_web_sessions_and_names_later_commands_and_remaining_right
         findings[0].contains("mailbox/forget") && findings[0].contains(ANN),
         "{findings:?}"
     );
+
+    // The node stops during two recoveries, and the command is then repeated twice.
+    for written_ms in [0, u64::MAX] {
+        recovery_review::begin(admin.context(), group, written_ms)
+            .await
+            .unwrap();
+    }
+    for count in [findings.len(), 0] {
+        let reply = admin.call(ReconcileGroups { groups: Vec::new() }).await;
+        assert_eq!(reply.troubles.len(), count, "{reply:?}");
+    }
+}
+
+#[tokio::test]
+async fn recovery_below_level_30_names_the_disks_that_would_be_emptied() {
+    for (level, is_named) in [(Level::HOLDS, true), (Level::ONE_ZERO, false)] {
+        let admin = AdminNode::at_level(level).await;
+        let mut report = GroupRecoveryReport {
+            given_up: vec!["n2/a".to_owned()],
+            ..GroupRecoveryReport::default()
+        };
+        Box::pin(recovery_review::review(admin.context(), &mut report)).await;
+        assert_eq!(report.to_review.concat().contains("n2/a"), is_named);
+    }
 }
 
 #[tokio::test]
