@@ -76,7 +76,7 @@ fn a_move_waits_for_the_previous_one_and_survives_the_loss_of_its_node() {
         "{stderr}"
     );
     assert!(
-        stderr.contains("previous move: moved; the old copy is being deleted"),
+        stderr.contains("previous move: moved; the old copy is deleted"),
         "{stderr}"
     );
 }

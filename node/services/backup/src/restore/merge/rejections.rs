@@ -56,7 +56,7 @@ fn lost_rejection(reply: &PendingReply, fork_ms: u64) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use mail_model::Address;
+    use mail_model::Mailbox;
     use mailstore::DeliveryKey;
     use mailstore::record::{PendingReplyId, ReplyMessage};
     use mailstore::testing::ANN;
@@ -72,7 +72,7 @@ mod tests {
             },
             account: ANN,
             content: ReplyContent::Message(ReplyMessage {
-                to: (&Address::new("zoe@example.net").unwrap()).into(),
+                to: Mailbox::parse("zoe@example.net").unwrap(),
                 bytes: format!("Content-Type: {kind}\r\n\r\n").into_bytes(),
             }),
         };
