@@ -83,7 +83,7 @@ async fn recovery_ends_web_sessions_and_names_later_commands_and_remaining_right
 
     // The node stops during two recoveries, and the command is then repeated twice.
     for written_ms in [0, u64::MAX] {
-        recovery_review::begin(admin.context(), group, written_ms)
+        recovery_review::begin(admin.dispatcher.context(), group, written_ms)
             .await
             .unwrap();
     }
@@ -101,7 +101,7 @@ async fn recovery_below_level_30_names_the_disks_that_would_be_emptied() {
             given_up: vec!["n2/a".to_owned()],
             ..GroupRecoveryReport::default()
         };
-        Box::pin(recovery_review::review(admin.context(), &mut report)).await;
+        Box::pin(recovery_review::review(admin.dispatcher.context(), &mut report)).await;
         assert_eq!(report.to_review.concat().contains("n2/a"), is_named);
     }
 }
