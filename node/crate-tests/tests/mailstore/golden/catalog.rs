@@ -187,6 +187,7 @@ pub(super) const LOGS: &[(&str, &str)] = &[
     ("level-30/mail-restored-submissions", "52732d020752f441"),
     ("level-30/mail-recreated-accounts", "7a5df290dece3075"),
     ("level-30/mail-submissions", "ebfeec4998651966"),
+    ("level-30/mail-scheduling", "a23dd30a6a29e5b3"),
 ];
 
 /// Logs that a later level applies differently, each with the last level at which it is valid.
