@@ -187,7 +187,10 @@ pub(super) const LOGS: &[(&str, &str)] = &[
     ("level-30/mail-restored-submissions", "52732d020752f441"),
     ("level-30/mail-recreated-accounts", "7a5df290dece3075"),
     ("level-30/mail-submissions", "ebfeec4998651966"),
-    ("level-30/mail-scheduling", "a23dd30a6a29e5b3"),
+    ("level-30/mail-scheduling", "25ebe650649b6893"),
+    ("level-30/directory-recovery-forks", "9c6f0d44caf1b696"),
+    ("level-30/directory-import-step", "b090606bcca517e0"),
+    ("level-30/directory-second-fork", "e19f2ff3bae3787b"),
 ];
 
 /// Logs that a later level applies differently, each with the last level at which it is valid.
