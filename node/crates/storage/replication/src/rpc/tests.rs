@@ -75,7 +75,13 @@ fn replies_for_repair_and_recovery_have_their_golden_bytes() {
             "190425 83 09 8107 8108".to_owned(),
         ),
         // The checksum of a piece that was not found follows this row.
-        (ReplyRow::Blob { found: false }, "07 81 f4".to_owned()),
+        (
+            ReplyRow::Blob {
+                found: false,
+                is_damaged: true,
+            },
+            "07 82 f4 f5".to_owned(),
+        ),
     ] {
         let frame = write_reply(&row, &[0xff]);
         assert_eq!(hex::encode(&frame), format!("01 82 {golden} ff").replace(' ', ""));
