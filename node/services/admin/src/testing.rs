@@ -306,10 +306,11 @@ fn admin_context(
     let own = &config.nodes[index];
     let credentials = Credentials::load(&own.node_certificate(), &own.authority()).unwrap();
     let local = Arc::new(node_context(node, config, index, &credentials));
-    let (store, directory, name) = (&services.store, &services.directory, local.name.clone());
+    let (store, directory, reporter) = (&services.store, &services.directory, local.clone());
     let calls = NodeCalls::new(&credentials, &local).unwrap();
     let report: ReportFn = Arc::new(move || NodeReport {
-        node: name.clone(),
+        node: reporter.name.clone(),
+        groups_awaiting_repair: reporter.groups_awaiting_repair(),
         ..NodeReport::default()
     });
     let mover = || Mover::new(Arc::new(node.replicator.clone()), Arc::new(|_, _, _| {}));

@@ -3,10 +3,14 @@
 use std::collections::BTreeMap;
 
 use admin::internals::recovery_review;
-use admin::testing::AdminNode;
+use admin::testing::{AdminNode, certificate};
 use admin_api::{GroupRecoveryReport, ReconcileGroups, StartMerge};
-use cluster_directory::{ForkStep, Read, RecordRecovery, RetireReplicas, SetShare, Share};
-use mail_model::{AccountId, Grantee, Level, LogPosition, Rights};
+use cluster_directory::{
+    ChangeTransfer, CopyResult, ForkStep, OldServer, Read, RecordRecovery, RetireReplicas, SetOldServer, SetShare,
+    Share, Stage, TransferReport, TransferRequest, TransferStep,
+};
+use mail_model::{AccountId, Grantee, Level, LogPosition, Rights, UidValidity};
+use mail_transfer::protocol::{self, Request};
 use mailstore::command::{GrantChange, GrantUpdate, WebSessionChange};
 use mailstore::front::Freshness;
 use mailstore::record::WebSession;
@@ -153,4 +157,52 @@ async fn newer_replica_is_not_deleted_before_its_mail_is_merged() {
         assert_eq!((steps.is_empty(), newer == [group]), (is_kept, is_kept), "{rows:?}");
     }
     assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 1);
+}
+
+#[tokio::test]
+async fn import_waits_until_the_migration_has_noticed_that_its_account_went_back() {
+    let admin = AdminNode::new().await;
+    let (account, directory) = (admin.account(ANN).await, &admin.node.services.directory);
+    let server = Some(OldServer {
+        host: "old.example".to_owned(),
+        imap_port: 993,
+        pop3_port: None,
+        tls_name: None,
+        certificates: None,
+        master: "master".to_owned(),
+        wrapped_password: Vec::new(),
+        sieve_port: None,
+    });
+    directory.change(SetOldServer { server }).await.unwrap();
+    let advance = async |step| directory.change(ChangeTransfer { account, step }).await.unwrap();
+    advance(TransferStep::Start("ann".to_owned())).await;
+    advance(TransferStep::Request(TransferRequest::Switch)).await;
+    let id = directory
+        .transfer(account, Read::Fresh)
+        .await
+        .unwrap()
+        .unwrap()
+        .transfer
+        .id;
+    advance(TransferStep::Report(id, TransferReport::Paused)).await;
+    // The account has never had an import, so it is behind this step.
+    let mut copy = CopyResult {
+        cursors: vec![(1, UidValidity::new(1).unwrap(), 2)],
+        import_step: Some(1),
+        ..CopyResult::default()
+    };
+    advance(TransferStep::Report(id, TransferReport::Switched(copy.clone()))).await;
+    let write = async || {
+        let body = protocol::encode_request(ANN, &Request::Subscribe(name("INBOX"), true));
+        let reply = admin
+            .dispatcher
+            .dispatch(&certificate(), protocol::PATH, body.into())
+            .await;
+        reply.map(drop).map_err(|failure| failure.error)
+    };
+    assert!(write().await.unwrap_err().contains("has lost migrated mail"));
+
+    copy.cursors.clear();
+    advance(TransferStep::Report(id, TransferReport::Copied(Stage::Switched, copy))).await;
+    assert_eq!(write().await, Ok(()));
 }

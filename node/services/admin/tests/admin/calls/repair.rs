@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use admin::testing::AdminNode;
+use admin::testing::{AdminNode, certificate};
 use admin_api::{GetRestore, RestoredAccount, StartMerge};
 use backup::{KeptReplica, Merge};
 use bytes::Bytes;
@@ -14,6 +14,7 @@ use mailstore::testing::{DATE, message};
 use membership::upkeep::ensure_pieces_are_elsewhere;
 use replication::piece::{self, PiecePosition};
 use replication::{GroupClient, PIECE_BYTES, ReadError, ReplicaStore, StateMachine};
+use serde_json::json;
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -176,6 +177,28 @@ async fn damaged_piece_awaits_repair_until_it_is_repaired_or_no_shelf_has_it() {
     assert_eq!(store.blob(pieces[0].0).unwrap(), Some(pieces[0].1.clone()));
     assert!(read(pieces[1].0).await.is_err());
     assert!(replicator.groups_awaiting_repair().is_empty());
+}
+
+#[tokio::test]
+async fn node_is_not_removed_while_a_piece_awaits_repair() {
+    let admin = AdminNode::with_other_nodes().await;
+    let (store, pieces) = store_message(&admin).await;
+    let (group, index) = (store.group(), pieces[0].0);
+    lose(&store, &pieces);
+    assert!(
+        admin
+            .node
+            .replicator
+            .read_blob(BlobId { group, index }, TIMEOUT)
+            .await
+            .is_err()
+    );
+    for accept_risk in [false, true] {
+        let removal = json!({"node": "n3", "refuse": false, "accept_risk": accept_risk});
+        let outcome = admin.send(&certificate(), "node/remove", &removal).await;
+        let text = format!("{outcome:?}");
+        assert_eq!(text.contains("a damaged message awaits repair"), !accept_risk, "{text}");
+    }
 }
 
 #[tokio::test]
