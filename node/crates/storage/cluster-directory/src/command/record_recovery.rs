@@ -40,6 +40,13 @@ impl RecordRecovery {
             ForkStep::Continued(position) => {
                 let mut members = rows::assignments(txn)?;
                 members.retain(|row| row.group == group && !row.retired);
+                // An older copy also lacks entries that the earlier recoveries had kept.
+                for fork in &mut record.forks {
+                    fork.settled = fork.settled.min(position.entry);
+                    if position.entry < fork.position.entry {
+                        fork.position = position;
+                    }
+                }
                 if record.forks.len() >= RECOVERY_FORKS_MAX {
                     record.forks.remove(0);
                 }
@@ -94,6 +101,7 @@ mod tests {
             (ForkStep::Settled(ReplicaId(4), entry(11)), vec![12]),
             (ForkStep::Settled(ReplicaId(5), entry(12)), vec![]),
             (ForkStep::Settled(ReplicaId(4), entry(11)), vec![]),
+            (continued(9), vec![10, 11, 12]),
         ] {
             directory.apply_ok(RecordRecovery { group, step });
             let (forks, mut newer) = (directory.topology().forks(), log_ends.to_vec());
@@ -104,5 +112,6 @@ mod tests {
                 "{step:?}"
             );
         }
+        assert_eq!(directory.topology().forks()[&group][0].position.entry, entry(9));
     }
 }

@@ -10,10 +10,10 @@ use minicbor::{Decode, Encode};
 /// One recovery of a group. A retired replica that has later entries is *newer*, and is not deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RecoveryFork {
-    /// The end of the copy from which the group has continued.
+    /// The end of the copy from which the group has continued, or of an older copy that a later recovery has used.
     #[n(0)]
     pub position: LogPosition,
-    /// The entry up to which the lost history has been merged or given up. It only rises.
+    /// The entry up to which the lost history has been merged or given up. Only a later recovery from an older copy lowers it.
     #[n(1)]
     pub settled: EntryId,
     /// The lowest id that no replica had at the recovery.
@@ -25,7 +25,9 @@ pub struct RecoveryFork {
 }
 
 impl RecoveryFork {
-    pub(crate) fn has_retired(&self, replica: ReplicaId) -> bool {
+    /// Whether a replica of the group was retired by the time of this recovery.
+    #[must_use]
+    pub fn has_retired(&self, replica: ReplicaId) -> bool {
         replica < self.next_replica && !self.members.contains(&replica)
     }
 
