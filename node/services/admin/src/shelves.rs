@@ -15,7 +15,7 @@ use membership::upkeep::retire_shelf;
 use tokio::time::timeout;
 
 use super::failure::ApiError;
-use super::shrink::{ensure_merged, ensure_repaired};
+use super::shrink::ensure_no_last_copy;
 use super::{CallContext, inventory};
 use crate::limits::SHELF_ADVICE_TIMEOUT;
 
@@ -90,8 +90,15 @@ pub(super) async fn replace(node: CallContext, call: ReplaceShelf) -> Result<Don
             // The directory itself may need this shelf.
             Err(error) => return Err(replacement_refusal(&node, shelf.id).await.map_or(error, ApiError::from)),
         };
-        ensure_merged(&node, &topology, node.local.id, call.accept_risk).await?;
-        Box::pin(ensure_repaired(&node, &topology, call.accept_risk)).await?;
+        let (owner, accept_risk) = (node.local.id, call.accept_risk);
+        Box::pin(ensure_no_last_copy(
+            &node,
+            &topology,
+            owner,
+            Some(shelf.id),
+            accept_risk,
+        ))
+        .await?;
         // Retiring the shelf is the first change, and the last step that may refuse.
         retire_shelf(directory, &node.local.replicator, shelf.id).await?;
     }

@@ -98,6 +98,17 @@ pub(super) async fn ensure_dispensable(
     );
     shelves.retain(|id| shelf.is_none_or(|shelf| shelf == *id));
     guard::check(&node.local.replicator, topology, Change::Abandon(shelves)).await?;
+    ensure_no_last_copy(node, topology, owner, shelf, accept_risk).await
+}
+
+/// Refuses to give up those shelves while they may have mail that the running replicas lack, unless the risk is accepted.
+pub(super) async fn ensure_no_last_copy(
+    node: &CallContext,
+    topology: &Topology,
+    owner: NodeId,
+    shelf: Option<ShelfId>,
+    accept_risk: bool,
+) -> Result<(), ApiError> {
     if !accept_risk && !topology.forks().is_empty() && Box::pin(has_newer_replica(node, owner, shelf)).await {
         return Err(ApiError::refused(
             "it has changes that a recovery has lost. Nothing was changed. Run holdfast group merge first, or add --accept-risk \
@@ -109,11 +120,7 @@ pub(super) async fn ensure_dispensable(
 }
 
 /// Refuses to give up a disk while it may have the last intact copy of a message that is known to be damaged.
-pub(super) async fn ensure_repaired(
-    node: &CallContext,
-    topology: &Topology,
-    accept_risk: bool,
-) -> Result<(), ApiError> {
+async fn ensure_repaired(node: &CallContext, topology: &Topology, accept_risk: bool) -> Result<(), ApiError> {
     if accept_risk {
         return Ok(());
     }
@@ -139,7 +146,7 @@ async fn has_newer_replica(node: &CallContext, owner: NodeId, shelf: Option<Shel
 }
 
 /// Refuses to give up a shelf of `owner`, if that is at a former primary whose mail is not safe at the promoted site yet.
-pub(super) async fn ensure_merged(
+async fn ensure_merged(
     node: &CallContext,
     topology: &Topology,
     owner: NodeId,
