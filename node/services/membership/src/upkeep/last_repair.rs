@@ -100,6 +100,8 @@ pub async fn ensure_pieces_are_elsewhere(
     }
     // The voters cannot be asked to verify their pieces, so this node reads each piece that the replica could supply.
     Replay::of_retired(shelf, replica, state_machine_for(group)).await?;
+    // After a recovery, the replica may have pieces of entries that the group has never had. No member can answer for those.
+    let end = LogIndex(replicator.read_index(group, PIECE_REPAIR_TIMEOUT).await?.0);
     let mut from = LogIndex(0);
     loop {
         let io_shelf = shelf.clone();
@@ -108,7 +110,7 @@ pub async fn ensure_pieces_are_elsewhere(
             state_machine_for(group).live_blobs(&view, from, LAST_REPAIR_READ_CONCURRENCY)
         });
         let mut reads = Vec::new();
-        for index in list.await? {
+        for index in list.await?.into_iter().filter(|index| *index <= end) {
             reads.push(ensure_piece_is_elsewhere(
                 replicator,
                 shelf,
