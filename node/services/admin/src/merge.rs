@@ -8,8 +8,8 @@ use admin_api::{
     Permission, Scope, StartMerge,
 };
 use backup::{KeptReplica, LOST_CALL_KIND, Merge, MergeMode, directory_changes, kept_replicas};
-use cluster_directory::{Fork, GroupMerge, Read, RecoveryFork, SiteMerge};
-use mail_model::{GroupId, LogIndex};
+use cluster_directory::{GroupMerge, Read, RecoveryFork, SiteMerge};
+use mail_model::GroupId;
 use placement::SiteRole;
 
 use super::CallContext;
@@ -19,75 +19,54 @@ use super::failure::ApiError;
 async fn read_kept(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>, Vec<String>), ApiError> {
     let state = node.directory.site_merge(Read::Fresh).await?;
     if state.former.is_none() {
-        let (state, replicas) = read_newer(node).await?;
-        return Ok((state, replicas, closed_shelves(node)));
+        return read_newer(node).await;
     }
     let topology = node.directory.shared_topology(Read::Fresh).await?;
     let site = topology.and_then(|topology| topology.site_of(node.local.id));
     let (replicas, troubles) = if site.is_some_and(|site| site.role == SiteRole::Former) {
-        kept_replicas(&node.local.shelves).await
+        kept_replicas(&node.local.shelves, &|_, _| true).await
     } else {
         Default::default()
     };
     Ok((state, replicas, troubles))
 }
 
-fn closed_shelves(node: &CallContext) -> Vec<String> {
-    let closed = node.local.shelves.iter().filter(|shelf| !shelf.is_in_use());
-    closed
-        .map(|shelf| format!("shelf {} is not in use", shelf.name))
-        .collect()
-}
-
-/// This node's most complete newer replica of each group, and their forks.
-async fn read_newer(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>), ApiError> {
+/// This node's most complete newer replica of each group with its fork, and the troubles that may hide another one.
+async fn read_newer(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>, Vec<String>), ApiError> {
     let topology = node.directory.shared_topology(Read::Fresh).await?;
     let forks = topology.map(|topology| topology.forks()).unwrap_or_default();
-    // What cannot be read is not settled either, and can be merged later.
-    let (mut retired, _) = kept_replicas(&node.local.shelves).await;
+    let forks_of = |group: GroupId| forks.get(&group).map_or(&[][..], Vec::as_slice);
+    let is_given_up = |group, replica| forks_of(group).iter().any(|fork| fork.has_retired(replica));
+    let (mut retired, troubles) = kept_replicas(&node.local.shelves, &is_given_up).await;
     retired.sort_by_key(|kept| kept.last);
     let (mut state, mut newer) = (SiteMerge::default(), BTreeMap::new());
     for kept in retired {
-        if let Some(forks) = forks.get(&kept.group)
-            && let Some(recovery) = RecoveryFork::that_lost(forks, kept.replica, kept.last)
-        {
-            // The recovered copy may have had the longer log, with entries of a deposed leader.
-            let index = recovery
-                .position
-                .entry
-                .index
-                .min(LogIndex(kept.last.index.0.saturating_sub(1)));
-            let fork = Fork {
-                index,
-                time_ms: recovery.position.time_ms,
+        if let Some(recovery) = RecoveryFork::that_lost(forks_of(kept.group), kept.replica, kept.last) {
+            let row = GroupMerge {
+                fork: kept.fork_from(recovery.position).await.map_err(ApiError::unavailable)?,
+                ..GroupMerge::default()
             };
-            state.groups.insert(
-                kept.group,
-                GroupMerge {
-                    fork,
-                    ..GroupMerge::default()
-                },
-            );
+            state.groups.insert(kept.group, row);
             newer.insert(kept.group, kept);
         }
     }
     if newer.is_empty() {
-        if !forks.is_empty()
-            && let Some(text) = closed_shelves(node).pop()
-        {
-            return Err(ApiError::unavailable(text));
+        if !forks.is_empty() && !troubles.is_empty() {
+            return Err(ApiError::unavailable(troubles.join("; ")));
         }
         return Err(ApiError::refused(
             "there is nothing to merge: no site keeps replicas from before a promotion",
         ));
     }
-    Ok((state, newer.into_values().collect()))
+    Ok((state, newer.into_values().collect(), troubles))
 }
 
 pub(super) async fn discard(node: CallContext, call: DiscardNewerReplica) -> Result<Done, ApiError> {
-    let (state, replicas) = read_newer(&node).await?;
+    let (state, replicas, _) = read_newer(&node).await?;
     let kept = find(&replicas, call.replica, true).or_else(|_| find(&replicas, call.replica, false))?;
-    node.directory.change(kept.settlement(&state)).await?;
+    Box::pin(kept.settle(&node.directory, &state))
+        .await
+        .map_err(ApiError::uncertain)?;
     Ok(Done {})
 }
 
@@ -143,7 +122,9 @@ pub(super) async fn directory(node: CallContext, call: MergeDirectory) -> Result
         }
     }
     if call.is_final {
-        node.directory.change(kept.settlement(&state)).await?;
+        Box::pin(kept.settle(&node.directory, &state))
+            .await
+            .map_err(ApiError::uncertain)?;
         state = node.directory.site_merge(Read::Fresh).await?;
     }
     changes.is_complete = state.is_complete();

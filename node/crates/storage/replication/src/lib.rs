@@ -59,7 +59,7 @@ pub use api::{
 };
 pub use archiving::{
     BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, ReplicaSeeder,
-    StateSnapshot, retired_log_end, timeline_of, visit_retired_commands,
+    StateSnapshot, retired_log_end, retired_log_fork, timeline_of, visit_retired_commands,
 };
 pub use members::{
     Candidate, Comparison, CopySource, CopySurvey, MemberChangeError, MemberProgress, RecoveryError, Refill,

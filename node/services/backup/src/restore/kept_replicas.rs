@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use cluster_directory::{DirectoryCommand, ForkStep, MergeStep, RecordRecovery, RecordSiteMerge, SiteMerge};
-use mail_model::{EntryId, GroupId, LogIndex, ReplicaId};
+use cluster_directory::{Directory, Fork, ForkStep, MergeStep, Read, RecordRecovery, RecordSiteMerge, SiteMerge};
+use mail_model::{EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
 use membership::shelves::Shelves;
-use replication::{ShelfError, retired_log_end, visit_retired_commands};
+use replication::{ShelfError, retired_log_end, retired_log_fork, visit_retired_commands};
 use shelf::{ReplicaState, Shelf};
 
 use crate::{Past, PastGroup};
@@ -23,16 +23,32 @@ pub struct KeptReplica {
 }
 
 impl KeptReplica {
-    /// The command which records that the cluster needs nothing more of this replica.
-    #[must_use]
-    pub fn settlement(&self, state: &SiteMerge) -> DirectoryCommand {
-        let group = self.group;
+    /// Records that the cluster needs nothing more of this replica. That of a former site may also be newer than a recovery.
+    ///
+    /// # Errors
+    /// When the directory cannot be changed.
+    pub async fn settle(&self, directory: &Directory, state: &SiteMerge) -> anyhow::Result<()> {
+        let (group, topology) = (self.group, directory.shared_topology(Read::Fresh).await?);
+        if topology.is_some_and(|topology| topology.forks().contains_key(&group)) {
+            let step = ForkStep::Settled(self.replica, self.last);
+            directory.change(RecordRecovery { group, step }).await?;
+        }
         if state.former.is_some() {
             let step = MergeStep::Merged(state.epoch);
-            return RecordSiteMerge { group, step }.into();
+            directory.change(RecordSiteMerge { group, step }).await?;
         }
-        let step = ForkStep::Settled(self.replica, self.last);
-        RecordRecovery { group, step }.into()
+        Ok(())
+    }
+
+    /// Where its log leaves that of the copy which a recovery has used, and which ends at `recovered`.
+    ///
+    /// # Errors
+    /// If the replica cannot be read.
+    pub async fn fork_from(&self, recovered: LogPosition) -> Result<Fork, ShelfError> {
+        Ok(Fork {
+            index: retired_log_fork(&self.shelf, self.replica, recovered.entry).await?,
+            time_ms: recovered.time_ms,
+        })
     }
 
     /// A retired replica of a shelf; `None` if its data was removed.
@@ -70,8 +86,11 @@ impl KeptReplica {
     }
 }
 
-/// The kept replicas, and a sentence for each shelf or replica that cannot be read.
-pub async fn kept_replicas(shelves: &Shelves) -> (Vec<KeptReplica>, Vec<String>) {
+/// The replicas that `is_kept` selects, and a sentence for each shelf or selected replica that cannot be read.
+pub async fn kept_replicas(
+    shelves: &Shelves,
+    is_kept: &(dyn Fn(GroupId, ReplicaId) -> bool + Sync),
+) -> (Vec<KeptReplica>, Vec<String>) {
     let (mut kept, mut troubles) = (Vec::new(), Vec::new());
     for handle in shelves.iter() {
         let name = &handle.name;
@@ -86,6 +105,9 @@ pub async fn kept_replicas(shelves: &Shelves) -> (Vec<KeptReplica>, Vec<String>)
         });
         for info in stored {
             let (group, replica) = (info.group, info.id);
+            if !is_kept(group, replica) {
+                continue;
+            }
             if info.state != ReplicaState::Retired {
                 troubles.push(format!("shelf {name} has not retired its replica of group {group} yet"));
                 continue;

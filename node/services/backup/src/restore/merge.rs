@@ -208,7 +208,7 @@ impl Merge {
             lost_pieces = Box::pin(verify_pieces(&self.replicator, kept, fork.index, result)).await?;
         }
         if is_whole && self.spec.is_final && !self.spec.dry_run {
-            self.directory.change(kept.settlement(&self.state)).await?;
+            Box::pin(kept.settle(&self.directory, &self.state)).await?;
             result.is_merged = true;
         }
         report_lost_pieces(lost_pieces)

@@ -15,7 +15,7 @@ use shelf::{ShelfError, StateView};
 
 pub use self::backup_reader::{BackupReadError, BackupReader, CommittedEntries};
 pub use self::replay::{BaseLoader, Replay, ReplayError};
-pub use self::retired::{retired_log_end, visit_retired_commands};
+pub use self::retired::{retired_log_end, retired_log_fork, visit_retired_commands};
 pub use self::seed::{Rebootstrap, ReplicaSeeder};
 pub use self::state_snapshot::StateSnapshot;
 use crate::limits::RECOVERY_TERM_GAP;

@@ -3,6 +3,7 @@
 //! Invariant: the replica's log and blobs do not change. Its state only advances to the end of its own log, which may have
 //! acknowledged entries that the replica did not know to be committed.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use mail_model::{EntryId, LogIndex, ReplicaId};
@@ -27,6 +28,34 @@ pub async fn retired_log_end(shelf: &Shelf, replica: ReplicaId) -> Result<Option
     Ok(shelf.run_io(read).await?.last.map(entry_id))
 }
 
+/// The index after which a retired replica has entries that a log which ends at `other` lacks. It is below the index of `other` if
+/// that log ends with entries that a later leader has overwritten.
+///
+/// # Errors
+/// Shelf errors.
+pub async fn retired_log_fork(shelf: &Shelf, replica: ReplicaId, other: EntryId) -> Result<LogIndex, ShelfError> {
+    let end = retired_log_end(shelf, replica).await?.unwrap_or_default();
+    for index in (1..=end.index.min(other.index).0).rev() {
+        let io_shelf = shelf.clone();
+        let read = move || read_entries(&io_shelf, replica, LogIndex(index)..LogIndex(index + 1));
+        match shelf.run_io(read).await?.pop() {
+            Some(entry) if entry_id(entry.log_id) <= other => return Ok(LogIndex(index)),
+            Some(_) => {}
+            // The entry is purged, so it may differ too.
+            None => return Ok(LogIndex(index - 1)),
+        }
+    }
+    Ok(LogIndex(0))
+}
+
+/// Reads a page from the start of `range`, without blobs. Blocks on the disk.
+fn read_entries(shelf: &Shelf, replica: ReplicaId, range: Range<LogIndex>) -> Result<Vec<Entry>, ShelfError> {
+    let store = shelf.retired_replica(replica)?;
+    let page = store.read_log(range, READ_BYTES_MAX, false)?;
+    let entries: Result<Vec<Entry>, _> = page.iter().map(|stored| Entry::from_record(&stored.head)).collect();
+    entries.map_err(|error| damaged_row(&store, &error))
+}
+
 /// Calls `visit` with the payload of each application command that a retired replica has after an index, in order. Returns false if
 /// some of those entries have been purged from its log.
 ///
@@ -42,12 +71,7 @@ pub async fn visit_retired_commands(
     let mut is_complete = true;
     while after < end {
         let (io_shelf, next) = (shelf.clone(), LogIndex(after.0 + 1));
-        let read = move || -> Result<Vec<Entry>, ShelfError> {
-            let store = io_shelf.retired_replica(replica)?;
-            let page = store.read_log(next..LogIndex(u64::MAX), READ_BYTES_MAX, false)?;
-            let entries: Result<Vec<Entry>, _> = page.iter().map(|stored| Entry::from_record(&stored.head)).collect();
-            entries.map_err(|error| damaged_row(&store, &error))
-        };
+        let read = move || read_entries(&io_shelf, replica, next..LogIndex(u64::MAX));
         let entries = shelf.run_io(read).await?;
         if entries.is_empty() {
             return Ok(false);

@@ -7,9 +7,9 @@ use admin::testing::{AdminNode, certificate};
 use admin_api::{GroupRecoveryReport, ReconcileGroups, StartMerge};
 use cluster_directory::{
     ChangeTransfer, CopyResult, ForkStep, OldServer, Read, RecordRecovery, RetireReplicas, SetOldServer, SetShare,
-    Share, Stage, TransferReport, TransferRequest, TransferStep,
+    Share, SiteMerge, Stage, TransferReport, TransferRequest, TransferStep,
 };
-use mail_model::{AccountId, Grantee, Level, LogPosition, Rights, UidValidity};
+use mail_model::{AccountId, EntryId, Grantee, Level, LogIndex, LogPosition, Rights, UidValidity};
 use mail_transfer::protocol::{self, Request};
 use mailstore::command::{GrantChange, GrantUpdate, WebSessionChange};
 use mailstore::front::Freshness;
@@ -157,6 +157,47 @@ async fn newer_replica_is_not_deleted_before_its_mail_is_merged() {
         assert_eq!((steps.is_empty(), newer == [group]), (is_kept, is_kept), "{rows:?}");
     }
     assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 1);
+}
+
+#[tokio::test]
+async fn fork_is_before_the_entries_that_a_later_leader_has_overwritten() {
+    let old = AdminNode::new().await;
+    old.account(ANN).await;
+    let kept = retire(&old).await.remove(0);
+    let fork_index = async |entry| kept.fork_from(LogPosition { entry, time_ms: 1 }).await.unwrap().index;
+    let index = LogIndex(kept.last.index.0 - 1);
+    assert_eq!(fork_index(EntryId { index, ..kept.last }).await, index);
+    let term = kept.last.term - 1;
+    assert!(
+        fork_index(EntryId {
+            term,
+            index,
+            ..kept.last
+        })
+        .await
+            < index
+    );
+}
+
+#[tokio::test]
+async fn merge_of_a_site_first_settles_the_recovery_of_its_group() {
+    let (old, live) = (AdminNode::new().await, AdminNode::new().await);
+    let (kept, directory) = (retire(&old).await.remove(1), &live.node.services.directory);
+    let retirement = RetireReplicas {
+        replicas: vec![kept.replica],
+        accept_data_loss: true,
+    };
+    directory.change(retirement).await.unwrap();
+    let (group, step) = (kept.group, ForkStep::Continued(LogPosition::default()));
+    directory.change(RecordRecovery { group, step }).await.unwrap();
+    let state = SiteMerge {
+        former: Some("oslo".to_owned()),
+        ..SiteMerge::default()
+    };
+    // This directory has no sites, so it rejects the second step.
+    assert!(kept.settle(directory, &state).await.is_err());
+    let forks = directory.topology(Read::Fresh).await.unwrap().unwrap().forks();
+    assert_eq!(forks[&group][0].settled, kept.last);
 }
 
 #[tokio::test]
