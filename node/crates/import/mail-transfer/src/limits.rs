@@ -63,10 +63,15 @@ pub const FOLDER_LIMIT_STEP_MESSAGES: usize = 1_000;
 
 /// An old server does not estimate the sizes of its messages if at least this share of them is exact, in percent.
 pub const EXACT_SIZES_PERCENT_MIN: u64 = 50;
+/// An estimated size is at most so many times the size of the message, plus [`SIZE_ESTIMATE_EXTRA_BYTES_MAX`].
+pub const SIZE_ESTIMATE_FACTOR_MAX: u64 = 4;
+/// What an estimate may add for the server's own data about a message, in bytes.
+pub const SIZE_ESTIMATE_EXTRA_BYTES_MAX: u64 = 64 << 10;
 
 mail_model::limits_table!("mail-transfer":
     BATCH_BYTES, BATCH_MESSAGES, TRANSFER_CALL_BYTES_MAX, FETCH_MESSAGES, READ_AHEAD_BATCHES, IDENTITY_FIELDS_BYTES_MAX,
     REPORT_LINES_MAX, COPY_ATTEMPTS_MAX, INVENTORY_ROUNDS_MAX, COPY_RETRY_DELAY, OLD_SERVER_CONNECT_TIMEOUT,
     NOTE_NAMES_MAX, QUOTA_TOLERANCE_PERCENT, QUOTA_TOLERANCE_BYTES, FOLDER_LIMIT_STEP_MESSAGES,
     COMPARISON_ROUNDS_MAX, SUDDEN_LOSS_MESSAGES, SUDDEN_LOSS_PERCENT, SUDDEN_LOSS_MESSAGES_MIN, EXACT_SIZES_PERCENT_MIN,
+    SIZE_ESTIMATE_FACTOR_MAX, SIZE_ESTIMATE_EXTRA_BYTES_MAX,
 );

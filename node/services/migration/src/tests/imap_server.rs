@@ -38,6 +38,12 @@ pub(super) enum Fault {
     ShortBody,
     /// FETCH ends every message within its last line.
     CutBodies,
+    /// FETCH sends only the header of every message.
+    HeadersOnly,
+    /// Every message is far smaller than its size.
+    TinyBodies,
+    /// FETCH sends Exchange's error notice in place of every message.
+    Notices,
     /// Every size is too high.
     EstimatedSizes,
     /// Only STATUS counts the older messages, and only while the folder is not open.
@@ -209,10 +215,22 @@ impl Session {
     fn row(&self, state: &State, uid: u32, item: &str) -> String {
         let mut messages = state.mail.folders[&self.folder].messages.iter();
         let bytes = &messages.find(|message| message.entry.uid.get() == uid).unwrap().bytes;
+        let notice = [
+            &b"Subject: Retrieval using the IMAP4 protocol failed\r\n\r\n"[..],
+            &bytes[..],
+        ]
+        .concat();
+        let bytes = if state.has(Fault::Notices) {
+            &notice[..]
+        } else {
+            &bytes[..]
+        };
         let (size, sent) = match state.fault {
             Some(Fault::ShortBody) if uid == 1 => (bytes.len(), bytes.len() - "Hello.\r\n".len()),
             Some(Fault::CutBodies) => (bytes.len(), bytes.len() - 4),
-            Some(Fault::EstimatedSizes) => (3 * bytes.len(), bytes.len()),
+            Some(Fault::HeadersOnly) => (bytes.len(), bytes.len() - "Hello.\r\n".len()),
+            Some(Fault::TinyBodies) => (1 << 20, bytes.len()),
+            Some(Fault::EstimatedSizes | Fault::Notices) => (3 * bytes.len(), bytes.len()),
             _ => (bytes.len(), bytes.len()),
         };
         let text = String::from_utf8_lossy(&bytes[..sent]);

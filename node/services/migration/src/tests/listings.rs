@@ -129,18 +129,27 @@ async fn empty_text_of_a_message_that_has_a_size_counts_as_missing() {
 
 #[tokio::test]
 async fn shortened_text_is_copied_and_counts_as_missing_but_an_estimated_size_does_not() {
-    let (node, server) = (node_at_import_level(3).await, ImapServer::start(0).await);
+    let (node, server) = (node_at_import_level(6).await, ImapServer::start(0).await);
     let all = contents(&server.state.lock().mail.folders).len();
     for (user, fault, missing) in [
         (1, Fault::ShortBody, 6),
         (2, Fault::CutBodies, all),
-        (3, Fault::EstimatedSizes, 0),
+        (3, Fault::HeadersOnly, all),
+        (4, Fault::TinyBodies, all),
+        (5, Fault::Notices, all),
+        (6, Fault::EstimatedSizes, 0),
     ] {
         let target = endpoint(&node, user).await;
         server.state.lock().fault = Some(fault);
         let report = import(&mut server.source(), &target).await.unwrap();
         let verified = verify(&mut server.source(), &target, None, &Progress::default()).await;
-        let counts = [report.missing_count, verified.unwrap().missing_count];
+        let verified = verified.unwrap();
+        let counts = [report.missing_count, verified.missing_count];
+        assert_eq!(
+            verified.notes.concat().contains("estimate sizes"),
+            missing == 0,
+            "{fault:?}"
+        );
         assert_eq!(counts, [missing as u64; 2], "{fault:?}: {report:?}");
         assert_eq!(contents(&target.folders().await).len(), all);
     }

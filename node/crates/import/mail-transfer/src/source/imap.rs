@@ -14,7 +14,7 @@ use mail_client::{
 };
 use mail_model::{AclEntry, AclIdentifier, AclScope, Rights, SEPARATOR, Uid};
 
-use super::sizes::{Sizes, is_smaller};
+use super::sizes::{ESTIMATED_SIZES, Sizes, is_smaller};
 use super::{Acl, Catalog, EntryList, Item, LiveSource, Problem, Selection, Source, SourceFolder, View, special_use};
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, FETCH_MESSAGES};
@@ -249,10 +249,10 @@ impl ImapSource {
         {
             let (sent, size) = (bytes.len(), message.size);
             let text = format!("{name}: the old server sends only {sent} of the {size} bytes of UID {uid}");
-            if self.sizes.is_shortened(bytes) {
+            if self.sizes.is_shortened(bytes, size) {
                 self.fetched.push_back(Item::Problem(Problem::Shortened(uid, text)));
             } else if !std::mem::replace(&mut self.has_noted_estimates, true) {
-                let text = format!("{text}; it seems to estimate sizes, so such messages count as complete");
+                let text = format!("{text}; {ESTIMATED_SIZES}");
                 self.fetched.push_back(Item::Problem(Problem::Note(text)));
             }
         }

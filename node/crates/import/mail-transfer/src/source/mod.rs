@@ -3,7 +3,7 @@
 mod account;
 mod files;
 mod imap;
-mod sizes;
+pub(crate) mod sizes;
 pub mod special_use;
 mod state;
 

@@ -1,11 +1,21 @@
 //! Decides whether an IMAP server has shortened a message.
 //!
 //! RFC822.SIZE alone cannot tell, because Exchange and others only estimate it. So a message that is smaller than its size counts as
-//! shortened only if it breaks off, or if the server's other sizes are exact.
+//! shortened only if no estimate explains it, or if the server's other sizes are exact.
+//!
+//! Invariant: a message that may be shortened is no evidence that the server estimates. Otherwise a large loss would excuse itself.
 
 use mail_message::{ContentField, FieldReader, param_value};
 
-use crate::limits::{EXACT_SIZES_PERCENT_MIN, IDENTITY_FIELDS_BYTES_MAX};
+use crate::limits::{
+    EXACT_SIZES_PERCENT_MIN, IDENTITY_FIELDS_BYTES_MAX, SIZE_ESTIMATE_EXTRA_BYTES_MAX, SIZE_ESTIMATE_FACTOR_MAX,
+};
+
+/// How the note ends that says that a server seems to estimate sizes.
+pub(crate) const ESTIMATED_SIZES: &str = "it seems to estimate sizes, so such messages count as complete";
+
+/// How the subject of the notice begins that Exchange sends in place of a message which it cannot convert.
+const EXCHANGE_NOTICE: &[u8] = b"Retrieval using the IMAP4 protocol failed";
 
 /// How well the sizes of one server have matched its messages.
 #[derive(Default)]
@@ -16,15 +26,33 @@ pub(super) struct Sizes {
 
 impl Sizes {
     pub(super) fn record(&mut self, size: u64, message: &[u8]) {
-        self.seen += 1;
-        self.exact += u64::from(size == message.len() as u64);
+        if !is_smaller(message, size) || has_text(message) && !is_incomplete(message, size) {
+            self.seen += 1;
+            self.exact += u64::from(size == message.len() as u64);
+        }
     }
 
-    /// Whether `message`, which was recorded and [is smaller](is_smaller) than its size, lacks a part.
-    pub(super) fn is_shortened(&self, message: &[u8]) -> bool {
+    /// Whether `message`, which was recorded and [is smaller](is_smaller) than its `size`, lacks a part.
+    pub(super) fn is_shortened(&self, message: &[u8], size: u64) -> bool {
         let are_exact = self.exact * 100 >= self.seen * EXACT_SIZES_PERCENT_MIN;
-        are_exact || !has_proper_end(message)
+        are_exact || is_incomplete(message, size)
     }
+}
+
+/// Whether a message that is smaller than its `size` lacks a part, even if that size is an estimate.
+fn is_incomplete(message: &[u8], size: u64) -> bool {
+    let estimate_max = message.len() as u64 * SIZE_ESTIMATE_FACTOR_MAX + SIZE_ESTIMATE_EXTRA_BYTES_MAX;
+    let mut reader = FieldReader::new(&["Subject"], IDENTITY_FIELDS_BYTES_MAX);
+    reader.push(message);
+    let subject = reader.finish().pop();
+    let is_notice = subject.is_some_and(|field| field.value.trim_ascii_start().starts_with(EXCHANGE_NOTICE));
+    size > estimate_max || is_notice || !has_proper_end(message)
+}
+
+/// Whether anything follows the header.
+fn has_text(message: &[u8]) -> bool {
+    let mut lines = message.trim_ascii_end().split(|byte| *byte == b'\n');
+    lines.any(|line| matches!(line, b"" | b"\r"))
 }
 
 /// Whether `size` exceeds the message by more than its line ends can explain.

@@ -168,7 +168,7 @@ impl Verifier {
         let mut comparison = Comparison {
             unreadable: self.source.unreadable(),
             damaged: self.account.damaged(),
-            notes: self.source.notes.clone(),
+            notes: self.source.all_notes(),
             quota_hint: self
                 .source
                 .quota_usage

@@ -9,6 +9,7 @@ use crate::error::Error;
 use crate::names::{FolderMap, name_folders};
 use crate::progress::Progress;
 use crate::protocol::Numbers;
+use crate::source::sizes::ESTIMATED_SIZES;
 use crate::source::{Catalog, Item, LiveSource, Problem, QuotaUsage, Selection, Source, SourceFolder, SourceState};
 
 /// What a source had when it was last read.
@@ -16,7 +17,7 @@ use crate::source::{Catalog, Item, LiveSource, Problem, QuotaUsage, Selection, S
 pub(super) struct SourceContents {
     pub(super) sameness: Sameness,
     pub(super) folders: Vec<FolderContents>,
-    pub(super) notes: Vec<String>,
+    notes: Vec<String>,
     /// `None` if the source is no server. Without numbers if folders are excluded, because the quota counts those too.
     pub(super) quota_usage: Option<QuotaUsage>,
     /// What could not be read outside the folders.
@@ -36,6 +37,8 @@ pub(super) struct FolderContents {
     unreadable: Vec<String>,
     /// Describes those of `messages` that lack a part.
     shortened: BTreeMap<Uid, String>,
+    /// Says that the sizes could not confirm that the messages are whole.
+    size_note: Option<String>,
     /// The UIDNEXT at which `messages` was complete.
     complete_at: Option<Uid>,
 }
@@ -46,6 +49,11 @@ impl SourceContents {
             sameness,
             ..Self::default()
         }
+    }
+
+    pub(super) fn all_notes(&self) -> Vec<String> {
+        let on_sizes = self.folders.iter().filter_map(|folder| folder.size_note.as_ref());
+        self.notes.iter().chain(on_sizes).cloned().collect()
     }
 
     pub(super) fn unreadable(&self) -> Vec<String> {
@@ -165,6 +173,7 @@ impl FolderContents {
                 Item::Problem(Problem::Shortened(uid, text)) => {
                     self.shortened.insert(uid, text);
                 }
+                Item::Problem(Problem::Note(text)) if text.ends_with(ESTIMATED_SIZES) => self.size_note = Some(text),
                 Item::Problem(Problem::Note(_)) => {}
                 Item::End(_) => return Ok(()),
             }
