@@ -27,14 +27,19 @@ impl Job<'_> {
             self.record_copy(copy.clone()).await?;
         }
         let mut cursors = Cursors::from_record(copy);
-        // A message that the owner has sent to a list comes back with the identity of the copy in Sent.
-        let options = CopyOptions {
-            sameness: Sameness::Bytes,
-            ..CopyOptions::default()
-        };
+        // Without cursors all mail is read again, so it is matched as at the switch, and what was unreadable then may still be.
+        let (mut options, mut accepted_missing) = (CopyOptions::default(), copy.missing);
+        if !copy.cursors.is_empty() {
+            // A message that the owner has sent to a list comes back with the identity of the copy in Sent.
+            (options.sameness, accepted_missing) = (Sameness::Bytes, 0);
+        }
         let (report, on_old_server) = self.merge_new_mail(None, options, &mut cursors).await?;
-        if let Some(first) = report.missing.first() {
-            return Err(Error::Permanent(format!("late mail cannot be fetched ({first})")));
+        if report.missing_count > accepted_missing
+            && let Some(first) = report.missing.first()
+        {
+            return Err(Error::Permanent(format!(
+                "late mail cannot be fetched ({first}); if the old server cannot be repaired, holdfast migrate stop ends the migration"
+            )));
         }
         // An earlier attempt may have added the present ones. A message that has only moved on the old server does not count.
         let fetched = copy.messages + report.sum(|folder| folder.added + folder.present);
