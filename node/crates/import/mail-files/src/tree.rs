@@ -47,7 +47,8 @@ impl Tree {
     /// Leaves out `path`, which is absolute or relative to the root. Returns its absolute form, if the tree has it.
     pub(crate) fn exclude(&mut self, path: &Path) -> Option<PathBuf> {
         let path = self.root.join(path);
-        if !path.starts_with(&self.root) || fs::symlink_metadata(&path).is_err() {
+        let goes_up = path.components().any(|part| part == std::path::Component::ParentDir);
+        if goes_up || !path.starts_with(&self.root) || fs::symlink_metadata(&path).is_err() {
             return None;
         }
         self.excluded.push(path.clone());

@@ -157,7 +157,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
             let bytes = used("STORAGE").map(|kibibytes| kibibytes.saturating_mul(1_024));
             // The name of a root is free text. This word is the convention in Dovecot.
             let root = String::from_utf8_lossy(values.first().and_then(Value::text).unwrap_or_default());
-            has_own_root |= !resources.is_empty() && !root.to_lowercase().contains("domain");
+            has_own_root |= !resources.is_empty() && !root.split(' ').any(|word| word.eq_ignore_ascii_case("domain"));
             usage.bytes = usage.bytes.into_iter().chain(bytes).min();
             usage.messages = usage.messages.into_iter().chain(used("MESSAGE")).min();
             Ok(())
