@@ -73,6 +73,7 @@ def main(programs: str, work: Path) -> None:
         until("status names the newer replica", lambda: "newer-replica" in demo.attempt("status").stdout)
         removal = ("shelf", "remove", f"n1/{shelf.name}")
         until("its removal is refused", lambda: "holdfast group merge" in str(demo.attempt(*removal)))
+        assert "holdfast group merge" in str(demo.tool_json("shelf", "drain", f"n1/{shelf.name}", status=1))
         until("it is merged", lambda: demo.attempt("group", "merge").returncode == 0)
         assert sorted(uids(demo)) == ["archived", "lost", "new"]
         until("the retired replica is deleted", lambda: demo.attempt("shelf", "purge").returncode == 0)

@@ -15,15 +15,16 @@ use placement::{
 };
 
 use super::failure::ApiError;
+use super::shrink::ensure_merged;
 use super::{CallContext, inventory};
 
 pub(super) async fn drain(node: CallContext, call: DrainShelf) -> Result<DrainReply, ApiError> {
     let name = format!("{}/{}", call.node, call.shelf);
     let directory = &node.directory;
     let topology = inventory::fresh_topology(&node).await?;
-    let mut shelves = topology.shelves.iter().map(|info| info.id);
-    let shelf = shelves.find(|id| node.local.names.qualified_shelf(*id) == name);
-    let shelf = shelf.ok_or_else(|| ApiError::not_found(format_args!("there is no shelf {name}")))?;
+    let mut shelves = topology.shelves.iter().map(|info| (info.record.node, info.id));
+    let found = shelves.find(|(_, id)| node.local.names.qualified_shelf(*id) == name);
+    let (owner, shelf) = found.ok_or_else(|| ApiError::not_found(format_args!("there is no shelf {name}")))?;
     let DrainShelf {
         drained, accept_risk, ..
     } = call;
@@ -34,6 +35,7 @@ pub(super) async fn drain(node: CallContext, call: DrainShelf) -> Result<DrainRe
         )));
     }
     if drained {
+        ensure_merged(&node, &topology, owner, Some(shelf), accept_risk).await?;
         ensure_drainable(&node.local, &topology, &name, &[shelf], accept_risk).await?;
     }
     directory
@@ -54,6 +56,7 @@ pub(super) async fn drain_node(node: CallContext, call: DrainNode) -> Result<Dra
     let shelves: Vec<ShelfId> = entry.shelves.iter().map(|shelf| shelf.id).collect();
     let (drained, accept_risk) = (call.drained, call.accept_risk);
     if drained {
+        ensure_merged(&node, &topology, entry.id, None, accept_risk).await?;
         ensure_drainable(&node.local, &topology, &call.node, &shelves, accept_risk).await?;
     }
     node.directory

@@ -24,7 +24,10 @@ pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport
     let snapshot = shelf.snapshot();
     let mut explanation = explain(&snapshot, Instant::now());
     let replicas = node.local.replicas_on(shelf.id);
-    if shelf.is_drained() {
+    if shelf.has_newer_replica() {
+        explanation.advice =
+            "Keep its disk, and run holdfast group merge: it has changes that a recovery has lost.".to_owned();
+    } else if shelf.is_drained() {
         explanation.next_step = match replicas.len() {
             0 => "It is drained, and empty: its disk may be taken out. The node has it open still: use umount -l, or stop the \
                   node first."

@@ -109,14 +109,25 @@ pub(super) async fn ensure_no_last_copy(
     shelf: Option<ShelfId>,
     accept_risk: bool,
 ) -> Result<(), ApiError> {
+    ensure_merged(node, topology, owner, shelf, accept_risk).await?;
+    Box::pin(ensure_repaired(node, topology, accept_risk)).await
+}
+
+/// Refuses to give up or to drain those shelves while they may have changes that a recovery or a promotion has lost.
+pub(super) async fn ensure_merged(
+    node: &CallContext,
+    topology: &Topology,
+    owner: NodeId,
+    shelf: Option<ShelfId>,
+    accept_risk: bool,
+) -> Result<(), ApiError> {
     if !accept_risk && !topology.forks().is_empty() && Box::pin(has_newer_replica(node, owner, shelf)).await {
         return Err(ApiError::refused(
             "it has changes that a recovery has lost. Nothing was changed. Run holdfast group merge first, or add --accept-risk \
              to give them up",
         ));
     }
-    Box::pin(ensure_repaired(node, topology, accept_risk)).await?;
-    ensure_merged(node, topology, owner, accept_risk).await
+    ensure_site_merged(node, topology, owner, accept_risk).await
 }
 
 /// Refuses to give up a disk while it may have the last intact copy of a message that is known to be damaged.
@@ -146,7 +157,7 @@ async fn has_newer_replica(node: &CallContext, owner: NodeId, shelf: Option<Shel
 }
 
 /// Refuses to give up a shelf of `owner`, if that is at a former primary whose mail is not safe at the promoted site yet.
-async fn ensure_merged(
+async fn ensure_site_merged(
     node: &CallContext,
     topology: &Topology,
     owner: NodeId,

@@ -298,11 +298,18 @@ impl ShelfHandle {
         self.in_use().map_or(0, |shelf| shelf.write_buffer_bytes())
     }
 
+    /// Whether the shelf had a replica with changes that a recovery has lost, when it was last in use.
+    pub fn has_newer_replica(&self) -> bool {
+        !self.newer_groups.lock().is_empty()
+    }
+
     /// Returns the status row for administrators. `is_empty` means that the directory lists no replica on the shelf.
     pub fn row(&self, is_empty: bool) -> ShelfRow {
         let status = self.snapshot();
         let reason = match status.state {
-            State::Healthy if self.is_drained() && is_empty => Some(messages::EMPTIED.to_owned()),
+            State::Healthy if self.is_drained() && is_empty && !self.has_newer_replica() => {
+                Some(messages::EMPTIED.to_owned())
+            }
             State::Healthy if self.is_drained() => Some(messages::DRAINED.to_owned()),
             State::Healthy if status.space_level >= FreeSpaceClass::NoLeaders => {
                 Some(messages::describe_space_level(status.space_level).to_owned())
