@@ -226,7 +226,7 @@ impl fmt::Display for Refusal {
             }
             Some(Shortfall::DamagedPiece) => {
                 ". A disk that is down or drained may have its last intact copy, so keep all disks, and bring back what is \
-                 down. holdfast check --mail names the message. To give up that copy, add --accept-risk"
+                 down. To give up that copy, add --accept-risk"
             }
         })
     }
