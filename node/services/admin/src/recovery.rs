@@ -197,10 +197,14 @@ async fn recover_on_survivor(
         let reopened = Box::pin(recovery.reopen(&survivor, 0)).await;
         reopened.map_err(|error| ApiError::uncertain(format!("{error:#}")))?;
     } else if group == GroupId::SYSTEM {
-        local.replicator.recover_alone(&survivor, None).await?;
-        if let Err(error) = recovery.record_fork(&survivor).await {
+        // The fork is part of the recovery's own write, so that no crash loses it. A doubtful survivor may not know its level yet.
+        let knows_forks = local.replicator.level(group) >= Level::ONE_ZERO;
+        let fork = knows_forks.then(|| recovery.fork_command(&survivor).to_payload().into());
+        local.replicator.recover_alone(&survivor, fork).await?;
+        if !knows_forks && let Err(error) = recovery.record_fork(&survivor).await {
             let text = format!("the recovery was not recorded, so a newer directory that returns is deleted: {error}");
             report.to_review.push(text);
+            report.needs_attention = true;
         }
     } else {
         recovery.record_fork(&survivor).await.map_err(ApiError::uncertain)?;

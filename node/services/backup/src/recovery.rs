@@ -18,8 +18,8 @@ use std::sync::atomic::AtomicU64;
 
 use anyhow::{Context, bail, ensure};
 use cluster_directory::{
-    ChangeError, ChangeSeats, Directory, Fork, ForkStep, MergeStep, Read, RecordRecovery, RecordSiteMerge,
-    RetireReplicas,
+    ChangeError, ChangeSeats, Directory, DirectoryCommand, Fork, ForkStep, MergeStep, Read, RecordRecovery,
+    RecordSiteMerge, RetireReplicas,
 };
 use mail_model::{GroupId, Level, LogPosition, ReplicaId, ShelfId};
 use mailstore::command::Reopen;
@@ -203,14 +203,20 @@ impl Recovery {
     /// When the directory cannot be reached.
     pub async fn record_fork(&self, survivor: &Survivor) -> anyhow::Result<()> {
         if self.directory.level(Read::Fresh).await? >= Level::ONE_ZERO {
-            let step = ForkStep::Continued(LogPosition {
-                entry: survivor.last,
-                time_ms: survivor.written_ms,
-            });
-            let group = self.group;
-            self.directory.change(RecordRecovery { group, step }).await?;
+            self.directory.change(self.fork_command(survivor)).await?;
         }
         Ok(())
+    }
+
+    /// The command of [`Self::record_fork`]. It needs level 30.
+    #[must_use]
+    pub fn fork_command(&self, survivor: &Survivor) -> DirectoryCommand {
+        let step = ForkStep::Continued(LogPosition {
+            entry: survivor.last,
+            time_ms: survivor.written_ms,
+        });
+        let group = self.group;
+        RecordRecovery { group, step }.into()
     }
 
     /// The highest term in any copy of the group, including its backup.

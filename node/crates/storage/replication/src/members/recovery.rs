@@ -227,6 +227,10 @@ impl<C: GroupTypes> Groups<C> {
         let spec = spec.ok_or(RecoveryError::NotHere(survivor.group))?;
         let mut first_commands = Vec::from_iter(first_command);
         first_commands.extend(spec.app.first_command_after_recovery(survivor.replica));
+        if survivor.group == GroupId::SYSTEM {
+            // The directory's own command retires the other replicas, and no change may precede that.
+            first_commands.reverse();
+        }
         self.recover_from(spec, survivor.is_doubtful, first_commands).await
     }
 
