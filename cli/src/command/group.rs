@@ -26,8 +26,8 @@ pub(super) enum Group {
     #[command(
         after_help = "Examples:\n  holdfast group recover\n  holdfast group recover --accept-data-loss\n  \
         holdfast group recover --from-backup /mnt/backup --accept-data-loss\n\n\
-        Exit status: 0 every group has a majority, or has one again; 3 some have none, lack accounts or pieces of messages, or may \
-        have deleted data or ended access back; 1 not done; 2 wrong usage; 5 the outcome is unknown"
+        Exit status: 0 every group has a majority, or has one again; 3 some have none, lack accounts or pieces of messages, or have \
+        lost a command that you have to repeat; 1 not done; 2 wrong usage; 5 the outcome is unknown"
     )]
     Recover(Box<recover::Recover>),
     Merge(merge::Merge),

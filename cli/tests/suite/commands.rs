@@ -362,6 +362,7 @@ fn the_fields_of_lists_are_documented() {
             lost_pieces: 0,
             alternatives: vec![text("a")],
             to_review: vec![text("r")],
+            needs_attention: true,
             copying: Some((text("n1"), 1)),
         },
     );

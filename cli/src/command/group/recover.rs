@@ -325,10 +325,10 @@ fn describe_undone_changes(outcome: &mut Outcome) {
         outcome.notes.push(text.to_owned());
     }
     for report in outcome.reports.iter().filter(|report| !report.to_review.is_empty()) {
-        outcome.needs_attention = true;
+        outcome.needs_attention |= report.needs_attention;
         outcome.notes.push(format!(
-            "group {} serves again. Repeat these commands, and ask the owners whether they had ended this access. holdfast events \
-             has this list too:",
+            "group {} serves again. Review this list, which holdfast events has too. Repeat any command in it, and ask the \
+             owners whether they had ended any access in it:",
             report.group
         ));
         outcome

@@ -83,10 +83,12 @@ pub async fn review(node: &CallContext, report: &mut GroupRecoveryReport) {
         };
         let outcome = timeout(RECOVERY_REVIEW_TIMEOUT, Box::pin(review)).await;
         match outcome.unwrap_or_else(|elapsed| Err(elapsed.into())) {
-            Ok(()) => is_complete = true,
-            Err(error) => report.to_review.push(format!(
-                "all other commands, web sessions and rights, which were not checked: {error}"
-            )),
+            Ok(needs_attention) => (is_complete, report.needs_attention) = (true, needs_attention),
+            Err(error) => {
+                report.needs_attention = true;
+                let text = format!("all other commands, web sessions and rights, which were not checked: {error}");
+                report.to_review.push(text);
+            }
         }
     }
     for (part, lines) in (1..).zip(report.to_review.chunks(EVENT_EVIDENCE_MAX)) {

@@ -515,7 +515,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          replica `lacks`, as far as known, and the shelves whose replicas are `given_up`. `to` is the shelf of a new \
          replica, `lost_pieces` counts what was damaged in every copy, and `copying` has the node and the bytes of a copy \
          that still runs. `alternatives` say where a more complete copy may be, and `to_review` names the deleted \
-         data and the ended access that may be back.",
+         data and the ended access that may be back. It `needs_attention` if it has a command to repeat, or is incomplete.",
     ),
     (
         &["config check"],

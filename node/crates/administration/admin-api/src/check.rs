@@ -127,6 +127,9 @@ pub struct GroupRecoveryReport {
     /// After the recovery: the deleted data and the ended access that may be back, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub to_review: Vec<String>,
+    /// Whether `to_review` has a command that has to be repeated, or something that could not be checked.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_attention: bool,
     /// Present while the copy runs: the node that copies, and the bytes so far.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub copying: Option<(String, u64)>,

@@ -38,7 +38,7 @@ const ENDING_CALLS: [&str; 17] = [
 ];
 
 /// Ends the web sessions of a group that has continued from its state at `written_ms`. Adds a sentence to `findings` for each thing
-/// that an administrator has to review.
+/// that an administrator has to review. Returns whether any is more than access that an owner may have ended.
 ///
 /// # Errors
 /// When the group or the directory cannot be read. `findings` is then incomplete.
@@ -48,13 +48,14 @@ pub async fn review_recovery(
     group: GroupId,
     written_ms: u64,
     findings: &mut Vec<String>,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<bool> {
+    let earlier_count = findings.len();
     findings.extend(unprotected_migrations(directory, group).await?);
     let ids = BTreeSet::from_iter(store.account_sizes(group).await?.into_iter().map(|(id, _)| id));
-    if ids.is_empty() {
-        return Ok(());
+    if !ids.is_empty() {
+        findings.extend(Box::pin(lost_calls(directory, &ids, written_ms)).await?);
     }
-    findings.extend(Box::pin(lost_calls(directory, &ids, written_ms)).await?);
+    let mut needs_attention = findings.len() > earlier_count;
     for id in ids {
         let record = directory.account(id, Read::Local).await?;
         let Some(record) = record.filter(|record| record.group == group) else {
@@ -66,12 +67,15 @@ pub async fn review_recovery(
         }
         match Box::pin(review_account(directory, store, &store.account(id, group))).await {
             Ok(access) => findings.extend(access.iter().map(|text| format!("{address}: {text}"))),
-            Err(error) => findings.push(format!(
-                "{address}: all sessions and rights, which were not checked: {error}"
-            )),
+            Err(error) => {
+                needs_attention = true;
+                findings.push(format!(
+                    "{address}: all sessions and rights, which were not checked: {error}"
+                ));
+            }
         }
     }
-    Ok(())
+    Ok(needs_attention)
 }
 
 /// Below level 30 a migration cannot notice that its account has lost mail, and takes that mail for deleted by the owner.
