@@ -38,7 +38,6 @@ pub(super) fn run(global: &Global, args: &Merge) -> anyhow::Result<ExitCode> {
     let report = block_on(&progress, Box::pin(merge(&client, args, &progress)))??;
     drop(progress);
     if args.discard && report.is_complete && !global.json {
-        note("the newer replicas are given up");
         return Ok(ExitCode::SUCCESS);
     }
     conclude(global, &report)
@@ -48,8 +47,9 @@ async fn merge(client: &AdminClient, args: &Merge, progress: &Progress) -> anyho
     let mut report = Report::new(String::new(), args.dry_run);
     let (sources, unread) = find_sources(client).await?;
     if args.discard && args.accept_data_loss {
-        for (row, node) in sources.into_values() {
+        for (group, (row, node)) in sources {
             client.call(node, &DiscardNewerReplica { replica: row.replica }).await?;
+            note(&format!("the newer replicas of group {group} are given up"));
         }
     } else {
         anyhow::ensure!(
