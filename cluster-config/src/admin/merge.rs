@@ -102,6 +102,9 @@ pub struct StartMerge {
     /// The groups in which that access may not have ended yet. Queued mail for their accounts is left for a later merge.
     #[serde(default)]
     pub unchecked_groups: Vec<u32>,
+    /// The groups of which no newer replica is kept. The mail of their lost accounts is copied from the running group.
+    #[serde(default)]
+    pub running_groups: Vec<u32>,
 }
 
 /// The result of a merge for one group, apart from its accounts.

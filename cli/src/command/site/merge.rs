@@ -3,7 +3,7 @@
 //!
 //! Invariant: nothing is recorded as merged while a replica that cannot be read may be more complete.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
 use admin_api::{
@@ -158,14 +158,8 @@ pub(in crate::command) async fn merge_sources(
         };
         changes = client.call(node, &call).await?;
     }
-    for lost in &changes.lost_accounts {
-        if report.site.is_empty() && !sources.contains_key(&lost.group) {
-            report.troubles.push(format!(
-                "no newer replica of group {} has the mail of {}: restore it from a backup, then use --discard",
-                lost.group, lost.address
-            ));
-        }
-    }
+    let mut running_groups = BTreeSet::from_iter(changes.lost_accounts.iter().map(|lost| lost.group));
+    running_groups.retain(|group| report.site.is_empty() && !sources.contains_key(group));
     let mut unchecked_groups = Vec::from_iter(sources.keys().copied());
     if !has_all_replicas {
         unchecked_groups.extend(unmerged_groups);
@@ -173,7 +167,7 @@ pub(in crate::command) async fn merge_sources(
     let mut jobs = Vec::new();
     for node in &client.config().nodes {
         let own = sources.values().filter(|(_, holder)| holder.name == node.name);
-        let call = StartMerge {
+        let mut call = StartMerge {
             replicas: own.map(|(row, _)| row.replica).collect(),
             lost_accounts: changes.lost_accounts.clone(),
             // Without the old directory, the mail of an account that only it has may be overlooked.
@@ -181,7 +175,10 @@ pub(in crate::command) async fn merge_sources(
             dry_run,
             ..StartMerge::default()
         };
-        if !call.replicas.is_empty() {
+        if directory.as_ref().is_some_and(|(_, holder)| holder.name == node.name) {
+            call.running_groups.extend(&running_groups);
+        }
+        if !call.replicas.is_empty() || !call.running_groups.is_empty() {
             jobs.push((node, call));
         }
     }

@@ -17,11 +17,12 @@ use cluster_directory::{AccountState, AccountSummary, Directory, DirectoryMachin
 use futures::{StreamExt, stream};
 use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
+use node_base::replicator::NodeReplicator;
 use replication::{
     Applied, BaseLoader, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError,
     Replay, ReplayError, ShelfError, StateMachine, Token,
 };
-use shelf::{OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use shelf::{ErrorClass, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tempfile::TempDir;
 
 use super::kept_copies::KeptCopies;
@@ -359,16 +360,31 @@ impl Drop for Scratch {
 }
 
 /// A read-only view of some groups at one point in time.
-pub struct Past(BTreeMap<GroupId, Arc<PastGroup>>);
+pub struct Past {
+    groups: BTreeMap<GroupId, Arc<PastGroup>>,
+    /// Finds the pieces that are damaged in a retired replica.
+    replicator: Option<NodeReplicator>,
+}
 
 impl Past {
     /// A client of these groups.
     pub fn new(groups: impl IntoIterator<Item = Arc<PastGroup>>) -> Self {
-        Self(groups.into_iter().map(|past| (past.group, past)).collect())
+        Self {
+            groups: groups.into_iter().map(|past| (past.group, past)).collect(),
+            replicator: None,
+        }
+    }
+
+    /// Lets the client of a retired replica read its damaged pieces from other retired replicas.
+    pub(crate) fn with_repair(self, replicator: NodeReplicator) -> Self {
+        Self {
+            replicator: Some(replicator),
+            ..self
+        }
     }
 
     fn group(&self, group: GroupId) -> Result<&PastGroup, ReadError> {
-        let found = self.0.get(&group).map(Arc::as_ref);
+        let found = self.groups.get(&group).map(Arc::as_ref);
         found.ok_or_else(|| unavailable(group, "it was not read from the backup"))
     }
 }
@@ -403,12 +419,20 @@ impl GroupClient for Past {
 
     fn read_blob(&self, id: BlobId, _: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
         Box::pin(async move {
-            let record = match self.group(id.group)?.records(&[id.index]).await {
+            let past = self.group(id.group)?;
+            let record = match past.records(&[id.index]).await {
                 Ok(mut records) => records.pop().flatten(),
                 Err(error) if error.is_archive_fault() => None,
+                Err(PastError::Shelf(error)) if past.base.is_none() && error.class() == ErrorClass::Medium => None,
                 Err(error) => return Err(unavailable(id.group, error)),
             };
-            let piece = record.and_then(|record| CheckedPiece::decode(record).ok());
+            let mut piece = record.and_then(|record| CheckedPiece::decode(record).ok());
+            if piece.is_none()
+                && let Some(replicator) = &self.replicator
+                && let Some(record) = replicator.read_kept_blob(&past.replay, id).await
+            {
+                piece = CheckedPiece::decode(record).ok();
+            }
             piece.ok_or(ReadError::Damaged(id))
         })
     }
@@ -429,7 +453,7 @@ impl GroupClient for Past {
     }
 
     fn mail_groups(&self) -> Vec<GroupId> {
-        self.0
+        self.groups
             .keys()
             .copied()
             .filter(|group| *group != GroupId::SYSTEM)

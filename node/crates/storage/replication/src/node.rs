@@ -18,7 +18,7 @@ use crate::api::{
     Applied, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, GroupClient, ProposeError, QueryReply,
     ReadError, StateMachine, Token,
 };
-use crate::archiving::BackupReader;
+use crate::archiving::{BackupReader, Replay};
 use crate::members::{
     Comparison, CopySource, CopySurvey, Groups, MemberChangeError, MemberProgress, RecoveryError, Refill,
     RemainingCopies, Survivor,
@@ -243,6 +243,18 @@ impl<C: Runtime> Replicator<C> {
     /// The group has no majority or is below level 30, one of those voters fails, or a node that is down may have a lost piece.
     pub async fn verify_pieces(&self, group: GroupId) -> Result<VerifiedPieces, ReadError> {
         Box::pin(self.node.requests.verify_pieces(group)).await
+    }
+
+    /// Reads a piece that a retired replica has only in damaged form from another retired replica. `None` if no node that answers
+    /// has it, and below level 30.
+    pub async fn read_kept_blob(&self, retired: &Replay, blob: BlobId) -> Option<Bytes> {
+        let replicas = &self.node.replicas;
+        if replicas.level(GroupId::SYSTEM) < Level::ONE_ZERO {
+            return None;
+        }
+        let checksum = retired.blob_checksum(blob.index).await.ok()??;
+        let timeout = Duration::from_millis(crate::limits::ATTEMPT_TIMEOUT_MS);
+        Box::pin(replicas.fetch_kept_blob(blob, checksum, timeout)).await.ok()?
     }
 
     /// The groups of which this node knows a damaged piece that another shelf may still have intact.
@@ -509,7 +521,7 @@ impl<C: Runtime> Replicator<C> {
         Box::pin(self.node.groups.refill(refill)).await
     }
 
-    /// Makes a survivor the only member and the leader of its group, which applies `first_command` before all others.
+    /// Makes a survivor the only member and the leader of its group, which applies `first_command` before any proposal.
     ///
     /// # Errors
     /// The survivor's shelf fails, or the survivor does not restart.

@@ -80,9 +80,9 @@ impl KeptReplica {
     }
 
     /// A read-only client of its state at the end of its log.
-    pub(super) async fn open(&self) -> Result<Arc<Past>, ShelfError> {
+    pub(super) async fn open(&self) -> Result<Past, ShelfError> {
         let state = PastGroup::of_retired(&self.shelf, self.group, self.replica).await?;
-        Ok(Arc::new(Past::new([Arc::new(state)])))
+        Ok(Past::new([Arc::new(state)]))
     }
 }
 

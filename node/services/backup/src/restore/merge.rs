@@ -16,6 +16,7 @@ mod rejections;
 mod submissions;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use anyhow::{Context, anyhow, ensure};
 use cluster_config::admin::{LeftOut, LostAccount, MergedGroup, RestoredAccount, StartMerge};
@@ -73,7 +74,7 @@ struct OldGroup {
 }
 
 impl OldGroup {
-    async fn open(kept: &KeptReplica, fork: Fork) -> anyhow::Result<Self> {
+    async fn open(kept: &KeptReplica, fork: Fork, replicator: &NodeReplicator) -> anyhow::Result<Self> {
         let mut commands = BTreeMap::new();
         let mut keys = OutboundKeys::default();
         let mut collect = |payload: &[u8]| {
@@ -81,7 +82,7 @@ impl OldGroup {
             keys.add_payload(payload);
         };
         let has_whole_log = kept.visit_commands(fork.index, &mut collect).await?;
-        let client = kept.open().await?;
+        let client = Arc::new(kept.open().await?.with_repair(replicator.clone()));
         Ok(Self {
             group: kept.group,
             store: Mailstore::of_backup(client),
@@ -112,14 +113,18 @@ enum Target {
 
 impl Merge {
     pub(super) async fn run(&self, mut space: SpaceGuard<ClusterGauge>, progress: &JobProgress) -> anyhow::Result<()> {
-        for kept in &self.replicas {
+        let running = self.spec.running_groups.iter().map(|group| GroupId(*group));
+        for group in Vec::from_iter(self.replicas.iter().map(|kept| kept.group).chain(running)) {
             let mut result = MergedGroup {
-                group: kept.group.0,
+                group: group.0,
                 ..MergedGroup::default()
             };
-            let outcome = Box::pin(self.merge_group(kept, &mut result, &mut space, progress)).await;
+            let outcome = match self.replicas.iter().find(|kept| kept.group == group) {
+                Some(kept) => Box::pin(self.merge_group(kept, &mut result, &mut space, progress)).await,
+                None => Box::pin(self.merge_running_group(group, &mut result, &mut space, progress)).await,
+            };
             progress.push_finished_account(RestoredAccount {
-                address: format!("group {}", kept.group),
+                address: format!("group {group}"),
                 merged_group: Some(result),
                 trouble: outcome.err().map(|error| format!("{error:#}")),
                 ..RestoredAccount::default()
@@ -164,25 +169,9 @@ impl Merge {
         let mut is_whole = !self.spec.only_access;
         if kept.last.index > fork.index || self.spec.lost_accounts.iter().any(|lost| lost.group == group.0) {
             progress.set_activity(format!("reading the old replica of group {group}"));
-            let old = Box::pin(OldGroup::open(kept, fork)).await?;
+            let old = Box::pin(OldGroup::open(kept, fork, &self.replicator)).await?;
             for (id, _) in old.store.account_sizes(group).await? {
-                let mut row = RestoredAccount::default();
-                let mut outcome = Box::pin(self.merge_account(&old, id, space, &mut row, progress)).await;
-                if !self.spec.only_access {
-                    match Box::pin(self.merge_submissions(&old, id, &mut row)).await {
-                        Ok(count) => result.held += count,
-                        Err(error) => outcome = outcome.and(Err(error)),
-                    }
-                }
-                row.trouble = outcome.as_ref().err().map(|error| format!("{error:#}"));
-                is_whole &= outcome.unwrap_or(false);
-                if row != RestoredAccount::default() {
-                    if row.address.is_empty() {
-                        let lost = self.lost_account(id);
-                        row.address = lost.map_or_else(|| format!("account {id}"), |lost| lost.address.clone());
-                    }
-                    progress.push_finished_account(row);
-                }
+                is_whole &= Box::pin(self.merge_and_report(&old, id, result, space, progress)).await;
             }
             if self.spec.only_access {
                 return Ok(());
@@ -212,6 +201,59 @@ impl Merge {
             result.is_merged = true;
         }
         report_lost_pieces(lost_pieces)
+    }
+
+    /// Copies the mail of the accounts that a running group still has, although a recovery of the directory has lost them.
+    async fn merge_running_group(
+        &self,
+        group: GroupId,
+        result: &mut MergedGroup,
+        space: &mut SpaceGuard<ClusterGauge>,
+        progress: &JobProgress,
+    ) -> anyhow::Result<()> {
+        let old = OldGroup {
+            group,
+            store: self.store.clone(),
+            fork: Fork::default(),
+            commands: None,
+            outbound_keys: OutboundKeys::default(),
+        };
+        let mut is_whole = !self.spec.only_access;
+        for (id, _) in self.store.account_sizes(group).await? {
+            if self.lost_account(id).is_some() {
+                is_whole &= Box::pin(self.merge_and_report(&old, id, result, space, progress)).await;
+            }
+        }
+        result.is_merged = is_whole && self.spec.is_final && !self.spec.dry_run;
+        Ok(())
+    }
+
+    /// Merges an account with its submissions, and reports the result. Returns whether the account has all that can be copied.
+    async fn merge_and_report(
+        &self,
+        old: &OldGroup,
+        id: AccountId,
+        result: &mut MergedGroup,
+        space: &mut SpaceGuard<ClusterGauge>,
+        progress: &JobProgress,
+    ) -> bool {
+        let mut row = RestoredAccount::default();
+        let mut outcome = Box::pin(self.merge_account(old, id, space, &mut row, progress)).await;
+        if !self.spec.only_access {
+            match Box::pin(self.merge_submissions(old, id, &mut row)).await {
+                Ok(count) => result.held += count,
+                Err(error) => outcome = outcome.and(Err(error)),
+            }
+        }
+        row.trouble = outcome.as_ref().err().map(|error| format!("{error:#}"));
+        if row != RestoredAccount::default() {
+            if row.address.is_empty() {
+                let lost = self.lost_account(id);
+                row.address = lost.map_or_else(|| format!("account {id}"), |lost| lost.address.clone());
+            }
+            progress.push_finished_account(row);
+        }
+        outcome.unwrap_or(false)
     }
 
     fn lost_account(&self, id: AccountId) -> Option<&LostAccount> {

@@ -1,6 +1,8 @@
 //! Names the changes that only the old directory of a former primary site has. Apart from those that ended access, none is made
 //! again: the promoted directory may have changed the same things since, so an administrator repeats them.
 
+use std::sync::Arc;
+
 use cluster_config::admin::{DirectoryChanges, LeftOut, LostAccount};
 use cluster_directory::{AuditKind, AuditSummary, Directory, Fork, Read, Unavailable};
 use serde_json::Value;
@@ -31,8 +33,7 @@ pub async fn directory_changes(
     fork: Fork,
     mode: MergeMode,
 ) -> anyhow::Result<DirectoryChanges> {
-    let client = kept.open().await?;
-    let old = Directory::new(client);
+    let old = Directory::new(Arc::new(kept.open().await?));
     let access = Box::pin(DirectoryAccess::run(kept, (&old, live), fork, mode)).await?;
     let (mut lost_accounts, mut app_passwords, mut after) = (Vec::new(), access.app_passwords, None);
     // Scripts and older tools read lost passwords from `left_out`, so they are listed there even if the merge has set them.

@@ -186,6 +186,13 @@ impl Replay {
         shelf.run_io(move || store.blobs(&indexes)).await
     }
 
+    /// The checksum that the state has for a piece.
+    pub(crate) async fn blob_checksum(&self, index: LogIndex) -> Result<Option<[u8; 32]>, ShelfError> {
+        let (shelf, machine) = (self.machine.store().shelf(), self.machine.clone());
+        let read = move || machine.app().blob_checksum(&machine.store().state_view()?, index);
+        shelf.run_io(read).await
+    }
+
     /// Snapshots the state for copying.
     ///
     /// # Errors

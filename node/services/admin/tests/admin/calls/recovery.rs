@@ -19,7 +19,7 @@ use membership::upkeep::keep_newer_replicas;
 use placement::LocalStep;
 use serde_json::json;
 
-use super::merge::{append_to, handle, merge_with, retire};
+use super::merge::{append_to, handle, merge_with, promote, retire};
 
 const ANN: &str = "ann@demo.test";
 
@@ -31,7 +31,7 @@ async fn recovery_ends_web_sessions_and_names_later_commands_and_remaining_right
     let (directory, store, group) = (&services.directory, &services.store, account.group());
     let review = |written_ms| async move {
         let mut findings = Vec::new();
-        Box::pin(backup::review_recovery(
+        let needs_attention = Box::pin(backup::review_recovery(
             directory,
             store,
             group,
@@ -40,6 +40,11 @@ async fn recovery_ends_web_sessions_and_names_later_commands_and_remaining_right
         ))
         .await
         .unwrap();
+        assert_eq!(
+            needs_attention,
+            findings.concat().contains("the command of"),
+            "{findings:?}"
+        );
         findings
     };
     let session = WebSession {
@@ -157,6 +162,32 @@ async fn newer_replica_is_not_deleted_before_its_mail_is_merged() {
         assert_eq!((steps.is_empty(), newer == [group]), (is_kept, is_kept), "{rows:?}");
     }
     assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 1);
+}
+
+#[tokio::test]
+async fn account_that_only_a_newer_directory_knows_gets_its_mail_from_the_running_group() {
+    let (old, live) = (AdminNode::new().await, AdminNode::new().await);
+    let lost = handle(&old, old.account(ANN).await).await;
+    let orphan = live.node.services.store.account(lost.id(), lost.group());
+    orphan.ensure(None).await.unwrap();
+    append_to(&orphan, "INBOX").await;
+    let kept = retire(&old).await;
+    promote(&live).await;
+    let spec = StartMerge {
+        running_groups: vec![lost.group().0],
+        is_final: true,
+        ..StartMerge::default()
+    };
+    let is_merged = async || {
+        let (_, rows) = merge_with(&live, &kept[..1], &BTreeMap::new(), spec.clone()).await;
+        rows.last().unwrap().merged_group.unwrap().is_merged
+    };
+    assert!(!is_merged().await, "no account has the address yet");
+    let successor = handle(&live, live.account(ANN).await).await;
+    for _ in 0..2 {
+        assert!(is_merged().await);
+        assert_eq!(successor.quota(Freshness::Latest).await.unwrap().messages, 1);
+    }
 }
 
 #[tokio::test]

@@ -1,12 +1,13 @@
 //! Pieces that a running group has lost, and that a retired replica still has.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use admin::testing::{AdminNode, certificate};
 use admin_api::{GetRestore, RestoredAccount, StartMerge};
 use backup::{KeptReplica, Merge};
 use bytes::Bytes;
-use cluster_directory::{Fork, GroupMerge, Read, SiteMerge};
+use cluster_directory::{Fork, GroupAtLevel, GroupMerge, Read, SiteMerge};
 use mail_model::{BlobId, FlagSet, GroupId, Level, LogIndex, MailboxName, ReplicaId, ShelfId};
 use mailstore::MailMachine;
 use mailstore::front::{Freshness, NewMessage};
@@ -15,6 +16,8 @@ use membership::upkeep::ensure_pieces_are_elsewhere;
 use replication::piece::{self, PiecePosition};
 use replication::{GroupClient, PIECE_BYTES, ReadError, ReplicaStore, StateMachine};
 use serde_json::json;
+
+use super::merge::{handle, merge_from, retire};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -149,6 +152,20 @@ async fn merge_repairs_the_older_pieces_of_the_promoted_group_or_reports_them() 
 }
 
 #[tokio::test]
+async fn merge_takes_a_damaged_piece_from_another_retired_replica() {
+    let (old, live) = (AdminNode::new().await, AdminNode::new().await);
+    let account = handle(&live, live.account("ann@demo.test").await).await;
+    let (store, pieces) = store_message(&old).await;
+    lose(&store, &pieces);
+    let kept = retire(&old).await;
+    for messages in [0, 1] {
+        merge_from(&live, &kept, &BTreeMap::new(), false).await;
+        assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, messages);
+        add_retired(&live, 90 + messages, store.group(), &pieces);
+    }
+}
+
+#[tokio::test]
 async fn merge_below_level_30_finds_the_damage_and_asks_for_the_upgrade() {
     let (live, kept) = (AdminNode::at_level(Level(29)).await, kept_replica(Level(29)).await);
     let (store, pieces) = store_message(&live).await;
@@ -183,6 +200,14 @@ async fn damaged_piece_awaits_repair_until_it_is_repaired_or_no_shelf_has_it() {
 async fn node_is_not_removed_while_a_piece_awaits_repair() {
     let admin = AdminNode::with_other_nodes().await;
     let (store, pieces) = store_message(&admin).await;
+    let (group, level) = (GroupId::SYSTEM, Level::MAX_SUPPORTED);
+    admin
+        .node
+        .services
+        .directory
+        .change(GroupAtLevel { group, level })
+        .await
+        .unwrap();
     let (group, index) = (store.group(), pieces[0].0);
     lose(&store, &pieces);
     assert!(
