@@ -21,6 +21,14 @@ def uids(demo: Demo) -> dict[str, int]:
         return {subject_of(data): uid_in(line) for line, data in messages_in(server, "INBOX")}
 
 
+def delete(demo: Demo, subject: str) -> None:
+    uid = uids(demo)[subject]
+    with log_in(demo.port(1, 143), ANN, PASSWORD) as server:
+        server.select("INBOX")
+        server.uid("STORE", str(uid), "+FLAGS", r"(\Deleted)")
+        server.expunge()
+
+
 def groups(demo: Demo) -> Any:
     return json.loads(demo.attempt("status").stdout)["groups"]
 
@@ -45,6 +53,8 @@ def main(programs: str, work: Path) -> None:
         demo.tool_json("backup", "run", "--to", archive)
         demo.tool("backup stop")
         demo.submit(1, ANN, "lost")
+        demo.submit(1, ANN, "salary")
+        delete(demo, "salary")
         demo.tool_json("mailbox", "forget", ANN, "--subject", "salary", "--yes")
         demo.tool_json("account", "remove", CID)
         demo.tool_json("account", "erase", CID, "--yes")

@@ -241,6 +241,8 @@ def promote_with_a_dead_disk(programs: str, work: Path) -> None:
         cluster.tool("site standby bergen")
         ledger.deliver(OSLO, "before the disaster")
         cluster.wait_for_standby()
+        # Bergen's earlier replicas would be copies to recover from.
+        until("the retired replicas are deleted", lambda: cluster.attempt("shelf", "purge").returncode == 0)
         groups = cluster.status()["groups"]
         shelves = {row["shelf"] for group in groups for row in group["replicas"] if row["node"] == "n2"}
         dead = min(shelves - {row["shelf"] for row in groups[0]["replicas"] if row["node"] == "n2"})
