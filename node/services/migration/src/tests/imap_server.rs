@@ -44,6 +44,8 @@ pub(super) enum Fault {
     TinyBodies,
     /// FETCH sends Exchange's error notice in place of every message.
     Notices,
+    /// Every size is too high, and FETCH sends only a line end for the second message.
+    BlankBody,
     /// Every size is too high.
     EstimatedSizes,
     /// Only STATUS counts the older messages, and only while the folder is not open.
@@ -230,12 +232,13 @@ impl Session {
             Some(Fault::CutBodies) => (bytes.len(), bytes.len() - 4),
             Some(Fault::HeadersOnly) => (bytes.len(), bytes.len() - "Hello.\r\n".len()),
             Some(Fault::TinyBodies) => (1 << 20, bytes.len()),
-            Some(Fault::EstimatedSizes | Fault::Notices) => (3 * bytes.len(), bytes.len()),
+            Some(Fault::EstimatedSizes | Fault::Notices | Fault::BlankBody) => (3 * bytes.len(), bytes.len()),
             _ => (bytes.len(), bytes.len()),
         };
         let text = String::from_utf8_lossy(&bytes[..sent]);
         let items = match item.trim_end_matches(')').strip_prefix("BODY.PEEK") {
             Some(section) if state.has(Fault::EmptyBody) && uid == 1 => format!("BODY{section} \"\""),
+            Some(section) if state.has(Fault::BlankBody) && uid == 2 => format!("BODY{section} {{2}}\r\n\r\n"),
             Some(section) => format!("BODY{section} {{{sent}}}\r\n{text}"),
             None => format!("FLAGS () INTERNALDATE \"02-Mar-2026 10:00:00 +0000\" RFC822.SIZE {size}"),
         };

@@ -128,6 +128,14 @@ async fn empty_text_of_a_message_that_has_a_size_counts_as_missing() {
 }
 
 #[tokio::test]
+async fn blank_text_counts_as_missing_even_if_sizes_are_estimated() {
+    let (node, server) = (node_at_import_level(1).await, ImapServer::start(0).await);
+    server.state.lock().fault = Some(Fault::BlankBody);
+    let report = import(&mut server.source(), &endpoint(&node, 1).await).await.unwrap();
+    assert!(report.missing.concat().contains("sends only 2 of"), "{report:?}");
+}
+
+#[tokio::test]
 async fn shortened_text_is_copied_and_counts_as_missing_but_an_estimated_size_does_not() {
     let (node, server) = (node_at_import_level(6).await, ImapServer::start(0).await);
     let all = contents(&server.state.lock().mail.folders).len();

@@ -46,7 +46,7 @@ fn is_incomplete(message: &[u8], size: u64) -> bool {
     reader.push(message);
     let subject = reader.finish().pop();
     let is_notice = subject.is_some_and(|field| field.value.trim_ascii_start().starts_with(EXCHANGE_NOTICE));
-    size > estimate_max || is_notice || !has_proper_end(message)
+    size > estimate_max || is_notice || message.trim_ascii().is_empty() || !has_proper_end(message)
 }
 
 /// Whether anything follows the header.
