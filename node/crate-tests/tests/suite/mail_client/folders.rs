@@ -294,6 +294,7 @@ async fn incomplete_repeated_and_new_rows_do_not_make_up_for_an_omitted_message(
 async fn quota_of_gmail_or_of_a_whole_domain_is_known_to_be_shared() {
     for (capabilities, root, is_shared) in [
         ("QUOTA", "User quota", false),
+        ("QUOTA", "mydomain.org!user.ann", false),
         ("QUOTA", "Domain quota", true),
         ("QUOTA X-GM-EXT-1", "", true),
     ] {

@@ -220,13 +220,18 @@ fn excluded_path_is_named_and_does_not_hide_the_mail_beside_it() {
         ([".client/", "./mh"], &[][..]),
     ] {
         let options = ReadOptions {
-            excluded_paths: vec![home.path(excluded[0]), excluded[1].into(), "absent".into()],
+            excluded_paths: vec![
+                home.path(excluded[0]),
+                excluded[1].into(),
+                "absent".into(),
+                "mh/../mh".into(),
+            ],
             ..ReadOptions::default()
         };
         let problems = mail_files::open(&home.path(""), &options).unwrap().problems;
         let found = Vec::from_iter(problems.into_iter().map(|problem| (problem.path, problem.is_loss)));
         let mut expected = Vec::from(excluded.map(|name| (home.path(name), false)));
-        expected.push(("absent".into(), false));
+        expected.extend([("absent".into(), false), ("mh/../mh".into(), false)]);
         expected.extend(lost.iter().map(|name| (home.path(name), true)));
         assert_eq!(found, expected);
     }

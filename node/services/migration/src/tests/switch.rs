@@ -321,6 +321,21 @@ async fn mail_that_a_recovery_has_lost_is_missing_until_it_is_fetched_again() {
 }
 
 #[tokio::test]
+async fn mail_that_is_fetched_again_is_recognized_by_its_identity() {
+    let mut migration = Migration::start().await;
+    migration.request(TransferRequest::Switch).await.unwrap();
+    let (counts, transfer) = (migration.counts().await, migration.transfer().await.unwrap());
+    let mut copy = transfer.copy.unwrap().0;
+    copy.cursors.clear();
+    let report = TransferReport::Copied(Stage::Switched, copy);
+    migration.change(TransferStep::Report(transfer.id, report)).await;
+    let message = &mut migration.server.folder("Work").messages[0];
+    message.bytes = [&b"Received: by another way\r\n"[..], &message.bytes[..]].concat();
+    migration.work().await.unwrap();
+    assert_eq!(migration.counts().await, counts);
+}
+
+#[tokio::test]
 async fn verify_does_not_take_an_old_server_that_hides_everything_for_success() {
     let mut migration = Migration::start().await;
     migration.request(TransferRequest::Switch).await.unwrap();
