@@ -7,8 +7,10 @@ use admin::testing::{AdminNode, certificate};
 use admin_api::{GetRestore, RestoredAccount, StartMerge};
 use backup::{KeptReplica, Merge};
 use bytes::Bytes;
-use cluster_directory::{Fork, GroupAtLevel, GroupMerge, Read, SiteMerge};
-use mail_model::{BlobId, FlagSet, GroupId, Level, LogIndex, MailboxName, ReplicaId, ShelfId};
+use cluster_directory::{
+    AddNode, AddedShelf, Fork, GroupAtLevel, GroupMerge, NodeAddress, Read, ShelfAttributes, SiteMerge,
+};
+use mail_model::{BlobId, FlagSet, GroupId, Level, LogIndex, MailboxName, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
 use mailstore::front::{Freshness, NewMessage};
 use mailstore::testing::{DATE, message};
@@ -196,18 +198,38 @@ async fn damaged_piece_awaits_repair_until_it_is_repaired_or_no_shelf_has_it() {
     assert!(replicator.groups_awaiting_repair().is_empty());
 }
 
+/// Registers a node that has no replicas and does not run.
+async fn add_empty_node(admin: &AdminNode, name: &str) {
+    let directory = &admin.node.services.directory;
+    let (group, level) = (GroupId::SYSTEM, Level::MAX_SUPPORTED);
+    directory.change(GroupAtLevel { group, level }).await.unwrap();
+    let node = AddNode {
+        node: NodeId([0xAA; 16]),
+        name: name.to_owned(),
+        address: NodeAddress {
+            host: "127.0.0.1".to_owned(),
+            node_port: None,
+            admin_port: None,
+        },
+        shelves: vec![AddedShelf {
+            id: ShelfId([0xAB; 16]),
+            name: "shelf1".to_owned(),
+            attributes: ShelfAttributes {
+                labels: Default::default(),
+                weight: 100,
+            },
+        }],
+        replaces: None,
+        site: None,
+    };
+    directory.change(node).await.unwrap();
+}
+
 #[tokio::test]
 async fn node_is_not_removed_while_a_piece_awaits_repair() {
-    let admin = AdminNode::with_other_nodes().await;
+    let admin = AdminNode::new().await;
     let (store, pieces) = store_message(&admin).await;
-    let (group, level) = (GroupId::SYSTEM, Level::MAX_SUPPORTED);
-    admin
-        .node
-        .services
-        .directory
-        .change(GroupAtLevel { group, level })
-        .await
-        .unwrap();
+    add_empty_node(&admin, "n3").await;
     let (group, index) = (store.group(), pieces[0].0);
     lose(&store, &pieces);
     assert!(
