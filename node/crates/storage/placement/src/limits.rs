@@ -25,7 +25,8 @@ pub const IDLE_PLAN_INTERVAL: Duration = Duration::from_secs(5);
 pub const INCOMING_PER_SHELF_MAX: usize = 4;
 /// How long a shelf that was nearly full refuses replicas that move only for free space or balance. This prevents oscillation.
 pub const FULL_SHELF_COOLDOWN: Duration = Duration::from_secs(7 * 86_400);
-/// An incoming replica is placed elsewhere after its target shelf has been unavailable or full for this long.
+/// An incoming replica is placed elsewhere after its target shelf has been unavailable or full for this long, unless that shelf
+/// is still the best place.
 pub const INCOMING_STALL_TIMEOUT: Duration = Duration::from_secs(120);
 /// Window for counting shelf losses, in milliseconds. If too many shelves are lost within it, no replica is replaced.
 pub const LOSS_WINDOW_MS: u64 = 600_000;

@@ -250,15 +250,36 @@ impl Planner {
         let has_timed_out =
             |since: Option<&Duration>| since.is_some_and(|start| now >= *start + INCOMING_STALL_TIMEOUT);
         let with_reason = |row: &Assignment| {
-            if has_timed_out(self.unavailable_since.get(&row.place.shelf)) {
+            let shelf = row.place.shelf;
+            if has_timed_out(self.unavailable_since.get(&shelf)) && !self.waits_for_shelf(view, row, now) {
                 return Some((*row, "its shelf went away"));
             }
-            let is_full = has_timed_out(self.full_since.get(&row.place.shelf));
-            (is_full && view.would_go_elsewhere(row)).then_some((*row, "its shelf is full"))
+            let should_leave = has_timed_out(self.full_since.get(&shelf))
+                && view.predecessor(row).is_some()
+                && view.replanned_target(row, ShelfUse::WasFilling) != Some(shelf);
+            should_leave.then_some((*row, "its shelf is full"))
         };
         let rows = view.groups.values().flatten();
         let incoming = rows.filter(|row| !row.retired && row.stage != Stage::Member);
         incoming.filter_map(with_reason).collect()
+    }
+
+    /// Whether a successor is kept although its shelf is unavailable, because it may hold the work of days. It is kept while its
+    /// shelf would be chosen again: as long as a member would be, or without limit if a lost replica has no other place.
+    fn waits_for_shelf(&self, view: &PlacementView<'_>, successor: &Assignment, now: Duration) -> bool {
+        let (group, shelf) = (successor.group, successor.place.shelf);
+        // A group has one replica in transit, so waiting would delay its other repairs and moves.
+        let delays_others = view.roles.is_remote_learner(successor)
+            || view
+                .groups
+                .get(&group)
+                .is_some_and(|rows| !vacancies(rows, group).is_empty());
+        if delays_others || view.replanned_target(successor, ShelfUse::Open) != Some(shelf) {
+            return false;
+        }
+        let replaces_lost = view.predecessor(successor).is_some_and(|row| row.retired);
+        !self.is_long_unavailable(shelf, now)
+            || replaces_lost && view.replanned_target(successor, ShelfUse::Away).is_none()
     }
 }
 
@@ -431,5 +452,37 @@ mod tests {
         assert_eq!(planner.plan(&situation, START, WALL_MS).abandoned, []);
         let later_decisions = planner.plan(&situation, INCOMING_STALL_TIMEOUT, WALL_MS);
         assert_eq!(later_decisions.abandoned, [(successor, "its shelf went away")]);
+    }
+
+    /// A lost replica is being rebuilt on its own shelf, which becomes unavailable. Returns whether the successor is abandoned
+    /// after a reboot's time, and after the replace delay.
+    fn is_rebuild_abandoned(shelves: &[u8], further_losses: usize) -> [bool; 2] {
+        let (mut world, shelf) = (World::with_shelves(shelves), shelf_id(0, 0));
+        let group = world.groups_on(shelf).pop_last().unwrap();
+        let rows = world.groups.get_mut(&group).unwrap();
+        rows.sort_by_key(|row| row.place.shelf != shelf);
+        rows.push(Assignment {
+            replica: ReplicaId(999),
+            succeeds: Some(rows[0].replica),
+            stage: Stage::Joining,
+            ..rows[0]
+        });
+        rows[..=further_losses].iter_mut().for_each(|row| row.retired = true);
+        let situation = world.planner_input(&[(shelf, unavailable())]);
+        let mut planner = Planner::new(REPLACE_DELAY, START);
+        planner.plan(&situation, START, WALL_MS);
+        [2 * INCOMING_STALL_TIMEOUT, REPLACE_DELAY]
+            .map(|now| !planner.plan(&situation, now, WALL_MS).abandoned.is_empty())
+    }
+
+    #[test]
+    fn rebuild_outlasts_a_reboot_and_moves_only_if_there_is_another_place() {
+        assert_eq!(is_rebuild_abandoned(&[1, 1, 1], 0), [false, false]);
+        assert_eq!(is_rebuild_abandoned(&[2, 2, 2], 0), [false, true]);
+    }
+
+    #[test]
+    fn rebuild_does_not_wait_for_its_shelf_while_another_replica_is_lost() {
+        assert_eq!(is_rebuild_abandoned(&[1, 1, 1], 1), [true, true]);
     }
 }

@@ -236,24 +236,23 @@ impl<'a> PlacementView<'a> {
         plan
     }
 
-    /// Whether replanning would choose another shelf for a successor whose shelf is full. Assumes that this successor's data is
-    /// removed.
-    pub(crate) fn would_go_elsewhere(&self, successor: &Assignment) -> bool {
+    /// The replica that a successor replaces.
+    pub(crate) fn predecessor(&self, successor: &Assignment) -> Option<Assignment> {
+        let mut rows = self.groups.get(&successor.group)?.iter();
+        rows.find(|row| Some(row.replica) == successor.succeeds).copied()
+    }
+
+    /// The shelf that replanning would choose for a successor, if its data were removed and its present shelf had `shelf_use`.
+    pub(crate) fn replanned_target(&self, successor: &Assignment, shelf_use: ShelfUse) -> Option<ShelfId> {
+        let predecessor = self.predecessor(successor)?;
         let rows = self.groups.get(&successor.group).into_iter().flatten();
         let other_rows: Vec<Assignment> = rows.filter(|row| row.replica != successor.replica).copied().collect();
-        let predecessor = other_rows
-            .iter()
-            .find(|row| Some(row.replica) == successor.succeeds)
-            .copied();
-        let Some(predecessor) = predecessor else { return false };
         let (mut groups, mut uses) = (self.groups.clone(), self.uses.clone());
         groups.insert(successor.group, other_rows);
-        uses.insert(successor.place.shelf, ShelfUse::WasFilling);
+        uses.insert(successor.place.shelf, shelf_use);
         let replanned = PlacementView::new(self.locations, &groups, &uses, self.capacity);
         let loads = Loads::of(&replanned);
-        let reason = replanned.move_reason(&predecessor);
-        let to = reason.and_then(|reason| replanned.choose_target(&predecessor, reason, &loads));
-        to != Some(successor.place.shelf)
+        replanned.choose_target(&predecessor, replanned.move_reason(&predecessor)?, &loads)
     }
 
     /// Whether a group has just lost a replica whose shelf is not yet ready for the successor.

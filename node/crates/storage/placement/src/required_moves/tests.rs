@@ -98,10 +98,11 @@ fn successor_on_a_full_shelf_is_replanned_if_a_better_shelf_exists() {
     };
     world.groups.get_mut(&GroupId(1)).unwrap().push(successor);
     world.uses.insert(full_shelf, ShelfUse::Filling);
-    assert!(world.view().would_go_elsewhere(&successor));
+    let target = |world: &World| world.view().replanned_target(&successor, ShelfUse::WasFilling);
+    assert_eq!(target(&world), Some(lost.place.shelf));
     // The successor would be placed on the same shelf and fill it again.
     world.uses.insert(lost.place.shelf, ShelfUse::Closed);
-    assert!(!world.view().would_go_elsewhere(&successor));
+    assert_eq!(target(&world), Some(full_shelf));
 }
 
 #[test]
