@@ -1,6 +1,7 @@
 //! The network between nodes, and groups of replicas on disks in memory.
 
 mod archiving;
+mod full_shelves;
 mod large_clusters;
 mod levels;
 mod log_purge;

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use mail_model::{GroupId, LevelMark, LogIndex, ReplicaId};
 use parking_lot::{Condvar, Mutex};
 use shelf::{
-    Batch, BatchOp, Column, Completion, Engine, EngineSnapshot, ErrorClass, LogEntry, MemDisk, MemEngine, ReplicaStore,
-    Shelf, ShelfError, ShelfLabel, StateTxn,
+    Batch, BatchOp, Column, Completion, Engine, EngineSnapshot, ErrorClass, IoQueue, LogEntry, MemDisk, MemEngine,
+    ReplicaStore, Shelf, ShelfError, ShelfLabel, StateTxn,
 };
 
 #[derive(Default)]
@@ -251,6 +251,33 @@ fn calls_run_on_io_threads_and_a_panic_fails_only_that_call() {
     let panicked: Result<(), _> = runtime.block_on(shelf.run_io(|| panic!("injected")));
     assert_eq!(panicked.expect_err("no answer").class(), ErrorClass::Bug);
     assert_eq!(runtime.block_on(shelf.run_io(|| Ok(5))).expect("runs"), 5);
+}
+
+#[test]
+fn applying_and_queries_do_not_wait_behind_reads_of_bodies() {
+    let (_gated, shelf, _store) = rig();
+    let disk = Arc::new(Mutex::new(()));
+    let busy_disk = disk.lock();
+    for queue in [IoQueue::Bodies, IoQueue::General] {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build();
+        let call = async { tokio::time::timeout(Duration::from_secs(60), shelf.run_in(queue, || Ok(()))).await };
+        runtime
+            .expect("runtime")
+            .block_on(call)
+            .expect("a thread is free")
+            .expect("runs");
+        for _ in 0..shelf::limits::IO_THREADS {
+            let disk = disk.clone();
+            drop(shelf.run_in(queue, move || {
+                drop(disk.lock());
+                Ok(())
+            }));
+        }
+    }
+    let (sender, applied) = mpsc::channel();
+    drop(shelf.run_in(IoQueue::Apply, move || Ok(sender.send(()))));
+    applied.recv_timeout(Duration::from_secs(60)).expect("a thread is free");
+    drop(busy_disk);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::PathBuf;
+use std::sync::mpsc;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
@@ -156,4 +157,29 @@ fn space_is_reclaimed_after_reopening_an_interrupted_round() {
         assert!(unreadable_pieces(&shelf).is_empty());
         assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");
     }
+}
+
+#[test]
+fn bodies_that_a_snapshot_has_replaced_leave_the_disk_without_further_writes() {
+    let rig = Rig::new();
+    let (shelf, _) = rig.open_trusted();
+    let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
+    let (sender, done) = mpsc::channel();
+    for _ in 0..2 {
+        let staging = store.stage(b"tag").expect("begins");
+        let blobs = (0..PIECES).map(|number| (LogIndex(number.into()), body(number)));
+        staging.put_blobs(blobs).expect("written");
+        let (staged, sender) = (staging.complete().expect("flushed"), sender.clone());
+        let send = move |result| sender.send(result).expect("the test waits");
+        staged.install(LogIndex(PIECES.into()), Box::new(send));
+        done.recv().expect("called").expect("installed");
+    }
+    let stored_pieces = || shelf.blob_usage().expect("measured").expect("has files").total_bytes / PIECE_BYTES as u64;
+    assert_eq!(stored_pieces(), 2 * u64::from(PIECES));
+    store.reclaim_unused_blobs();
+    let queued = shelf.run_background(move || sender.send(Ok(())).expect("the test waits"));
+    queued.expect("taken");
+    done.recv().expect("the earlier job has ended").expect("runs");
+    assert_eq!(stored_pieces(), u64::from(PIECES));
+    assert!(unreadable_pieces(&shelf).is_empty());
 }

@@ -32,7 +32,8 @@ pub const COPY_MISSING_BLOBS_MAX: usize = 256;
 
 /// Bytes that transfers move to or from a shelf before they yield to user traffic.
 pub const TRANSFER_BYTES_PER_YIELD: usize = 1 << 20;
-/// On a shelf with user traffic, a transfer that yields pauses for this multiple of its working time.
+/// On a shelf with user traffic, a transfer that yields pauses for this multiple of its working time. For copies of replicas, the
+/// cluster file can change that.
 pub const PACE_PAUSE_FACTOR: u32 = 3;
 /// Minimum transfer pause, in milliseconds. The disk and the network do most of the work after a step returns.
 pub const PACE_PAUSE_MS_MIN: u64 = 15;
@@ -42,6 +43,24 @@ pub const PACE_PAUSE_MS_MAX: u64 = 100;
 pub const USER_TRAFFIC_WINDOW_MS: u64 = 500;
 /// Blob steps in flight per transfer, so that reading overlaps with sending.
 pub const COPY_STEP_CONCURRENCY: usize = 3;
+/// A group with at most this many complete copies has none to spare. Its transfers go first, and do not yield to user traffic.
+pub const URGENT_COPIES_MAX: usize = 2;
+
+/// Number of equal parts of the log that are sampled to estimate the space that a snapshot needs.
+pub const SPACE_SAMPLE_RANGES: u64 = 128;
+/// Blobs that are counted in each such part. A part with more blobs is assumed to be as dense as its beginning.
+pub const SPACE_SAMPLE_BLOBS_MAX: usize = 1_024;
+/// Margin for the error of that estimate, in percent.
+pub const SPACE_MARGIN_PERCENT: u64 = 12;
+/// How long an estimate is reused for a snapshot that does not fit, in milliseconds. A new one needs all rows of the group again.
+pub const SPACE_ESTIMATE_TTL_MS: u64 = 30 * 60_000;
+/// Distance from the fill limit at which a shelf begins to drop its search index and deleted mail, in percent of its disk.
+/// Snapshots stay below that if waiting for each other or for garbage collection achieves it.
+pub const SPACE_HEADROOM_PERCENT: u32 = 10;
+/// Delay after a receiver has not taken the first step of a snapshot, in milliseconds. It may be down or lack space for days.
+pub const SNAPSHOT_RETRY_DELAY_MS: u64 = 1_000;
+/// Time without a step after which an incoming snapshot counts as ended, and its space is no longer reserved, in milliseconds.
+pub const INCOMING_SNAPSHOT_TIMEOUT_MS: u64 = 2 * SNAPSHOT_STEP_TIMEOUT_MS;
 
 const _: () = assert!(PACE_PAUSE_MS_MIN < PACE_PAUSE_MS_MAX && PACE_PAUSE_MS_MAX < USER_TRAFFIC_WINDOW_MS);
 
@@ -224,6 +243,8 @@ const _: () =
 
 /// How long a local disk read may take before other replicas are tried, in milliseconds.
 pub const LOCAL_READ_TIMEOUT_MS: u64 = 1_000;
+/// Time after which a read of many bodies returns what it has and queues the rest again, in milliseconds.
+pub const BODY_READ_SLICE_MS: u64 = 100;
 
 /// How long a long poll for events waits at another node, in milliseconds.
 pub const LONG_POLL_TIMEOUT_MS: u64 = 20_000;
@@ -233,8 +254,8 @@ pub const LONG_POLL_BUSY_TIMEOUT_MS: u64 = 2_000;
 pub const LONG_POLLS_MAX: usize = 512;
 const _: () = assert!(4 * LONG_POLLS_MAX <= crate::quic::limits::LOG.calls_max);
 
-/// Bytes of log that a replica retains for unavailable followers, so that a short outage needs no snapshot. A leader retains
-/// twice as much while a follower needs it.
+/// Bytes of log that a replica retains for unavailable followers, so that a short outage needs no snapshot. It retains
+/// twice as much while a member is down, or lags behind this leader.
 pub const LOG_RETENTION_BYTES: u64 = 512 << 20;
 /// Factor by which log retention grows for a lagging backup. Beyond that, the backup gets a gap.
 pub const LOG_BACKUP_RETENTION_FACTOR: u64 = 8;
@@ -399,7 +420,9 @@ mail_model::limits_table!("replication":
     SITE_SHARED_FRAME_RTT_MS_MAX, SITE_ROUND_TRIP_MS_MAX, SITE_APPEND_BYTES_PER_SECOND_MIN, SITE_TRANSFER_TIMEOUT_MS,
     SITE_AWAKE_GROUPS_MAX, LOG_ENDS_INTERVAL_MS, LOG_ENDS_TIMEOUT_MS, PENDING_LOG_ENDS_MAX,
     LOG_STANDBY_RETENTION_FACTOR, NEARBY_COPY_STEP_MS, NEARBY_COPY_TIMEOUT_MS, VERIFY_STEP_MS, VERIFY_TIMEOUT_MS,
-    KNOWN_DAMAGED_PIECES_MAX,
+    KNOWN_DAMAGED_PIECES_MAX, BODY_READ_SLICE_MS, URGENT_COPIES_MAX, SPACE_SAMPLE_RANGES, SPACE_SAMPLE_BLOBS_MAX,
+    SPACE_MARGIN_PERCENT, SPACE_ESTIMATE_TTL_MS, SPACE_HEADROOM_PERCENT, SNAPSHOT_RETRY_DELAY_MS,
+    INCOMING_SNAPSHOT_TIMEOUT_MS,
     SITE_QUERY_INTERVAL_MS, SITE_QUERY_TIMEOUT_MS, SITE_QUERY_NODES, SITE_CLEARANCE_MEMORY_MS, SITE_WAIT_LOG_ROUNDS,
     SITE_LISTEN_MS,
 );

@@ -25,7 +25,9 @@ use crate::members::{
 };
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
 use crate::raft::feed::Activity;
-use crate::replicas::{LogPurgeError, Plans, RecoveryPoint, ReplicaSpec, ReplicaStatus, Replicas, StartError};
+use crate::replicas::{
+    CopyLimits, IncomingSnapshot, LogPurgeError, Plans, RecoveryPoint, ReplicaSpec, ReplicaStatus, Replicas, StartError,
+};
 use crate::requests::{RepairPieceError, Requests, VerifiedPieces};
 use crate::rpc::RetiredCopy;
 use crate::runtimes::Runtime;
@@ -197,6 +199,17 @@ impl<C: Runtime> Replicator<C> {
     /// [`FreeSpaceClass::NoGrowth`] or less rejects commands that grow it (DESIGN D12).
     pub fn set_low_space_shelves(&self, low_space_shelves: Vec<(ShelfId, FreeSpaceClass)>) {
         self.node.peers.set_low_space_shelves(low_space_shelves);
+    }
+
+    /// Limits the space and the time that copies of replicas take on each local shelf.
+    pub fn set_copy_limits(&self, limits: CopyLimits) {
+        self.node.replicas.set_copy_limits(limits);
+    }
+
+    /// The snapshots that local replicas are receiving, or waiting for. Such a replica cannot take new entries.
+    #[must_use]
+    pub fn incoming_snapshots(&self) -> Vec<IncomingSnapshot> {
+        self.node.replicas.incoming_snapshots()
     }
 
     /// The locally led mail groups whose voters are so low on space that the group should free as much as it can.

@@ -15,6 +15,7 @@ use rocksdb::ColumnFamily;
 use crate::engine::{Batch, BatchOp, Column};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::rocks_engine::{Db, family};
+use crate::space::BlobUsage;
 
 const QUERY_OPERATION: &str = "query blob files";
 
@@ -25,15 +26,6 @@ pub(crate) struct BlobFile {
     pub(crate) bytes: u64,
     /// Bytes that no key refers to any more, to the extent that compactions have detected them.
     pub(crate) garbage_bytes: u64,
-}
-
-/// Total and garbage bytes in the blob files of a shelf, and the used and free bytes of its disk.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct BlobUsage {
-    pub(crate) total_bytes: u64,
-    pub(crate) garbage_bytes: u64,
-    pub(crate) disk_used_bytes: u64,
-    pub(crate) disk_free_bytes: u64,
 }
 
 /// The blob files of one open database.

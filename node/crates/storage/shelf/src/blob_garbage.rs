@@ -14,7 +14,7 @@
 //! Invariants
 //! - A damaged piece is reported and stays where it is. At worst, the space of its file is not reclaimed.
 //! - Collection begins when a quarter of the blob bytes are garbage, or when garbage exceeds the space left until the shelf
-//!   counts as full. Collection ends at half of that threshold.
+//!   counts as full. While a snapshot waits for space, none counts as left. Collection ends at half of that threshold.
 //! - A round is bounded, and rounds do not overlap: the old files stay until a round ends, and the disk may be nearly full.
 //! - A collector copies out of each file at most once, and once more for each purge that requires it (`purge.rs`).
 
@@ -24,7 +24,7 @@ use std::fs::File;
 use std::io;
 use std::time::Instant;
 
-use crate::blob_files::{BlobFile, BlobFiles, BlobUsage};
+use crate::blob_files::{BlobFile, BlobFiles};
 use crate::blob_records::{self, BlobKey};
 use crate::committer::Core;
 use crate::engine::{Column, KeyRange};
@@ -35,6 +35,7 @@ use crate::load;
 use crate::record::ReplicaState;
 use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
+use crate::space::BlobUsage;
 
 /// The result of one collector step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -145,7 +146,12 @@ impl Collector {
 
     fn begin_round(&mut self, files: &BlobFiles) -> Result<CollectStep, ShelfError> {
         let usage = files.usage()?;
-        let (budget, mut chosen) = (garbage_budget(usage, self.full_permille), Vec::new());
+        let (room, mut chosen) = (garbage_budget(usage, self.full_permille), Vec::new());
+        let budget = if self.shelf.bulk().is_space_wanted() {
+            garbage_budget(usage, 0)
+        } else {
+            room
+        };
         if should_collect(usage.total_bytes, usage.garbage_bytes, budget, self.is_collecting) {
             let (already_selected, candidates): (Vec<_>, _) = files
                 .list()?
@@ -163,7 +169,7 @@ impl Collector {
         };
         if !self.is_collecting {
             // The copies must not take the shelf past its watermarks.
-            chosen = take_required(&mut self.required_files, budget.min(usage.disk_free_bytes));
+            chosen = take_required(&mut self.required_files, room.min(usage.disk_free_bytes));
         }
         if chosen.is_empty() {
             return Ok(CollectStep::Idle);
@@ -246,9 +252,9 @@ fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfEr
 
 /// The bytes of garbage that the disk can afford: the space left until it is `full_permille` full, with a small minimum.
 fn garbage_budget(usage: BlobUsage, full_permille: u32) -> u64 {
-    let permille = (usage.disk_used_bytes + usage.disk_free_bytes) / 1_000;
-    let until_full = (permille * u64::from(full_permille)).saturating_sub(usage.disk_used_bytes);
-    until_full.max(permille * GARBAGE_PERMILLE_MIN)
+    let full_bytes = usage.disk_bytes_at(full_permille.into());
+    let until_full = full_bytes.saturating_sub(usage.disk_used_bytes);
+    until_full.max(usage.disk_bytes_at(GARBAGE_PERMILLE_MIN))
 }
 
 fn should_collect(total_bytes: u64, garbage: u64, budget: u64, is_collecting: bool) -> bool {

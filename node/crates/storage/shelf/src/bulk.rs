@@ -2,7 +2,7 @@
 
 use std::future::Future;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use tokio::sync::{Mutex, OwnedMutexGuard, OwnedSemaphorePermit, Semaphore};
@@ -25,6 +25,9 @@ pub struct BulkCoordinator {
     progress: Arc<Mutex<BulkProgress>>,
     send_permits: Arc<Semaphore>,
     has_users: AtomicBool,
+    /// Counts the steps of urgent transfers. 0 while none runs.
+    urgent_steps: AtomicU64,
+    is_space_wanted: AtomicBool,
 }
 
 impl Default for BulkCoordinator {
@@ -33,6 +36,8 @@ impl Default for BulkCoordinator {
             progress: Arc::default(),
             send_permits: Arc::new(Semaphore::new(BULK_SENDS_MAX)),
             has_users: AtomicBool::default(),
+            urgent_steps: AtomicU64::default(),
+            is_space_wanted: AtomicBool::default(),
         }
     }
 }
@@ -57,5 +62,33 @@ impl BulkCoordinator {
     /// Whether the shelf served a user since the last call.
     pub fn take_user_activity(&self) -> bool {
         self.has_users.swap(false, Ordering::Relaxed)
+    }
+
+    /// Records a step of a transfer that has priority over the others.
+    pub fn record_urgent_step(&self) {
+        self.urgent_steps.fetch_add(1, Ordering::Relaxed);
+    }
+
+    /// Waits for `pause` if an urgent transfer is running, and returns whether it waited. That transfer counts as ended if it takes
+    /// no step during the pause.
+    pub async fn yield_to_urgent<F: Future<Output = ()>>(&self, pause: impl FnOnce() -> F) -> bool {
+        let steps = self.urgent_steps.load(Ordering::Relaxed);
+        if steps == 0 {
+            return false;
+        }
+        pause().await;
+        let _ = self
+            .urgent_steps
+            .compare_exchange(steps, 0, Ordering::Relaxed, Ordering::Relaxed);
+        true
+    }
+
+    /// Sets whether an incoming snapshot waits for disk space. Garbage collection then frees all that is worth the copies.
+    pub fn set_space_wanted(&self, is_wanted: bool) {
+        self.is_space_wanted.store(is_wanted, Ordering::Relaxed);
+    }
+
+    pub(crate) fn is_space_wanted(&self) -> bool {
+        self.is_space_wanted.load(Ordering::Relaxed)
     }
 }

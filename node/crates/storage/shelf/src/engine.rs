@@ -18,6 +18,7 @@ use bytes::Bytes;
 use mail_model::LevelMark;
 
 use crate::error::ShelfError;
+use crate::space::BlobUsage;
 
 /// The column families of a shelf. Their names are stored on disk, but their numbers are not (see `key.rs`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -298,6 +299,14 @@ pub trait Engine: Send + Sync {
     /// Reclaims the space of the deleted and replaced blobs of a range now. The time grows with the number of keys in the range.
     /// Does nothing for an engine without files.
     fn reclaim_range(&self, _deleted: &KeyRange) {}
+
+    /// The space of the blobs and of the disk. `None` for an engine without files.
+    ///
+    /// # Errors
+    /// If the file system cannot be queried.
+    fn blob_usage(&self) -> Result<Option<BlobUsage>, ShelfError> {
+        Ok(None)
+    }
 
     /// The files that hold the engine's blobs, if it has files.
     #[cfg(feature = "rocksdb")]

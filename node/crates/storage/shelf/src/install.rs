@@ -24,7 +24,7 @@ use crate::committer::Completion;
 use crate::encode::Op;
 use crate::engine::{Batch, Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
-use crate::key::{self, Generation, Prefix};
+use crate::key::{self, FIRST_GENERATION, Generation, Prefix};
 use crate::limits::STAGED_WRITE_BYTES;
 use crate::load;
 use crate::record::{self, ReplicaRecord, ReplicaState};
@@ -71,7 +71,7 @@ impl ReplicaStore {
         tag_matches.then(|| self.staging(staging_tag))
     }
 
-    /// Drops all staged data, because its history differs from that of the future log. Blocks.
+    /// Drops all staged data, for example because its history differs from that of the future log. Blocks.
     ///
     /// # Errors
     /// As [`ReplicaStore::stage`].
@@ -79,6 +79,25 @@ impl ReplicaStore {
         let mut staging_tag = self.lock_staging_tag()?;
         *staging_tag = None;
         self.drop_staged(&[Column::State, Column::Log, Column::Blob], None)
+    }
+
+    /// Lets garbage collection see the blobs that an install has replaced, and those of a discarded snapshot. The engine would
+    /// otherwise notice them only at some later compaction. Returns immediately.
+    pub fn reclaim_unused_blobs(&self) {
+        let store = self.clone();
+        // A shelf that takes no more work needs no space either.
+        drop(self.shelf().run_background(move || {
+            let (Ok(engine), Ok(row)) = (store.core.engine(), store.row()) else {
+                return;
+            };
+            let start = |generation| Prefix::new(store.id(), generation).start();
+            if row.generation > FIRST_GENERATION {
+                engine.reclaim_range(&KeyRange::new(start(FIRST_GENERATION), start(row.generation)));
+            }
+            if row.staging.is_none() {
+                engine.reclaim_range(&KeyRange::new(start(row.generation + 1), start(row.generation + 2)));
+            }
+        }));
     }
 
     /// Whether the shelf has parts of a snapshot that is not installed. Blocks.

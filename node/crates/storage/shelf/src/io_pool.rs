@@ -52,7 +52,7 @@ impl Shared {
     }
 }
 
-/// Handle to the threads of one shelf.
+/// Handle to a set of threads with one queue. Dropping it closes the pool.
 pub(crate) struct IoPool {
     shared: Arc<Shared>,
 }
@@ -64,6 +64,7 @@ impl IoPool {
             jobs: Mutex::default(),
             thread_ended: Condvar::new(),
         });
+        let pool = Self { shared: shared.clone() };
         for number in 0..threads {
             let thread_shared = shared.clone();
             shared.lock().threads += 1;
@@ -71,11 +72,10 @@ impl IoPool {
             let started = thread.spawn(move || run(&thread_shared));
             if let Err(error) = started {
                 shared.lock().threads -= 1;
-                Self { shared }.close();
                 return Err(ShelfError::io(label, "start thread", "io", &error));
             }
         }
-        Ok(Self { shared })
+        Ok(pool)
     }
 
     /// Queues a job.
@@ -134,6 +134,12 @@ impl IoPool {
             }
         }
         true
+    }
+}
+
+impl Drop for IoPool {
+    fn drop(&mut self) {
+        self.close();
     }
 }
 

@@ -87,9 +87,11 @@ mod rocks_rewrite;
 mod rocks_snapshot;
 mod scrub;
 mod shelf;
+mod space;
 mod state;
 mod state_cache;
 mod tail;
+mod threads;
 #[cfg(feature = "rocksdb")]
 mod verdict;
 mod watch;
@@ -125,8 +127,10 @@ pub use replica::{LogBounds, ReplicaStore, StateGuard};
 pub use rocks_engine::{RocksEngine, SharedPool};
 pub use scrub::{DamagedPiece, Scrub, ScrubReport, ScrubStep};
 pub use shelf::{Shelf, StoredReplica};
+pub use space::BlobUsage;
 pub use state::{StateChanges, StateEvent, StateTxn, StateView};
 pub use tail::LogEntry;
+pub use threads::IoQueue;
 #[cfg(feature = "rocksdb")]
 pub use verdict::{Judgement, NextAction, RecoveryEvent, Verdict, judge};
 pub use watch::InFlight;

@@ -17,7 +17,8 @@ pub const STATE_CACHE_BYTES: usize = 512 << 10;
 /// stopped writing reaches this. The shelf then fails as stalled, so that it cannot exhaust the node's memory.
 pub const QUEUE_BYTES_MAX: usize = 512 << 20;
 
-/// Threads per shelf for reads and for applying. A hung disk can block all of them without affecting other shelves.
+/// Threads per shelf for each kind of call: applying, reading bodies, and other reads. A hung disk can block all of them without
+/// affecting other shelves.
 pub const IO_THREADS: usize = 8;
 
 /// Maximum number of jobs that wait for an I/O thread of one shelf. When the queue is full, a job is refused as stalled.
@@ -162,6 +163,13 @@ pub const FIRST_PAGE_BYTES: usize = 8 << 10;
 /// Number of rows after which a scan resets its start time. This is often enough for slow visitors, and rare enough to have
 /// negligible cost.
 pub const ROWS_PER_TIMER_RESET: u32 = 256;
+/// Maximum number of keys in one timed read. Each key may cost a seek, and many seeks in one call would make a healthy spinning
+/// disk look slow.
+pub const KEYS_PER_READ_MAX: usize = 4;
+
+/// Number of separately locked parts of the block cache, as a power of two. Each part must have room for the index of a table
+/// that is not partitioned.
+pub const CACHE_SHARD_BITS: i32 = 4;
 
 const _: () = assert!(BACKGROUND_FLUSHES * 4 == BACKGROUND_JOBS);
 const _: () = assert!(PIECE_BYTES.is_power_of_two() && PIECE_BYTES >= 1024);
@@ -185,5 +193,5 @@ mail_model::limits_table!("shelf":
     GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX,
     BACKGROUND_JOBS, BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES,
     ROWS_PER_TIMER_RESET as "ROWS_PER_TOUCH", STAGED_WRITE_BYTES, MANIFEST_ROLLOVER_BYTES, MANIFEST_PADDING_BYTES,
-    MANIFEST_PADDINGS_MAX, PURGE_ROUND_BYTES, PURGE_WORKING_BYTES,
+    MANIFEST_PADDINGS_MAX, PURGE_ROUND_BYTES, PURGE_WORKING_BYTES, KEYS_PER_READ_MAX, CACHE_SHARD_BITS,
 );

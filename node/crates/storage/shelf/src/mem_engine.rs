@@ -21,6 +21,7 @@ use parking_lot::{Mutex, MutexGuard};
 
 use crate::engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
+use crate::space::BlobUsage;
 
 type Rows = BTreeMap<Vec<u8>, Bytes>;
 type Row<'r> = (&'r Vec<u8>, &'r Bytes);
@@ -90,6 +91,7 @@ struct Medium {
     synced: VecDeque<Undo>,
     level: LevelMark,
     faults: MemFaults,
+    blob_usage: Option<BlobUsage>,
     damaged: Vec<(Column, Vec<u8>)>,
     /// A reference counter: each snapshot holds a clone.
     snapshots: Arc<()>,
@@ -178,6 +180,11 @@ impl MemDisk {
     /// Sets the enabled faults.
     pub fn set_faults(&self, faults: MemFaults) {
         self.lock().faults = faults;
+    }
+
+    /// Sets the space that the disk reports. It does not follow the writes.
+    pub fn set_blob_usage(&self, usage: BlobUsage) {
+        self.lock().blob_usage = Some(usage);
     }
 
     /// The enabled faults.
@@ -381,6 +388,10 @@ impl Engine for MemEngine {
 
     fn sync(&self) -> Result<(), ShelfError> {
         self.sync_log("sync log").map(drop)
+    }
+
+    fn blob_usage(&self) -> Result<Option<BlobUsage>, ShelfError> {
+        Ok(self.disk.lock().blob_usage)
     }
 
     fn level_at_open(&self) -> LevelMark {

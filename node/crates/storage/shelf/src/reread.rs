@@ -26,6 +26,7 @@ use crate::error::{ErrorClass, ShelfError};
 use crate::incident::Reread;
 use crate::limits::{CACHE_EVICTION_TIMEOUT, REREAD_DELAY, REREADS_MAX};
 use crate::mismatch::Mismatch;
+use crate::space::BlobUsage;
 
 /// An engine that retries failed reads.
 #[derive(Clone)]
@@ -267,6 +268,10 @@ impl Engine for RereadEngine {
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
         self.drop_cache_on_mismatch(self.engine.reclaim())
+    }
+
+    fn blob_usage(&self) -> Result<Option<BlobUsage>, ShelfError> {
+        self.engine.blob_usage()
     }
 
     fn reclaim_range(&self, deleted: &KeyRange) {

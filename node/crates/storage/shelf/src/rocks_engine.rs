@@ -20,8 +20,8 @@ use bytes::Bytes;
 use mail_model::LevelMark;
 use parking_lot::Mutex;
 use rocksdb::{
-    Cache, ColumnFamily, CompactOptions, DBWithThreadMode, Env, ReadOptions, SingleThreaded, WriteBatch,
-    WriteBufferManager, WriteOptions,
+    Cache, ColumnFamily, CompactOptions, DBWithThreadMode, Env, LruCacheOptions, ReadOptions, SingleThreaded,
+    WriteBatch, WriteBufferManager, WriteOptions,
 };
 
 use crate::blob_files::BlobFiles;
@@ -30,11 +30,12 @@ use crate::engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, Ro
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::ShelfLock;
 use crate::level;
-use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, RECLAIM_INTERVAL};
+use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, CACHE_SHARD_BITS, RECLAIM_INTERVAL};
 use crate::log_lengths::LengthRecorder;
 use crate::rocks_options::{columns, database_options, memtables};
 use crate::rocks_rewrite::Rewriter;
 use crate::rocks_snapshot::RocksSnapshot;
+use crate::space::BlobUsage;
 
 pub(crate) type Db = DBWithThreadMode<SingleThreaded>;
 
@@ -55,7 +56,10 @@ impl SharedPool {
     pub fn new(shelves: usize, cache_bytes: usize) -> Result<Self, ShelfError> {
         let label = ShelfLabel::new("all", 0);
         let env = Env::new().map_err(|error| ShelfError::rocks(&label, "start background threads", &error))?;
-        let cache = Cache::new_lru_cache(cache_bytes);
+        let mut cache_options = LruCacheOptions::default();
+        cache_options.set_capacity(cache_bytes);
+        cache_options.set_num_shard_bits(CACHE_SHARD_BITS);
+        let cache = Cache::new_lru_cache_opts(&cache_options);
         let pool = Self { env, cache };
         pool.resize(shelves);
         Ok(pool)
@@ -294,6 +298,10 @@ impl Engine for RocksEngine {
         options.set_exclusive_manual_compaction(false);
         let (from, to) = (Some(&deleted.from), deleted.to.as_ref());
         self.db.compact_range_cf_opt(blobs, from, to, &options);
+    }
+
+    fn blob_usage(&self) -> Result<Option<BlobUsage>, ShelfError> {
+        self.blob_files.usage().map(Some)
     }
 
     fn blob_files(&self) -> Option<&BlobFiles> {

@@ -1,7 +1,8 @@
 //! The RocksDB options of a shelf: those that safety depends on, the file formats, and memory use.
 
 use rocksdb::{
-    BlockBasedOptions, ColumnFamilyDescriptor, DBCompressionType, DBRecoveryMode, Options, WriteBufferManager,
+    BlockBasedIndexType, BlockBasedOptions, ColumnFamilyDescriptor, DBCompressionType, DBRecoveryMode, Options,
+    WriteBufferManager,
 };
 
 use crate::engine::Column;
@@ -89,6 +90,13 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
     table.set_block_cache(&pool.cache);
     table.set_format_version(6);
     table.set_bloom_filter(10.0, false);
+    // Indexes and filters grow with the mail, so they count against the cache. They are partitioned, so that a miss reads one
+    // small block, and not megabytes.
+    table.set_cache_index_and_filter_blocks(true);
+    table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
+    table.set_partition_filters(true);
+    // Every read consults the few tables of level 0.
+    table.set_pin_l0_filter_and_index_blocks_in_cache(true);
     let mut options = Options::default().get_options_from_string(TEXT_COLUMN_OPTIONS)?;
     options.set_block_based_table_factory(&table);
     options.set_write_buffer_size(WRITE_BUFFER_BYTES);
@@ -151,8 +159,8 @@ mod tests {
         "checksum=kXXH3",
         "filter_policy=bloomfilter",
         "whole_key_filtering=true",
-        "partition_filters=false",
-        "index_type=kBinarySearch",
+        "partition_filters=true",
+        "index_type=kTwoLevelIndexSearch",
         "index_shortening=kShortenSeparators",
         "enable_index_compression=true",
         "user_defined_index_factory=nullptr",
@@ -239,6 +247,15 @@ mod tests {
             "enable_write_thread_adaptive_yield=false",
         ];
         assert_has(&options_in_use(), "DBOptions", &lines);
+    }
+
+    #[test]
+    fn indexes_and_filters_count_against_the_cache() {
+        let options = options_in_use();
+        for column in Column::ALL {
+            let section = format!("TableOptions/BlockBasedTable \"{}\"", column.name());
+            assert_has(&options, &section, &["cache_index_and_filter_blocks=true"]);
+        }
     }
 
     #[test]

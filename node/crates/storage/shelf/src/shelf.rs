@@ -26,14 +26,14 @@ use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::high_water::HighWater;
 use crate::identity;
 use crate::incident::Incident;
-use crate::io_pool::IoPool;
 use crate::key::{self, FIRST_GENERATION, PERMANENT_GENERATION, Prefix};
-use crate::limits::{BACKGROUND_YIELD_DELAY, BACKGROUND_YIELDS_MAX, IO_THREADS, RELEASE_POLL_INTERVAL};
+use crate::limits::{BACKGROUND_YIELD_DELAY, BACKGROUND_YIELDS_MAX, RELEASE_POLL_INTERVAL};
 use crate::load;
 use crate::log_lengths::LengthRecorder;
 use crate::mem_engine::MemEngine;
 use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::{Replica, ReplicaStore};
+use crate::threads::{IoQueue, Threads};
 use crate::watch::InFlight;
 
 /// One row of a shelf's list of replicas.
@@ -54,33 +54,6 @@ pub(crate) struct ShutdownResources {
     pub(crate) lengths: Arc<LengthRecorder>,
     /// The threads that write high-water marks. They stop when this is dropped.
     pub(crate) _marks: HighWater,
-}
-
-/// The threads on which a shelf's blocking calls run.
-struct Threads {
-    /// For foreground calls.
-    io: IoPool,
-    /// One thread for long background work.
-    background: IoPool,
-}
-
-impl Threads {
-    fn start(label: &ShelfLabel) -> Result<Self, ShelfError> {
-        let io = IoPool::start(label, "io", IO_THREADS)?;
-        match IoPool::start(label, "aside", 1) {
-            Ok(aside) => Ok(Self { io, background: aside }),
-            Err(error) => {
-                io.close();
-                Err(error)
-            }
-        }
-    }
-
-    /// Queued foreground calls still run. Queued background work is dropped.
-    fn close(&self) {
-        self.io.close();
-        self.background.fail();
-    }
 }
 
 struct Handle {
@@ -133,10 +106,8 @@ impl Shelf {
         let threads = Threads::start(&core.label)?;
         let thread_core = core.clone();
         let thread = std::thread::Builder::new().name(format!("{}-commit", core.label.name));
-        thread.spawn(move || thread_core.run()).map_err(|error| {
-            threads.close();
-            ShelfError::io(&core.label, "start thread", "committer", &error)
-        })?;
+        let started = thread.spawn(move || thread_core.run());
+        started.map_err(|error| ShelfError::io(&core.label, "start thread", "committer", &error))?;
         Ok(Self {
             handle: Arc::new(Handle {
                 core,
@@ -188,6 +159,22 @@ impl Shelf {
         T: Send + 'static,
         F: FnOnce() -> Result<T, ShelfError> + Send + 'static,
     {
+        self.run_in(IoQueue::General, call)
+    }
+
+    /// Like [`Shelf::run_io`], on the threads of `queue`.
+    ///
+    /// # Errors
+    /// As [`Shelf::run_io`].
+    pub fn run_in<T, F>(
+        &self,
+        queue: IoQueue,
+        call: F,
+    ) -> impl Future<Output = Result<T, ShelfError>> + Send + 'static + use<T, F>
+    where
+        T: Send + 'static,
+        F: FnOnce() -> Result<T, ShelfError> + Send + 'static,
+    {
         let core = self.core().clone();
         let (sender, receiver) = oneshot::channel();
         let job = move || {
@@ -197,7 +184,7 @@ impl Shelf {
         let queued = match &self.handle.threads {
             Some(threads) => core
                 .check()
-                .and_then(|()| threads.io.submit(&core.label, Box::new(job))),
+                .and_then(|()| threads.foreground(queue).submit(&core.label, Box::new(job))),
             None => {
                 job();
                 Ok(())
@@ -226,7 +213,7 @@ impl Shelf {
         let core = self.core();
         core.check()?;
         match &self.handle.threads {
-            Some(threads) => threads.background.submit(&core.label, Box::new(job)),
+            Some(threads) => threads.background().submit(&core.label, Box::new(job)),
             None => {
                 job();
                 Ok(())
@@ -271,7 +258,7 @@ impl Shelf {
 
     /// Whether writes or I/O jobs are queued.
     fn is_busy(&self) -> bool {
-        self.core().queued_bytes() > 0 || self.handle.threads.as_ref().is_some_and(|threads| threads.io.is_busy())
+        self.core().queued_bytes() > 0 || self.handle.threads.as_ref().is_some_and(Threads::is_busy)
     }
 
     /// Bytes of memory that hold unflushed writes. Never blocks.
@@ -356,8 +343,7 @@ impl Shelf {
         let core = self.core();
         core.fail(ShelfError::new(&core.label, class, "I/O", detail));
         if let Some(threads) = &self.handle.threads {
-            threads.io.fail();
-            threads.background.fail();
+            threads.fail();
         }
     }
 
@@ -404,7 +390,7 @@ impl Shelf {
         self.handle.begin_shutdown();
         let mut ended = core.wait_ended(deadline);
         if let Some(threads) = &self.handle.threads {
-            ended &= threads.io.wait_ended(deadline) && threads.background.wait_ended(deadline);
+            ended &= threads.wait_ended(deadline);
         }
         let resources = self.handle.shutdown_resources.lock().take();
         let Some(engine) = core.take_engine() else {

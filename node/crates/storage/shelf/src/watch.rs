@@ -4,6 +4,7 @@
 //! Invariants
 //! - Every call to the wrapped engine goes through this module; a call that never returns stays visible forever.
 //! - Time spent in a scan's visitor is not attributed to the disk.
+//! - The timer measures a few reads at most. A call that reads many keys or bodies restarts it as it proceeds.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -17,7 +18,8 @@ use parking_lot::Mutex;
 
 use crate::engine::{Batch, Column, Engine, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::ShelfError;
-use crate::limits::ROWS_PER_TIMER_RESET;
+use crate::limits::{KEYS_PER_READ_MAX, ROWS_PER_TIMER_RESET};
+use crate::space::BlobUsage;
 
 /// A call that has not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,16 +106,34 @@ impl Call<'_> {
         self.start.store(self.tracker.now(), Ordering::Relaxed);
     }
 
-    /// Runs a scan's visitor on a row, and periodically resets the start time of the scan.
-    fn visit_row(&self, visit: &mut RowVisitor<'_>, rows: &mut u32, key: &[u8], value: &[u8]) -> ControlFlow<()> {
-        let flow = visit(key, value);
-        *rows = rows.wrapping_add(1);
-        if rows.is_multiple_of(ROWS_PER_TIMER_RESET) {
+    /// Wraps a scan's visitor, so that the start time is reset periodically. Each body may cost a seek of its own.
+    fn timed_visitor(&self, column: Column, visit: &mut RowVisitor<'_>) -> impl FnMut(&[u8], &[u8]) -> ControlFlow<()> {
+        let mut rows = 0_u32;
+        move |key, value| {
+            let flow = visit(key, value);
+            rows = rows.wrapping_add(1);
+            if column == Column::Blob || rows.is_multiple_of(ROWS_PER_TIMER_RESET) {
+                self.reset_start_time();
+            }
+            flow
+        }
+    }
+
+    /// Reads `keys` a few at a time, and resets the start time in between.
+    fn read_many(&self, keys: &[Vec<u8>], read: impl Fn(&[Vec<u8>]) -> Values) -> Values {
+        if keys.len() <= KEYS_PER_READ_MAX {
+            return read(keys);
+        }
+        let mut values = Vec::with_capacity(keys.len());
+        for chunk in keys.chunks(KEYS_PER_READ_MAX) {
+            values.extend(read(chunk)?);
             self.reset_start_time();
         }
-        flow
+        Ok(values)
     }
 }
+
+type Values = Result<Vec<Option<Bytes>>, ShelfError>;
 
 impl Drop for Call<'_> {
     fn drop(&mut self) {
@@ -160,8 +180,8 @@ impl Engine for WatchedEngine {
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        let _call = self.tracker.enter("read many");
-        self.engine.multi_get(column, keys)
+        let call = self.tracker.enter("read many");
+        call.read_many(keys, |keys| self.engine.multi_get(column, keys))
     }
 
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError> {
@@ -190,10 +210,8 @@ impl Engine for WatchedEngine {
 
     fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let call = self.tracker.enter("scan");
-        let mut rows = 0;
-        self.engine.scan_uncached(column, range, &mut |key, value| {
-            call.visit_row(visit, &mut rows, key, value)
-        })
+        self.engine
+            .scan_uncached(column, range, &mut call.timed_visitor(column, visit))
     }
 
     /// Not watched, like the following methods: its duration grows with the shelf, and no client waits for it.
@@ -203,6 +221,10 @@ impl Engine for WatchedEngine {
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
         self.engine.reclaim()
+    }
+
+    fn blob_usage(&self) -> Result<Option<BlobUsage>, ShelfError> {
+        self.engine.blob_usage()
     }
 
     fn reclaim_range(&self, deleted: &KeyRange) {
@@ -234,24 +256,20 @@ impl EngineSnapshot for WatchedSnapshot {
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        let _call = self.tracker.enter("read many");
-        self.snapshot.multi_get(column, keys)
+        let call = self.tracker.enter("read many");
+        call.read_many(keys, |keys| self.snapshot.multi_get(column, keys))
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let call = self.tracker.enter("scan");
-        let mut rows = 0;
-        self.snapshot.scan(column, range, &mut |key, value| {
-            call.visit_row(visit, &mut rows, key, value)
-        })
+        self.snapshot
+            .scan(column, range, &mut call.timed_visitor(column, visit))
     }
 
     fn scan_reverse(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let call = self.tracker.enter("scan");
-        let mut rows = 0;
-        self.snapshot.scan_reverse(column, range, &mut |key, value| {
-            call.visit_row(visit, &mut rows, key, value)
-        })
+        self.snapshot
+            .scan_reverse(column, range, &mut call.timed_visitor(column, visit))
     }
 }
 
@@ -271,5 +289,32 @@ mod tests {
         assert_eq!(watch.oldest().map(|call| call.operation), Some("read"));
         drop(read);
         assert_eq!(watch.oldest(), None);
+    }
+
+    /// The start time that a test gives a call, to see whether it is reset.
+    const MARK: u64 = u64::MAX;
+
+    #[test]
+    fn reading_many_keys_restarts_the_timer_after_every_few() {
+        let tracker = CallTracker::new();
+        let call = tracker.enter("read many");
+        let keys = Vec::from_iter((0..64_u8).map(|key| vec![key]));
+        let values = call.read_many(&keys, |keys| {
+            assert!(keys.len() <= KEYS_PER_READ_MAX);
+            assert_ne!(call.start.swap(MARK, Ordering::Relaxed), MARK);
+            Ok(keys.iter().map(|key| Some(key.clone().into())).collect())
+        });
+        assert_eq!(Vec::from_iter(values.unwrap().into_iter().flatten()), keys);
+    }
+
+    #[test]
+    fn scan_restarts_the_timer_after_each_body() {
+        for (column, is_reset) in [(Column::Blob, true), (Column::State, false)] {
+            let tracker = CallTracker::new();
+            let call = tracker.enter("scan");
+            call.start.store(MARK, Ordering::Relaxed);
+            let _ = call.timed_visitor(column, &mut |_, _| ControlFlow::Continue(()))(b"key", b"value");
+            assert_eq!(call.start.load(Ordering::Relaxed) != MARK, is_reset);
+        }
     }
 }

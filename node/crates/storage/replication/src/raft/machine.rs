@@ -18,7 +18,9 @@ use openraft::storage::{
     ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta,
 };
 use openraft::{EntryPayload, OptionalSend};
-use shelf::{ErrorClass, KeyRange, ReplicaStore, ShelfError, StagedSnapshot, Staging, StateEvent, StateTxn, StateView};
+use shelf::{
+    ErrorClass, IoQueue, KeyRange, ReplicaStore, ShelfError, StagedSnapshot, Staging, StateEvent, StateTxn, StateView,
+};
 
 use super::changes::ChangedGroups;
 use super::digest::Digests;
@@ -490,7 +492,8 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
             let (entries, responders): (Vec<_>, Vec<_>) = batch.collect::<io::Result<_>>()?;
             let machine = self.clone();
             let apply = move || machine.apply_and_notify(&entries, responders);
-            self.store.shelf().run_io(apply).await.map_err(io_error)?;
+            let applied = self.store.shelf().run_in(IoQueue::Apply, apply);
+            applied.await.map_err(io_error)?;
         }
         Ok(())
     }
@@ -514,6 +517,9 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         };
         let installed = durably(&self.store, |done| staged.install(LogIndex(last.index), done));
         installed.await.map_err(io_error)?;
+        if self.applied_index.borrow().0 > 0 {
+            self.store.reclaim_unused_blobs();
+        }
         self.read_level().await.map_err(io_error)?;
         let machine = self.clone();
         let time_ms = self.store.shelf().run_io(move || machine.log_time()).await;

@@ -22,6 +22,7 @@ use super::commit_index;
 use super::commit_index::Followers;
 use super::log_store::{LogStore, SyncedLogId};
 use super::machine::{GroupSnapshot, RaftSnapshot};
+use super::pace::{Pace, PaceSource};
 use super::seen::SeenTable;
 use super::snapshot;
 use crate::limits::{RETRY_MS_MIN, SITE_TRANSFER_TIMEOUT_MS};
@@ -35,17 +36,24 @@ pub(crate) struct PeerFactory<C> {
     transport: Arc<dyn ReplicaTransport>,
     seen_table: Arc<SeenTable>,
     log: LogStore,
+    pace: PaceSource,
     followers: Followers,
     _types: PhantomData<C>,
 }
 
 impl<C> PeerFactory<C> {
     /// `log` is this replica's log. Peers' acknowledgements are recorded in `seen`.
-    pub(crate) fn new(transport: Arc<dyn ReplicaTransport>, seen: Arc<SeenTable>, log: LogStore) -> Self {
+    pub(crate) fn new(
+        transport: Arc<dyn ReplicaTransport>,
+        seen: Arc<SeenTable>,
+        log: LogStore,
+        pace: PaceSource,
+    ) -> Self {
         Self {
             transport,
             seen_table: seen,
             log,
+            pace,
             followers: Followers::default(),
             _types: PhantomData,
         }
@@ -58,6 +66,7 @@ impl<C> PeerFactory<C> {
             transport: self.transport.clone(),
             seen_table: self.seen_table.clone(),
             log: self.log.clone(),
+            pace: self.pace.clone(),
             followers: self.followers.clone(),
             acked_index,
             synced: self.log.synced(),
@@ -86,6 +95,7 @@ pub(crate) struct Peer<C> {
     seen_table: Arc<SeenTable>,
     /// The local replica's log.
     log: LogStore,
+    pace: PaceSource,
     /// All followers of the local replica.
     followers: Followers,
     /// The last index that this peer has acknowledged.
@@ -102,6 +112,11 @@ impl<C: GroupTypes> Peer<C> {
 
     pub(crate) fn target(&self) -> ReplicaId {
         self.target
+    }
+
+    /// The pace of a snapshot for this peer.
+    pub(crate) fn pace(&self) -> Pace {
+        (self.pace)(self.target)
     }
 
     /// If this peer is at another site than the sender: the other members at that site, voters first.

@@ -7,13 +7,12 @@ use futures::future::join_all;
 use mail_model::{LevelMark, LogIndex, ReplicaId};
 use openraft::raft::{AppendEntriesRequest, VoteRequest};
 use openraft::type_config::TypeConfigExt;
-use placement::FreeSpaceClass;
 
 use super::Replicas;
 use crate::limits::{DIGEST_TIMEOUT_MS, HEARTBEAT_BATCH_TIMEOUT_MS};
 use crate::raft::digest::{Digest, DigestStatus};
 use crate::raft::level::highest_level_in;
-use crate::raft::pace::run_throttled;
+use crate::raft::pace::run_at_pace;
 use crate::raft::snapshot::SnapshotError;
 use crate::record::{RecordError, VoteRow};
 use crate::rpc::{self, ReplyRow, RequestRow, not_here, refused};
@@ -181,16 +180,21 @@ impl<C: GroupTypes> Replicas<C> {
         {
             return refusal;
         }
-        // The shelf's other replicas need the remaining space. The transfer resumes once there is space again.
-        if self.peers.health().free_space(replica.place()) >= FreeSpaceClass::NoGrowth {
-            return refused("the receiving shelf has no space for a snapshot");
+        match self.has_space_for(&replica, &row).await {
+            Ok(true) => {}
+            Ok(false) => return refused("the receiving shelf has no space for a snapshot"),
+            Err(error) => return refused(error),
         }
-        let step = run_throttled::<C, _>(&shelf, move || match machine.handle_snapshot_step(row, body) {
-            Ok((reply, bytes)) => Ok((Ok(reply), bytes)),
+        let pace = self.snapshot_pace(replica.group(), to);
+        let step = run_at_pace::<C, _>(&shelf, pace, move || match machine.handle_snapshot_step(row, body) {
+            Ok((reply, bytes)) => Ok((Ok((reply, bytes)), bytes)),
             Err(error) => Ok((Err(error), 0)),
         });
         match step.await {
-            Ok(Ok(reply)) => rpc::write_reply(&reply, &[]),
+            Ok(Ok((reply, bytes))) => {
+                self.record_staged(to, bytes);
+                rpc::write_reply(&reply, &[])
+            }
             Ok(Err(SnapshotError::Newer(..))) => self.levels.too_new_reply(),
             Ok(Err(error)) => refused(error),
             Err(error) => refused(error),

@@ -6,6 +6,7 @@
 //! | [`Plans`]: the planned locations of replicas | the layer above | requests for groups without a local replica |
 //! | [`RetiredReplicas`]: replicas that must never run again | the layer above, other nodes, shelves that are read | every vote and entry that arrives |
 //! | [`KnownLevels`]: supported and encountered levels | entries, snapshots and replicas of a later level | the task that stops an outdated node |
+//! | [`IncomingSnapshots`]: the snapshots that arrive, and the space for them | their steps | their steps, garbage collection, the node's status |
 //! | [`DoubtfulReplicas`], and replicas that could not be started | starting and ending replicas | recovery; the next attempt |
 //!
 //! Invariants
@@ -14,10 +15,12 @@
 //!
 //! Must not know: the meaning of commands, and who sends them.
 
+mod copy_limits;
 mod doubtful;
 mod handlers;
 mod heartbeats;
 mod holds;
+mod incoming;
 mod kept_blobs;
 mod levels;
 mod nearby_blobs;
@@ -43,6 +46,7 @@ use shelf::{Shelf, ShelfError};
 use tokio::sync::mpsc::Sender;
 
 use self::doubtful::DoubtfulReplicas;
+use self::incoming::IncomingSnapshots;
 use self::levels::KnownLevels;
 use self::recovery_points::SavedPoints;
 use self::retired::RetiredReplicas;
@@ -55,9 +59,11 @@ use crate::raft::changes::ChangedGroups;
 use crate::raft::log_store::BlobSource;
 use crate::raft::seen::SeenTable;
 use crate::record::LogIdRow;
-use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
+use crate::types::{GroupTypes, InstantOf, LogId, ReplicaPlace, Vote};
 
+pub use self::copy_limits::CopyLimits;
 pub(crate) use self::holds::LogHolds;
+pub use self::incoming::IncomingSnapshot;
 pub(crate) use self::plans::Plans;
 pub use self::recovery_points::RecoveryPoint;
 pub use self::replica::ReplicaStatus;
@@ -102,6 +108,8 @@ pub(crate) struct Replicas<C: GroupTypes> {
     shelves: Mutex<BTreeMap<ShelfId, Shelf>>,
     seen_table: Arc<SeenTable>,
     saved_points: SavedPoints,
+    incoming: Mutex<IncomingSnapshots<InstantOf<C>>>,
+    copy_limits: Mutex<CopyLimits>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
@@ -123,6 +131,8 @@ impl<C: GroupTypes> Replicas<C> {
             shelves: Mutex::default(),
             seen_table: Arc::default(),
             saved_points: SavedPoints::default(),
+            incoming: Mutex::default(),
+            copy_limits: Mutex::default(),
         }
     }
 

@@ -14,7 +14,7 @@ use shelf::piece;
 use super::Replicas;
 use crate::limits::{COPY_BYTES_MAX, NEARBY_COPY_STEP_MS, NEARBY_COPY_TIMEOUT_MS};
 use crate::peers::Deadline;
-use crate::raft::pace::run_throttled;
+use crate::raft::pace::run_at_pace;
 use crate::record::LogIdRow;
 use crate::rpc::{self, ReplyRow, RequestRow, not_here, refused};
 use crate::transport::Class;
@@ -80,7 +80,7 @@ impl<C: GroupTypes> Replicas<C> {
         };
         let (store, applied) = (replica.machine().store().clone(), replica.applied());
         let shelf = store.shelf().clone();
-        let read = run_throttled::<C, _>(&shelf, move || {
+        let read = run_at_pace::<C, _>(&shelf, self.shared_pace(), move || {
             let (mut lengths, mut body) = (Vec::new(), Vec::<u8>::new());
             for index in blobs {
                 let record = if index.0 <= applied.0 {

@@ -5,7 +5,8 @@
 //!
 //! Invariants
 //! - Only applied entries are purged. A leader keeps what a follower needs, unless the follower is far behind or the leader's
-//!   shelf accepts no more mail.
+//!   shelf accepts no more mail. A follower does the same while a member is down, because it may lead when that member returns.
+//!   Only a purge of the shelf overrides that, to erase what it can.
 //! - A replica keeps what a backup needs, unless its log exceeds a limit or its shelf is filling up (`holds.rs`). A failing
 //!   backup therefore never stops mail.
 //! - A learner at the standby is waited for up to a higher limit, but not at all on a shelf that is filling up.
@@ -62,13 +63,17 @@ impl LogPurgeError {
 }
 
 /// The last entry that a replica may purge, if its log has grown by `log_bytes` since the last purge and should retain about
-/// `retention_bytes`.
-fn purge_upto(status: &ReplicaStatus, log_bytes: u64, retention_bytes: u64) -> Option<u64> {
+/// `retention_bytes`. `all_available` says that no member is down.
+fn purge_upto(status: &ReplicaStatus, all_available: bool, log_bytes: u64, retention_bytes: u64) -> Option<u64> {
     if log_bytes < retention_bytes || status.applied_index == 0 {
         return None;
     }
-    if !status.leads || log_bytes >= retention_bytes.saturating_mul(2) {
+    if log_bytes >= retention_bytes.saturating_mul(2) {
         return Some(status.applied_index);
+    }
+    if !status.leads {
+        // A follower does not know where the log of the absent member ends.
+        return all_available.then_some(status.applied_index);
     }
     let slowest_index = status.matched.iter().map(|(_, index)| *index).min();
     Some(slowest_index.unwrap_or(u64::MAX).min(status.applied_index)).filter(|upto| *upto > 0)
@@ -160,6 +165,7 @@ async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, retention_by
     loop {
         C::sleep(Duration::from_millis(LOG_CHECK_INTERVAL_MS)).await;
         let Some(replicas) = replicas.upgrade() else { return };
+        replicas.update_wanted_space();
         for replica in replicas.all() {
             let mut status = replica.status();
             if replica.keeps_log_for_transfer() {
@@ -183,7 +189,7 @@ async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, retention_by
                 replica.appended_bytes(),
                 retention_bytes,
             );
-            match purge_upto(&status, replica.appended_bytes(), retention_bytes) {
+            match purge_upto(&status, all_available, replica.appended_bytes(), retention_bytes) {
                 Some(upto) => replica.purge(upto.min(backup_limit).min(standby_limit)).await,
                 None => replica.purge_bootstrap_entries().await,
             }
@@ -193,7 +199,7 @@ async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, retention_by
                 FreeSpaceClass::NoReplicas | FreeSpaceClass::NoLeaders => (1, all_available),
                 FreeSpaceClass::NoGrowth | FreeSpaceClass::Nothing => (2, true),
             };
-            if let Some(upto) = purge_upto(&status, pressure_factor, 1) {
+            if let Some(upto) = purge_upto(&status, all_available, pressure_factor, 1) {
                 let pause_ms = if is_urgent {
                     LOG_CHECK_INTERVAL_MS
                 } else {
@@ -238,7 +244,7 @@ mod tests {
     #[test]
     fn small_log_is_not_purged() {
         assert_eq!(
-            purge_upto(&leader(100, &[100, 100]), RETENTION_BYTES - 1, RETENTION_BYTES),
+            purge_upto(&leader(100, &[100, 100]), true, RETENTION_BYTES - 1, RETENTION_BYTES),
             None
         );
     }
@@ -246,15 +252,15 @@ mod tests {
     #[test]
     fn leader_retains_the_log_for_a_lagging_follower_up_to_a_limit() {
         assert_eq!(
-            purge_upto(&leader(100, &[100, 40]), RETENTION_BYTES, RETENTION_BYTES),
+            purge_upto(&leader(100, &[100, 40]), true, RETENTION_BYTES, RETENTION_BYTES),
             Some(40)
         );
         assert_eq!(
-            purge_upto(&leader(100, &[100, 0]), RETENTION_BYTES, RETENTION_BYTES),
+            purge_upto(&leader(100, &[100, 0]), true, RETENTION_BYTES, RETENTION_BYTES),
             None
         );
         assert_eq!(
-            purge_upto(&leader(100, &[100, 40]), 2 * RETENTION_BYTES, RETENTION_BYTES),
+            purge_upto(&leader(100, &[100, 40]), true, 2 * RETENTION_BYTES, RETENTION_BYTES),
             Some(100)
         );
     }
@@ -290,6 +296,19 @@ mod tests {
             leads: false,
             ..leader(70, &[])
         };
-        assert_eq!(purge_upto(&follower, RETENTION_BYTES, RETENTION_BYTES), Some(70));
+        assert_eq!(purge_upto(&follower, true, RETENTION_BYTES, RETENTION_BYTES), Some(70));
+    }
+
+    #[test]
+    fn follower_retains_the_log_for_an_absent_member_up_to_a_limit() {
+        let follower = ReplicaStatus {
+            leads: false,
+            ..leader(70, &[])
+        };
+        let upto = |log_bytes| purge_upto(&follower, false, log_bytes, RETENTION_BYTES);
+        assert_eq!(
+            [2 * RETENTION_BYTES - 1, 2 * RETENTION_BYTES].map(upto),
+            [None, Some(70)]
+        );
     }
 }

@@ -270,6 +270,7 @@ impl<C: GroupTypes> Replicas<C> {
             }),
             transport: Arc::new(Outgoing(peers)),
             seen_table: self.seen_table.clone(),
+            pace: self.pace_source(spec.store.group()),
         };
         let shelf = spec.store.shelf().clone();
         let replica = Arc::new(Replica::start(spec, context).await?);

@@ -4,16 +4,18 @@
 //! Invariant: a piece in a later release's format does not count as damaged and is never replaced.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex};
 use openraft::type_config::TypeConfigExt;
-use shelf::ErrorClass;
+use shelf::limits::KEYS_PER_READ_MAX;
 use shelf::piece::{self, PieceError};
+use shelf::{ErrorClass, IoQueue, ReplicaStore, ShelfError};
 
 use super::Requests;
 use crate::api::{CheckedPiece, ReadError};
+use crate::limits::BODY_READ_SLICE_MS;
 use crate::peers::{Backoff, Deadline};
 use crate::replicas::Replica;
 use crate::rpc::{self, ReplyRow, RequestRow, refused};
@@ -147,7 +149,7 @@ impl<C: GroupTypes> Requests<C> {
         for replica in self.replicas.of_group(id.group) {
             let task_replica = replica.clone();
             let shelf = replica.machine().store().shelf();
-            let read = shelf.run_io(move || task_replica.blob(id.index));
+            let read = shelf.run_in(IoQueue::Bodies, move || task_replica.blob(id.index));
             let Some(read) = self.with_local_timeout(replica.place(), read).await else {
                 continue;
             };
@@ -176,22 +178,23 @@ impl<C: GroupTypes> Requests<C> {
 
     /// See [`crate::GroupClient::read_blobs`]. Damage is reported and repaired only when the caller reads the blob individually.
     pub(crate) async fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> Vec<Option<CheckedPiece>> {
-        let none_found = vec![None; indexes.len()];
         let last = indexes.iter().max().copied().unwrap_or_default();
         let mut local_replicas = self.replicas.of_group(group).into_iter();
         let Some(replica) = local_replicas.find(|replica| replica.has_applied(last)) else {
-            return none_found;
+            return vec![None; indexes.len()];
         };
-        let task_replica = replica.clone();
         let shelf = replica.machine().store().shelf();
         shelf.bulk().record_user_activity();
-        let read = shelf.run_io(move || {
-            let records = task_replica.machine().store().blobs(&indexes)?;
-            let pieces = records.into_iter().map(|record| CheckedPiece::decode(record?).ok());
-            Ok(pieces.collect())
-        });
-        let read = self.with_local_timeout(replica.place(), read).await;
-        read.and_then(Result::ok).unwrap_or(none_found)
+        let (mut pieces, slice) = (Vec::new(), Duration::from_millis(BODY_READ_SLICE_MS));
+        while pieces.len() < indexes.len() {
+            let (store, remaining) = (replica.machine().store().clone(), indexes[pieces.len()..].to_vec());
+            let read = shelf.run_in(IoQueue::Bodies, move || read_first_pieces(&store, &remaining, slice));
+            match self.with_local_timeout(replica.place(), read).await {
+                Some(Ok(first_pieces)) => pieces.extend(first_pieces),
+                Some(Err(_)) | None => pieces.resize(indexes.len(), None),
+            }
+        }
+        pieces
     }
 
     /// Answers a request for a blob record from the local replicas.
@@ -206,7 +209,7 @@ impl<C: GroupTypes> Requests<C> {
         for replica in local_replicas {
             let task_replica = replica.clone();
             let shelf = replica.machine().store().shelf();
-            let record = match shelf.run_io(move || task_replica.blob(index)).await {
+            let record = match shelf.run_in(IoQueue::Bodies, move || task_replica.blob(index)).await {
                 Ok(Some(record)) => record,
                 Ok(None) => continue,
                 Err(error) if error.class() == ErrorClass::Medium => {
@@ -247,5 +250,40 @@ impl<C: GroupTypes> Requests<C> {
         let shelf = machine.store().shelf().clone();
         let read = move || machine.app().blob_checksum(&machine.store().state_view()?, index);
         shelf.run_io(read).await.ok().flatten()
+    }
+}
+
+/// Reads the first of `indexes`, at least one, until `slice` has passed. On a spinning disk a whole batch would exceed the timeout
+/// of a local read, and would keep other readers waiting for the thread. Blocks.
+fn read_first_pieces(
+    store: &ReplicaStore,
+    indexes: &[LogIndex],
+    slice: Duration,
+) -> Result<Vec<Option<CheckedPiece>>, ShelfError> {
+    let (began, mut pieces) = (Instant::now(), Vec::with_capacity(indexes.len()));
+    for chunk in indexes.chunks(KEYS_PER_READ_MAX) {
+        let records = store.blobs(chunk)?.into_iter();
+        pieces.extend(records.map(|record| CheckedPiece::decode(record?).ok()));
+        if began.elapsed() >= slice {
+            break;
+        }
+    }
+    Ok(pieces)
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::ReplicaId;
+    use shelf::{MemDisk, Shelf};
+
+    use super::*;
+
+    #[test]
+    fn batch_of_bodies_ends_when_its_time_is_up() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let indexes = Vec::from_iter((0..64).map(LogIndex));
+        let count = |slice| read_first_pieces(&store, &indexes, slice).unwrap().len();
+        assert_eq!([Duration::ZERO, Duration::MAX].map(count), [KEYS_PER_READ_MAX, 64]);
     }
 }

@@ -7,7 +7,7 @@
 //! | step | at the receiver |
 //! |---|---|
 //! | first page of rows | deletes the rows of any earlier snapshot, but keeps its blobs, which belong to the same entries |
-//! | list missing blobs, by page | keeps the intact blobs that the rows refer to, and deletes the others |
+//! | list missing blobs, by page | reserves space (`replicas/incoming.rs`), keeps the intact blobs that the rows refer to, and deletes the others |
 //! | checksums of missing blobs | reuses matching blobs that a retired or doubtful replica of the group has left |
 //! | from another site: the members at the receiver's site | takes the missing blobs from them (`replicas/nearby_blobs.rs`) |
 //! | blobs, about 1 MiB at a time | verifies and stores them. They bypass the write-ahead log, so a crash may lose any of them |
@@ -24,8 +24,10 @@
 //!   a transfer that began before the receiver's shelf was opened is refused too, because the shelf may have lost the last steps.
 //! - The sender holds its view only for the rows, because a view blocks garbage collection for all groups on the shelf. It pins
 //!   its log instead: blobs never change, and only a purge removes them.
-//! - Transfers share a shelf's throttle and yield to user traffic (`pace.rs`). Those to other sites also share the node's rate.
+//! - Transfers share a shelf's throttle (`pace.rs`), and yield to user traffic unless their group has no spare copy. Those to other
+//!   sites also share the node's rate.
 
+mod estimate;
 mod receive;
 mod send;
 #[cfg(test)]

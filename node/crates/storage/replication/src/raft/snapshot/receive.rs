@@ -67,7 +67,7 @@ impl Machine {
         Ok(staging.put_state(rows)?)
     }
 
-    fn staging_for(&self, last: LogId) -> Result<Staging<'_>, SnapshotError> {
+    pub(super) fn staging_for(&self, last: LogId) -> Result<Staging<'_>, SnapshotError> {
         let staged = self.store().staged(&last.to_record());
         staged.ok_or(SnapshotError::Superseded(LogIndex(last.index)))
     }

@@ -13,15 +13,19 @@ use openraft::StorageError;
 use openraft::errors::{RPCError, StreamingError};
 use openraft::network::RPCOption;
 use openraft::raft::SnapshotResponse;
+use openraft::type_config::TypeConfigExt;
 use shelf::piece::{self, PieceError};
 use shelf::{KeyRange, Shelf, ShelfError, StateView};
 
-use crate::limits::{BLOB_BYTES_MAX, COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_STEP_CONCURRENCY, SNAPSHOT_STEP_TIMEOUT_MS};
+use crate::limits::{
+    BLOB_BYTES_MAX, COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_STEP_CONCURRENCY, SNAPSHOT_RETRY_DELAY_MS,
+    SNAPSHOT_STEP_TIMEOUT_MS,
+};
 use crate::raft::io_error;
 use crate::raft::level::level_of;
 use crate::raft::machine::{GroupSnapshot, Machine, RaftSnapshot};
 use crate::raft::network::Peer;
-use crate::raft::pace::run_throttled;
+use crate::raft::pace::{Pace, run_at_pace};
 use crate::raft::pieces::record_with_valid_header;
 use crate::record::{LogIdRow, StoredMembershipRow, VoteRow};
 use crate::rpc::{self, ReplyRow, RequestRow};
@@ -62,7 +66,14 @@ pub(crate) async fn send<C: GroupTypes>(
         // openraft's timeout is meant for one small call, so it applies to each step.
         step_option: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_TIMEOUT_MS))),
     };
-    let mut from = transfer.send_rows(&view, Vec::new()).await?;
+    let mut from = match transfer.send_rows(&view, Vec::new()).await {
+        Ok(from) => from,
+        Err(error) => {
+            drop(view);
+            C::sleep(Duration::from_millis(SNAPSHOT_RETRY_DELAY_MS)).await;
+            return Err(error);
+        }
+    };
     // Count the transfer only after the first reply, so that attempts to reach an unavailable replica do not pin the log.
     let _transfer_guard = transfer.machine.transfers().0.clone();
     while let Some(start) = from {
@@ -116,7 +127,13 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Sends the page of rows that begins at `start`. Returns the start of the next page.
     async fn send_rows(&self, view: &StateView, start: Vec<u8>) -> Result<Option<Vec<u8>>, StreamingError<C>> {
         let (view, is_continuation) = (view.clone(), !start.is_empty());
-        let read = run_throttled::<C, _>(self.shelf(), move || {
+        // Attempts to reach a receiver that takes nothing must not slow down the shelf's other transfers.
+        let pace = if is_continuation {
+            self.peer.pace()
+        } else {
+            Pace::DEFAULT
+        };
+        let read = run_at_pace::<C, _>(self.shelf(), pace, move || {
             // Send the level first, so that no row reaches a node whose release cannot read it.
             let mark = (!is_continuation).then(|| level_of(&view));
             let page = read_page(&view, start)?;
@@ -257,7 +274,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Removes and reads a prefix of `blobs`: as many as fit in one step, and at least one. The records are not verified.
     async fn read_blobs(&self, blobs: &mut VecDeque<LogIndex>) -> Result<Records, StreamingError<C>> {
         let (store, indexes) = (self.machine.store().clone(), blobs.clone());
-        let read = run_throttled::<C, _>(self.shelf(), move || {
+        let read = run_at_pace::<C, _>(self.shelf(), self.peer.pace(), move || {
             let (mut read, mut bytes) = (Vec::new(), 0);
             for index in indexes {
                 let record = record_with_valid_header(store.shelf().label(), store.blob(index))?;

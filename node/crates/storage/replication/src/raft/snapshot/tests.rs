@@ -15,6 +15,7 @@ use crate::api::{AppliedAt, BoxFuture, StateMachine};
 use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::{GroupSnapshot, GroupSnapshotMeta, Machine, RaftSnapshot};
 use crate::raft::network::PeerFactory;
+use crate::raft::pace::Pace;
 use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::{Class, ReplicaTransport, Transport, TransportError};
 use crate::types::{LogId, ReplicaPlace, StoredMembership, TokioTypes, Vote};
@@ -155,7 +156,7 @@ impl Receiver {
             node: NodeId([2; 16]),
             shelf: ShelfId([2; 16]),
         };
-        let mut peers = PeerFactory::<TokioTypes>::new(self.clone(), Arc::default(), log);
+        let mut peers = PeerFactory::<TokioTypes>::new(self.clone(), Arc::default(), log, Arc::new(|_| Pace::DEFAULT));
         let peer = peers.new_client(REPLICA, &place).await;
         let snapshot = RaftSnapshot {
             meta: GroupSnapshotMeta {

@@ -50,6 +50,7 @@ use crate::raft::feed::FeedHub;
 use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::Machine;
 use crate::raft::network::PeerFactory;
+use crate::raft::pace::PaceSource;
 use crate::raft::seen::SeenTable;
 use crate::transport::ReplicaTransport;
 use crate::types::{
@@ -128,6 +129,7 @@ pub(super) struct ReplicaContext {
     pub(super) transport: Arc<dyn ReplicaTransport>,
     /// Records other replicas' acknowledgements.
     pub(super) seen_table: Arc<SeenTable>,
+    pub(super) pace: PaceSource,
 }
 
 /// A running replica: an openraft instance and its state machine.
@@ -165,7 +167,7 @@ impl<C: GroupTypes> Replica<C> {
         let config = config(group)
             .validate()
             .map_err(|error| raft_error(error.to_string()))?;
-        let peers = PeerFactory::<C>::new(context.transport, context.seen_table, log.clone());
+        let peers = PeerFactory::<C>::new(context.transport, context.seen_table, log.clone(), context.pace);
         let raft = Raft::build(id, Arc::new(config), peers, log, machine.clone()).await;
         let raft = raft.map_err(|error| raft_error(error.to_string()))?;
         raft.run();
@@ -449,6 +451,7 @@ mod tests {
             }),
             transport: Arc::new(Outgoing::<TokioTypes>(Weak::new())),
             seen_table: Arc::default(),
+            pace: Arc::new(|_| crate::raft::pace::Pace::DEFAULT),
         };
         Arc::new(Replica::start(spec, context).await.unwrap())
     }

@@ -1,0 +1,114 @@
+//! Estimates how many bytes of its own blobs a receiver will copy into a snapshot. No row has the stored size of a blob, and reading
+//! all blobs would take hours, so this counts blobs in the staged rows and reads a sample.
+
+use std::ops::Range;
+
+use mail_model::LogIndex;
+use shelf::{ShelfError, StateView};
+
+use super::SnapshotError;
+use crate::limits::{SPACE_SAMPLE_BLOBS_MAX, SPACE_SAMPLE_RANGES};
+use crate::raft::machine::Machine;
+use crate::types::LogId;
+
+impl Machine {
+    /// The bytes of the blobs that the staged rows refer to, that this replica has, and that are not staged yet. Blocks on the disk.
+    pub(crate) fn estimate_local_copy_bytes(&self, last: LogId) -> Result<u64, SnapshotError> {
+        let staged = self.staging_for(last)?.view()?;
+        let end = self.applied().borrow().0 + 1;
+        let range_len = end.div_ceil(SPACE_SAMPLE_RANGES);
+        let mut bytes = 0;
+        for start in (0..SPACE_SAMPLE_RANGES).map(|range| range * range_len) {
+            bytes += self.estimate_range(&staged, start..end.min(start + range_len))?;
+        }
+        Ok(bytes)
+    }
+
+    fn estimate_range(&self, staged: &StateView, range: Range<u64>) -> Result<u64, ShelfError> {
+        let limit =
+            SPACE_SAMPLE_BLOBS_MAX.min(usize::try_from(range.end.saturating_sub(range.start)).unwrap_or(usize::MAX));
+        if limit == 0 {
+            return Ok(0);
+        }
+        let mut indexes = self.app().live_blobs(staged, LogIndex(range.start), limit)?;
+        indexes.retain(|index| range.contains(&index.0));
+        let count = match indexes.last() {
+            None => return Ok(0),
+            Some(last) if indexes.len() == limit => {
+                limit as u64 * (range.end - range.start) / (last.0 + 1 - range.start)
+            }
+            Some(_) => indexes.len() as u64,
+        };
+        let samples = [1, 3].map(|quarter| self.bytes_to_copy(staged, indexes[indexes.len() * quarter / 4]));
+        Ok(count * (samples[0] + samples[1]) / 2)
+    }
+
+    /// An unreadable blob counts as absent. The transfer deals with it.
+    fn bytes_to_copy(&self, staged: &StateView, index: LogIndex) -> u64 {
+        if matches!(staged.blob(index), Ok(Some(_))) {
+            return 0;
+        }
+        let record = self.store().blob(index).ok().flatten();
+        record.map_or(0, |record| record.len() as u64)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bytes::Bytes;
+    use mail_model::{GroupId, ReplicaId};
+    use shelf::{LogEntry, MemDisk, ReplicaStore, Shelf};
+
+    use super::*;
+    use crate::api::Token;
+    use crate::raft::snapshot::tests::{log_id_at, machine};
+    use crate::record::Record;
+
+    /// Sizes between 1 and 200 bytes, in no order.
+    fn blob(index: u64) -> Bytes {
+        let hash = blake3::hash(&index.to_be_bytes());
+        vec![0; usize::from(hash.as_bytes()[0] % 200) + 1].into()
+    }
+
+    fn store_with(indexes: &[u64]) -> ReplicaStore {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let blob_at = |index| indexes.binary_search(&index).is_ok().then(|| blob(index));
+        let entry = |index| LogEntry::new(LogIndex(index), Bytes::new(), blob_at(index));
+        let entries = (0..=indexes[indexes.len() - 1]).map(entry);
+        store.append(entries.collect(), Box::new(|done| done.unwrap()));
+        shelf.pump();
+        store
+    }
+
+    fn estimate(store: ReplicaStore, applied: u64, live: &'static [u64], staged: &[u64]) -> u64 {
+        let (machine, last) = (machine(store, live), log_id_at(applied + 9));
+        machine.applied().replace(Token(applied));
+        let blobs = staged.iter().map(|index| (LogIndex(*index), blob(*index)));
+        let staging = machine.store().stage(&last.to_record()).unwrap();
+        staging.put_blobs(blobs).unwrap();
+        drop(staging);
+        machine.estimate_local_copy_bytes(last).unwrap()
+    }
+
+    fn bytes_of(indexes: &[u64]) -> u64 {
+        indexes.iter().map(|index| blob(*index).len() as u64).sum()
+    }
+
+    #[test]
+    fn deleted_staged_and_unapplied_blobs_need_no_copy() {
+        let bytes = estimate(store_with(&[1, 2, 3, 4, 8]), 5, &[2, 3, 4, 5, 8], &[3]);
+        assert_eq!(bytes, bytes_of(&[2, 4]));
+    }
+
+    #[test]
+    fn estimate_of_a_large_group_is_within_the_margin() {
+        // An import that fills its parts of the log, and then a body in every tenth entry.
+        let indexes = Vec::from_iter((0..150_000).filter(|index| *index < 70_000 || index % 10 == 0)).leak();
+        let (bytes, exact) = (estimate(store_with(indexes), 150_000, indexes, &[]), bytes_of(indexes));
+        assert!(
+            bytes.abs_diff(exact) * 100 < exact * crate::limits::SPACE_MARGIN_PERCENT,
+            "{bytes} for {exact}"
+        );
+    }
+}
