@@ -290,6 +290,9 @@ pub struct NodeReport {
     /// The groups of which this node knows a damaged piece of a message that another shelf may still have intact.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups_awaiting_repair: Vec<u32>,
+    /// The replicas of this node that receive a copy of their group, or wait for space for it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub incoming_copies: Vec<IncomingCopy>,
     /// What DMARC and TLS reports say against the cluster. Only the node that reads them has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub report_problems: Vec<ReportProblem>,
@@ -450,6 +453,15 @@ pub struct ReplicaRow {
     /// Why the replica has stopped; absent while it runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped: Option<String>,
+}
+
+/// A replica that is too far behind for the log, and receives a copy of its group. Until that is complete, it stores no new mail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct IncomingCopy {
+    /// The replica's id.
+    pub replica: u64,
+    /// The estimated space that the replica's shelf lacks for the copy; 0 if it fits.
+    pub lacking_bytes: u64,
 }
 
 /// Accounts that cannot be served, because their group has no mailboxes for them.

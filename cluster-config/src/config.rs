@@ -223,6 +223,17 @@ pub struct Limits {
     pub replace_after_s: u32,
     /// The rate at which one node copies replicas to other sites, in megabits per second.
     pub site_copy_mbit_per_second: u32,
+    /// The size of a node's cache for the databases of its shelves. For this and the following fields, `None` selects the default
+    /// of the component.
+    pub cache_mib: Option<u32>,
+    /// The share of a busy shelf's time for copying replicas of groups that have a spare copy.
+    pub copy_share_percent: Option<u32>,
+    /// Days between the starts of a shelf's scrubs.
+    pub scrub_days: Option<u32>,
+    /// Days between the starts of a shelf's automatic purges.
+    pub purge_days: Option<u32>,
+    /// The number of backup runs that together verify the whole archive.
+    pub backup_verify_runs: Option<u32>,
 }
 
 impl Limits {

@@ -75,6 +75,19 @@ pub const SITE_COPY_MBIT_DEFAULT: u32 = 200;
 /// Maximum `site_copy_mbit_per_second`.
 pub const SITE_COPY_MBIT_MAX: u32 = 100_000;
 
+/// Lowest allowed `cache_mib`.
+pub const CACHE_MIB_MIN: u32 = 32;
+/// Highest allowed `cache_mib`: one tebibyte.
+pub const CACHE_MIB_MAX: u32 = 1 << 20;
+/// Lowest allowed `copy_share_percent`.
+pub const COPY_SHARE_PERCENT_MIN: u32 = 5;
+/// Highest allowed `scrub_days`.
+pub const SCRUB_DAYS_MAX: u32 = 90;
+/// Highest allowed `purge_days`.
+pub const PURGE_DAYS_MAX: u32 = 365;
+/// Highest allowed `backup_verify_runs`.
+pub const BACKUP_VERIFY_RUNS_MAX: u32 = 365;
+
 /// Default limit on concurrent mail client connections per node.
 pub const CONNECTIONS_DEFAULT: u32 = 16_384;
 /// Highest allowed connection limit. Each connection needs file descriptors and memory.
@@ -240,7 +253,8 @@ mail_model::limits_table!("cluster-config":
     REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX, SHELF_FULL_PERCENT_DEFAULT,
     SHELF_FULL_PERCENT_MIN as "SHELF_FULL_PERCENT_LOW", SHELF_FULL_PERCENT_MAX as "SHELF_FULL_PERCENT_HIGH",
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, CONNECTIONS_DEFAULT,
-    SITE_COPY_MBIT_DEFAULT, SITE_COPY_MBIT_MAX,
+    SITE_COPY_MBIT_DEFAULT, SITE_COPY_MBIT_MAX, CACHE_MIB_MIN, CACHE_MIB_MAX, COPY_SHARE_PERCENT_MIN, SCRUB_DAYS_MAX,
+    PURGE_DAYS_MAX, BACKUP_VERIFY_RUNS_MAX,
     CONNECTION_LIMIT_MAX as "CONNECTIONS_HIGH", CONNECTIONS_PER_CLIENT_DEFAULT,
     CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT, RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX, SOCKET_PATH_BYTES_MAX,
     IMPORT_ROWS_PER_SMALL_CALL, IMPORT_LARGE_CALL_BYTES_MAX,

@@ -661,9 +661,18 @@ fn limits(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
     for (key, value, table) in entries {
         rows.add(format!("limits: {key}"), value, table, DEFAULT);
     }
-    if table.site_copy_mbit_per_second.is_some() {
-        let (value, written) = (limits.site_copy_mbit_per_second, span(&table.site_copy_mbit_per_second));
-        rows.add("limits: site_copy_mbit_per_second", value, written, DEFAULT);
+    // Older releases lack these keys, and their nodes must not seem to have a different file.
+    for (key, written) in [
+        ("site_copy_mbit_per_second", &table.site_copy_mbit_per_second),
+        ("cache_mib", &table.cache_mib),
+        ("copy_share_percent", &table.copy_share_percent),
+        ("scrub_days", &table.scrub_days),
+        ("purge_days", &table.purge_days),
+        ("backup_verify_runs", &table.backup_verify_runs),
+    ] {
+        if let Some(value) = written {
+            rows.add(format!("limits: {key}"), value.get_ref(), span(written), DEFAULT);
+        }
     }
 }
 

@@ -42,12 +42,13 @@ use crate::config::{ClusterConfig, Limits, NodeConfig, ServiceConfig};
 use crate::error::Problem;
 use crate::file::{ClusterFile, ClusterTable, LimitsTable, ServiceTable};
 use crate::limits::{
-    CONNECTION_LIMIT_MAX, CONNECTIONS_DEFAULT, CONNECTIONS_PER_CLIENT_DEFAULT,
-    CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT, DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX, GROUPS_DEFAULT,
-    GROUPS_MAX, MESSAGE_BYTES_DEFAULT, MESSAGE_SIZE_LIMIT_MIN_BYTES, NODES_MAX, REMOVED_MAIL_DAYS_DEFAULT,
-    REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT,
-    SHELF_FULL_PERCENT_MAX, SHELF_FULL_PERCENT_MIN, SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
-    SITE_COPY_MBIT_DEFAULT, SITE_COPY_MBIT_MAX,
+    BACKUP_VERIFY_RUNS_MAX, CACHE_MIB_MAX, CACHE_MIB_MIN, CONNECTION_LIMIT_MAX, CONNECTIONS_DEFAULT,
+    CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT, COPY_SHARE_PERCENT_MIN,
+    DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT,
+    MESSAGE_SIZE_LIMIT_MIN_BYTES, NODES_MAX, PURGE_DAYS_MAX, REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX,
+    REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, SCRUB_DAYS_MAX, SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_MAX,
+    SHELF_FULL_PERCENT_MIN, SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, SITE_COPY_MBIT_DEFAULT,
+    SITE_COPY_MBIT_MAX,
 };
 use crate::listener::Listener;
 use crate::mail_role::MailRole;
@@ -141,14 +142,27 @@ impl<'a> Report<'a> {
     where
         T: Copy + PartialOrd + std::fmt::Display,
     {
-        let Some(number) = number else { return default };
+        self.optional_number(key, number, range).unwrap_or(default)
+    }
+
+    /// Returns `None` if the number is absent, or out of `range` and reported.
+    fn optional_number<T>(
+        &mut self,
+        key: &str,
+        number: Option<&Spanned<T>>,
+        range: std::ops::RangeInclusive<T>,
+    ) -> Option<T>
+    where
+        T: Copy + PartialOrd + std::fmt::Display,
+    {
+        let number = number?;
         if range.contains(number.get_ref()) {
-            return *number.get_ref();
+            return Some(*number.get_ref());
         }
         let what = format!("{} is out of bounds", number.get_ref());
         let advice = format!("choose a number from {} to {}", range.start(), range.end());
         self.add(Some(number.span()), key, what, advice);
-        default
+        None
     }
 
     /// Resolves a path against the cluster file's directory, and removes `.` and `..`.
@@ -514,6 +528,23 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
             table.site_copy_mbit_per_second.as_ref(),
             1..=SITE_COPY_MBIT_MAX,
             SITE_COPY_MBIT_DEFAULT,
+        ),
+        cache_mib: report.optional_number(
+            "limits: cache_mib",
+            table.cache_mib.as_ref(),
+            CACHE_MIB_MIN..=CACHE_MIB_MAX,
+        ),
+        copy_share_percent: report.optional_number(
+            "limits: copy_share_percent",
+            table.copy_share_percent.as_ref(),
+            COPY_SHARE_PERCENT_MIN..=100,
+        ),
+        scrub_days: report.optional_number("limits: scrub_days", table.scrub_days.as_ref(), 1..=SCRUB_DAYS_MAX),
+        purge_days: report.optional_number("limits: purge_days", table.purge_days.as_ref(), 1..=PURGE_DAYS_MAX),
+        backup_verify_runs: report.optional_number(
+            "limits: backup_verify_runs",
+            table.backup_verify_runs.as_ref(),
+            1..=BACKUP_VERIFY_RUNS_MAX,
         ),
         connections_max: report.number(
             "limits: connections_max",

@@ -135,6 +135,7 @@ impl NodeStatus {
             unchecked_accounts,
             newer_replicas: node_context.newer_replicas(),
             groups_awaiting_repair: node_context.groups_awaiting_repair(),
+            incoming_copies: node_context.incoming_copies(),
             report_problems: self.report_problems(),
             held: self.held_mail.rows(),
             suspected: self.suspected.borrow().clone(),

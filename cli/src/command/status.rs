@@ -426,6 +426,7 @@ fn group_row(group: &GroupStatus) -> Vec<Cell> {
     let replicas = group.replicas.iter().map(|replica| {
         let shelf_name = format!("{}/{}", replica.node, replica.shelf);
         match replica.state {
+            ReplicaState::Follower if replica.is_catching_up => format!("{shelf_name} (catching up)"),
             ReplicaState::Leader | ReplicaState::Follower => shelf_name,
             ReplicaState::Learner if replica.is_standby => format!("{shelf_name} (standby)"),
             ReplicaState::Learner => format!("{shelf_name} (learner)"),

@@ -80,6 +80,7 @@ fn every_documented_key_has_a_setting() {
                    [alerts]\nto = ['a@example.org']\n[site]\nname = 'n'\ncontact = 'c'\nlogo = 'l'\n\
                    [reports]\n[sieve]\neditheader = true\n[sieve.global]\na = 'keep;'\n\
                    [journal]\naddress = 'a@archive.example'\n[limits]\nsite_copy_mbit_per_second = 9\n\
+                   cache_mib = 64\ncopy_share_percent = 9\nscrub_days = 9\npurge_days = 9\nbackup_verify_runs = 9\n\
                    [ldap]\nbase = 'dc=example,dc=org'\n[push]\ncontact = 'mailto:a@example.org'\n[calendar_subscriptions]\n\
                    [ldap_source]\nkind = 'openldap'\nservers = ['ldaps://ldap.example.org']\nbind_dn = 'cn=mail'\n\
                    password_file = 'p'\npeople_base = 'o=a'\n";
@@ -118,9 +119,10 @@ fn every_documented_key_has_a_setting() {
 
 /// Otherwise the nodes of two releases would seem to have different files.
 #[test]
-fn copy_rate_between_sites_has_no_setting_by_default() {
+fn newer_limits_have_no_setting_by_default() {
     let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE, crate::SyntaxChecks::NONE).unwrap();
-    assert!(config.settings.iter().all(|row| !row.key.contains("site_copy")));
+    let limits = config.settings.iter().filter(|row| row.key.starts_with("limits: "));
+    assert_eq!(limits.count(), 9);
 }
 
 #[test]

@@ -390,6 +390,12 @@ fn each_error_is_reported_at_its_line() {
             8,
             "100 is out of bounds; choose a number from 50 to 99",
         ),
+        (
+            "[[node]]\nname = \"n1\"",
+            "[limits]\npurge_days = 0\n[[node]]\nname = \"n1\"",
+            8,
+            "0 is out of bounds; choose a number from 1 to 365",
+        ),
         ("name = \"n1\"", "name = \"-n1\"", 8, "node -n1: name"),
         ("name = \"n1\"", "name = \"n2\"", 22, "two nodes are called n2"),
         (

@@ -13,7 +13,7 @@ use node_base::replicator::NodeReplicator;
 use node_base::worker::{Supervisor, Worker};
 use replication::limits::LOG_RETENTION_BYTES;
 use replication::quic::{QuicConfig, QuicTimeouts, QuicTransport};
-use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
+use replication::{CopyLimits, Incarnation, Replicator, ReplicatorConfig, SystemClock};
 use rustls::pki_types::PrivateKeyDer;
 use tokio::time::{sleep, timeout};
 
@@ -41,6 +41,10 @@ pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
     replicator.set_nodes(setup.machines.current().nodes.iter().map(|node| node.id).collect());
     replicator.set_sites(setup.machines.current().sites());
     replicator.set_site_copy_rate(setup.config.limits.site_copy_bytes_per_second());
+    replicator.set_copy_limits(CopyLimits {
+        full_percent: setup.config.limits.shelf_full_percent,
+        share_percent: setup.config.limits.copy_share_percent,
+    });
     replicator
 }
 

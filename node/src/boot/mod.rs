@@ -203,7 +203,8 @@ pub async fn run(
     let mut admin_tls = tls::admin_server_config(&setup.credentials)?;
     admin_tls.cert_resolver = setup.key.clone();
 
-    let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
+    let cache_mib = setup.config.limits.cache_mib;
+    let pool = SharedPool::new(1, cache_mib.map_or(BLOCK_CACHE_BYTES, |mib| (mib as usize) << 20))?;
     let replicator = groups::replicator(&setup);
     membership::site_guard::restore(&replicator, &setup.node.state_dir, &setup.machines.current())?;
     // Retain all logs until the backup worker has read how far the groups are archived.
@@ -402,6 +403,7 @@ async fn start_shelves(
         retire,
         full_percent: setup.config.limits.shelf_full_percent,
         probation: Duration::from_secs(setup.config.limits.shelf_probation_s.into()),
+        intervals: shelves::Intervals::from_limits(&setup.config.limits),
         copies: setup.state_file_copies()?,
     };
     let managed = Arc::new(Shelves::new(shelf_context));

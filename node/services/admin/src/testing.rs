@@ -21,7 +21,7 @@ use membership::context::{NodeContext, ReportFn};
 use membership::keys::OwnKey;
 use membership::machines::Machines;
 use membership::node_calls::NodeCalls;
-use membership::shelves::{ShelfContext, Shelves};
+use membership::shelves::{Intervals, ShelfContext, Shelves};
 use migration::{OldServerAccess, Verifications};
 use net::accept::Acceptor;
 use net::admission::{Admission, AdmissionLimits};
@@ -274,6 +274,7 @@ fn node_context(node: &TestNode, config: &ClusterConfig, index: usize, credentia
         retire: Arc::new(|_| Box::pin(async { Ok(()) })),
         full_percent: 99,
         probation: Duration::ZERO,
+        intervals: Intervals::from_limits(&config.limits),
         copies: Vec::new().into(),
     });
     NodeContext {

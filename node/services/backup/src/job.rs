@@ -231,7 +231,10 @@ impl JobRunner {
 
     async fn write_base(&self, target: &Target, task: BaseTask) -> Result<(), JobError> {
         let (reader, row, began_ms) = (&self.readers[0], &task.row, now_ms());
-        let (archive, writer) = target.writer().await?;
+        let (archive, mut writer) = target.writer().await?;
+        if let Some(runs) = self.context.local.config.limits.backup_verify_runs {
+            writer.set_verify_runs(runs);
+        }
         // If the cluster has written this archive before, continue at its end.
         let after = match row.archived {
             None => archive.history(reader.group()).await?.latest(),

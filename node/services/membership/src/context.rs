@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
-use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfSpaceRow, SiteReport, VotingNodes};
+use cluster_config::admin::{
+    IncomingCopy, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfSpaceRow, SiteReport, VotingNodes,
+};
 use cluster_config::{BootstrapPlan, ClusterConfig};
 use cluster_directory::{Directory, Read, SecretName};
 use mail_model::{Level, NodeId, ShelfId, is_majority};
@@ -67,6 +69,15 @@ impl NodeContext {
     /// See [`NodeReport::groups_awaiting_repair`].
     pub fn groups_awaiting_repair(&self) -> Vec<u32> {
         Vec::from_iter(self.replicator.groups_awaiting_repair().iter().map(|group| group.0))
+    }
+
+    /// See [`NodeReport::incoming_copies`].
+    pub fn incoming_copies(&self) -> Vec<IncomingCopy> {
+        let snapshots = self.replicator.incoming_snapshots().into_iter();
+        Vec::from_iter(snapshots.map(|snapshot| IncomingCopy {
+            replica: snapshot.replica.0,
+            lacking_bytes: snapshot.lacking_bytes,
+        }))
     }
 
     /// See [`NodeReport::newer_replicas`].

@@ -38,20 +38,21 @@ pub const SHELF_RETRY_DELAY_MAX: Duration = Duration::from_secs(15);
 pub const ATTEMPT_HISTORY_MAX: usize = 50;
 /// The number of recent attempts, and of misreads, shown as evidence.
 pub const EVIDENCE_LINES_MAX: usize = 4;
-/// Interval between scrubs of a shelf. A scrub finds bit rot while other copies are still good.
+/// Interval between the starts of the scrubs of a shelf, unless the cluster file sets `scrub_days`. A scrub finds bit rot while
+/// other copies are still good.
 pub const SCRUB_INTERVAL: Duration = Duration::from_secs(7 * 86_400);
 /// Interval between checks of whether a scrub is due.
 pub const SCRUB_CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Delay after opening a shelf before an interrupted scrub resumes.
 pub const SCRUB_RESUME_DELAY: Duration = Duration::from_secs(60);
-/// The rate limit of a scrub. It covers a shelf of ten terabytes in less than a week.
+/// The rate limit of a scrub, unless the shelf is so large that it needs a higher one to end within its interval.
 pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How fast garbage collection copies bodies, at most. The disk reads them once and writes them twice.
 pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How long garbage collection pauses after an error.
 pub const GARBAGE_RETRY_DELAY: Duration = Duration::from_secs(60);
-/// Interval between the starts of the automatic purges of a shelf. Each may rewrite all its files, at the rate of garbage
-/// collection.
+/// Interval between the starts of the automatic purges of a shelf, unless the cluster file sets `purge_days`. Each may rewrite all
+/// its files, at the rate of garbage collection.
 pub const PURGE_INTERVAL: Duration = Duration::from_secs(28 * 86_400);
 /// Interval between checks of whether a purge is due, and delay before a failed one is repeated.
 pub const PURGE_CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
@@ -168,7 +169,6 @@ const _: () = assert!(SLOW_CALLS_MAX as u64 * UNFIT_CALL_THRESHOLD.as_secs() < S
 const _: () = assert!(SLOW_CALL_THRESHOLD.as_millis() < UNFIT_CALL_THRESHOLD.as_millis());
 const _: () = assert!(shelf::limits::FIRST_MARK_TIMEOUT.as_secs() < SHELF_OPEN_TIMEOUT.as_secs());
 const _: () = assert!(UNFIT_CALL_THRESHOLD.as_millis() < STALLED_CALL_THRESHOLD.as_millis());
-const _: () = assert!(10_000_000_000_000 / SCRUB_BYTES_PER_SECOND < SCRUB_INTERVAL.as_secs());
 // The manual says that a purge begins within 30 days.
 const _: () = assert!(
     PURGE_INTERVAL.as_secs() + PURGE_POSTPONEMENT_MAX.as_secs() + 2 * PURGE_CHECK_INTERVAL.as_secs() < 30 * 86_400

@@ -8,7 +8,7 @@ pub const PINGS_PER_WATCHDOG_PERIOD: u32 = 4;
 pub const WORKER_RESTART_DELAY: Duration = Duration::from_secs(5);
 /// How long a background worker counts as failing after a panic.
 pub const WORKER_FAILING_PERIOD: Duration = Duration::from_secs(300);
-/// Block cache of all shelves of the process, in bytes.
+/// Block cache of all shelves of the process, in bytes, unless the cluster file sets `cache_mib`.
 pub const BLOCK_CACHE_BYTES: usize = 128 << 20;
 /// Minimum interval between two events of one node about dropped mail.
 pub const DROP_REPORT_INTERVAL: Duration = Duration::from_secs(600);

@@ -29,7 +29,8 @@ pub(crate) const CATALOG_RELOADS_MAX: usize = 5;
 /// Largest gap between two requested pieces of a pack that is read through to save a request, in bytes.
 pub(crate) const READ_COALESCE_GAP_BYTES_MAX: u64 = 256 << 10;
 
-/// Number of backup runs within which every pack that a group needs is verified again. Each run reads a subset.
+/// Number of backup runs within which every pack that a group needs is verified again, unless the cluster file sets
+/// `backup_verify_runs`. Each run reads a subset.
 pub const VERIFY_RUNS: u64 = 7;
 /// If the packs of a group total at most this many bytes, each run verifies all of them.
 pub(crate) const VERIFY_ALL_BYTES: u64 = 64 << 20;

@@ -6,7 +6,8 @@
 //! - A base snapshot relies only on pieces that `prune` keeps: those of the latest base snapshot, and those in packs that are no
 //!   older than that snapshot.
 //! - A pack that the latest base snapshot does not list is verified before a new snapshot relies on it.
-//! - Every other pack is verified at least once in any [`VERIFY_RUNS`] consecutive base snapshots, whichever nodes write them.
+//! - Every other pack is verified at least once in any [`VerifySelection::runs`] consecutive base snapshots, whichever nodes
+//!   write them.
 //! - A base snapshot relies on no piece of a pack that fails verification.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -20,7 +21,7 @@ use crate::catalog::Catalog;
 use crate::error::{ArchiveError, map_read_error, run_blocking, split_fault};
 use crate::frame::FileHeader;
 use crate::label::Archive;
-use crate::limits::{PACK_VERIFY_CONCURRENCY, VERIFY_RUNS};
+use crate::limits::PACK_VERIFY_CONCURRENCY;
 use crate::names::{FileName, PackName, PieceName};
 
 /// The existing data that a new base snapshot of one group may reuse.
@@ -37,6 +38,8 @@ pub(crate) struct ReusableData {
 pub(crate) struct VerifySelection {
     /// A counter that increases with each base snapshot of the group.
     pub(crate) run_number: u64,
+    /// The number of runs that together verify all packs. At least 1.
+    pub(crate) runs: u64,
     /// If the packs total at most this many bytes, all are verified.
     pub(crate) verify_all_bytes_max: u64,
 }
@@ -94,7 +97,7 @@ impl ReusableData {
         let packs = self.catalog.packs().iter().filter(|pack| used.contains(&pack.name));
         let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= selection.verify_all_bytes_max;
         let base_packs: HashSet<_> = self.latest.iter().flat_map(|base| &base.head.packs).collect();
-        let is_selected = |pack: &PackName| pack.random % VERIFY_RUNS == selection.run_number % VERIFY_RUNS;
+        let is_selected = |pack: &PackName| pack.random % selection.runs == selection.run_number % selection.runs;
         let is_due = |pack: &PackName| is_small || is_selected(pack) || !base_packs.contains(&pack.leaf());
         used.into_iter().filter(is_due).collect()
     }

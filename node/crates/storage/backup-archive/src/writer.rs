@@ -27,7 +27,7 @@ use crate::history::History;
 use crate::key::SealingKey;
 use crate::label::{Archive, read_label};
 use crate::limits::{
-    ARCHIVE_READ_CONCURRENCY, RECEIPTS_ADDED_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, VERIFY_ALL_BYTES,
+    ARCHIVE_READ_CONCURRENCY, RECEIPTS_ADDED_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, VERIFY_ALL_BYTES, VERIFY_RUNS,
 };
 use crate::names::{FileName, PackName, PieceName, SegmentName};
 use crate::pack::Packer;
@@ -43,6 +43,7 @@ pub struct Writer {
     key: SealingKey,
     /// [`VERIFY_ALL_BYTES`], unless a test lowers it.
     pub(crate) verify_all_bytes: u64,
+    verify_runs: u64,
 }
 
 /// Describes the state that a new base snapshot stores.
@@ -71,7 +72,13 @@ impl Writer {
             archive,
             key,
             verify_all_bytes: VERIFY_ALL_BYTES,
+            verify_runs: VERIFY_RUNS,
         })
+    }
+
+    /// Spreads the verification of the older packs over this many base snapshots, instead of [`VERIFY_RUNS`].
+    pub fn set_verify_runs(&mut self, runs: u32) {
+        self.verify_runs = runs.max(1).into();
     }
 
     /// Adds the committed entries that `name` describes. Returns the bytes added, once they are durable.
@@ -144,6 +151,7 @@ impl Writer {
             // While nodes of release 0.11.0 write some of the base snapshots, the rotation must not always restart at the same
             // subset.
             run_number: audit.map_or(start.position.entry.index.0, |audit| audit.run_number.wrapping_add(1)),
+            runs: self.verify_runs,
             // Only a base snapshot of a later state advances the rotation.
             verify_all_bytes_max: if position < Some(start.position) {
                 self.verify_all_bytes

@@ -57,7 +57,7 @@ pub use self::space::{DerivedSpace, bytes_before_early_purge, free_bytes};
 use self::space::{Space, Watermarks};
 pub use self::supervisor::ShelfSnapshot;
 use self::supervisor::{ShelfSupervisor, SupervisorCommand};
-use crate::limits::SHELF_PROBE_TIMEOUT;
+use crate::limits::{PURGE_INTERVAL, SCRUB_INTERVAL, SHELF_PROBE_TIMEOUT};
 
 /// A shelf for this node to manage.
 pub struct ShelfSpec {
@@ -72,6 +72,25 @@ pub type StateFileCopies = Arc<[(&'static str, Vec<u8>)]>;
 
 /// Retires all replicas of a shelf in the cluster's directory, or says why that is not possible now.
 pub type RetireFn = Arc<dyn Fn(ShelfId) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
+
+/// The time between the starts of a shelf's periodic work.
+#[derive(Clone, Copy, Debug)]
+pub struct Intervals {
+    scrub: Duration,
+    purge: Duration,
+}
+
+impl Intervals {
+    /// The intervals of the cluster file, or else the defaults.
+    #[must_use]
+    pub fn from_limits(limits: &cluster_config::Limits) -> Self {
+        let duration = |days: u32| Duration::from_secs(u64::from(days) * 86_400);
+        Self {
+            scrub: limits.scrub_days.map_or(SCRUB_INTERVAL, duration),
+            purge: limits.purge_days.map_or(PURGE_INTERVAL, duration),
+        }
+    }
+}
 
 /// What all shelves of a node have in common.
 pub struct ShelfContext {
@@ -91,6 +110,8 @@ pub struct ShelfContext {
     pub full_percent: u32,
     /// The length of the first probation after a fault.
     pub probation: Duration,
+    /// How often a shelf is scrubbed and purged.
+    pub intervals: Intervals,
     /// Small files that are copied to every shelf, by name.
     pub copies: StateFileCopies,
 }
@@ -135,6 +156,7 @@ fn spawn_supervisor(spec: ShelfSpec, context: &ShelfContext, conditions: &Arc<Sh
         conditions: conditions.clone(),
         journal: context.journal.clone(),
         retire: context.retire.clone(),
+        intervals: context.intervals,
         health,
         history: Arc::default(),
         status: status_tx,

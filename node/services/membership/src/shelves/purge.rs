@@ -1,4 +1,4 @@
-//! Purges a shelf of deleted data, on request and every four weeks: first the logs of its replicas, then its files.
+//! Purges a shelf of deleted data, on request and by default every four weeks: first the logs of its replicas, then its files.
 //! `docs/developer/shelves.md` has the stages.
 //!
 //! Invariants
@@ -21,8 +21,8 @@ use tokio::time::{Instant, sleep};
 use super::garbage::SharedCollector;
 use super::scrub::run_blocking;
 use crate::limits::{
-    GARBAGE_BYTES_PER_SECOND, PURGE_CHECK_INTERVAL, PURGE_INTERVAL, PURGE_LOG_TIMEOUT, PURGE_POLL_INTERVAL,
-    PURGE_POSTPONEMENT_MAX, PURGE_READER_TIMEOUT, PURGE_RESUME_DELAY, REQUESTED_PURGE_BYTES_PER_SECOND,
+    GARBAGE_BYTES_PER_SECOND, PURGE_CHECK_INTERVAL, PURGE_LOG_TIMEOUT, PURGE_POLL_INTERVAL, PURGE_POSTPONEMENT_MAX,
+    PURGE_READER_TIMEOUT, PURGE_RESUME_DELAY, REQUESTED_PURGE_BYTES_PER_SECOND,
 };
 
 /// Why a shelf may still have deleted data after a purge.
@@ -71,6 +71,8 @@ pub(super) struct Purger {
     shelf: Shelf,
     replicator: NodeReplicator,
     shared: Arc<SharedCollector>,
+    /// The time between the starts of automatic purges.
+    interval: Duration,
     remaining_bytes: Arc<AtomicU64>,
     /// Held by each blocking call. The last call of an abandoned purge must not write the schedule after its successor.
     turn: Arc<tokio::sync::Mutex<()>>,
@@ -83,6 +85,7 @@ impl Purger {
         shelf: Shelf,
         replicator: NodeReplicator,
         shared: Arc<SharedCollector>,
+        interval: Duration,
     ) -> PurgeHandle {
         let ((requests, receiver), remaining_bytes) = (mpsc::channel(1), Arc::<AtomicU64>::default());
         let purger = Self {
@@ -90,6 +93,7 @@ impl Purger {
             shelf,
             replicator,
             shared,
+            interval,
             remaining_bytes: remaining_bytes.clone(),
             turn: Arc::default(),
         };
@@ -142,30 +146,30 @@ impl Purger {
         let obstacles = self.purge_logs().await?;
         let purge = self.blocking(move |shelf| shelf.begin_purge(began_s, REQUESTED_PURGE_BYTES_PER_SECOND));
         // All shelves have begun this purge together, and must take turns again.
-        self.purge_files(purge.await?, obstacles, first_delay(self.id)).await
+        self.purge_files(purge.await?, obstacles, self.first_delay()).await
     }
 
     async fn purge_if_due(&self, now_s: u64) -> Result<Vec<PurgeObstacle>, ShelfError> {
         let schedule = self.blocking(Shelf::purge_schedule).await?;
         let Some(schedule) = schedule else {
-            let due_s = now_s + first_delay(self.id).as_secs();
+            let due_s = now_s + self.first_delay().as_secs();
             return self
                 .blocking(move |shelf| shelf.schedule_purge(due_s))
                 .await
                 .map(|()| Vec::new());
         };
-        if !is_due(schedule.due_s, now_s) {
+        if !is_due(schedule.due_s, now_s, self.interval) {
             return Ok(Vec::new());
         }
         if let Some(purge) = self.shelf.resume_purge(schedule, GARBAGE_BYTES_PER_SECOND) {
-            return self.purge_files(purge, Vec::new(), PURGE_INTERVAL).await;
+            return self.purge_files(purge, Vec::new(), self.interval).await;
         }
         let obstacles = self.purge_logs().await?;
         if !obstacles.is_empty() && now_s.abs_diff(schedule.due_s) < PURGE_POSTPONEMENT_MAX.as_secs() {
             return Ok(Vec::new());
         }
         let purge = self.blocking(move |shelf| shelf.begin_purge(now_s, GARBAGE_BYTES_PER_SECOND));
-        self.purge_files(purge.await?, obstacles, PURGE_INTERVAL).await
+        self.purge_files(purge.await?, obstacles, self.interval).await
     }
 
     /// Purges the logs. Returns an obstacle for each replica that may still have deleted data in its log or its state.
@@ -226,6 +230,11 @@ impl Purger {
         Ok(obstacles)
     }
 
+    /// The time until a shelf's first purge: between half an interval and a whole one, so that the shelves take turns.
+    fn first_delay(&self) -> Duration {
+        self.interval - self.interval / 2 * u32::from(self.id.0[0]) / 256
+    }
+
     /// Runs a call while no step of this or an abandoned purge runs.
     async fn blocking<T: Send + 'static>(
         &self,
@@ -240,14 +249,9 @@ impl Purger {
     }
 }
 
-/// A time further ahead than one interval comes from a wrong clock, and must not postpone the purge.
-fn is_due(due_s: u64, now_s: u64) -> bool {
-    due_s <= now_s || due_s > now_s + (PURGE_INTERVAL + PURGE_POSTPONEMENT_MAX).as_secs()
-}
-
-/// The time until a shelf's first purge: between half an interval and a whole one, so that the shelves take turns.
-fn first_delay(shelf: ShelfId) -> Duration {
-    PURGE_INTERVAL - PURGE_INTERVAL / 2 * u32::from(shelf.0[0]) / 256
+/// A time further ahead than one interval comes from a wrong clock or from a longer interval, and must not postpone the purge.
+fn is_due(due_s: u64, now_s: u64, interval: Duration) -> bool {
+    due_s <= now_s || due_s > now_s + (interval + PURGE_POSTPONEMENT_MAX).as_secs()
 }
 
 #[cfg(test)]
@@ -260,6 +264,7 @@ mod tests {
     use shelf::{LogEntry, OpenOutcome, SharedPool, ShelfConfig, ShelfIdentity};
 
     use super::*;
+    use crate::limits::PURGE_INTERVAL;
     use crate::shelves::space::Watermarks;
 
     const DAY_S: u64 = 86_400;
@@ -300,6 +305,7 @@ mod tests {
             }),
             shared: SharedCollector::new(&shelf, Watermarks::from_fill_limit(95)),
             shelf,
+            interval: PURGE_INTERVAL,
             remaining_bytes: Arc::default(),
             turn: Arc::default(),
         }
@@ -332,6 +338,16 @@ mod tests {
 
     #[test]
     fn clock_that_was_far_ahead_does_not_postpone_a_purge() {
-        assert!(!is_due(28 * DAY_S, 0) && is_due(400 * DAY_S, 0));
+        assert!(!is_due(28 * DAY_S, 0, PURGE_INTERVAL) && is_due(400 * DAY_S, 0, PURGE_INTERVAL));
+    }
+
+    #[tokio::test]
+    async fn shorter_interval_takes_effect_at_once() {
+        let dir = tempfile::tempdir().unwrap();
+        assert_eq!(check_on(dir.path(), 100).await, (Vec::new(), 128));
+        let mut purger = start(dir.path());
+        purger.interval = Duration::from_secs(7 * DAY_S);
+        assert_eq!(purger.purge_if_due(101 * DAY_S).await.unwrap(), []);
+        assert_eq!(purger.shelf.purge_schedule().unwrap().unwrap().due_s, 108 * DAY_S);
     }
 }

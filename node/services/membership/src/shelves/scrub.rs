@@ -1,4 +1,4 @@
-//! Scrubs a shelf about once a week: reads all its data from disk, and repairs damage from good copies (DESIGN D14).
+//! Scrubs a shelf, by default once a week: reads all its data from disk, and repairs damage from good copies (DESIGN D14).
 //!
 //! Invariants
 //! - A shelf runs one scrub at a time. The scrub stops when the shelf is closed, and resumes after the next open.
@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::UNIX_EPOCH;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use node_base::replicator::NodeReplicator;
 use shelf::{DamagedPiece, ErrorClass, ScrubReport, ScrubStep, Shelf, ShelfError};
@@ -15,9 +15,7 @@ use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-use crate::limits::{
-    PIECE_REPAIR_TIMEOUT, SCRUB_BYTES_PER_SECOND, SCRUB_CHECK_INTERVAL, SCRUB_INTERVAL, SCRUB_RESUME_DELAY,
-};
+use crate::limits::{PIECE_REPAIR_TIMEOUT, SCRUB_BYTES_PER_SECOND, SCRUB_CHECK_INTERVAL, SCRUB_RESUME_DELAY};
 
 /// The scrub state of a shelf. The state is retained when the shelf is reopened.
 #[derive(Default)]
@@ -54,6 +52,7 @@ pub(super) async fn run(
     shelf: Shelf,
     replicator: NodeReplicator,
     scrubs: Arc<ScrubState>,
+    interval: Duration,
     on_report: impl Fn(&ScrubReport) + Send,
 ) {
     let shelf_clone = shelf.clone();
@@ -76,13 +75,16 @@ pub(super) async fn run(
         };
         pause = SCRUB_CHECK_INTERVAL;
         let shelf_clone = shelf.clone();
-        let should_scrub = move || Ok(shelf_clone.is_scrub_in_progress()? || (may_begin && is_due(&shelf_clone)?));
+        let should_scrub = move || {
+            Ok(shelf_clone.is_scrub_in_progress()?
+                || (may_begin && is_due(shelf_clone.last_scrub()?, interval, SystemTime::now())))
+        };
         match shelf.run_io(should_scrub).await {
             Ok(true) => {}
             Ok(false) => continue,
             Err(_) => return,
         }
-        match scrub(&shelf, &replicator).await {
+        match scrub(&shelf, &replicator, interval).await {
             Ok(report) => {
                 // Report first, so that the event exists once the end time is visible.
                 on_report(&report);
@@ -94,15 +96,25 @@ pub(super) async fn run(
     }
 }
 
-fn is_due(shelf: &Shelf) -> Result<bool, ShelfError> {
-    let last = shelf.last_scrub()?;
-    let is_recent = last.is_some_and(|last| last.ended.elapsed().is_ok_and(|age| age < SCRUB_INTERVAL));
-    Ok(!is_recent)
+/// The interval counts from the start of the last scrub, so that each byte is read once in it, however long a scrub takes.
+fn is_due(last: Option<ScrubReport>, interval: Duration, now: SystemTime) -> bool {
+    !last.is_some_and(|last| now.duration_since(last.began).is_ok_and(|age| age < interval))
 }
 
-async fn scrub(shelf: &Shelf, replicator: &NodeReplicator) -> Result<ScrubReport, ShelfError> {
+/// The rate at which a scrub of `bytes` takes at most three quarters of its interval. The rest is for the pauses in which it
+/// yields to users.
+fn bytes_per_second(bytes: u64, interval: Duration) -> u64 {
+    bytes.div_ceil(interval.as_secs() * 3 / 4).max(SCRUB_BYTES_PER_SECOND)
+}
+
+async fn scrub(shelf: &Shelf, replicator: &NodeReplicator, interval: Duration) -> Result<ScrubReport, ShelfError> {
     let shelf_clone = shelf.clone();
-    let mut scrub = run_blocking(shelf, move || shelf_clone.scrub(SCRUB_BYTES_PER_SECOND)).await?;
+    let begin = move || {
+        // A shelf that cannot be measured is still scrubbed.
+        let usage = shelf_clone.blob_usage().ok().flatten();
+        shelf_clone.scrub(bytes_per_second(usage.map_or(0, |usage| usage.total_bytes), interval))
+    };
+    let mut scrub = run_blocking(shelf, begin).await?;
     loop {
         let step = move || scrub.step().map(|outcome| (scrub, outcome));
         let outcome;
@@ -144,7 +156,6 @@ pub(super) async fn repair_piece(shelf: &Shelf, replicator: &NodeReplicator, pie
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
-    use std::time::Duration;
 
     use mail_model::{Level, NodeId};
     use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
@@ -153,6 +164,7 @@ mod tests {
     use tokio::time::{Instant, timeout};
 
     use super::*;
+    use crate::limits::SCRUB_INTERVAL;
 
     fn open(disk: &MemDisk) -> Shelf {
         Shelf::start(ShelfLabel::new("a", 1), Arc::new(disk.open())).unwrap()
@@ -176,8 +188,32 @@ mod tests {
             // Not every test waits for the report.
             let _ = sender.send(*report);
         };
-        tokio::spawn(run(shelf.clone(), replicator, scrubs.clone(), send_report));
+        tokio::spawn(run(
+            shelf.clone(),
+            replicator,
+            scrubs.clone(),
+            SCRUB_INTERVAL,
+            send_report,
+        ));
         reports
+    }
+
+    #[test]
+    fn large_shelf_is_read_once_in_each_interval() {
+        let bytes = 13_000_000_000_000;
+        let duration = Duration::from_secs(bytes / bytes_per_second(bytes, SCRUB_INTERVAL));
+        assert!(duration < SCRUB_INTERVAL);
+        assert_eq!(bytes_per_second(bytes, 4 * SCRUB_INTERVAL), SCRUB_BYTES_PER_SECOND);
+        let last = ScrubReport {
+            began: UNIX_EPOCH,
+            ended: UNIX_EPOCH + duration,
+            rows: 0,
+            bytes,
+            damaged: 0,
+            repaired: 0,
+        };
+        let is_due_after = |age| is_due(Some(last), SCRUB_INTERVAL, UNIX_EPOCH + age);
+        assert_eq!([duration, SCRUB_INTERVAL].map(is_due_after), [false, true]);
     }
 
     #[tokio::test]

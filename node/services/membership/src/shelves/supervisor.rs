@@ -109,6 +109,7 @@ pub(super) struct ShelfSupervisor {
     pub(super) conditions: Arc<ShelfConditions>,
     pub(super) journal: Journal,
     pub(super) retire: RetireFn,
+    pub(super) intervals: super::Intervals,
     pub(super) health: Health,
     pub(super) history: Arc<Mutex<FaultHistory>>,
     pub(super) status: watch::Sender<ShelfSnapshot>,
@@ -382,7 +383,13 @@ impl ShelfSupervisor {
         tokio::spawn(access::run(shelf.clone()));
         let replicator = self.opener.replicator.clone();
         let collector = SharedCollector::new(&shelf, self.opener.watermarks);
-        let purger = Purger::spawn(self.id, shelf.clone(), replicator.clone(), collector.clone());
+        let purger = Purger::spawn(
+            self.id,
+            shelf.clone(),
+            replicator.clone(),
+            collector.clone(),
+            self.intervals.purge,
+        );
         tokio::spawn(garbage::run(shelf.clone(), replicator, self.scrubs.clone(), collector));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
         tokio::spawn(repairs::run(shelf.repaired_in_use(), move |pieces| {
@@ -398,6 +405,7 @@ impl ShelfSupervisor {
             shelf,
             self.opener.replicator.clone(),
             self.scrubs.clone(),
+            self.intervals.scrub,
             on_report,
         ));
         purger

@@ -5,6 +5,7 @@
 //!   leader.
 //! - A group has a leader only while it accepts changes: a leader without a majority does not count.
 //! - The replicas of an isolated node count as down. A node is isolated if it answers, but most other nodes cannot reach it.
+//! - A voter that receives a snapshot, or waits for one, cannot store new mail. It does not count towards the failures survived.
 //! - The standby's learners count neither as voters nor as missing replicas, and its nodes cannot make a primary node isolated.
 //! - The reports of a former primary site are ignored: its replicas have another history.
 
@@ -188,6 +189,12 @@ pub struct ReplicaStatus {
     /// Whether it is a learner at the standby site.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_standby: bool,
+    /// Whether it is too far behind for the log, and receives a copy of its group or waits for space for that.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_catching_up: bool,
+    /// See [`cluster_config::admin::IncomingCopy::lacking_bytes`].
+    #[serde(skip)]
+    lacking_bytes: u64,
     /// Whether it runs, and has applied no log entry yet.
     #[serde(skip)]
     is_empty: bool,
@@ -215,7 +222,9 @@ impl ClusterStatus {
         numbers.extend(seats.iter().flat_map(|seats| &seats.groups));
         let isolated = isolated_nodes(&reports().collect::<Vec<_>>(), &view);
         let mut rows = rows_by_group(reports(), &isolated);
-        let status_of = |number| group_status(number, &rows.remove(&number).unwrap_or_default(), &view);
+        let copies = reports().flat_map(|report| &report.incoming_copies);
+        let lacking_bytes = BTreeMap::from_iter(copies.map(|copy| (copy.replica, copy.lacking_bytes)));
+        let status_of = |number| group_status(number, &rows.remove(&number).unwrap_or_default(), &view, &lacking_bytes);
         let groups: Vec<GroupStatus> = numbers.into_iter().map(status_of).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
         let standby = view.standby(&groups);
@@ -347,6 +356,11 @@ impl ClusterStatus {
             && nodes.all(NodeStatus::is_healthy)
             && !self.groups.iter().any(GroupStatus::has_replica_down)
             && !self.groups.iter().any(GroupStatus::is_under_replicated)
+            && !self
+                .groups
+                .iter()
+                .flat_map(|group| &group.replicas)
+                .any(ReplicaStatus::is_voter_catching_up)
     }
 
     /// Whether a node can stop now without interrupting service: the cluster is healthy, and every group keeps its majority. If
@@ -468,7 +482,7 @@ impl GroupStatus {
         let voter = |replica: &ReplicaStatus| Voter {
             node: replica.node.clone(),
             shelf: replica.shelf.clone(),
-            is_live: replica.state != ReplicaState::Down,
+            is_live: replica.is_live(),
             is_abandoned: replica.is_given_up,
         };
         [|votes: Votes| votes.old, |votes: Votes| votes.new].map(|has_vote| {
@@ -479,17 +493,25 @@ impl GroupStatus {
 }
 
 impl ReplicaStatus {
+    /// Whether it runs and, if it votes, can acknowledge new mail.
+    fn is_live(&self) -> bool {
+        self.state != ReplicaState::Down && !self.is_voter_catching_up()
+    }
+
+    fn is_voter_catching_up(&self) -> bool {
+        self.is_catching_up && self.votes.is_voter()
+    }
+
     fn for_failure_domains(&self) -> Replica<'_> {
-        let is_live = self.state != ReplicaState::Down;
         Replica {
             node: &self.node,
             shelf: &self.shelf,
             votes: self.votes,
-            is_live,
-            has_data: if is_live {
-                self.votes.is_voter() || !self.is_empty
-            } else {
+            is_live: self.is_live(),
+            has_data: if self.state == ReplicaState::Down {
                 !self.is_given_up
+            } else {
+                self.votes.is_voter() || !self.is_empty
             },
         }
     }
@@ -568,8 +590,14 @@ fn rows_by_group<'a>(
     by_group
 }
 
-/// The status of a group, from the view of its most up-to-date replica.
-fn group_status(number: u32, rows: &[(bool, &ReplicaRow)], view: &SiteView<'_>) -> GroupStatus {
+/// The status of a group, from the view of its most up-to-date replica. `lacking_bytes` has an entry for each replica that is
+/// catching up.
+fn group_status(
+    number: u32,
+    rows: &[(bool, &ReplicaRow)],
+    view: &SiteView<'_>,
+    lacking_bytes: &BTreeMap<u64, u64>,
+) -> GroupStatus {
     let live = rows.iter().filter(|(is_live, _)| *is_live);
     let live: BTreeMap<u64, &ReplicaRow> = live.map(|(_, row)| (row.replica, *row)).collect();
     let most_current = rows
@@ -603,7 +631,10 @@ fn group_status(number: u32, rows: &[(bool, &ReplicaRow)], view: &SiteView<'_>) 
         let lag = row
             .zip(committed)
             .map(|(row, committed)| committed.saturating_sub(row.applied_index));
+        let lacking_bytes = row.and(lacking_bytes.get(&member.replica)).copied();
         ReplicaStatus {
+            is_catching_up: lacking_bytes.is_some(),
+            lacking_bytes: lacking_bytes.unwrap_or(0),
             replica: member.replica,
             node: member.node.clone(),
             shelf: member.shelf.clone(),

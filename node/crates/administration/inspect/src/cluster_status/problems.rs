@@ -14,6 +14,7 @@ use cluster_config::compare::{TableDigests, differing_tables};
 use mail_model::Level;
 
 use super::{ClusterStatus, GroupStatus, NodeState, NodeStatus, SiteRoleName, SiteStatus, site_problems};
+use crate::amounts;
 use crate::limits::SHELF_REASON_CHARS_MAX;
 use crate::problem::{Problem, ProblemKind as Kind};
 
@@ -62,6 +63,7 @@ pub(super) fn from_status(status: &ClusterStatus) -> Vec<Problem> {
     if !problems.iter().any(|problem| problem.kind <= Kind::ShelfDown) {
         problems.extend(missing_replicas(status));
     }
+    problems.extend(catching_up(status));
     problems.extend(placement_problems(status));
     problems.extend(failing_filters(status));
     problems.extend(service_problems(status));
@@ -175,6 +177,42 @@ fn missing_replicas(status: &ClusterStatus) -> Option<Problem> {
             "holdfast plan show has the progress",
         )
     })
+}
+
+/// One problem for each shelf with voters that receive a snapshot, or with any replica for whose snapshot it lacks space.
+fn catching_up(status: &ClusterStatus) -> Vec<Problem> {
+    let mut by_shelf = BTreeMap::<String, Vec<(u32, u64)>>::new();
+    for group in &status.groups {
+        let replicas = group.replicas.iter();
+        for replica in replicas.filter(|replica| replica.is_voter_catching_up() || replica.lacking_bytes > 0) {
+            let groups = by_shelf
+                .entry(format!("{}/{}", replica.node, replica.shelf))
+                .or_default();
+            groups.push((group.group, replica.lacking_bytes));
+        }
+    }
+    let problem = |(shelf, mut groups): (String, Vec<(u32, u64)>)| {
+        // The copies are made one after another, so the largest decides.
+        let lacking_bytes = groups.iter().map(|(_, bytes)| *bytes).max().unwrap_or(0);
+        groups.retain(|(_, bytes)| *bytes > 0 || lacking_bytes == 0);
+        let groups = group_list(groups.into_iter().map(|(group, _)| group));
+        let (description, advice) = if lacking_bytes == 0 {
+            (
+                format!("shelf {shelf} is catching up on {groups}"),
+                "wait until that has ended, and do not stop another node",
+            )
+        } else {
+            (
+                format!(
+                    "shelf {shelf} lacks about {} to catch up on {groups}",
+                    amounts::bytes(lacking_bytes)
+                ),
+                "enlarge its file system, or add a shelf and drain this one",
+            )
+        };
+        Problem::new(Kind::ReplicasMissing, &shelf, &description, advice)
+    };
+    by_shelf.into_iter().map(problem).collect()
 }
 
 fn placement_problems(status: &ClusterStatus) -> Vec<Problem> {

@@ -1,7 +1,8 @@
 //! Tests of the cluster status, with fabricated node reports.
 
 use cluster_config::admin::{
-    ConfigState, LastSync, LevelRow, RouteFailure, SeatGoalRow, SeatsReport, SourceReport, SourceServerRow,
+    ConfigState, IncomingCopy, LastSync, LevelRow, RouteFailure, SeatGoalRow, SeatsReport, SourceReport,
+    SourceServerRow,
 };
 
 use super::*;
@@ -57,6 +58,29 @@ fn status(third: Result<NodeReport, String>) -> ClusterStatus {
     let status = ClusterStatus::from_reports(answers, 0);
     assert!(status.is_healthy() || !status.problems.is_empty(), "{status:?}");
     status
+}
+
+#[test]
+fn voter_that_is_catching_up_does_not_count_and_its_shelf_says_what_it_lacks() {
+    let third = report("n3", 3, false, 4, 2);
+    assert_eq!(status(Ok(third.clone())).survival.service.nodes_any, 1);
+    for (lacking_bytes, description) in [
+        (0, "shelf n3/a is catching up on group 0"),
+        (3 << 30, "shelf n3/a lacks about 3.0 GiB to catch up on group 0"),
+    ] {
+        let status = status(Ok(NodeReport {
+            incoming_copies: vec![IncomingCopy {
+                replica: 3,
+                lacking_bytes,
+            }],
+            ..third.clone()
+        }));
+        assert_eq!(status.survives_now, "no loss of a node or shelf");
+        assert_eq!(status.survival.mail.nodes_any, 1);
+        assert!(!status.is_healthy() && !status.can_stop_node("n1"));
+        let problems = Vec::from_iter(status.problems.iter().map(|problem| problem.description.as_str()));
+        assert_eq!(problems, [description]);
+    }
 }
 
 #[test]

@@ -27,12 +27,19 @@ fn flip_middle(destination: &MemoryDestination, name: &str) {
 #[tokio::test]
 async fn each_run_verifies_a_subset_and_a_full_rotation_covers_each_pack_once() {
     let (rig, destination) = TestArchive::in_memory().await;
+    check_rotation(rig, &destination, VERIFY_RUNS).await;
+    let (mut rig, destination) = TestArchive::in_memory().await;
+    rig.writer.set_verify_runs(11);
+    check_rotation(rig, &destination, 11).await;
+}
+
+async fn check_rotation(rig: TestArchive, destination: &MemoryDestination, runs: u64) {
     first_base(&rig, 1, &State::of([1])).await;
     for index in 2..=40 {
         rig.run(index, &State::of(1..=index)).await.unwrap();
     }
     let mut read = Vec::new();
-    for index in 41..=40 + VERIFY_RUNS {
+    for index in 41..=40 + runs {
         destination.reads.lock().clear();
         rig.run(index, &State::of(1..=40)).await.unwrap();
         let mut reads = destination.reads.lock().clone();
