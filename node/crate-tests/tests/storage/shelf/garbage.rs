@@ -6,7 +6,7 @@ use std::sync::mpsc;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
-use shelf::{CollectStep, Collector, DamagedPiece, LogEntry, Shelf};
+use shelf::{CollectStep, Collector, DamagedPiece, LogEntry, PurgeStep, Shelf};
 
 use super::rig::{REPLICA, Rig, TIMEOUT};
 
@@ -182,4 +182,34 @@ fn bodies_that_a_snapshot_has_replaced_leave_the_disk_without_further_writes() {
     done.recv().expect("the earlier job has ended").expect("runs");
     assert_eq!(stored_pieces(), u64::from(PIECES));
     assert!(unreadable_pieces(&shelf).is_empty());
+}
+
+#[test]
+fn collection_ends_although_two_files_have_the_key_of_a_rewritten_piece() {
+    let rig = Rig::new();
+    let (shelf, _) = rig.open_trusted();
+    let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
+    let (rewritten, small) = (LogIndex(5), Bytes::from_static(b"small"));
+    for number in [1, 9] {
+        store.restore_blob(rewritten, body(number)).expect("written");
+        store
+            .restore_blob(LogIndex(number.into()), small.clone())
+            .expect("written");
+        // Removing a replica flushes the blobs, so each turn writes a file.
+        let other = ReplicaId(REPLICA.0 + u64::from(number));
+        drop(shelf.create_replica(other, GroupId(2)).expect("created"));
+        shelf.retire_replica(other).expect("retired");
+        shelf.remove_retired(other).expect("removed");
+    }
+    let mut collector = shelf.collector(u64::MAX, 1_000);
+    let mut purge = shelf.begin_purge(0, u64::MAX).expect("begins");
+    while purge.step(&mut collector).expect("goes on") == PurgeStep::More {}
+    assert!(shelf.blob_usage().expect("measured").expect("has files").garbage_bytes >= PIECE_BYTES as u64);
+    assert_eq!(collect(&mut collector), CollectStep::Idle);
+    assert_eq!(
+        shelf.blob_usage().expect("measured").expect("has files").garbage_bytes,
+        0
+    );
+    let blobs = store.blobs(&[1, 5, 9].map(LogIndex)).expect("reads");
+    assert!(blobs == [Some(small.clone()), Some(body(9)), Some(small)]);
 }

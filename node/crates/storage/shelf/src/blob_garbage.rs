@@ -57,6 +57,9 @@ pub struct Collector {
     round: Option<Round>,
     /// Whether the last check started a round.
     is_collecting: bool,
+    /// The number of the newest blob file before the first of the present series of rounds, and before the latest.
+    newest_before_series: u64,
+    newest_before_round: u64,
     /// Files that a round has selected. Those that still exist hold a piece that could not be copied.
     selected_files: BTreeSet<u64>,
     /// Files that a purge wants emptied, however little garbage they have. Rounds that free space come first.
@@ -90,6 +93,8 @@ impl Shelf {
             full_permille,
             round: None,
             is_collecting: false,
+            newest_before_series: 0,
+            newest_before_round: 0,
             selected_files: BTreeSet::new(),
             required_files: Vec::new(),
             required_bytes_per_second: bytes_per_second,
@@ -157,7 +162,17 @@ impl Collector {
                 .list()?
                 .into_iter()
                 .partition(|file| self.selected_files.contains(&file.number));
-            chosen = choose_files(candidates, budget, usage.disk_free_bytes, self.is_collecting);
+            let newest = candidates.iter().map(|file| file.number).max().unwrap_or(0);
+            if !self.is_collecting {
+                self.newest_before_series = newest;
+            }
+            chosen = choose_files(candidates.clone(), budget, usage.disk_free_bytes, self.is_collecting);
+            // A piece that was written twice, as by a repair, has its key in two files. Copying either file makes garbage in the
+            // other, so the rounds would alternate forever. Once they return to their own copies, they merge the two.
+            if chosen.iter().any(|number| *number > self.newest_before_series) {
+                add_newer_files(&mut chosen, candidates, self.newest_before_round, usage.disk_free_bytes);
+            }
+            self.newest_before_round = newest;
             self.selected_files = already_selected.iter().map(|file| file.number).collect();
             self.selected_files.extend(&chosen);
         }
@@ -285,6 +300,14 @@ fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting:
         chosen.push(file.number);
     }
     chosen
+}
+
+/// Adds the files with a number above `after` to a round, unless they are too large for a round or for the `free` bytes.
+fn add_newer_files(chosen: &mut Vec<u64>, mut files: Vec<BlobFile>, after: u64, free: u64) {
+    files.retain(|file| file.number > after && !chosen.contains(&file.number));
+    if files.iter().map(|file| file.bytes).sum::<u64>() <= GARBAGE_ROUND_BYTES.min(free / 8) {
+        chosen.extend(files.iter().map(|file| file.number));
+    }
 }
 
 /// Takes the files of the next round from `required`, whose copies use an eighth of the `free` bytes. Drops a file whose copies, which are
