@@ -299,6 +299,14 @@ fn describe_shelves() {
         "damaged or missing pieces of messages that were replaced from another replica"
     );
     describe_counter!(
+        "shelf_packed_bytes_total",
+        "bytes of messages that were written to the shelf's packs"
+    );
+    describe_counter!(
+        "shelf_pack_freed_bytes_total",
+        "bytes of the shelf's packs that were freed"
+    );
+    describe_counter!(
         "shelf_failures_total",
         "calls to the shelf's disk that failed, by class"
     );

@@ -284,11 +284,17 @@ impl Disk {
     pub(super) fn allocate(&mut self, handle: u64, offset: u64, len: u64, mode: i32) -> io::Result<()> {
         let (number, file) = self.file(handle)?;
         let flags = FallocateFlags::from_bits_retain(mode);
-        // Punching holes and similar modes would need their own undo records.
-        if !FallocateFlags::FALLOC_FL_KEEP_SIZE.contains(flags) {
+        // Other modes move bytes, and would need their own undo records.
+        if !(FallocateFlags::FALLOC_FL_KEEP_SIZE | FallocateFlags::FALLOC_FL_PUNCH_HOLE).contains(flags) {
             return Err(Errno::EOPNOTSUPP.into());
         }
-        self.unsynced.record_write(number, &file, offset, 0)?;
+        // A power cut undoes a hole like a write of zeros.
+        let zeroed = if flags.contains(FallocateFlags::FALLOC_FL_PUNCH_HOLE) {
+            len
+        } else {
+            0
+        };
+        self.unsynced.record_write(number, &file, offset, zeroed)?;
         let signed = |number: u64| i64::try_from(number).map_err(|_| Errno::EFBIG);
         Ok(nix::fcntl::fallocate(&file, flags, signed(offset)?, signed(len)?)?)
     }

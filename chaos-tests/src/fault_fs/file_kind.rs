@@ -10,7 +10,7 @@ pub enum FileKind {
     Wal,
     /// A sorted table.
     Sst,
-    /// Bodies.
+    /// Bodies, in a blob file or a pack.
     Blob,
     /// The list of the database's files.
     Manifest,
@@ -29,7 +29,7 @@ impl FileKind {
         match path.extension().and_then(OsStr::to_str) {
             Some("log") => return Self::Wal,
             Some("sst") => return Self::Sst,
-            Some("blob") => return Self::Blob,
+            Some("blob" | "pack") => return Self::Blob,
             _ => {}
         }
         match name {

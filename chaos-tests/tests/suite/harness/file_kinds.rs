@@ -10,6 +10,7 @@ fn shelf_files_are_classified_by_name() {
         ("db/000004.log", FileKind::Wal),
         ("db/000012.sst", FileKind::Sst),
         ("db/000013.blob", FileKind::Blob),
+        ("packs/1/0000000000000007.pack", FileKind::Blob),
         ("db/MANIFEST-000005", FileKind::Manifest),
         ("db/CURRENT", FileKind::Current),
         ("db/IDENTITY", FileKind::Identity),

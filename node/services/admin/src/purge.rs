@@ -159,6 +159,11 @@ fn cause_of(obstacle: &PurgeObstacle, place_name: impl Fn(ReplicaPlace) -> Strin
             "{} has a damaged message, which holdfast check --mail names, or the disk has no space to copy the file",
             path.display()
         ),
+        PurgeObstacle::Leftover(PurgeLeftover::Packs(path)) => format!(
+            "{} could not be cleared: it has a damaged message, which holdfast check --mail names, the disk is full, or a repair \
+             still needs its data. It also holds current mail, so do not delete it",
+            path.display()
+        ),
         PurgeObstacle::Reader => "a backup, copy or comparison still reads the old files".to_owned(),
         PurgeObstacle::Failed(error) => error.clone(),
     };

@@ -413,7 +413,8 @@ fn only_staged_blobs_are_reused_for_the_next_snapshot() {
     let second = store.stage(b"snapshot 2").expect("stages");
     assert_eq!(second.view().expect("opens").get(b"row").expect("reads"), None);
     // Of the first six blobs this snapshot needs the even ones. Later blobs are handled by another call.
-    let should_retain = |index: LogIndex, record: &[u8]| index.0.is_multiple_of(2) && *record == blob(index.0);
+    let should_retain =
+        |index: LogIndex, record: Option<&[u8]>| index.0.is_multiple_of(2) && record == Some(&blob(index.0)[..]);
     let retained = second
         .retain_blobs(LogIndex(0)..LogIndex(6), should_retain)
         .expect("sorted");

@@ -9,6 +9,7 @@ use nix::errno::Errno;
 use nix::fcntl::{AT_FDCWD, AtFlags};
 use nix::unistd::{AccessFlags, faccessat};
 
+use crate::committer::Core;
 use crate::crashsafe;
 use crate::error::{ErrorClass, ShelfError};
 use crate::identity::DATABASE;
@@ -16,35 +17,36 @@ use crate::shelf::Shelf;
 
 const IDLE_PROBE: &str = "probe-idle";
 
+impl Core {
+    /// See [`Shelf::check_access`].
+    pub(crate) fn check_access(&self) -> Result<(), ShelfError> {
+        self.check_open()?;
+        let required_access = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
+        for dir in self.dir.iter().flat_map(|dir| [dir.clone(), dir.join(DATABASE)]) {
+            let error = match faccessat(AT_FDCWD, &dir, required_access, AtFlags::AT_EACCESS) {
+                Err(errno @ (Errno::EACCES | Errno::EROFS)) => {
+                    ShelfError::io(&self.label, "check permissions", dir.display(), &errno.into())
+                }
+                Err(Errno::ENOENT) => {
+                    let detail = format_args!("{} is gone; is its disk mounted?", dir.display());
+                    ShelfError::new(&self.label, ErrorClass::Link, "check directory", detail)
+                }
+                // Other errors are handled where data is read or written.
+                _ => continue,
+            };
+            return Err(self.fail(error));
+        }
+        Ok(())
+    }
+}
+
 impl Shelf {
     /// Fails the shelf if its directories are missing, or no longer readable and writable. Blocks.
     ///
     /// # Errors
     /// In those cases, or if the shelf is closed or has failed.
     pub fn check_access(&self) -> Result<(), ShelfError> {
-        let core = self.core();
-        core.check_open()?;
-        let required_access = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
-        for dir in core
-            .dir
-            .get()
-            .into_iter()
-            .flat_map(|dir| [dir.clone(), dir.join(DATABASE)])
-        {
-            let error = match faccessat(AT_FDCWD, &dir, required_access, AtFlags::AT_EACCESS) {
-                Err(errno @ (Errno::EACCES | Errno::EROFS)) => {
-                    ShelfError::io(&core.label, "check permissions", dir.display(), &errno.into())
-                }
-                Err(Errno::ENOENT) => {
-                    let detail = format_args!("{} is gone; is its disk mounted?", dir.display());
-                    ShelfError::new(&core.label, ErrorClass::Link, "check directory", detail)
-                }
-                // Other errors are handled where data is read or written.
-                _ => continue,
-            };
-            return Err(core.fail(error));
-        }
-        Ok(())
+        self.core().check_access()
     }
 
     /// Writes and syncs a small file, unless the log was synced since the last call. Blocks, and counts as a call in flight.
@@ -55,7 +57,7 @@ impl Shelf {
         // The file must not land in a bare mount point.
         self.check_access()?;
         let core = self.core();
-        let Some(dir) = core.dir.get().filter(|_| !core.call_tracker.take_has_synced()) else {
+        let Some(dir) = core.dir.as_ref().filter(|_| !core.call_tracker.take_has_synced()) else {
             return Ok(());
         };
         let write = || crashsafe::write_file(dir, IDLE_PROBE, b"\n");

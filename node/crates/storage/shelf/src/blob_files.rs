@@ -49,7 +49,7 @@ impl BlobFiles {
 
     /// Cancels the copy of a key that `batch` changes. The caller holds the returned guard until the batch is written.
     pub(crate) fn before_write(&self, batch: &Batch) -> Option<MutexGuard<'_, Option<Vec<u8>>>> {
-        let mut ops = batch.ops().iter().filter(|op| column_of(op) == Column::Blob).peekable();
+        let mut ops = batch.ops().iter().filter(|op| op.column() == Column::Blob).peekable();
         ops.peek()?;
         let mut copying_key = self.key_being_copied.lock();
         copying_key.take_if(|key| ops.any(|op| modifies_key(op, key)));
@@ -92,7 +92,7 @@ impl BlobFiles {
         })
     }
 
-    /// Lists all files. RocksDB's bindings provide them only as text.
+    /// Lists all files, by number. RocksDB's bindings provide them only as text.
     pub(crate) fn list(&self) -> Result<Vec<BlobFile>, ShelfError> {
         let text = self.property("rocksdb.sstables")?;
         let lines = text.lines().filter(|line| line.starts_with("blob_file_number:"));
@@ -152,11 +152,6 @@ fn parse(line: &str) -> Option<BlobFile> {
         bytes: field("total_blob_bytes:")?,
         garbage_bytes: field("garbage_blob_bytes:")?,
     })
-}
-
-fn column_of(op: &BatchOp) -> Column {
-    let (BatchOp::Put { column, .. } | BatchOp::Delete { column, .. } | BatchOp::DeleteRange { column, .. }) = op;
-    *column
 }
 
 fn modifies_key(op: &BatchOp, copying_key: &[u8]) -> bool {

@@ -1,4 +1,5 @@
-//! Garbage collection: reclaims the space of deleted bodies by copying the live pieces out of their blob files.
+//! Garbage collection of blob files: reclaims the space of deleted bodies by copying the live pieces out of their files. From
+//! level 30 on, the pieces go into packs, and all files are emptied, with or without garbage. That also converts an older shelf.
 //!
 //! RocksDB could copy the pieces during compactions, but one unreadable piece would then stop all writes, and would do so again
 //! after every reopen.
@@ -13,7 +14,7 @@
 //!
 //! Invariants
 //! - A damaged piece is reported and stays where it is. At worst, the space of its file is not reclaimed.
-//! - Collection begins when a quarter of the blob bytes are garbage, or when garbage exceeds the space left until the shelf
+//! - Below level 30, collection begins when a quarter of the blob bytes are garbage, or when garbage exceeds the space left until the shelf
 //!   counts as full. While a snapshot waits for space, none counts as left. Collection ends at half of that threshold.
 //! - A round is bounded, and rounds do not overlap: the old files stay until a round ends, and the disk may be nearly full.
 //! - A collector copies out of each file at most once, and once more for each purge that requires it (`purge.rs`).
@@ -25,32 +26,23 @@ use std::io;
 use std::time::Instant;
 
 use crate::blob_files::{BlobFile, BlobFiles};
-use crate::blob_records::{self, BlobKey};
+use crate::blob_records;
+use crate::collect_step::{CollectStep, piece_in_use};
 use crate::committer::Core;
 use crate::engine::{Column, KeyRange};
-use crate::error::ShelfError;
-use crate::key::{self, Prefix};
-use crate::limits::{GARBAGE_PAGE_BYTES, GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, PURGE_ROUND_BYTES};
-use crate::load;
-use crate::record::ReplicaState;
+use crate::error::{ErrorClass, ShelfError};
+use crate::key::{self, BlobKey};
+use crate::limits::{
+    GARBAGE_PAGE_BYTES, GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, PACK_FREE_BYTES_MIN, PURGE_ROUND_BYTES,
+    UNPACKED_BYTES_MAX,
+};
+use crate::packs::{Packs, Source};
 use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
 use crate::space::BlobUsage;
 
-/// The result of one collector step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CollectStep {
-    /// There is more to do.
-    More,
-    /// This piece cannot be read. If the caller replaces the piece before the next step, its file is deleted with the round's
-    /// other files.
-    Damaged(DamagedPiece),
-    /// There is nothing to reclaim now.
-    Idle,
-}
-
-/// Collects the garbage of an open shelf, step by step.
-pub struct Collector {
+/// Empties the blob files of an open shelf, step by step.
+pub(crate) struct BlobCollector {
     shelf: Shelf,
     bytes_per_second: u64,
     full_permille: u32,
@@ -66,7 +58,6 @@ pub struct Collector {
     required_files: Vec<BlobFile>,
     /// The rate limit of the rounds for those files.
     required_bytes_per_second: u64,
-    steps_done: u64,
 }
 
 #[derive(Default)]
@@ -80,15 +71,14 @@ struct Round {
     key_span: Option<(BlobKey, BlobKey)>,
     /// The database's sequence number when all copies were done.
     copy_end_sequence: Option<u64>,
+    /// Whether the disk was too full for all copies.
+    is_cut_short: bool,
 }
 
-impl Shelf {
-    /// Returns a garbage collector that copies at most `bytes_per_second`. The shelf counts as full once `full_permille`
-    /// thousandths of its disk are used.
-    #[must_use]
-    pub fn collector(&self, bytes_per_second: u64, full_permille: u32) -> Collector {
-        Collector {
-            shelf: self.clone(),
+impl BlobCollector {
+    pub(crate) fn new(shelf: &Shelf, bytes_per_second: u64, full_permille: u32) -> Self {
+        Self {
+            shelf: shelf.clone(),
             bytes_per_second,
             full_permille,
             round: None,
@@ -98,29 +88,11 @@ impl Shelf {
             selected_files: BTreeSet::new(),
             required_files: Vec::new(),
             required_bytes_per_second: bytes_per_second,
-            steps_done: 0,
         }
     }
-}
 
-impl Collector {
-    /// Runs the next step, then waits for the rate limit and for other work on the shelf. Blocks.
-    ///
-    /// # Errors
-    /// If the shelf is closed or has failed. After any other error, the next call retries the step.
-    pub fn step(&mut self) -> Result<CollectStep, ShelfError> {
-        let step = self.next_step()?;
-        self.steps_done += u64::from(step != CollectStep::Idle);
-        Ok(step)
-    }
-
-    /// Counts the steps that have made progress.
-    #[must_use]
-    pub fn steps_done(&self) -> u64 {
-        self.steps_done
-    }
-
-    fn next_step(&mut self) -> Result<CollectStep, ShelfError> {
+    /// Runs the next step. After an error, the next call retries it. Blocks.
+    pub(crate) fn step(&mut self) -> Result<CollectStep, ShelfError> {
         let core = self.shelf.core().clone();
         let engine = core.engine()?;
         let Some(files) = engine.blob_files() else {
@@ -131,7 +103,10 @@ impl Collector {
         };
         if round.keys.len() > 0 {
             let began = Instant::now();
-            let (bytes, damaged) = round.copy_page(&core, files)?;
+            let (bytes, damaged) = match core.packs() {
+                Some(packs) => round.move_page(&core, packs)?,
+                None => round.copy_page(&core, files)?,
+            };
             self.shelf.throttle(began, bytes as u64, round.bytes_per_second)?;
             return Ok(damaged.map_or(CollectStep::More, CollectStep::Damaged));
         }
@@ -142,6 +117,9 @@ impl Collector {
             (None, Some(_)) => {
                 if let Some((lowest, highest)) = round.key_span {
                     engine.reclaim_range(&KeyRange::new(lowest, [&highest[..], &[0]].concat()));
+                }
+                if round.is_cut_short {
+                    self.selected_files.clear();
                 }
                 self.round = None;
             }
@@ -157,7 +135,16 @@ impl Collector {
         } else {
             room
         };
-        if should_collect(usage.total_bytes, usage.garbage_bytes, budget, self.is_collecting) {
+        if self.shelf.core().packs().is_some() {
+            if usage.total_bytes >= UNPACKED_BYTES_MAX {
+                let mut listed = files.list()?;
+                self.selected_files
+                    .retain(|number| listed.binary_search_by_key(number, |file| file.number).is_ok());
+                listed.retain(|file| !self.selected_files.contains(&file.number));
+                chosen = choose_files_to_pack(&listed, usage.disk_free_bytes);
+                self.selected_files.extend(&chosen);
+            }
+        } else if should_collect(usage.total_bytes, usage.garbage_bytes, budget, self.is_collecting) {
             let (already_selected, candidates): (Vec<_>, _) = files
                 .list()?
                 .into_iter()
@@ -220,6 +207,25 @@ impl Round {
         self.keys = keys.into_iter();
     }
 
+    /// Like [`Round::copy_page`], but moves the pieces into packs. On a full disk, the round ends with what it has moved.
+    fn move_page(&mut self, core: &Core, packs: &Packs) -> Result<(usize, Option<DamagedPiece>), ShelfError> {
+        let keys = self.keys.as_slice();
+        let replica = keys.first().and_then(|key| key::replica_of(key));
+        let of_replica = keys.iter().take_while(|key| key::replica_of(*key) == replica).count();
+        match packs.move_page(core, &keys[..of_replica], Source::Database) {
+            Ok(moved) => {
+                self.keys.nth(moved.keys - 1);
+                let damaged = moved.damaged.map(|key| piece_in_use(core, &key)).transpose()?;
+                Ok((moved.bytes, damaged.flatten()))
+            }
+            Err(error) if error.class() == ErrorClass::Full => {
+                (self.files, self.keys, self.is_cut_short) = (Vec::new(), Vec::new().into_iter(), true);
+                Ok((0, None))
+            }
+            Err(error) => Err(error),
+        }
+    }
+
     /// Copies pieces until the page is full or a piece is damaged. Returns the number of bytes copied, and the damaged piece.
     fn copy_page(&mut self, core: &Core, files: &BlobFiles) -> Result<(usize, Option<DamagedPiece>), ShelfError> {
         let (mut bytes, mut damaged) = (0, None);
@@ -253,16 +259,6 @@ fn keys_of(core: &Core, files: &BlobFiles, number: u64) -> Result<Vec<BlobKey>, 
             error => Err(error),
         },
     }
-}
-
-/// Returns the piece under a key, unless it belongs to an inactive replica or to a snapshot that is being received.
-fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfError> {
-    let Some((replica, index)) = key::replica_of(key).zip(key::last_index(key)) else {
-        return Ok(None);
-    };
-    let row = load::row(core, replica)?.filter(|row| row.state == ReplicaState::Active);
-    let is_in_use = row.is_some_and(|row| Prefix::new(replica, row.generation).blob(index) == key);
-    Ok(is_in_use.then_some(DamagedPiece { replica, index }))
 }
 
 /// The bytes of garbage that the disk can afford: the space left until it is `full_permille` full, with a small minimum.
@@ -299,6 +295,28 @@ fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting:
         garbage -= file.garbage_bytes;
         chosen.push(file.number);
     }
+    chosen
+}
+
+/// Selects the files whose pieces move into packs next: the oldest, so that each pack has mail of one time. The last in the list
+/// is emptied first. Their copies use at most an eighth of the `free` bytes, or three quarters for a single file.
+fn choose_files_to_pack(files: &[BlobFile], free: u64) -> Vec<u64> {
+    let (mut chosen, mut bytes, mut copy_bytes) = (Vec::new(), 0, 0);
+    let room = free.saturating_sub(PACK_FREE_BYTES_MIN);
+    if files.iter().map(|file| file.bytes).sum::<u64>() < UNPACKED_BYTES_MAX {
+        return chosen;
+    }
+    for file in files {
+        let live_bytes = file.bytes.saturating_sub(file.garbage_bytes);
+        if live_bytes <= room.min(free / 4 * 3) {
+            (bytes, copy_bytes) = (bytes + file.bytes, copy_bytes + live_bytes);
+            if !chosen.is_empty() && (bytes > PURGE_ROUND_BYTES || copy_bytes > room / 8) {
+                break;
+            }
+            chosen.push(file.number);
+        }
+    }
+    chosen.reverse();
     chosen
 }
 
@@ -343,6 +361,22 @@ mod tests {
         assert_eq!(take_required(&mut required, 800), [3, 2]);
         assert_eq!(take_required(&mut required, 800), [0]);
         assert!(required.is_empty());
+    }
+
+    #[test]
+    fn oldest_files_are_packed_first_and_never_fill_the_disk() {
+        let chosen = |sizes_mib: &[u64], free_mib: u64| {
+            let file = |(number, mib): (u64, &u64)| BlobFile {
+                number,
+                bytes: mib << 20,
+                garbage_bytes: 0,
+            };
+            choose_files_to_pack(&Vec::from_iter((0..).zip(sizes_mib).map(file)), free_mib << 20)
+        };
+        assert_eq!(chosen(&[64, 64, 64], 1_100), [1, 0]);
+        assert_eq!(chosen(&[64, 64, 64], 100), [0]);
+        assert_eq!(chosen(&[64, 20, 64], 70), [1]);
+        assert!(chosen(&[3, 4], 1_000).is_empty() && chosen(&[9], 20).is_empty());
     }
 
     #[test]

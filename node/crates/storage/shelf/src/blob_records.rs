@@ -9,12 +9,10 @@
 use std::io::{self, BufReader, Read, Seek, SeekFrom};
 
 use crate::error::ErrorClass;
-use crate::key::PREFIX_BYTES;
+use crate::key::BlobKey;
 use crate::limits::{BAD_SECTORS_MAX, SECTOR_BYTES};
 use crate::log_records::has_checksum;
 
-/// Replica, generation and log index.
-pub(crate) type BlobKey = [u8; PREFIX_BYTES + 8];
 /// The bytes of a record before its value.
 type Head = [u8; 32 + size_of::<BlobKey>()];
 

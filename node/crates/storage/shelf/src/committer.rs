@@ -30,6 +30,7 @@ use crate::incident::{Incidents, Reread};
 use crate::key;
 use crate::level::OpenLevel;
 use crate::limits::{COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL_INTERVAL};
+use crate::packs::{PackEngine, Packs};
 use crate::queue::{Queue, QueueItem};
 use crate::record;
 use crate::replica::Replica;
@@ -72,11 +73,20 @@ struct Inbox {
     thread_ended: bool,
 }
 
+/// Two ways to one engine. Both watch their calls, and retry failed reads.
+struct Engines {
+    /// Its blob column includes the pieces in packs.
+    with_packs: Arc<dyn Engine>,
+    database: Arc<dyn Engine>,
+}
+
 /// The state that all handles of an open shelf share.
 pub(crate) struct Core {
     pub(crate) label: ShelfLabel,
     /// Removed when the shelf closes, so that the database can be dropped while handles still exist.
-    engine: RwLock<Option<Arc<dyn Engine>>>,
+    engines: RwLock<Option<Engines>>,
+    /// `None` for a shelf without a directory.
+    packs: Option<Arc<Packs>>,
     inbox: Mutex<Inbox>,
     changed: Condvar,
     failure: OnceLock<ShelfError>,
@@ -87,8 +97,8 @@ pub(crate) struct Core {
     pub(crate) replica_lifecycle_lock: Mutex<()>,
     pub(crate) incidents: Incidents,
     pub(crate) bulk_transfers: BulkCoordinator,
-    /// The shelf's directory, where damaged pieces are saved. A shelf in memory has none.
-    pub(crate) dir: OnceLock<PathBuf>,
+    /// The shelf's directory. A shelf in memory has none.
+    pub(crate) dir: Option<PathBuf>,
     pub(crate) level: OpenLevel,
     /// Number of the last batch written.
     sequence: AtomicU64,
@@ -106,19 +116,36 @@ pub(crate) struct Core {
 
 impl Core {
     /// Creates the core for `engine`, whose last batch had the number `sequence`.
-    pub(crate) fn new(label: ShelfLabel, engine: Arc<dyn Engine>, sequence: u64, simulated: bool) -> Arc<Self> {
+    pub(crate) fn new(
+        label: ShelfLabel,
+        engine: Arc<dyn Engine>,
+        dir: Option<PathBuf>,
+        sequence: u64,
+        simulated: bool,
+    ) -> Arc<Self> {
         let watch = CallTracker::new();
         let weak_engine = Arc::downgrade(&engine);
         let level = OpenLevel::new(engine.level_at_open());
+        let packs = dir
+            .as_ref()
+            .map(|dir| Packs::new(&label, dir, engine.level_at_open().level));
         Arc::new_cyclic(|core| {
-            let core = core.clone();
-            let engine: Arc<dyn Engine> = Arc::new(WatchedEngine {
-                engine: Arc::new(RereadEngine { engine, core }),
-                tracker: watch.clone(),
-            });
+            let wrap = |engine: Arc<dyn Engine>| -> Arc<dyn Engine> {
+                let core = core.clone();
+                Arc::new(WatchedEngine {
+                    engine: Arc::new(RereadEngine { engine, core }),
+                    tracker: watch.clone(),
+                })
+            };
+            let database = wrap(engine.clone());
+            let with_packs = match packs.clone() {
+                Some(packs) => wrap(Arc::new(PackEngine { engine, packs })),
+                None => database.clone(),
+            };
             Self {
                 label,
-                engine: RwLock::new(Some(engine)),
+                engines: RwLock::new(Some(Engines { with_packs, database })),
+                packs,
                 inbox: Mutex::default(),
                 changed: Condvar::new(),
                 failure: OnceLock::new(),
@@ -127,7 +154,7 @@ impl Core {
                 replica_lifecycle_lock: Mutex::default(),
                 incidents: Incidents::default(),
                 bulk_transfers: BulkCoordinator::default(),
-                dir: OnceLock::new(),
+                dir,
                 level,
                 sequence: AtomicU64::new(sequence),
                 numbering_lock: Mutex::default(),
@@ -143,13 +170,25 @@ impl Core {
     /// The engine, while the shelf is open and has not failed.
     pub(crate) fn engine(&self) -> Result<Arc<dyn Engine>, ShelfError> {
         self.check()?;
-        let engine = self.engine.read().clone();
+        let engine = self.engines.read().as_ref().map(|engines| engines.with_packs.clone());
         engine.ok_or_else(|| self.closed_error("use"))
+    }
+
+    /// Like [`Core::engine`], but blobs and references are separate columns. Only `packs` may write through it.
+    pub(crate) fn database(&self) -> Result<Arc<dyn Engine>, ShelfError> {
+        self.check()?;
+        let engine = self.engines.read().as_ref().map(|engines| engines.database.clone());
+        engine.ok_or_else(|| self.closed_error("use"))
+    }
+
+    /// The packs, if the shelf may have any.
+    pub(crate) fn packs(&self) -> Option<&Packs> {
+        self.packs.as_deref().filter(|packs| packs.is_enabled())
     }
 
     /// Removes the engine. Every later call reports that the shelf is closed.
     pub(crate) fn take_engine(&self) -> Option<Arc<dyn Engine>> {
-        self.engine.write().take()
+        self.engines.write().take().map(|engines| engines.with_packs)
     }
 
     /// Whether all references to the engine have been dropped.

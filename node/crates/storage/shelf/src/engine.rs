@@ -1,4 +1,4 @@
-//! The lowest layer: an ordered key-value store with five columns, written in batches and made durable by an explicit sync.
+//! The lowest layer: an ordered key-value store with six columns, written in batches and made durable by an explicit sync.
 //!
 //! Invariants of every implementation (checked by one conformance suite)
 //! - A batch is applied wholly or not at all, also across a crash.
@@ -33,11 +33,20 @@ pub enum Column {
     Blob,
     /// Records about the shelf and its replicas.
     Shelf,
+    /// The places of the body pieces that are in packs. It is empty below level 30.
+    Reference,
 }
 
 impl Column {
     /// All columns.
-    pub const ALL: [Column; 5] = [Self::Log, Self::Vote, Self::State, Self::Blob, Self::Shelf];
+    pub const ALL: [Column; 6] = [
+        Self::Log,
+        Self::Vote,
+        Self::State,
+        Self::Blob,
+        Self::Shelf,
+        Self::Reference,
+    ];
 
     /// The column family's name on disk.
     #[must_use]
@@ -48,6 +57,8 @@ impl Column {
             Self::State => "state",
             Self::Blob => "blob",
             Self::Shelf => "shelf",
+            // Every database has this column family. Older releases could not open a database with an additional one.
+            Self::Reference => "default",
         }
     }
 
@@ -84,6 +95,13 @@ pub enum BatchOp {
         /// First key to retain.
         to: Vec<u8>,
     },
+}
+
+impl BatchOp {
+    pub(crate) fn column(&self) -> Column {
+        let (Self::Put { column, .. } | Self::Delete { column, .. } | Self::DeleteRange { column, .. }) = self;
+        *column
+    }
 }
 
 /// Changes that happen together or not at all, applied in the order in which they were added.

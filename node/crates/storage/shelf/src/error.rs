@@ -229,7 +229,7 @@ impl ShelfError {
         self.class
     }
 
-    /// The database file that the error text names, if any.
+    /// The database file or pack that the error text names, if any.
     #[must_use]
     pub fn file(&self) -> Option<&str> {
         let mut tokens = self.detail.split([' ', '/', ':', ',']);
@@ -238,7 +238,7 @@ impl ShelfError {
                 word.strip_suffix(kind)
                     .is_some_and(|number| number.parse::<u64>().is_ok())
             };
-            [".sst", ".blob", ".log"].into_iter().any(is_numbered) || word.starts_with("MANIFEST-")
+            [".sst", ".blob", ".log", ".pack"].into_iter().any(is_numbered) || word.starts_with("MANIFEST-")
         })
     }
 

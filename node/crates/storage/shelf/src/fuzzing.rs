@@ -9,12 +9,13 @@ use crate::error::ShelfLabel;
 use crate::log_lengths::LogLengths;
 use crate::log_records::{self, Record};
 use crate::manifest::Manifest;
+use crate::packs::{self, ClearedRow, Reference};
 use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ScrubRow};
 use crate::write_ahead_log::WriteAheadLog;
 use crate::{high_water, key, piece};
 
 /// The number of record kinds that [`record()`] supports.
-pub const KINDS: u8 = 9;
+pub const KINDS: u8 = 12;
 
 macro_rules! twice {
     ($record:ty, $bytes:expr) => {
@@ -43,6 +44,9 @@ pub fn record(kind: u8, bytes: &[u8]) {
         5 => twice!(ScrubRow, bytes),
         7 => twice!(LogLengths, bytes),
         8 => check_log(bytes),
+        9 => twice!(Reference, bytes),
+        10 => twice!(ClearedRow, bytes),
+        11 => packs::fuzz(bytes),
         _ => {
             let _ = (high_water::decode_slot(bytes, ShelfId([0; 16])), key::last_index(bytes));
         }

@@ -25,8 +25,9 @@ use crate::encode::Op;
 use crate::engine::{Batch, Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
 use crate::key::{self, FIRST_GENERATION, Generation, Prefix};
-use crate::limits::STAGED_WRITE_BYTES;
+use crate::limits::{PACK_PAGE_BYTES, STAGED_WRITE_BYTES};
 use crate::load;
+use crate::packs::Reference;
 use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::ReplicaStore;
 use crate::shelf::Shelf;
@@ -34,7 +35,7 @@ use crate::state::StateView;
 
 /// One step of staging a snapshot. The next step waits until this value is dropped. All calls block.
 pub struct Staging<'s> {
-    store: &'s ReplicaStore,
+    pub(crate) store: &'s ReplicaStore,
     generation: Generation,
     staging_tag: MutexGuard<'s, Option<Vec<u8>>>,
 }
@@ -182,7 +183,7 @@ impl Shelf {
 }
 
 impl Staging<'_> {
-    fn prefix(&self) -> Prefix {
+    pub(crate) fn prefix(&self) -> Prefix {
         Prefix::new(self.store.id(), self.generation)
     }
 
@@ -225,35 +226,64 @@ impl Staging<'_> {
                 written.map_err(|error| core.fail(error))?;
             }
         }
+        // A transfer is faster than the background work, and its pieces would be written to blob files first.
+        if let Some(packs) = core.packs()
+            && let Err(error) = packs.move_recent(core, self.store.id(), PACK_PAGE_BYTES)
+        {
+            core.check_open()?;
+            tracing::warn!(%error, "failed to move pieces into a pack, will retry");
+        }
         Ok(())
     }
 
     /// Drops the staged blobs in a range of entries that `should_retain` rejects, given index and record. Returns the remaining
     /// indexes. At an unreadable blob, drops the remainder of the range.
     ///
+    /// A blob in a pack is not read, and has no record here. It was verified when it was staged, and read back when it was packed.
+    /// A placeholder in a pack is always dropped.
+    ///
     /// # Errors
     /// An engine error, which fails the shelf.
     pub fn retain_blobs(
         &self,
         range: Range<LogIndex>,
-        mut should_retain: impl FnMut(LogIndex, &[u8]) -> bool,
+        mut should_retain: impl FnMut(LogIndex, Option<&[u8]>) -> bool,
     ) -> Result<BTreeSet<LogIndex>, ShelfError> {
         let keys = KeyRange::new(self.prefix().blob(range.start), self.prefix().blob(range.end));
         let (mut retained, mut batch, mut next) = (BTreeSet::new(), Batch::new(), keys.from.clone());
-        let engine = self.store.core.engine()?;
-        let scanned = engine.scan_uncached(Column::Blob, &keys, &mut |key, record| {
-            match key::last_index(key).filter(|index| should_retain(*index, record)) {
+        let (core, mut rejected) = (&self.store.core, BTreeSet::new());
+        let snapshot = core.database()?.snapshot()?;
+        let scanned = snapshot.scan(Column::Blob, &keys, &mut |key, record| {
+            match key::last_index(key).filter(|index| should_retain(*index, Some(record))) {
                 Some(index) => drop(retained.insert(index)),
-                None => batch.delete(Column::Blob, key),
+                None => drop(rejected.insert(key.to_vec())),
             }
             next = [key, &[0]].concat();
             ControlFlow::Continue(())
         });
-        match scanned {
+        let readable = match scanned {
             Err(error) if error.class() != ErrorClass::Medium => return Err(error),
-            Err(_) => batch.delete_range(Column::Blob, next, self.prefix().blob(range.end)),
-            Ok(()) => {}
-        }
+            Err(_) => {
+                batch.delete_range(Column::Blob, next.clone(), self.prefix().blob(range.end));
+                KeyRange::new(keys.from, next)
+            }
+            Ok(()) => keys,
+        };
+        snapshot.scan(Column::Reference, &readable, &mut |key, row| {
+            if let Some(index) = key::last_index(key)
+                && !retained.contains(&index)
+                && !rejected.contains(key)
+            {
+                let has_data = Reference::unseal(&core.label, key, row).is_ok_and(|it| it.checksum.is_some());
+                if has_data && should_retain(index, None) {
+                    retained.insert(index);
+                } else {
+                    rejected.insert(key.to_vec());
+                }
+            }
+            ControlFlow::Continue(())
+        })?;
+        rejected.into_iter().for_each(|key| batch.delete(Column::Blob, key));
         if !batch.is_empty() {
             self.write(&batch)?;
         }

@@ -1,7 +1,7 @@
 //! The registry of key layouts and their tags. Tags are never reused or renumbered.
 //!
 //! `R` is the replica id (u64), `G` the generation (u32), and `I` and `J` are log indexes (u64). The values of the columns `log`
-//! (except freed blobs), `vote` and `shelf` are sealed, and `record.rs` defines them.
+//! (except freed blobs), `vote`, `shelf` and `default` are sealed. `record.rs` defines them, and `packs` those of `default`.
 //!
 //! | column | key | value | lifetime |
 //! |---|---|---|---|
@@ -11,11 +11,14 @@
 //! | `vote` | `R 0 01` | the vote, as replication encodes it | replaced |
 //! | `state` | `R G` key | applied state, defined by the layers above | from apply to apply |
 //! | `blob` | `R G I` | the piece record of entry `I`, unwrapped | until truncation, or the purge past the entry that freed it |
+//! | `default` | `R G I` | `Reference` to that record in a pack (level 30) | like the blob, which it replaces |
+//! | `default` | `0`, group (u32), pack (u64) | `ClearedRow`: the freed blocks of a pack (level 30). No replica has the id 0 | until the pack is removed |
 //! | `shelf` | `01 R` | `ReplicaRecord` | forever, so that an id stays used |
 //! | `shelf` | `02` | the number of the last batch (u64, big-endian) | replaced by each batch and each other synced write |
 //! | `shelf` | `03 R` | a second copy of the vote, written in the same batch | replaced |
 //! | `shelf` | `04` | `ScrubRow` of the running scrub | replaced by each page, until the scrub ends |
 //! | `shelf` | `05` | `ScrubRow` of the last complete scrub | replaced |
+//! | `shelf` | `06`, group (u32) | empty: the group's packs are being adopted (level 30) | until that ends |
 //!
 //! Invariants
 //! - Keys of a replica start with its id and a generation, big-endian, so that all rows of one generation of one
@@ -23,7 +26,7 @@
 //! - Generation 0 holds the data that survives snapshot installs: log and vote. Applied state, blobs and the records of freed
 //!   blobs are stored under the install generation, which starts at 1.
 
-use mail_model::{LogIndex, ReplicaId};
+use mail_model::{GroupId, LogIndex, ReplicaId};
 
 use crate::engine::{KeyRange, prefix_end};
 
@@ -37,6 +40,9 @@ pub(crate) const FIRST_GENERATION: Generation = 1;
 
 /// Bytes of replica id and generation before each key of a replica.
 pub(crate) const PREFIX_BYTES: usize = 12;
+
+/// The key of a blob: replica, generation and log index.
+pub(crate) type BlobKey = [u8; PREFIX_BYTES + 8];
 
 /// Value of a freed-blob record: only a version, since the key holds all data.
 pub(crate) const FREED_VERSION: u8 = 1;
@@ -55,6 +61,7 @@ const SHELF_SEQUENCE: u8 = 0x02;
 const SHELF_VOTE_COPY: u8 = 0x03;
 const SHELF_SCRUB: u8 = 0x04;
 const SHELF_LAST_SCRUB: u8 = 0x05;
+const SHELF_ADOPTION: u8 = 0x06;
 
 /// The key prefix of one replica and generation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -148,6 +155,28 @@ pub(crate) fn replica_of(key: &[u8]) -> Option<ReplicaId> {
 pub(crate) fn last_index(key: &[u8]) -> Option<LogIndex> {
     let (_, index) = key.split_last_chunk::<8>()?;
     Some(LogIndex(u64::from_be_bytes(*index)))
+}
+
+pub(crate) fn blob_parts(key: &BlobKey) -> (ReplicaId, LogIndex) {
+    (
+        replica_of(key).unwrap_or(ReplicaId(0)),
+        last_index(key).unwrap_or(LogIndex(0)),
+    )
+}
+
+/// All keys of a replica, in any generation.
+pub(crate) fn of_replica(replica: ReplicaId) -> KeyRange {
+    KeyRange::prefix(&replica.0.to_be_bytes())
+}
+
+/// The key of the row that lists the freed blocks of a pack.
+pub(crate) fn cleared_blocks(group: GroupId, pack: u64) -> Vec<u8> {
+    [&0_u64.to_be_bytes()[..], &group.0.to_be_bytes(), &pack.to_be_bytes()].concat()
+}
+
+/// The key of the row that marks an unfinished adoption.
+pub(crate) fn adoption(group: GroupId) -> Vec<u8> {
+    [&[SHELF_ADOPTION][..], &group.0.to_be_bytes()].concat()
 }
 
 /// The first index whose blob key is at or after `key`, within the prefix of `key`.

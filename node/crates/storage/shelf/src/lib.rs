@@ -2,7 +2,8 @@
 //!
 //! A [`Shelf`] holds replicas of groups ([`ReplicaStore`]): an ordered log, a vote, applied state ([`StateView`], [`StateTxn`])
 //! and the blobs that log entries carried. One committer per shelf combines the writes of all replicas into one batch and one
-//! fsync. [`Engine`] is the layer below: an ordered key-value store, in RocksDB or, for simulation, in memory.
+//! fsync. [`Engine`] is the layer below: an ordered key-value store, in RocksDB or, for simulation, in memory. From level 30
+//! on, blobs move from there into files of their own (`packs/mod.rs`).
 //!
 //! An *opening* is the time from opening a shelf until it is closed or fails.
 //!
@@ -28,6 +29,9 @@ mod blob_header;
 mod blob_records;
 mod bulk;
 mod clean_stop;
+mod collect_step;
+#[cfg(feature = "rocksdb")]
+mod collector;
 mod committer;
 mod crashsafe;
 mod database_files;
@@ -63,6 +67,7 @@ mod mismatch;
 mod open;
 #[cfg(feature = "rocksdb")]
 mod open_rollback;
+mod packs;
 pub mod piece;
 #[cfg(feature = "rocksdb")]
 mod purge;
@@ -97,9 +102,10 @@ mod verdict;
 mod watch;
 mod write_ahead_log;
 
-#[cfg(feature = "rocksdb")]
-pub use blob_garbage::{CollectStep, Collector};
 pub use bulk::{BulkCoordinator, BulkProgress};
+pub use collect_step::CollectStep;
+#[cfg(feature = "rocksdb")]
+pub use collector::Collector;
 pub use committer::Completion;
 pub use crashsafe::write_file;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};

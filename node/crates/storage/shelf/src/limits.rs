@@ -100,7 +100,7 @@ pub const PROBE_BYTES: usize = 64 << 10;
 /// Interval at which a closing shelf checks whether its last view has been dropped.
 pub const RELEASE_POLL_INTERVAL: Duration = Duration::from_millis(2);
 
-/// Write buffer size of the blob column. Bodies are written only twice: to the write-ahead log and to a blob file.
+/// Write buffer size of the blob column. Bodies are written only twice: to the write-ahead log, and to a pack or a blob file.
 pub const BLOB_WRITE_BUFFER_BYTES: usize = 64 << 20;
 /// Write buffer size of each other column.
 pub const WRITE_BUFFER_BYTES: usize = 16 << 20;
@@ -171,6 +171,41 @@ pub const KEYS_PER_READ_MAX: usize = 4;
 /// that is not partitioned.
 pub const CACHE_SHARD_BITS: i32 = 4;
 
+/// The unit in which packs are written and freed, in bytes. It is a whole number of sectors on common disks.
+pub const PACK_BLOCK_BYTES: usize = 4_096;
+/// Size at which a pack is full, on a large disk.
+pub const PACK_BYTES_MAX: u64 = 1 << 30;
+/// Minimum number of packs that fill a disk. A file system without holes needs space to rewrite one pack.
+pub const PACKS_PER_DISK: u64 = 256;
+/// Maximum number of pieces in one extent of a pack.
+pub const EXTENT_PIECES_MAX: usize = 64;
+/// An extent ends once it is this many times as long as its padding.
+pub const EXTENT_PADDING_DIVISOR: usize = 32;
+/// Bytes of new pieces that a replica collects before they move into a pack. Each move costs a sync.
+pub const PACK_MOVE_BYTES_MIN: usize = 1 << 20;
+/// Bytes at which one append to a pack is full.
+pub const PACK_PAGE_BYTES: usize = 4 << 20;
+/// Pieces at which one append to a pack is full.
+pub const PACK_PAGE_PIECES: usize = 4_096;
+/// Free bytes that a disk needs for an append to a pack. A write-ahead log that finds the disk full fails the shelf.
+pub const PACK_FREE_BYTES_MIN: u64 = 3 * PACK_PAGE_BYTES as u64;
+/// Maximum number of new pieces that a replica remembers. Others move into a pack with their blob file.
+pub const RECENT_PIECES_MAX: usize = 8 * PACK_PAGE_PIECES;
+/// Total size of the blob files at which their pieces move into packs.
+pub const UNPACKED_BYTES_MAX: u64 = 8 << 20;
+/// Packs that a shelf keeps open for reading.
+pub const OPEN_PACKS_MAX: usize = 256;
+/// References in one page of a scan.
+pub const REFERENCE_PAGE_ROWS: usize = 1_024;
+/// Maximum bytes of partly deleted extents that a sweep empties before it frees them.
+pub const SWEEP_WINDOW_BYTES: u64 = 4 << 30;
+/// Maximum number of references in those extents.
+pub const SWEEP_WINDOW_KEYS: usize = 200_000;
+/// After reading the references of a group, the sweeper waits this many times as long before it begins with the next group.
+pub const SWEEP_PAUSE_FACTOR: u32 = 50;
+/// Blocks that one step of an adoption reads.
+pub const ADOPTION_STEP_READS: usize = 1_024;
+
 const _: () = assert!(BACKGROUND_FLUSHES * 4 == BACKGROUND_JOBS);
 const _: () = assert!(PIECE_BYTES.is_power_of_two() && PIECE_BYTES >= 1024);
 const _: () = assert!(PIECE_BYTES + PIECE_OVERHEAD_MAX <= BLOB_BYTES_MAX);
@@ -194,4 +229,7 @@ mail_model::limits_table!("shelf":
     BACKGROUND_JOBS, BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES,
     ROWS_PER_TIMER_RESET as "ROWS_PER_TOUCH", STAGED_WRITE_BYTES, MANIFEST_ROLLOVER_BYTES, MANIFEST_PADDING_BYTES,
     MANIFEST_PADDINGS_MAX, PURGE_ROUND_BYTES, PURGE_WORKING_BYTES, KEYS_PER_READ_MAX, CACHE_SHARD_BITS,
+    PACK_BLOCK_BYTES, PACK_BYTES_MAX, PACKS_PER_DISK, EXTENT_PIECES_MAX, EXTENT_PADDING_DIVISOR, PACK_MOVE_BYTES_MIN,
+    PACK_PAGE_BYTES, PACK_PAGE_PIECES, RECENT_PIECES_MAX, UNPACKED_BYTES_MAX, OPEN_PACKS_MAX, REFERENCE_PAGE_ROWS,
+    SWEEP_WINDOW_BYTES, SWEEP_WINDOW_KEYS, SWEEP_PAUSE_FACTOR, ADOPTION_STEP_READS, PACK_FREE_BYTES_MIN,
 );

@@ -102,7 +102,7 @@ impl Manifest {
             // A manifest written by an open continues with an empty edit. A manifest that replaces an oversized manifest
             // continues with a flush or a compaction.
             Part::AfterSnapshot if edit.has_content => self.part = Part::Edits(BTreeSet::new()),
-            // Column 0 is RocksDB's default column family, which has no rows.
+            // The edit of column 0, if any, precedes those of the other columns.
             Part::AfterSnapshot => {
                 self.part = Part::Edits(self.column_logs.keys().copied().filter(|column| *column != 0).collect());
             }

@@ -253,8 +253,12 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
         RestartVerdict::Unproved
     };
     open_rollback::settle_displaced(&config.dir, verdict.is_trusted()).map_err(directory_error)?;
-    let shelf = Shelf::start_numbered(label, Arc::new(recovered.engine), mark.unwrap_or(0))?;
-    shelf.set_quarantine_dir(&config.dir);
+    let shelf = Shelf::start_in(
+        label,
+        Arc::new(recovered.engine),
+        Some(config.dir.clone()),
+        mark.unwrap_or(0),
+    )?;
     if verdict.is_trusted() {
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
         return Ok(OpenOutcome::Trusted(

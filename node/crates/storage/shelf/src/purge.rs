@@ -6,7 +6,7 @@
 //! 2. Flush, wait until no view sees deleted rows, and compact every table. This replaces write-ahead logs and tables.
 //! 3. Pad the manifest until RocksDB replaces it, and empty RocksDB's text log: both have keys, which contain names. Record the last
 //!    blob file.
-//! 4. Collect each blob file up to that one that has any garbage. This removes bodies.
+//! 4. Collect each blob file up to that one that has any garbage, and sweep the packs of every group. This removes bodies.
 //! 5. Wait until a listing has no old file. Name other directories, and schedule the next purge.
 //!
 //! After a crash in stages 1 to 3, the purge is still due and begins again. After a later crash it continues at stage 4.
@@ -23,12 +23,13 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use crate::blob_files::BlobFiles;
-use crate::blob_garbage::Collector;
+use crate::collector::Collector;
 use crate::database_files::{self, Kind};
 use crate::engine::{Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
 use crate::identity::DATABASE;
 use crate::limits::{MANIFEST_PADDINGS_MAX, MANIFEST_ROLLOVER_BYTES, PURGE_WORKING_BYTES};
+use crate::packs::PACKS_DIR;
 use crate::purge_schedule::PurgeSchedule;
 use crate::renew::NEW_DATABASE;
 use crate::rocks_rewrite::{Rewriter, Slice};
@@ -36,7 +37,7 @@ use crate::shelf::Shelf;
 
 const PURGE: &str = "purge files";
 /// The directories of a shelf that are purged, here or by their owner, or that never have rows.
-const PURGED_DIRS: [&str; 5] = [DATABASE, NEW_DATABASE, "index", "marks", "lost+found"];
+const PURGED_DIRS: [&str; 6] = [DATABASE, NEW_DATABASE, PACKS_DIR, "index", "marks", "lost+found"];
 
 /// The result of one step of a purge.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,6 +55,8 @@ pub enum PurgeStep {
 pub enum PurgeLeftover {
     /// A blob file with a damaged piece, or whose copy the disk has no space for.
     BlobFile(PathBuf),
+    /// A pack with a damaged piece, or a group's directory of packs that could not be swept.
+    Packs(PathBuf),
     /// The quarantine, or another directory that a purge does not delete.
     Directory(PathBuf),
 }
@@ -126,7 +129,7 @@ impl Purge {
     pub fn remaining_bytes(&self, collector: &Collector) -> u64 {
         match &self.stage {
             Stage::Compact(slices, _) => slices.iter().map(|slice| slice.bytes).sum(),
-            Stage::Collect(_) => collector.required_bytes().unwrap_or(0),
+            Stage::Collect(_) => collector.blob_files.required_bytes().unwrap_or(0),
             _ => 0,
         }
     }
@@ -175,12 +178,18 @@ impl Purge {
                 let mut files = blobs.list()?;
                 files.retain(|file| file.number <= last && file.garbage_bytes > 0);
                 let names = files.iter().map(|file| Kind::Blobs.name(file.number)).collect();
-                collector.require(files, self.bytes_per_second);
+                collector.blob_files.require(files, self.bytes_per_second);
+                if let Some(packs) = core.packs() {
+                    collector.sweeper.require_all(packs)?;
+                }
                 Stage::Collect(names)
             }
-            Stage::Collect(_) if collector.required_bytes().is_some() => return Ok(PurgeStep::Waiting),
             Stage::Collect(names) => {
+                let (None, Some(packs)) = (collector.blob_files.required_bytes(), collector.sweeper.leftovers()) else {
+                    return Ok(PurgeStep::Waiting);
+                };
                 self.leftovers = remaining_blob_files(names, rewriter, blobs)?;
+                self.leftovers.extend(packs.iter().cloned().map(PurgeLeftover::Packs));
                 Stage::AwaitRemoval(rewriter.list()?)
             }
             Stage::AwaitRemoval(names) => {
@@ -229,7 +238,7 @@ impl Purge {
 
     fn finish(&self) -> Result<PurgeStep, ShelfError> {
         let mut leftovers = self.leftovers.clone();
-        if let Some(dir) = self.shelf.core().dir.get() {
+        if let Some(dir) = &self.shelf.core().dir {
             let listed = kept_directories(dir);
             leftovers.extend(listed.map_err(|error| ShelfError::directory_io(self.shelf.label(), PURGE, dir, &error))?);
         }

@@ -28,7 +28,7 @@ impl Shelf {
     /// # Errors
     /// An I/O error.
     pub fn purge_schedule(&self) -> Result<Option<PurgeSchedule>, ShelfError> {
-        let (label, Some(dir)) = (self.label(), self.core().dir.get()) else {
+        let (label, Some(dir)) = (self.label(), &self.core().dir) else {
             return Ok(None);
         };
         let bytes =
@@ -50,7 +50,7 @@ impl Shelf {
     pub(crate) fn write_purge_schedule(&self, schedule: PurgeSchedule) -> Result<(), ShelfError> {
         // The file must not land in a bare mount point.
         self.check_access()?;
-        let Some(dir) = self.core().dir.get() else {
+        let Some(dir) = &self.core().dir else {
             return Ok(());
         };
         let written = crashsafe::write_file(dir, FILE, &record::seal_record(FILE.as_bytes(), &schedule));

@@ -47,7 +47,7 @@ pub(crate) fn quarantine_blob(
     if matches!(&stored, Ok(Some(record)) if *record == piece::lost()) {
         return Ok(false);
     }
-    let Some(dir) = core.dir.get() else {
+    let Some(dir) = &core.dir else {
         return Ok(true);
     };
     let saved = match stored {

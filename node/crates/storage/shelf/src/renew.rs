@@ -6,7 +6,7 @@
 //! | `db.new` alone | the damaged database is quarantined, the new database is complete | the next renewal or opening renames it to `db` |
 //!
 //! Invariants
-//! - The damaged database is moved, never changed.
+//! - The damaged database is moved, never changed. The packs stay, and the new database adopts them (`packs/adopt.rs`).
 //! - Batch numbers continue far above all recorded numbers. So no high-water mark of the old database makes the new database
 //!   doubtful, not even a mark on a sibling shelf that was unreachable.
 

@@ -456,6 +456,8 @@ impl ReplicaStore {
         // A blob that arrived marked as lost is not this disk's fault.
         let is_disks_fault = quarantine::quarantine_blob(&self.core, self.id(), index, &key)?;
         let mut batch = Batch::new();
+        // The deletion also removes a reference to the damaged bytes in a pack.
+        batch.delete(Column::Blob, key.clone());
         batch.put(Column::Blob, key, record);
         self.core.write_synced(&batch)?;
         if is_disks_fault {

@@ -7,8 +7,8 @@
 //! - A caller gets the bytes that were written, or an error. A misread only costs time.
 //! - A checksum mismatch is reported as such only if every attempt gave the same mismatch. Attempts that differ are a link error.
 //! - A visitor sees every row exactly once, however often a scan restarts.
-//! - An unreadable log, unreadable state or a broken connection to the disk fails the shelf, since work cannot continue. A
-//!   damaged blob does not fail the shelf, since other replicas have the blob. Nor does a damaged vote, which has a second copy
+//! - An unreadable log, state or table of references, or a broken connection to the disk, fails the shelf, since work cannot
+//!   continue. A damaged blob does not fail the shelf, since other replicas have the blob. Nor does a damaged vote, which has a second copy
 //!   (`load.rs`).
 //!
 //! Must not know: files, what rows mean.
@@ -198,7 +198,8 @@ impl RetryState<'_> {
     }
 
     fn handle_final_error(&self, error: ShelfError) -> ShelfError {
-        let is_fatal = matches!(self.column, Column::Log | Column::State) || error.class() == ErrorClass::Link;
+        let is_fatal =
+            matches!(self.column, Column::Log | Column::State | Column::Reference) || error.class() == ErrorClass::Link;
         match self.engine.core.upgrade() {
             Some(core) if is_fatal => core.handle_read_error(error),
             _ => error,

@@ -1,4 +1,4 @@
-//! The engine over RocksDB: five column families, one write-ahead log, no retries.
+//! The engine over RocksDB: six column families, one write-ahead log, no retries.
 //!
 //! Invariants
 //! - Only the bodies of a snapshot are written without the write-ahead log. `sync` is one sync of that log.

@@ -76,13 +76,11 @@ pub(crate) fn database_options(
 }
 
 pub(crate) fn columns(label: &ShelfLabel, pool: &SharedPool) -> Result<Vec<ColumnFamilyDescriptor>, ShelfError> {
-    // RocksDB requires its default column family; nothing is stored in it.
-    let default = ColumnFamilyDescriptor::new("default", Options::default());
     let shelf_columns = Column::ALL.iter().map(|column| {
         let options = column_options(*column, pool).map_err(|error| ShelfError::rocks(label, "set options", &error))?;
         Ok(ColumnFamilyDescriptor::new(column.name(), options))
     });
-    std::iter::once(Ok(default)).chain(shelf_columns).collect()
+    shelf_columns.collect()
 }
 
 fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb::Error> {

@@ -199,6 +199,8 @@ fn handle_request(
             rows_max,
         } => {
             let mut options = ReadOptions::default();
+            // Only background work scans these columns, and it reads each row once.
+            options.fill_cache(!matches!(column, Column::Blob | Column::Reference));
             options.set_iterate_lower_bound(range.from);
             if let Some(to) = range.to {
                 options.set_iterate_upper_bound(to);

@@ -107,6 +107,7 @@ impl Shelf {
     pub fn scrub(&self, bytes_per_second: u64) -> Result<Scrub, ShelfError> {
         let row = self.scrub_row()?;
         self.core().engine()?.drop_page_cache(None, Duration::MAX);
+        self.core().packs().inspect(|packs| packs.files.evict_all());
         Ok(Scrub {
             shelf: self.clone(),
             bytes_per_second,

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::ops::ControlFlow;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
@@ -93,16 +93,17 @@ impl Shelf {
     /// # Errors
     /// When the engine cannot be read or threads cannot be started.
     pub fn start(label: ShelfLabel, engine: Arc<dyn Engine>) -> Result<Self, ShelfError> {
-        Self::start_numbered(label, engine, 0)
+        Self::start_in(label, engine, None, 0)
     }
 
-    /// Like [`Shelf::start`], but numbers batches above `min_sequence`.
-    pub(crate) fn start_numbered(
+    /// Like [`Shelf::start`], but keeps packs and quarantined pieces in `dir`, and numbers batches above `min_sequence`.
+    pub(crate) fn start_in(
         label: ShelfLabel,
         engine: Arc<dyn Engine>,
+        dir: Option<PathBuf>,
         min_sequence: u64,
     ) -> Result<Self, ShelfError> {
-        let core = new_core(label, engine, min_sequence, false)?;
+        let core = new_core(label, engine, dir, min_sequence, false)?;
         let threads = Threads::start(&core.label)?;
         let thread_core = core.clone();
         let thread = std::thread::Builder::new().name(format!("{}-commit", core.label.name));
@@ -123,7 +124,12 @@ impl Shelf {
     /// # Errors
     /// When the engine reports an error.
     pub fn simulated(engine: MemEngine) -> Result<Self, ShelfError> {
-        let core = new_core(engine.label().clone(), Arc::new(engine), 0, true)?;
+        Self::simulated_in(engine, None)
+    }
+
+    /// Like [`Shelf::simulated`], but with real packs in `dir`.
+    pub(crate) fn simulated_in(engine: MemEngine, dir: Option<PathBuf>) -> Result<Self, ShelfError> {
+        let core = new_core(engine.label().clone(), Arc::new(engine), dir, 0, true)?;
         Ok(Self {
             handle: Arc::new(Handle {
                 core,
@@ -372,11 +378,6 @@ impl Shelf {
         core.write_synced(&batch)
     }
 
-    /// Sets the directory below which damaged pieces are quarantined. Call it once, before the handle is shared.
-    pub(crate) fn set_quarantine_dir(&self, dir: &Path) {
-        let _first = self.core().dir.set(dir.to_owned());
-    }
-
     pub(crate) fn set_shutdown_resources(&self, resources: ShutdownResources) {
         *self.handle.shutdown_resources.lock() = Some(resources);
     }
@@ -459,6 +460,7 @@ impl Shelf {
             };
             let mut batch = Batch::new();
             batch.put(Column::Shelf, key.clone(), record::seal_record(&key, &row));
+            self.preserve_adoption(group, &mut batch)?;
             core.write_synced(&batch)?;
         }
         self.replica(id)
@@ -553,18 +555,23 @@ impl Shelf {
         let mut batch = Batch::new();
         let record = record::seal_record(&key, &ReplicaRecord { state, ..row });
         batch.put(Column::Shelf, key, record);
-        core.write_synced(&batch)
+        core.write_synced(&batch)?;
+        // A doubtful replica has kept the packs of its group from being swept.
+        core.packs().inspect(|packs| packs.request_sweep(id));
+        Ok(())
     }
 
     /// Deletes the log, state and blobs of a retired replica. The replica's record stays, so that its id is not reused. Blocks.
     ///
     /// # Errors
-    /// `Refused` if the replica is not retired, or an engine error.
+    /// `Refused` if the replica is not retired or its packs are being adopted, or an engine error.
     pub fn remove_retired(&self, id: ReplicaId) -> Result<(), ShelfError> {
         let core = self.core();
         let guard = core.replica_lifecycle_lock.lock();
-        if load::row(core, id)?.is_none_or(|row| row.state != ReplicaState::Retired) {
-            return Err(self.refused("remove replica", id, "it is not retired"));
+        let row = load::row(core, id)?.filter(|row| row.state == ReplicaState::Retired);
+        let row = row.ok_or_else(|| self.refused("remove replica", id, "it is not retired"))?;
+        if self.is_adopting(row.group())? {
+            return Err(self.refused("remove replica", id, "its packs are still being adopted"));
         }
         let open_replica = self.open_replicas().remove(&id);
         if let Some(replica) = open_replica {
@@ -592,12 +599,14 @@ impl Shelf {
     /// # Errors
     /// If they cannot be read.
     pub fn has_data_of(&self, id: ReplicaId) -> Result<bool, ShelfError> {
-        let range = KeyRange::new(
-            Prefix::new(id, PERMANENT_GENERATION).start(),
-            Prefix::new(id, u32::MAX).end(),
-        );
-        let (engine, mut has_data) = (self.core().engine()?, false);
-        for column in [Column::Log, Column::State, Column::Blob] {
+        if let Some(row) = load::row(self.core(), id)?
+            && row.state == ReplicaState::Retired
+            && self.is_adopting(row.group())?
+        {
+            return Ok(true);
+        }
+        let (engine, range, mut has_data) = (self.core().database()?, key::of_replica(id), false);
+        for column in [Column::Log, Column::State, Column::Blob, Column::Reference] {
             engine.scan_uncached(column, &range, &mut |_, _| {
                 has_data = true;
                 ControlFlow::Break(())
@@ -650,11 +659,12 @@ fn release(core: &Core, engine: Arc<dyn Engine>, resources: Option<&ShutdownReso
 fn new_core(
     label: ShelfLabel,
     engine: Arc<dyn Engine>,
+    dir: Option<PathBuf>,
     min_sequence: u64,
     simulated: bool,
 ) -> Result<Arc<Core>, ShelfError> {
     let sequence = load::sequence(&label, engine.as_ref())?.max(min_sequence);
-    Ok(Core::new(label, engine, sequence, simulated))
+    Ok(Core::new(label, engine, dir, sequence, simulated))
 }
 
 fn read_row(core: &Core, key: &[u8], value: &Bytes) -> Result<StoredReplica, ShelfError> {

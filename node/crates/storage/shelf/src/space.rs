@@ -7,7 +7,7 @@ use crate::shelf::Shelf;
 /// The bytes in the blob files of a shelf, and on its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BlobUsage {
-    /// The size of all blob files.
+    /// The size of all blob files. Packs do not count.
     pub total_bytes: u64,
     /// The part of them that garbage collection can free.
     pub garbage_bytes: u64,

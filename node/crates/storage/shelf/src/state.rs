@@ -37,6 +37,10 @@ impl StateView {
         }
     }
 
+    pub(crate) fn prefix(&self) -> Prefix {
+        self.prefix
+    }
+
     /// Attaches `version` of the replica's cache, which must match this state.
     pub(crate) fn with_cache(self, replica: Arc<Replica>, version: CacheVersion) -> Self {
         let cached = Some((replica, version));

@@ -1,4 +1,4 @@
-//! Runs the garbage collection of a shelf, and repairs the damaged pieces that the collector finds.
+//! Runs the collector of a shelf, which fills its packs and reclaims space, and repairs the damaged pieces that the collector finds.
 
 use std::sync::Arc;
 
@@ -47,6 +47,10 @@ pub(super) async fn run(
                     // A scrub retries the repair, and reports pieces that have no good copy.
                     scrubs.request(&shelf).await?;
                 }
+            }
+            Ok(CollectStep::PiecesMissing) => {
+                tracing::error!(shelf = %shelf.label().name, "a pack is missing or too short, starting a scrub to repair its pieces");
+                scrubs.request(&shelf).await?;
             }
             Ok(CollectStep::Idle) => drop(timeout(GARBAGE_CHECK_INTERVAL, shared.wakeup.notified()).await),
             Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),

@@ -110,9 +110,12 @@ fn bytes_per_second(bytes: u64, interval: Duration) -> u64 {
 async fn scrub(shelf: &Shelf, replicator: &NodeReplicator, interval: Duration) -> Result<ScrubReport, ShelfError> {
     let shelf_clone = shelf.clone();
     let begin = move || {
-        // A shelf that cannot be measured is still scrubbed.
+        // The used space of the disk stands for the size of the packs. A shelf that cannot be measured is still scrubbed.
         let usage = shelf_clone.blob_usage().ok().flatten();
-        shelf_clone.scrub(bytes_per_second(usage.map_or(0, |usage| usage.total_bytes), interval))
+        shelf_clone.scrub(bytes_per_second(
+            usage.map_or(0, |usage| usage.disk_used_bytes),
+            interval,
+        ))
     };
     let mut scrub = run_blocking(shelf, begin).await?;
     loop {

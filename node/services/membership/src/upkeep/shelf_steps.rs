@@ -82,7 +82,7 @@ pub async fn permitted_steps(
 /// Plans the steps of one shelf.
 pub(super) struct ShelfSteps {
     shelf: ShelfId,
-    /// The data of each retired replica is removed once after every start of the node. The replica's record remains, and does not
+    /// The data of each retired replica is removed once after every opening of the shelf. The replica's record remains, and does not
     /// say whether the data is gone.
     removed: BTreeSet<ReplicaId>,
     /// The rows of a view and the shelf's replicas that left no step. Each new view has new rows.

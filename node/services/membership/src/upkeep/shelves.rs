@@ -45,7 +45,7 @@ impl Upkeep {
     async fn maintain_shelf(&self, handle: &ShelfHandle, mut view: watch::Receiver<DirectoryView>) {
         let mut shelf_steps = ShelfSteps::new(handle.id);
         let mut last_repairs = LastRepairs::new();
-        let mut last_restart = Instant::now();
+        let (mut last_restart, mut epoch) = (Instant::now(), None);
         while view.changed().await.is_ok() {
             if handle.is_in_use() && last_restart.elapsed() >= REPLICA_RESTART_INTERVAL {
                 self.replicator.restart_stopped(handle.id).await;
@@ -53,6 +53,10 @@ impl Upkeep {
             }
             let current_view = view.borrow_and_update().clone();
             let Some(shelf) = handle.in_use() else { continue };
+            if epoch.replace(shelf.label().epoch) != Some(shelf.label().epoch) {
+                // A renewed database may adopt pieces under a replica that was removed before.
+                (shelf_steps, last_repairs) = (ShelfSteps::new(handle.id), LastRepairs::new());
+            }
             let io_shelf = shelf.clone();
             let Ok(stored_replicas) = shelf.run_io(move || io_shelf.replicas()).await else {
                 // The shelf's supervisor handles the failure.

@@ -1,7 +1,7 @@
 //! Tracks the snapshots that local replicas receive, and lets one proceed only if its shelf has space for it.
 //!
-//! A replica that catches up from a snapshot stages a second copy of the bodies that it already has. The first copy becomes garbage
-//! with the install. A new replica has no bodies, and placement has chosen a shelf with space for it.
+//! A replica that catches up from a snapshot stages a second copy of those of its bodies that are not in packs: below level 30, of
+//! all. The first copy becomes garbage with the install. A new replica has no bodies, and placement has chosen a shelf with space for it.
 //!
 //! | [`Space`] | the next step | then |
 //! |---|---|---|

@@ -43,9 +43,9 @@ impl Machine {
         Ok(count * (samples[0] + samples[1]) / 2)
     }
 
-    /// An unreadable blob counts as absent. The transfer deals with it.
+    /// A blob in a pack is not copied. An unreadable blob counts as absent: the transfer deals with it.
     fn bytes_to_copy(&self, staged: &StateView, index: LogIndex) -> u64 {
-        if matches!(staged.blob(index), Ok(Some(_))) {
+        if matches!(self.store().packed_checksum(index), Ok(Some(_))) || matches!(staged.blob(index), Ok(Some(_))) {
             return 0;
         }
         let record = self.store().blob(index).ok().flatten();

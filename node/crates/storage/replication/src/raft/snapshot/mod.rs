@@ -6,15 +6,16 @@
 //!
 //! | step | at the receiver |
 //! |---|---|
-//! | first page of rows | deletes the rows of any earlier snapshot, but keeps its blobs, which belong to the same entries |
-//! | list missing blobs, by page | reserves space (`replicas/incoming.rs`), keeps the intact blobs that the rows refer to, and deletes the others |
+//! | first page of rows | is refused while the shelf adopts the group's packs. Deletes the rows of any earlier snapshot, but keeps its blobs, which belong to the same entries |
+//! | list missing blobs, by page | reserves space (`replicas/incoming.rs`), keeps the intact blobs that the rows refer to, and deletes the others. Its own blobs are linked if they are in packs, and else copied |
 //! | checksums of missing blobs | reuses matching blobs that a retired or doubtful replica of the group has left |
 //! | from another site: the members at the receiver's site | takes the missing blobs from them (`replicas/nearby_blobs.rs`) |
 //! | blobs, about 1 MiB at a time | verifies and stores them. They bypass the write-ahead log, so a crash may lose any of them |
 //! | install | flushes the blobs, then switches the pointer. Other steps wait |
 //!
 //! Invariants
-//! - Nothing is installed until every blob that the state refers to is present and matches its BLAKE3, or is known to be lost.
+//! - Nothing is installed until every blob that the state refers to is present and matches its BLAKE3, or is known to be lost. The
+//!   receiver's own blobs in packs are not read again: they stay as intact as they were, and a scrub checks them.
 //! - The receiver reuses its own blobs only up to its applied index, and a retired replica's blobs only if the checksum matches
 //!   the sender's. An index alone does not identify a blob.
 //! - A blob that is damaged at either end is fetched from a third replica or from the sender, and the transfer continues.

@@ -56,6 +56,8 @@ impl Machine {
     ) -> Result<(), SnapshotError> {
         let staging = if is_continuation {
             self.staging_for(last)?
+        } else if self.store().shelf().is_adopting(self.store().group())? {
+            return Err(SnapshotError::Adopting);
         } else {
             self.store().stage(&last.to_record())?
         };
@@ -101,14 +103,16 @@ impl Machine {
         let range = from..next.unwrap_or(LogIndex(u64::MAX));
         let mut read_bytes = 0;
         let staged = staging.retain_blobs(range, |index, record| {
-            read_bytes += record.len();
-            is_live(index) && is_intact(record)
+            read_bytes += record.map_or(0, <[u8]>::len);
+            is_live(index) && record.is_none_or(is_intact)
         })?;
         let (applied, shelf) = (self.applied().borrow().0, self.store().shelf().label());
+        let unstaged = Vec::from_iter(live_indexes.into_iter().filter(|index| !staged.contains(index)));
+        // A local body need not be sent. An unapplied entry may be uncommitted, though, and may then be another leader's entry
+        // with a different body.
+        let linked = staging.link_own_blobs(&unstaged[..unstaged.partition_point(|index| index.0 <= applied)])?;
         let mut blobs = Vec::new();
-        for index in live_indexes.into_iter().filter(|index| !staged.contains(index)) {
-            // An intact local body need not be sent. An unapplied entry may be uncommitted, though, and may then be another
-            // leader's entry with a different body.
+        for index in unstaged.into_iter().filter(|index| !linked.contains(index)) {
             let local_record = if index.0 <= applied {
                 intact_record(shelf, self.store().blob(index))?
             } else {
@@ -146,10 +150,16 @@ impl Machine {
                 |record: &Bytes| piece::summary(record).is_ok_and(|candidate| candidate.value[..] == checksum[..]);
             let mut candidate = None;
             for view in &retired_views {
-                candidate = candidate.or(intact_record(shelf, view.blob(index))?.filter(matches_hash));
+                if candidate.is_none() {
+                    let record = intact_record(shelf, view.blob(index))?.filter(matches_hash);
+                    candidate = record.map(|record| (view, record));
+                }
             }
             match candidate {
-                Some(record) => {
+                Some((view, record)) if staging.link_blob(view, index, &record)? => {
+                    missing.read_bytes += self.count_rebuilt(record.len(), Source::Shelf)
+                }
+                Some((_, record)) => {
                     missing.read_bytes += self.stage_blobs(&staging, vec![(index, record)], Source::Shelf)?
                 }
                 None => missing.blobs.push(index),
@@ -179,12 +189,17 @@ impl Machine {
         blobs: Vec<(LogIndex, Bytes)>,
         source: Source,
     ) -> Result<usize, ShelfError> {
-        let shelf = self.store().shelf().label().name.to_string();
         let bytes: usize = blobs.iter().map(|(_, record)| record.len()).sum();
         staging.put_blobs(blobs)?;
+        Ok(self.count_rebuilt(bytes, source))
+    }
+
+    /// Adds to the metric, and returns `bytes`.
+    fn count_rebuilt(&self, bytes: usize, source: Source) -> usize {
+        let shelf = self.store().shelf().label().name.to_string();
         metrics::counter!("holdfast_rebuilt_bytes_total", "shelf" => shelf, "from" => source.as_str())
             .increment(bytes as u64);
-        Ok(bytes)
+        bytes
     }
 
     /// The staged snapshot, ready to install.
@@ -252,6 +267,8 @@ pub(crate) enum SnapshotError {
     Newer(LogIndex, PieceError),
     #[error("the snapshot up to {0} is not the one being staged")]
     Superseded(LogIndex),
+    #[error("the shelf is still listing the bodies that its earlier database has left")]
+    Adopting,
     #[error("the request is not a snapshot staging step")]
     NotAStep,
 }

@@ -1,6 +1,6 @@
 //! The snapshot sender. It sends the rows, then the blobs that the receiver lacks, then the install request.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::iter;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -252,20 +252,26 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Asks the receiver to reuse the copies of these blobs that retired replicas left on its shelf. Returns the blobs that must
     /// still be sent.
     async fn request_reuse(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
-        let (mut checksums, mut pending) = (BytesMut::new(), VecDeque::from(blobs.clone()));
-        while !pending.is_empty() {
-            for (_, record) in self.read_blobs(&mut pending).await? {
-                // A lost piece gets a zero checksum, which matches nothing.
-                checksums
-                    .extend_from_slice(&piece::summary(&record).map_or([0; 32], |piece_summary| piece_summary.value));
+        let (store, indexes) = (self.machine.store().clone(), blobs.clone());
+        let read = self.shelf().run_io(move || {
+            let checksum = |index| Ok((index, store.packed_checksum(index)?));
+            indexes.into_iter().map(checksum).collect::<Result<BTreeMap<_, _>, _>>()
+        });
+        let mut known = read.await.map_err(shelf_error)?;
+        let mut unpacked = VecDeque::from_iter(blobs.iter().copied().filter(|index| known[index].is_none()));
+        while !unpacked.is_empty() {
+            for (index, record) in self.read_blobs(&mut unpacked).await? {
+                known.insert(index, piece::summary(&record).ok().map(|summary| summary.value));
             }
         }
+        // A lost piece gets a zero checksum, which matches nothing.
+        let checksums = Bytes::from_iter(blobs.iter().flat_map(|index| known[index].unwrap_or_default()));
         let row = RequestRow::SnapshotReuse {
             to: self.peer.target(),
             last: LogIdRow::from(&self.last),
             blobs,
         };
-        match self.call(&row, [checksums.freeze()]).await? {
+        match self.call(&row, [checksums]).await? {
             ReplyRow::MissingBlobs { blobs, .. } => Ok(blobs),
             _ => Err(storage_error(UNEXPECTED_REPLY)),
         }
