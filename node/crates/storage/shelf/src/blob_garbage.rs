@@ -136,7 +136,8 @@ impl BlobCollector {
             room
         };
         if self.shelf.core().packs().is_some() {
-            if usage.total_bytes >= UNPACKED_BYTES_MAX {
+            // A purge must not wait for the conversion of a whole shelf.
+            if usage.total_bytes >= UNPACKED_BYTES_MAX && self.required_files.is_empty() {
                 let mut listed = files.list()?;
                 self.selected_files
                     .retain(|number| listed.binary_search_by_key(number, |file| file.number).is_ok());

@@ -15,8 +15,9 @@ pub enum CollectStep {
     /// This piece cannot be read. If the caller replaces the piece before the next step, its space is freed with that of its
     /// neighbours.
     Damaged(DamagedPiece),
-    /// A pack is missing or too short. A scrub finds the pieces that were in it.
-    PiecesMissing,
+    /// References may name bytes that are gone: a pack is missing or too short, or a replica runs again after its database has lost
+    /// writes. A scrub finds and repairs them.
+    ScrubNeeded,
     /// There is nothing to reclaim now.
     Idle,
 }

@@ -1,15 +1,16 @@
-//! Runs the background work on the bodies of a shelf. Its three jobs take turns, so that none starves and none stops the others:
-//! moving new pieces into packs, sweeping the packs, and emptying blob files.
+//! Runs the background work on the bodies of a shelf. Its jobs take turns, so that none starves and none stops the others:
+//! moving new pieces into packs, adopting and sweeping the packs, and emptying blob files.
 
 use crate::blob_garbage::BlobCollector;
 use crate::collect_step::CollectStep;
 use crate::error::ShelfError;
-use crate::packs::Sweeper;
+use crate::packs::{Adopter, Sweeper};
 use crate::shelf::Shelf;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Job {
     MoveRecent,
+    Adopt,
     Sweep,
     EmptyBlobFiles,
 }
@@ -20,7 +21,8 @@ pub struct Collector {
     bytes_per_second: u64,
     full_permille: u32,
     /// The next job is the first.
-    jobs: [Job; 3],
+    jobs: [Job; 4],
+    adopter: Adopter,
     pub(crate) blob_files: BlobCollector,
     pub(crate) sweeper: Sweeper,
     steps_done: u64,
@@ -35,7 +37,8 @@ impl Shelf {
             shelf: self.clone(),
             bytes_per_second,
             full_permille,
-            jobs: [Job::MoveRecent, Job::Sweep, Job::EmptyBlobFiles],
+            jobs: [Job::MoveRecent, Job::Adopt, Job::Sweep, Job::EmptyBlobFiles],
+            adopter: Adopter::default(),
             blob_files: BlobCollector::new(self, bytes_per_second, full_permille),
             sweeper: Sweeper::default(),
             steps_done: 0,
@@ -53,7 +56,7 @@ impl Collector {
             self.jobs.rotate_left(1);
             let step = self.run(job)?;
             if step != CollectStep::Idle {
-                self.steps_done += u64::from(job != Job::MoveRecent);
+                self.steps_done += u64::from(matches!(job, Job::Sweep | Job::EmptyBlobFiles));
                 return Ok(step);
             }
         }
@@ -71,6 +74,7 @@ impl Collector {
         match (job, core.packs()) {
             (Job::EmptyBlobFiles, _) => self.blob_files.step(),
             (Job::MoveRecent, Some(packs)) if packs.move_all_recent(core)? => Ok(CollectStep::More),
+            (Job::Adopt, Some(packs)) => self.adopter.step(&self.shelf, packs),
             (Job::Sweep, Some(packs)) => {
                 let usage = self.shelf.blob_usage()?;
                 let is_space_low = self.shelf.bulk().is_space_wanted()
@@ -79,7 +83,7 @@ impl Collector {
                 self.sweeper
                     .step(&self.shelf, packs, is_space_low, self.bytes_per_second)
             }
-            (Job::MoveRecent | Job::Sweep, _) => Ok(CollectStep::Idle),
+            (Job::MoveRecent | Job::Adopt | Job::Sweep, _) => Ok(CollectStep::Idle),
         }
     }
 }

@@ -24,7 +24,7 @@ use crate::committer::Completion;
 use crate::encode::Op;
 use crate::engine::{Batch, Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
-use crate::key::{self, FIRST_GENERATION, Generation, Prefix};
+use crate::key::{self, ADOPTED_GENERATION, FIRST_GENERATION, Generation, Prefix};
 use crate::limits::{PACK_PAGE_BYTES, STAGED_WRITE_BYTES};
 use crate::load;
 use crate::packs::Reference;
@@ -153,23 +153,27 @@ impl ReplicaStore {
 }
 
 impl Shelf {
-    /// Returns views of the blobs that retired or doubtful replicas of a group left on this shelf, latest replica first.
+    /// Returns views of the blobs that retired or doubtful replicas of a group left on this shelf, and of those that
+    /// the shelf has adopted, latest replica first.
     /// Only its checksum shows whether such a blob is the group's blob for that entry. Blocks.
     ///
     /// # Errors
     /// If the engine fails.
     pub fn inactive_replica_views(&self, group: GroupId) -> Result<Vec<StateView>, ShelfError> {
-        let others = self.replicas()?.into_iter().rev();
-        let others = others.filter(|other| other.group == group && other.state != ReplicaState::Active);
-        let snapshot = self.core().engine()?.snapshot()?;
-        let mut views = Vec::new();
-        for other in others {
-            let Some(row) = load::row(self.core(), other.id)? else {
-                continue;
-            };
-            let prefix = Prefix::new(other.id, row.generation);
+        let (snapshot, mut prefixes, mut views) = (self.core().engine()?.snapshot()?, Vec::new(), Vec::new());
+        for replica in self
+            .replicas()?
+            .into_iter()
+            .rev()
+            .filter(|replica| replica.group == group)
+        {
+            let row = load::row(self.core(), replica.id)?.filter(|row| row.state != ReplicaState::Active);
+            prefixes.extend(row.map(|row| Prefix::new(replica.id, row.generation)));
+            prefixes.extend(self.core().packs().map(|_| Prefix::new(replica.id, ADOPTED_GENERATION)));
+        }
+        for prefix in prefixes {
             let mut has_blobs = false;
-            let scanned = snapshot.scan(Column::Blob, &prefix.range(&KeyRange::all()), &mut |_, _| {
+            let scanned = snapshot.scan(Column::Blob, &prefix.all(), &mut |_, _| {
                 has_blobs = true;
                 ControlFlow::Break(())
             });

@@ -24,7 +24,7 @@
 //! - Keys of a replica start with its id and a generation, big-endian, so that all rows of one generation of one
 //!   replica are one range in every column.
 //! - Generation 0 holds the data that survives snapshot installs: log and vote. Applied state, blobs and the records of freed
-//!   blobs are stored under the install generation, which starts at 1.
+//!   blobs are stored under the install generation, which starts at 1. The highest generation has only adopted references.
 
 use mail_model::{GroupId, LogIndex, ReplicaId};
 
@@ -37,6 +37,9 @@ pub(crate) type Generation = u32;
 pub(crate) const PERMANENT_GENERATION: Generation = 0;
 /// The generation of a replica that has never installed a snapshot.
 pub(crate) const FIRST_GENERATION: Generation = 1;
+
+/// The generation of adopted references (`packs/adopt.rs`). No install reaches it.
+pub(crate) const ADOPTED_GENERATION: Generation = Generation::MAX;
 
 /// Bytes of replica id and generation before each key of a replica.
 pub(crate) const PREFIX_BYTES: usize = 12;
@@ -97,6 +100,10 @@ impl Prefix {
     pub(crate) fn range(self, range: &KeyRange) -> KeyRange {
         let to = range.to.as_ref().map_or_else(|| self.end(), |to| self.join(to));
         KeyRange::new(self.join(&range.from), to)
+    }
+
+    pub(crate) fn all(self) -> KeyRange {
+        KeyRange::new(self.start(), self.end())
     }
 
     /// First key of the prefix.
@@ -177,6 +184,11 @@ pub(crate) fn cleared_blocks(group: GroupId, pack: u64) -> Vec<u8> {
 /// The key of the row that marks an unfinished adoption.
 pub(crate) fn adoption(group: GroupId) -> Vec<u8> {
     [&[SHELF_ADOPTION][..], &group.0.to_be_bytes()].concat()
+}
+
+/// The key range of those rows.
+pub(crate) fn adoptions() -> KeyRange {
+    KeyRange::prefix(&[SHELF_ADOPTION])
 }
 
 /// The first index whose blob key is at or after `key`, within the prefix of `key`.

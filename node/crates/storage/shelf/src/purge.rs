@@ -180,7 +180,7 @@ impl Purge {
                 let names = files.iter().map(|file| Kind::Blobs.name(file.number)).collect();
                 collector.blob_files.require(files, self.bytes_per_second);
                 if let Some(packs) = core.packs() {
-                    collector.sweeper.require_all(packs)?;
+                    collector.sweeper.require_all(&self.shelf, packs)?;
                 }
                 Stage::Collect(names)
             }

@@ -67,6 +67,8 @@ pub struct Scrub {
     shelf: Shelf,
     bytes_per_second: u64,
     row: ScrubRow,
+    /// The replicas that no longer need their adopted pieces, if this scrub leaves no damage.
+    adopters: Vec<ReplicaId>,
 }
 
 impl Shelf {
@@ -111,6 +113,11 @@ impl Shelf {
         Ok(Scrub {
             shelf: self.clone(),
             bytes_per_second,
+            adopters: if row.position.is_empty() {
+                self.running_adopters()?
+            } else {
+                Vec::new()
+            },
             row,
         })
     }
@@ -275,6 +282,10 @@ impl Scrub {
         self.save_row(key::last_scrub())?;
         let mut batch = Batch::new();
         batch.delete(Column::Shelf, key::scrub());
+        for replica in self.adopters.iter().filter(|_| self.row.repaired >= self.row.damaged) {
+            let adopted = Prefix::new(*replica, key::ADOPTED_GENERATION);
+            batch.delete_range(Column::Blob, adopted.start(), adopted.end());
+        }
         self.write(&batch)?;
         Ok(ScrubStep::Finished(self.row.report()))
     }

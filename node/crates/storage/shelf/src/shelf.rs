@@ -369,6 +369,7 @@ impl Shelf {
     pub(crate) fn mark_all_doubtful(&self) -> Result<(), ShelfError> {
         let (core, mut batch) = (self.core(), Batch::new());
         for replica in self.replicas()? {
+            self.request_adoption(replica.group, &mut batch);
             if let Some(row) = load::row(core, replica.id)?.filter(|row| row.state == ReplicaState::Active) {
                 let (key, state) = (key::replica_record(replica.id), ReplicaState::Doubtful);
                 let record = record::seal_record(&key, &ReplicaRecord { state, ..row });
@@ -460,7 +461,7 @@ impl Shelf {
             };
             let mut batch = Batch::new();
             batch.put(Column::Shelf, key.clone(), record::seal_record(&key, &row));
-            self.preserve_adoption(group, &mut batch)?;
+            self.adopt_unknown_packs(group, &mut batch)?;
             core.write_synced(&batch)?;
         }
         self.replica(id)
@@ -599,12 +600,6 @@ impl Shelf {
     /// # Errors
     /// If they cannot be read.
     pub fn has_data_of(&self, id: ReplicaId) -> Result<bool, ShelfError> {
-        if let Some(row) = load::row(self.core(), id)?
-            && row.state == ReplicaState::Retired
-            && self.is_adopting(row.group())?
-        {
-            return Ok(true);
-        }
         let (engine, range, mut has_data) = (self.core().database()?, key::of_replica(id), false);
         for column in [Column::Log, Column::State, Column::Blob, Column::Reference] {
             engine.scan_uncached(column, &range, &mut |_, _| {

@@ -48,8 +48,8 @@ pub(super) async fn run(
                     scrubs.request(&shelf).await?;
                 }
             }
-            Ok(CollectStep::PiecesMissing) => {
-                tracing::error!(shelf = %shelf.label().name, "a pack is missing or too short, starting a scrub to repair its pieces");
+            Ok(CollectStep::ScrubNeeded) => {
+                tracing::warn!(shelf = %shelf.label().name, "pieces may be missing from the packs, starting a scrub");
                 scrubs.request(&shelf).await?;
             }
             Ok(CollectStep::Idle) => drop(timeout(GARBAGE_CHECK_INTERVAL, shared.wakeup.notified()).await),

@@ -68,7 +68,11 @@ impl LastRepairs {
             Some(Verification::Passed) => return true,
         };
         let io_shelf = shelf.clone();
-        let has_data = shelf.run_io(move || io_shelf.has_data_of(replica)).await;
+        let read = move || Ok((io_shelf.is_adopting(group)?, io_shelf.has_data_of(replica)));
+        // During an adoption, the replica cannot supply all its pieces yet.
+        let Ok((false, has_data)) = shelf.run_io(read).await else {
+            return false;
+        };
         if matches!(has_data, Ok(false)) || !replicator.mail_groups().contains(&group) {
             return true;
         }

@@ -46,12 +46,15 @@ impl Packs {
 
     /// Reads the piece that a row of the reference column names.
     fn read(&self, key: &[u8], row: &[u8]) -> Result<Bytes, ShelfError> {
-        let reference = Reference::unseal(&self.label, key, row)?;
-        let record = self.read_unchecked(&reference).and_then(|record| {
+        self.read_piece(&Reference::unseal(&self.label, key, row)?)
+    }
+
+    pub(super) fn read_piece(&self, reference: &Reference) -> Result<Bytes, ShelfError> {
+        let record = self.read_unchecked(reference).and_then(|record| {
             let is_intact = reference.matches(&record);
             is_intact
                 .then_some(record)
-                .ok_or_else(|| self.damage(&reference, "has a wrong checksum"))
+                .ok_or_else(|| self.damage(reference, "has a wrong checksum"))
         });
         // The caller retries.
         record.inspect_err(|_| {

@@ -9,11 +9,12 @@
 //! - A reference is written only after its piece is synced and read back, and in one batch with the deletion of the old value.
 //! - A move never undoes a write or deletion of its key.
 //! - A new reference names new bytes, or copies a reference that exists at that time. Both happen under [`Packs::open_packs`].
-//!   So bytes that have no reference in a snapshot taken under that lock never get one, and `sweep.rs` may free them.
+//!   So bytes that have no reference in a snapshot taken under that lock never get one, and `sweep.rs` may free them. The
+//!   exception is an adoption, which never overlaps a sweep of its group.
 //! - Bytes are freed only after the deletion of their references is durable, and after all older readers have ended.
 //! - No block that holds a part of a referenced piece is ever written again.
-//! - Nothing of a group is freed while the database may have lost references to it: while a replica of the group is doubtful, or
-//!   before `adopt.rs` has given references to the packs that an earlier database left.
+//! - Nothing of a group is freed while the database may have lost references to it: while a replica of the group is doubtful, and
+//!   from the start of an adoption until its references are deleted (`adopt.rs`).
 
 mod adopt;
 mod engine;
@@ -35,6 +36,7 @@ use std::sync::{Arc, Weak};
 use mail_model::{GroupId, Level, ReplicaId};
 use parking_lot::Mutex;
 
+pub(crate) use self::adopt::Adopter;
 pub(crate) use self::engine::PackEngine;
 pub(crate) use self::files::PACKS_DIR;
 use self::files::PackFiles;

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Every reference counts: those of all replicas of the group on this shelf, in any state and generation.
-//! - A survey that fails has no result.
+//! - A survey that cannot read a table has no result. One that cannot decode a reference says so.
 //! - Memory grows with the gaps in the packs, and not with their pieces. The extents to move are limited to a window.
 
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ use super::ranges::BlockRanges;
 use super::{Packs, Reference};
 use crate::engine::{Column, EngineSnapshot};
 use crate::error::{ErrorClass, ShelfError};
-use crate::key::{self, BlobKey};
+use crate::key::{self, ADOPTED_GENERATION, BlobKey, Prefix};
 use crate::limits::{PACK_BLOCK_BYTES, SWEEP_WINDOW_KEYS};
 use crate::record::{self, ReplicaState};
 use crate::shelf::Shelf;
@@ -88,6 +88,10 @@ pub(super) struct Survey {
     pub(super) states: Vec<ReplicaState>,
     /// Whether a reference names bytes that no file has.
     pub(super) has_missing_bytes: bool,
+    /// The states of the replicas that have adopted references.
+    pub(super) adopters: Vec<ReplicaState>,
+    /// The error of a reference that could not be decoded. Its blocks may look unreferenced.
+    pub(super) undecodable: Option<ShelfError>,
     window_keys: usize,
     window_blocks: u64,
 }
@@ -126,15 +130,21 @@ impl Survey {
         // Records of replicas are never deleted, so this later list includes all replicas of the snapshot.
         for replica in shelf.replicas()?.into_iter().filter(|replica| replica.group == group) {
             survey.states.push(replica.state);
+            let (first_adopted, mut has_adopted) = (Prefix::new(replica.id, ADOPTED_GENERATION).start(), false);
             let mut rest = Some(key::of_replica(replica.id));
             while let Some(range) = rest {
                 core.check_open()?;
                 let rows;
                 (rows, rest) = reference_page(snapshot.as_ref(), &range)?;
                 for (key, row) in rows {
-                    survey.add(&key, &Reference::unseal(&core.label, &key, &row)?, window);
+                    has_adopted |= key >= first_adopted;
+                    match Reference::unseal(&core.label, &key, &row) {
+                        Ok(reference) => survey.add(&key, &reference, window),
+                        Err(error) => survey.undecodable = Some(error),
+                    }
                 }
             }
+            survey.adopters.extend(has_adopted.then_some(replica.state));
         }
         Ok(survey)
     }

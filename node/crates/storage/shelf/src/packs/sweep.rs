@@ -1,6 +1,6 @@
 //! Frees the bytes of packs that no reference names, one group at a time. A *sweep* repeats these stages:
 //!
-//! 1. Survey the group (`survey.rs`). Stop if a replica is doubtful. Adopt the packs instead, if they are from another database.
+//! 1. Survey the group (`survey.rs`). Stop if the database may have lost references to its packs (`adopt.rs`).
 //! 2. Wait for older readers, and make the database durable in a numbered batch. A database without that batch is doubtful.
 //! 3. Free the unreferenced extents: remove a pack that has no other, or else punch holes.
 //! 4. Move the remaining pieces out of the partly deleted extents. The next survey finds those extents unreferenced.
@@ -17,7 +17,6 @@ use std::time::Instant;
 
 use mail_model::GroupId;
 
-use super::adopt::Adoption;
 use super::format::{PackId, block_offset};
 use super::survey::{ExtentId, Survey, SurveyedPack, Window};
 use super::{Packs, Source};
@@ -45,8 +44,7 @@ pub(crate) struct Sweeper {
     /// The end of the pause that limits the share of time for surveys.
     not_before: Option<Instant>,
     was_space_low: bool,
-    /// The groups whose missing bytes have been reported.
-    reported_missing: BTreeSet<GroupId>,
+    scrubs_asked: BTreeSet<GroupId>,
 }
 
 struct Sweep {
@@ -61,9 +59,9 @@ struct Sweep {
     stage: Stage,
 }
 
+#[derive(Clone, Copy)]
 enum Stage {
     Survey,
-    Adopt(Adoption),
     AwaitReaders,
     Clear,
     Move,
@@ -81,8 +79,8 @@ struct Context<'c> {
 
 impl Sweeper {
     /// Sweeps every group again, without pauses.
-    pub(crate) fn require_all(&mut self, packs: &Packs) -> Result<(), ShelfError> {
-        self.required = all_groups(packs)?;
+    pub(crate) fn require_all(&mut self, shelf: &Shelf, packs: &Packs) -> Result<(), ShelfError> {
+        self.required = all_groups(shelf, packs)?;
         self.leftovers.clear();
         if let Some(sweep) = &mut self.current {
             // Its survey may be older than the deletions in question.
@@ -134,7 +132,7 @@ impl Sweeper {
         }
         let due = match &mut self.due {
             Some(due) => due,
-            None => self.due.insert(all_groups(context.packs)?),
+            None => self.due.insert(all_groups(context.shelf, context.packs)?),
         };
         let shrunk = std::mem::take(&mut context.packs.writes.lock().shrunk);
         for replica in shrunk {
@@ -161,13 +159,8 @@ impl Sweeper {
 
     fn advance(&mut self, context: &Context<'_>, sweep: &mut Sweep) -> Result<CollectStep, ShelfError> {
         context.core.check_open()?;
-        match &mut sweep.stage {
+        match sweep.stage {
             Stage::Survey => return self.survey(context, sweep),
-            Stage::Adopt(adoption) => {
-                if !adoption.step(context.core, context.packs)? {
-                    sweep.stage = Stage::Done;
-                }
-            }
             Stage::AwaitReaders if context.packs.has_older_readers() => return Ok(CollectStep::Idle),
             Stage::AwaitReaders => {
                 context.core.write_synced(&Batch::new())?;
@@ -194,16 +187,22 @@ impl Sweeper {
         });
         let survey = Survey::take(shelf, packs, group, window)?;
         self.not_before = Some(Instant::now() + began.elapsed() * SWEEP_PAUSE_FACTOR);
-        let must_adopt = shelf.is_adopting(group)? || survey.states.is_empty() && !survey.packs.is_empty();
-        if must_adopt || survey.states.contains(&ReplicaState::Doubtful) {
+        let is_unknown = survey.states.is_empty() && !survey.packs.is_empty();
+        let is_doubtful = survey.states.contains(&ReplicaState::Doubtful);
+        if is_unknown || is_doubtful || !survey.adopters.is_empty() || shelf.is_adopting(group)? {
             if !survey.packs.is_empty() {
                 self.leave(sweep, packs.files.dir(group));
             }
-            sweep.stage = Stage::Done;
-            if must_adopt {
-                sweep.stage = Stage::Adopt(Adoption::begin(context.core, group, &survey)?);
+            if is_unknown {
+                let mut batch = Batch::new();
+                shelf.request_adoption(group, &mut batch);
+                context.core.write_synced(&batch)?;
             }
-            return Ok(CollectStep::More);
+            sweep.stage = Stage::Done;
+            return Ok(self.ask_for_scrub(group, survey.adopters.contains(&ReplicaState::Active)));
+        }
+        if let Some(error) = survey.undecodable {
+            return Err(error);
         }
         for (number, block) in std::mem::take(&mut sweep.emptied) {
             if survey.packs.get(&number).is_some_and(|pack| pack.live.contains(block)) {
@@ -225,18 +224,25 @@ impl Sweeper {
                 sweep.packs_to_clear.push(pack);
             }
         }
+        if survey.has_missing_bytes {
+            self.leave(sweep, packs.files.dir(group));
+        }
         sweep.window_start = survey.next;
         sweep.stage = if sweep.packs_to_clear.is_empty() {
             Stage::Move
         } else {
             Stage::AwaitReaders
         };
-        let is_news = survey.has_missing_bytes && self.reported_missing.insert(group);
-        Ok(if is_news {
-            CollectStep::PiecesMissing
+        Ok(self.ask_for_scrub(group, survey.has_missing_bytes))
+    }
+
+    /// Asks once for each group and opening.
+    fn ask_for_scrub(&mut self, group: GroupId, is_needed: bool) -> CollectStep {
+        if is_needed && self.scrubs_asked.insert(group) {
+            CollectStep::ScrubNeeded
         } else {
             CollectStep::More
-        })
+        }
     }
 
     fn clear(&mut self, context: &Context<'_>, mut pack: SurveyedPack) -> Result<(), ShelfError> {
@@ -300,9 +306,11 @@ fn is_removable(pack: &SurveyedPack) -> bool {
     pack.live.is_empty() && !pack.is_open
 }
 
-fn all_groups(packs: &Packs) -> Result<BTreeSet<GroupId>, ShelfError> {
+/// The groups that have packs or replicas. A faulty link may hide a directory, and the survey then finds bytes missing.
+fn all_groups(shelf: &Shelf, packs: &Packs) -> Result<BTreeSet<GroupId>, ShelfError> {
+    let with_replicas = shelf.replicas()?.into_iter().map(|replica| replica.group);
     // A listing is made twice, and a new directory must not appear in between.
     let _open_packs = packs.open_packs.lock();
     let groups = packs.files.groups().map_err(|error| packs.list_error(&error))?;
-    Ok(BTreeSet::from_iter(groups))
+    Ok(with_replicas.chain(groups).collect())
 }

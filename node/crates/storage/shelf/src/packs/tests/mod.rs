@@ -13,7 +13,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use mail_model::{GroupId, Level, LevelMark, LogIndex, ReplicaId};
 
-use super::{Packs, Sweeper};
+use super::{Adopter, Packs, Sweeper};
 use crate::key::{BlobKey, Prefix};
 use crate::piece::{self, PiecePosition};
 use crate::{CollectStep, Crash, LogEntry, MemDisk, ReplicaStore, Shelf, StateTxn};
@@ -89,6 +89,12 @@ fn stored(store: &ReplicaStore, index: u64) -> Option<Bytes> {
     store.state_view().unwrap().blob(LogIndex(index)).unwrap()
 }
 
+/// Reads a piece as a snapshot or a repair finds it among the inactive and adopted ones.
+fn kept(shelf: &Shelf, group: GroupId, index: u64) -> Option<Bytes> {
+    let views = shelf.inactive_replica_views(group).unwrap();
+    views.iter().find_map(|view| view.blob(LogIndex(index)).ok().flatten())
+}
+
 fn key_of(store: &ReplicaStore, index: u64) -> BlobKey {
     let key = Prefix::new(store.id(), store.replica.generation()).blob(LogIndex(index));
     key.try_into().unwrap()
@@ -98,6 +104,7 @@ struct Rig {
     dir: tempfile::TempDir,
     disk: MemDisk,
     shelf: Shelf,
+    adopter: Adopter,
     sweeper: Sweeper,
 }
 
@@ -107,6 +114,7 @@ impl Rig {
         std::fs::create_dir(dir.path().join("db")).unwrap();
         Self {
             shelf: Self::open(&disk, dir.path()),
+            adopter: Adopter::default(),
             sweeper: Sweeper::default(),
             dir,
             disk,
@@ -135,6 +143,7 @@ impl Rig {
     fn crash(&mut self, crash: Crash) {
         let can_punch = self.packs().files.can_punch.load(Ordering::Relaxed);
         self.disk.crash(crash);
+        self.adopter = Adopter::default();
         (self.shelf, self.sweeper) = (Self::open(&self.disk, self.dir.path()), Sweeper::default());
         self.packs().files.can_punch.store(can_punch, Ordering::Relaxed);
     }
@@ -152,12 +161,21 @@ impl Rig {
 
     fn step(&mut self) -> CollectStep {
         let packs = self.shelf.core().packs().unwrap();
-        self.sweeper.step(&self.shelf, packs, false, u64::MAX).unwrap()
+        let steps = [
+            self.sweeper.step(&self.shelf, packs, false, u64::MAX),
+            self.adopter.step(&self.shelf, packs),
+        ];
+        let mut steps = steps.into_iter().map(Result::unwrap);
+        steps
+            .find(|step| *step != CollectStep::Idle)
+            .unwrap_or(CollectStep::Idle)
     }
 
     /// Sweeps all groups as a purge does, until there is nothing to do. Returns the steps that have reported damage.
     fn sweep(&mut self) -> Vec<CollectStep> {
-        self.sweeper.require_all(self.shelf.core().packs().unwrap()).unwrap();
+        self.sweeper
+            .require_all(&self.shelf, self.shelf.core().packs().unwrap())
+            .unwrap();
         let steps = std::iter::repeat_with(|| self.step()).take_while(|step| *step != CollectStep::Idle);
         let steps = Vec::from_iter(steps.take(1_000));
         assert!(steps.len() < 1_000, "the sweep does not end");

@@ -128,5 +128,7 @@ fn renewal_quarantines_the_database_without_the_bodies() {
     let shelf = rig.open();
     // A collector that is short of space makes no pause between two groups.
     collect(&mut shelf.collector(u64::MAX, 0));
-    (1..=2).for_each(|id| assert_has_all(&shelf.retired_replica(ReplicaId(id)).unwrap()));
+    for (group, index) in (1..=2).flat_map(|group| (0..PIECES).map(move |index| (group, index))) {
+        assert!(kept(&shelf, GroupId(group), index) == Some(piece_of(ReplicaId(group.into()), index)));
+    }
 }

@@ -50,7 +50,7 @@ fn event() -> impl Strategy<Value = Event> {
         1 => Just(Event::Truncate),
         2 => any::<(u64, u64)>().prop_map(|(a, b)| Event::Snapshot(a | b)),
         1 => any::<(u64, u64)>().prop_map(|(a, b)| Event::Succeed(a | b)),
-        1 => Just(Event::RemoveRetired),
+        3 => Just(Event::RemoveRetired),
         1 => Just(Event::TakeView),
         1 => Just(Event::DropViews),
         8 => (1..8_u8).prop_map(Event::SweepSteps),
@@ -72,6 +72,7 @@ struct World {
     groups: [(ReplicaId, Pieces); 2],
     retired: BTreeMap<ReplicaId, Pieces>,
     views: Vec<(StateView, Pieces)>,
+    has_adopted: [bool; 2],
     last_serial: u64,
     last_replica: u64,
 }
@@ -83,6 +84,7 @@ impl World {
             groups: [0, 0].map(|id| (ReplicaId(id), Pieces::new())),
             retired: BTreeMap::new(),
             views: Vec::new(),
+            has_adopted: [false; 2],
             last_serial: 0,
             last_replica: 0,
         };
@@ -163,6 +165,7 @@ impl World {
             packed.extend(pieces.keys().copied().filter(is_packed).map(|index| (group, index)));
         }
         self.rig.renew();
+        self.has_adopted = [true; 2];
         (self.views, self.retired) = (Vec::new(), BTreeMap::new());
         (0..2).for_each(|group| drop(self.create(group)));
         self.rig.sweep();
@@ -222,6 +225,7 @@ impl World {
                 self.retired.insert(id, pieces);
             }
             Event::RemoveRetired => {
+                self.has_adopted[group] = false;
                 for replica in self.rig.shelf.replicas().unwrap() {
                     if replica.state == ReplicaState::Retired && replica.group == store.group() {
                         self.rig.shelf.remove_retired(replica.id).unwrap();
@@ -234,15 +238,20 @@ impl World {
                 .push((store.state_view().unwrap(), self.groups[group].1.clone())),
             Event::DropViews => self.views.clear(),
             Event::SweepSteps(count) => {
-                self.rig.sweeper.require_all(core.packs().unwrap()).unwrap();
+                self.rig
+                    .sweeper
+                    .require_all(&self.rig.shelf, core.packs().unwrap())
+                    .unwrap();
                 (0..count).for_each(|_| _ = self.rig.step());
             }
             Event::SweepAll => {
                 self.views.clear();
                 assert!(self.rig.sweep().is_empty());
-                assert_eq!(self.rig.sweeper.leftovers(), Some(&BTreeSet::new()));
+                // Adopted pieces hold back all freeing, and the sweep says so.
+                let is_clean = self.rig.sweeper.leftovers().unwrap().is_empty();
+                assert!(is_clean || self.has_adopted.contains(&true));
                 assert!(
-                    self.rig.packed_serials().is_subset(&self.stored_serials()),
+                    !is_clean || self.rig.packed_serials().is_subset(&self.stored_serials()),
                     "an erased piece is left"
                 );
             }
@@ -316,7 +325,7 @@ proptest! {
         events in prop::collection::vec((0..2_usize, event()), 40..100),
     ) {
         let mut world = World::new(can_punch);
-        for (group, event) in events.into_iter().chain([(0, Event::SweepAll)]) {
+        for (group, event) in events.into_iter().chain([(0, Event::RemoveRetired), (1, Event::RemoveRetired), (0, Event::SweepAll)]) {
             world.apply(group, event);
             world.check();
         }

@@ -165,7 +165,9 @@ fn window_of_a_sweep_bounds_its_space_and_misses_nothing() {
     });
     let space = allocated_bytes(rig.dir.path());
     erase(&store, (0..3_000).step_by(10));
-    rig.sweeper.require_all(rig.shelf.core().packs().unwrap()).unwrap();
+    rig.sweeper
+        .require_all(&rig.shelf, rig.shelf.core().packs().unwrap())
+        .unwrap();
     while rig.step() != CollectStep::Idle {
         assert!(allocated_bytes(rig.dir.path()) < space + crate::limits::PACK_FREE_BYTES_MIN / 8);
     }
@@ -264,7 +266,7 @@ fn missing_pack_is_damage_and_asks_for_a_scrub() {
     let (mut rig, _) = Rig::with_packed(3, LEN);
     std::fs::remove_file(&rig.pack_files()[0]).unwrap();
     rig.crash(Crash::KeepAll);
-    assert_eq!(rig.sweep(), [CollectStep::PiecesMissing]);
+    assert_eq!(rig.sweep(), [CollectStep::ScrubNeeded]);
     assert_eq!(scrub(&rig.shelf), [0, 1, 2]);
 }
 
@@ -273,7 +275,7 @@ fn unreadable_reference_frees_nothing() {
     let (mut rig, store) = Rig::with_packed(1, LEN);
     rig.disk.alter(Column::Reference, &key_of(&store, 0), |row| row[9] ^= 1);
     let packs = rig.shelf.core().packs().unwrap();
-    rig.sweeper.require_all(packs).unwrap();
+    rig.sweeper.require_all(&rig.shelf, packs).unwrap();
     assert!(rig.sweeper.step(&rig.shelf, packs, false, u64::MAX).is_err());
     assert_eq!(rig.packed_serials(), [0].into());
     assert_eq!(rig.sweeper.leftovers().map(BTreeSet::len), Some(1));
@@ -315,17 +317,66 @@ fn piece_that_only_a_view_has_is_not_linked() {
 }
 
 #[test]
-fn database_that_lost_writes_frees_nothing_while_it_is_doubtful() {
-    let (mut rig, store) = Rig::with_packed(1, LEN);
-    append(&store, [record(1, LEN)]);
-    rig.pack(&store);
-    rig.crash(Crash::LoseSynced { batches: 2 });
-    rig.shelf.mark_all_doubtful().unwrap();
+fn nothing_is_freed_while_a_replica_is_doubtful() {
+    let (mut rig, store) = Rig::with_packed(2, LEN);
+    erase(&store, [0]);
+    rig.shelf.mark_replica_doubtful(store.id()).unwrap();
     rig.sweep();
     assert_eq!(rig.packed_serials(), [0, 1].into());
-    rig.shelf.trust_replica(ReplicaId(1)).unwrap();
+    rig.shelf.trust_replica(store.id()).unwrap();
     rig.sweep();
-    assert_eq!(rig.packed_serials(), [0].into());
+    assert_eq!(rig.packed_serials(), [1].into());
+}
+
+/// A rig whose database has forgotten that a sweep has moved piece 1, and that piece 0 was erased.
+fn with_lost_writes() -> Rig {
+    let (mut rig, store) = Rig::with_packed(2, LEN);
+    let references = [0, 1].map(|index| key_of(&store, index));
+    let database = rig.shelf.core().database().unwrap();
+    let mut batch = crate::Batch::new();
+    for key in references {
+        batch.put(
+            Column::Reference,
+            key,
+            database.get(Column::Reference, &key).unwrap().unwrap(),
+        );
+    }
+    erase(&store, [0]);
+    rig.sweep();
+    database.write(&batch).unwrap();
+    rig.crash(Crash::KeepAll);
+    rig.shelf.mark_all_doubtful().unwrap();
+    rig.sweep();
+    rig
+}
+
+#[test]
+fn pieces_that_a_database_has_forgotten_stay_until_their_replica_is_removed() {
+    let mut rig = with_lost_writes();
+    rig.shelf.retire_replica(ReplicaId(1)).unwrap();
+    rig.sweep();
+    assert_eq!(kept(&rig.shelf, GROUP, 1), Some(record(1, LEN)));
+    assert_eq!(rig.sweeper.leftovers().map(BTreeSet::len), Some(1));
+    rig.shelf.remove_retired(ReplicaId(1)).unwrap();
+    rig.sweep();
+    assert!(rig.packed_serials().is_empty());
+}
+
+#[test]
+fn recovered_replica_keeps_forgotten_pieces_until_a_scrub_leaves_no_damage() {
+    let mut rig = with_lost_writes();
+    rig.shelf.trust_replica(ReplicaId(1)).unwrap();
+    assert_eq!(rig.sweep(), [CollectStep::ScrubNeeded]);
+    assert_eq!(scrub(&rig.shelf), [0, 1]);
+    let store = rig.shelf.replica(ReplicaId(1)).unwrap();
+    store
+        .restore_blob(LogIndex(1), kept(&rig.shelf, GROUP, 1).unwrap())
+        .unwrap();
+    erase(&store, [0]);
+    assert!(scrub(&rig.shelf).is_empty() && kept(&rig.shelf, GROUP, 1).is_none());
+    rig.sweep();
+    assert_eq!(rig.sweeper.leftovers(), Some(&BTreeSet::new()));
+    assert_has(&store, [1]);
 }
 
 #[test]
@@ -336,37 +387,63 @@ fn renewed_database_adopts_the_packs_before_or_after_a_successor_is_created() {
         rig.sweep();
         rig.renew();
         if !is_successor_first {
-            rig.step();
+            rig.sweeper
+                .step(&rig.shelf, rig.shelf.core().packs().unwrap(), false, u64::MAX)
+                .unwrap();
         }
-        rig.shelf.create_replica(ReplicaId(2), GROUP).unwrap();
-        rig.crash(Crash::LoseUnsynced);
+        let successor = rig.shelf.create_replica(ReplicaId(2), GROUP).unwrap();
         assert!(rig.shelf.is_adopting(GROUP).unwrap());
-        (0..2).for_each(|_| drop(rig.sweep()));
+        rig.sweep();
         assert!(!rig.shelf.is_adopting(GROUP).unwrap());
         assert_eq!(rig.shelf.replicas().unwrap()[0].state, ReplicaState::Retired);
-        let adopted = rig.shelf.retired_replica(ReplicaId(1)).unwrap();
-        assert_has(&adopted, (0..100).chain(200..300));
-        assert_eq!(adopted.packed_checksum(LogIndex(0)).unwrap(), None);
+        assert!(
+            (0..100)
+                .chain(200..300)
+                .all(|index| kept(&rig.shelf, GROUP, index) == Some(record(index, LEN)))
+        );
+        let (view, staging) = (
+            rig.shelf.inactive_replica_views(GROUP).unwrap().remove(0),
+            successor.stage(b"tag").unwrap(),
+        );
+        assert!(staging.link_blob(&view, LogIndex(7), &record(7, LEN)).unwrap());
+        drop((view, staging));
         rig.shelf.remove_retired(ReplicaId(1)).unwrap();
         rig.sweep();
-        assert!(rig.packed_serials().is_empty());
+        assert_eq!(rig.packed_serials(), [7].into());
     }
 }
 
 #[test]
-fn adoption_skips_a_damaged_header_and_protects_its_replica_until_it_ends() {
-    let (mut rig, _) = Rig::with_packed(crate::limits::ADOPTION_STEP_READS as u64 + 9, 3_990);
+fn adoption_resumes_and_frees_nothing_that_it_could_not_read() {
+    let count = crate::limits::ADOPTION_STEP_READS as u64 + 9;
+    let (mut rig, _) = Rig::with_packed(count, 3_990);
     let pack = OpenOptions::new().write(true).open(&rig.pack_files()[0]).unwrap();
     pack.write_all_at(b"?", 9).unwrap();
     rig.renew();
-    (0..2).for_each(|_| assert_eq!(rig.step(), CollectStep::More));
+    assert_eq!(rig.step(), CollectStep::More);
     assert_eq!(
         rig.shelf.remove_retired(ReplicaId(1)).unwrap_err().class(),
         ErrorClass::Refused
     );
     rig.crash(Crash::KeepAll);
-    rig.sweep();
-    let adopted = rig.shelf.retired_replica(ReplicaId(1)).unwrap();
-    let found = [0, 1, 1_032].map(|index| stored(&adopted, index).is_some());
+    (0..2).for_each(|_| drop(rig.sweep()));
+    let found = [0, 1, count - 1].map(|index| kept(&rig.shelf, GROUP, index).is_some());
     assert_eq!(found, [false, true, true]);
+    assert!(rig.packed_serials().contains(&0));
+}
+
+#[test]
+fn adoption_takes_the_later_of_two_copies_unless_it_is_torn() {
+    for (is_torn, expected) in [(false, 9), (true, 1)] {
+        let (mut rig, store) = Rig::with_packed(2, LEN);
+        store.truncate_after(Some(LogIndex(0)), Box::new(drop));
+        append(&store, [record(9, LEN)]);
+        rig.pack(&store);
+        if is_torn {
+            damage(&rig, 9);
+        }
+        rig.renew();
+        rig.sweep();
+        assert_eq!(kept(&rig.shelf, GROUP, 1), Some(record(expected, LEN)));
+    }
 }
