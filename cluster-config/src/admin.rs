@@ -462,6 +462,12 @@ pub struct IncomingCopy {
     pub replica: u64,
     /// The estimated space that the replica's shelf lacks for the copy; 0 if it fits.
     pub lacking_bytes: u64,
+    /// The estimated bytes of mail that remain to be copied. Absent until some mail has arrived.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bytes_left: Option<u64>,
+    /// The seconds that this takes at the rate so far.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seconds_left: Option<u64>,
 }
 
 /// Accounts that cannot be served, because their group has no mailboxes for them.

@@ -173,6 +173,8 @@ fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
     let mut summary = survival_lines(status);
     let notes = status.failure_domains.sentences().into_iter();
     summary.extend(notes.map(|sentence| format!("note: {}", output::escaped(&sentence))));
+    let copies = status.running_copies().into_iter();
+    summary.extend(copies.map(|sentence| format!("copying: {}", output::escaped(&sentence))));
     summary.extend(older_leaders_line(status));
     summary.extend(quarantine::line(status));
     summary.extend(standby_line(status));

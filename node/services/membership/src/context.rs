@@ -77,6 +77,8 @@ impl NodeContext {
         Vec::from_iter(snapshots.map(|snapshot| IncomingCopy {
             replica: snapshot.replica.0,
             lacking_bytes: snapshot.lacking_bytes,
+            bytes_left: snapshot.estimate.map(|estimate| estimate.bytes_left),
+            seconds_left: snapshot.estimate.map(|estimate| estimate.time_left.as_secs()),
         }))
     }
 

@@ -70,8 +70,8 @@ pub use peers::{Clock, ClockStatus, Health, SystemClock};
 pub use raft::digest::Digest;
 pub use raft::feed::Activity;
 pub use replicas::{
-    CopyLimits, IncomingSnapshot, LogPurgeError, RecoveryPoint, ReplicaSpec, ReplicaStatus, SiteGuardError,
-    SiteGuardStatus, SiteGuardStore, StartError,
+    CopyEstimate, CopyLimits, IncomingSnapshot, LogPurgeError, RecoveryPoint, ReplicaSpec, ReplicaStatus,
+    SiteGuardError, SiteGuardStatus, SiteGuardStore, StartError,
 };
 pub use requests::{RepairPieceError, VerifiedPieces};
 pub use rpc::RetiredCopy;

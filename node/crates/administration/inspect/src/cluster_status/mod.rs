@@ -10,14 +10,15 @@
 //! - The reports of a former primary site are ignored: its replicas have another history.
 
 mod problems;
+mod repairs;
 mod site_problems;
 mod sites;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{
-    BackupSummary, CertificateRow, Encrypted, FilterRow, HeldRow, MemberRow, NodeReport, ReplicaRow, ShelfRow,
-    ShelfState, UndeliverableMail, VotingNodes, WorkerRow, WorkerState, group_list,
+    BackupSummary, CertificateRow, Encrypted, FilterRow, HeldRow, IncomingCopy, MemberRow, NodeReport, ReplicaRow,
+    ShelfRow, ShelfState, UndeliverableMail, VotingNodes, WorkerRow, WorkerState, group_list,
 };
 use mail_model::{Votes, is_majority};
 use placement::{SiteRole, crowded_nodes};
@@ -192,7 +193,13 @@ pub struct ReplicaStatus {
     /// Whether it is too far behind for the log, and receives a copy of its group or waits for space for that.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_catching_up: bool,
-    /// See [`cluster_config::admin::IncomingCopy::lacking_bytes`].
+    /// See [`IncomingCopy::bytes_left`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bytes_left: Option<u64>,
+    /// See [`IncomingCopy::seconds_left`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub seconds_left: Option<u64>,
+    /// See [`IncomingCopy::lacking_bytes`].
     #[serde(skip)]
     lacking_bytes: u64,
     /// Whether it runs, and has applied no log entry yet.
@@ -223,8 +230,8 @@ impl ClusterStatus {
         let isolated = isolated_nodes(&reports().collect::<Vec<_>>(), &view);
         let mut rows = rows_by_group(reports(), &isolated);
         let copies = reports().flat_map(|report| &report.incoming_copies);
-        let lacking_bytes = BTreeMap::from_iter(copies.map(|copy| (copy.replica, copy.lacking_bytes)));
-        let status_of = |number| group_status(number, &rows.remove(&number).unwrap_or_default(), &view, &lacking_bytes);
+        let copies = BTreeMap::from_iter(copies.map(|copy| (copy.replica, *copy)));
+        let status_of = |number| group_status(number, &rows.remove(&number).unwrap_or_default(), &view, &copies);
         let groups: Vec<GroupStatus> = numbers.into_iter().map(status_of).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
         let standby = view.standby(&groups);
@@ -590,13 +597,13 @@ fn rows_by_group<'a>(
     by_group
 }
 
-/// The status of a group, from the view of its most up-to-date replica. `lacking_bytes` has an entry for each replica that is
-/// catching up.
+/// The status of a group, from the view of its most up-to-date replica. `copies` has an entry for each replica that is catching
+/// up.
 fn group_status(
     number: u32,
     rows: &[(bool, &ReplicaRow)],
     view: &SiteView<'_>,
-    lacking_bytes: &BTreeMap<u64, u64>,
+    copies: &BTreeMap<u64, IncomingCopy>,
 ) -> GroupStatus {
     let live = rows.iter().filter(|(is_live, _)| *is_live);
     let live: BTreeMap<u64, &ReplicaRow> = live.map(|(_, row)| (row.replica, *row)).collect();
@@ -631,10 +638,12 @@ fn group_status(
         let lag = row
             .zip(committed)
             .map(|(row, committed)| committed.saturating_sub(row.applied_index));
-        let lacking_bytes = row.and(lacking_bytes.get(&member.replica)).copied();
+        let copy = row.and(copies.get(&member.replica));
         ReplicaStatus {
-            is_catching_up: lacking_bytes.is_some(),
-            lacking_bytes: lacking_bytes.unwrap_or(0),
+            is_catching_up: copy.is_some(),
+            bytes_left: copy.and_then(|copy| copy.bytes_left),
+            seconds_left: copy.and_then(|copy| copy.seconds_left),
+            lacking_bytes: copy.map_or(0, |copy| copy.lacking_bytes),
             replica: member.replica,
             node: member.node.clone(),
             shelf: member.shelf.clone(),

@@ -72,6 +72,8 @@ fn voter_that_is_catching_up_does_not_count_and_its_shelf_says_what_it_lacks() {
             incoming_copies: vec![IncomingCopy {
                 replica: 3,
                 lacking_bytes,
+                bytes_left: Some(5 << 30),
+                seconds_left: Some(400),
             }],
             ..third.clone()
         }));
@@ -80,6 +82,11 @@ fn voter_that_is_catching_up_does_not_count_and_its_shelf_says_what_it_lacks() {
         assert!(!status.is_healthy() && !status.can_stop_node("n1"));
         let problems = Vec::from_iter(status.problems.iter().map(|problem| problem.description.as_str()));
         assert_eq!(problems, [description]);
+        let copy = "group 0 to n3/a: about 5.0 GiB left, ends in about 6 min";
+        assert_eq!(
+            status.running_copies(),
+            Vec::from_iter((lacking_bytes == 0).then_some(copy))
+        );
     }
 }
 

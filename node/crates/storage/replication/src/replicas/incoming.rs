@@ -26,6 +26,7 @@ use parking_lot::MutexGuard;
 use placement::FreeSpaceClass;
 use shelf::{BlobUsage, ShelfError};
 
+use super::copy_progress::{CopyEstimate, CopyProgress};
 use super::{Replica, Replicas};
 use crate::api::Token;
 use crate::limits::{
@@ -46,6 +47,8 @@ pub struct IncomingSnapshot {
     pub shelf: ShelfId,
     /// The estimated space that the shelf lacks for the snapshot, even without its garbage. Usually 0.
     pub lacking_bytes: u64,
+    /// `None` until some bodies have arrived.
+    pub estimate: Option<CopyEstimate>,
 }
 
 /// The incoming snapshots by receiver. `I` is a point in time.
@@ -59,6 +62,8 @@ pub(super) struct Reception<I> {
     space: Space<I>,
     /// The bytes that the steps since the measurement have staged, or found staged.
     staged_bytes: u64,
+    /// The progress of the present transfer of blobs, and its start.
+    progress: Option<(CopyProgress, I)>,
 }
 
 /// The space for the second copy of the receiver's bodies.
@@ -181,6 +186,29 @@ impl<C: GroupTypes> Replicas<C> {
     pub(super) fn record_staged(&self, replica: ReplicaId, bytes: usize) {
         if let Some(reception) = self.incoming.lock().get_mut(&replica) {
             reception.staged_bytes += bytes as u64;
+            if let Some((progress, _)) = &mut reception.progress {
+                progress.add_bytes(bytes as u64);
+            }
+        }
+    }
+
+    /// Updates the estimate of a snapshot whose sender asks for the missing blobs from `from` on.
+    pub(super) async fn record_position(&self, replica: &Replica<C>, last: LogId, from: LogIndex) {
+        let mut restarted = None;
+        if from == LogIndex(0) {
+            let machine = replica.machine().clone();
+            let count = move || Ok(machine.count_unapplied_blobs(last));
+            // The step itself reports any error.
+            let counts = replica.machine().store().shelf().run_io(count).await;
+            restarted = Some(counts.ok().and_then(Result::ok).unwrap_or_default());
+        }
+        if let Some(reception) = self.incoming.lock().get_mut(&replica.id()) {
+            if let Some(counts) = restarted {
+                reception.progress = Some((CopyProgress::new(counts), C::now()));
+            }
+            let progress = reception.progress.as_mut();
+            reception.snapshot.estimate =
+                progress.and_then(|(progress, start)| progress.advance(from.0, start.elapsed()));
         }
     }
 
@@ -209,11 +237,13 @@ impl<C: GroupTypes> Replicas<C> {
                 group: replica.group(),
                 shelf: replica.place().shelf,
                 lacking_bytes: 0,
+                estimate: None,
             },
             applied,
             last_step: now,
             space: Space::Unmeasured,
             staged_bytes: 0,
+            progress: None,
         });
         reception.last_step = now;
         reception.space

@@ -16,6 +16,7 @@
 //! Must not know: the meaning of commands, and who sends them.
 
 mod copy_limits;
+mod copy_progress;
 mod doubtful;
 mod handlers;
 mod heartbeats;
@@ -62,6 +63,7 @@ use crate::record::LogIdRow;
 use crate::types::{GroupTypes, InstantOf, LogId, ReplicaPlace, Vote};
 
 pub use self::copy_limits::CopyLimits;
+pub use self::copy_progress::CopyEstimate;
 pub(crate) use self::holds::LogHolds;
 pub use self::incoming::IncomingSnapshot;
 pub(crate) use self::plans::Plans;

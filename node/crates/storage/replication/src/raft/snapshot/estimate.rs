@@ -1,5 +1,5 @@
-//! Estimates how many bytes of its own blobs a receiver will copy into a snapshot. No row has the stored size of a blob, and reading
-//! all blobs would take hours, so this counts blobs in the staged rows and reads a sample.
+//! Estimates how many bytes of its own blobs a receiver will copy into a snapshot, and how many blobs it lacks. No row has the stored
+//! size of a blob, and reading all blobs would take hours, so this counts blobs in the staged rows and reads a sample.
 
 use std::ops::Range;
 
@@ -15,32 +15,36 @@ impl Machine {
     /// The bytes of the blobs that the staged rows refer to, that this replica has, and that are not staged yet. Blocks on the disk.
     pub(crate) fn estimate_local_copy_bytes(&self, last: LogId) -> Result<u64, SnapshotError> {
         let staged = self.staging_for(last)?.view()?;
-        let end = self.applied().borrow().0 + 1;
-        let range_len = end.div_ceil(SPACE_SAMPLE_RANGES);
-        let mut bytes = 0;
-        for start in (0..SPACE_SAMPLE_RANGES).map(|range| range * range_len) {
-            bytes += self.estimate_range(&staged, start..end.min(start + range_len))?;
+        let (end, mut bytes) = (self.applied().borrow().0 + 1, 0);
+        for range in sample_ranges(0..end) {
+            let (count, indexes) = self.count_blobs(&staged, range)?;
+            let sample = |quarter: usize| indexes.get(indexes.len() * quarter / 4);
+            let samples = [1, 3].into_iter().filter_map(sample);
+            bytes += count * samples.map(|index| self.bytes_to_copy(&staged, *index)).sum::<u64>() / 2;
         }
         Ok(bytes)
     }
 
-    fn estimate_range(&self, staged: &StateView, range: Range<u64>) -> Result<u64, ShelfError> {
-        let limit =
-            SPACE_SAMPLE_BLOBS_MAX.min(usize::try_from(range.end.saturating_sub(range.start)).unwrap_or(usize::MAX));
-        if limit == 0 {
-            return Ok(0);
-        }
+    /// The number of blobs in the staged rows whose entries this replica has not applied, by range. Blocks on the disk.
+    pub(crate) fn count_unapplied_blobs(&self, last: LogId) -> Result<Vec<(Range<u64>, u64)>, SnapshotError> {
+        let staged = self.staging_for(last)?.view()?;
+        let count = |range: Range<u64>| Ok((range.clone(), self.count_blobs(&staged, range)?.0));
+        let first = self.applied().borrow().0 + 1;
+        sample_ranges(first..last.index + 1).map(count).collect()
+    }
+
+    /// The estimated number of blobs in a range that is not empty, and the first of them.
+    fn count_blobs(&self, staged: &StateView, range: Range<u64>) -> Result<(u64, Vec<LogIndex>), ShelfError> {
+        let limit = SPACE_SAMPLE_BLOBS_MAX.min(usize::try_from(range.end - range.start).unwrap_or(usize::MAX));
         let mut indexes = self.app().live_blobs(staged, LogIndex(range.start), limit)?;
         indexes.retain(|index| range.contains(&index.0));
         let count = match indexes.last() {
-            None => return Ok(0),
             Some(last) if indexes.len() == limit => {
                 limit as u64 * (range.end - range.start) / (last.0 + 1 - range.start)
             }
-            Some(_) => indexes.len() as u64,
+            _ => indexes.len() as u64,
         };
-        let samples = [1, 3].map(|quarter| self.bytes_to_copy(staged, indexes[indexes.len() * quarter / 4]));
-        Ok(count * (samples[0] + samples[1]) / 2)
+        Ok((count, indexes))
     }
 
     /// A blob in a pack is not copied. An unreadable blob counts as absent: the transfer deals with it.
@@ -51,6 +55,14 @@ impl Machine {
         let record = self.store().blob(index).ok().flatten();
         record.map_or(0, |record| record.len() as u64)
     }
+}
+
+/// Divides log indexes into at most [`SPACE_SAMPLE_RANGES`] ranges, none of them empty.
+fn sample_ranges(all: Range<u64>) -> impl Iterator<Item = Range<u64>> {
+    let len = all.end.saturating_sub(all.start).div_ceil(SPACE_SAMPLE_RANGES);
+    let ranges = (0..SPACE_SAMPLE_RANGES)
+        .map(move |number| all.start + number * len..all.end.min(all.start + (number + 1) * len));
+    ranges.filter(|range| !range.is_empty())
 }
 
 #[cfg(test)]
