@@ -73,6 +73,9 @@ enum Command {
         #[arg(long, default_value_t = campaign::NODES,
               value_parser = clap::value_parser!(u16).range(i64::from(campaign::NODES)..=i64::from(DEMO_NODES_MAX)))]
         nodes: u16,
+        /// Size of each shelf. Old mail fills four fifths of it, and is partly erased and purged. With 0, the shelves begin empty
+        #[arg(long, default_value_t = campaign::SHELF_MEGABYTES, conflicts_with = "careless")]
+        shelf_megabytes: u64,
         /// Instead, let a careless administrator give commands during one or two faults, at one site, at three, and with a standby
         #[arg(long, conflicts_with = "harms")]
         careless: bool,
@@ -231,8 +234,9 @@ fn main() -> ExitCode {
             rounds,
             harms,
             nodes,
+            shelf_megabytes,
             careless: false,
-        } => campaign(nodes, seed, runs, rounds, &harms),
+        } => campaign(nodes, shelf_megabytes, seed, runs, rounds, &harms),
         Command::ImapModel {
             seed,
             runs,
@@ -357,11 +361,25 @@ fn outages(fault: outage::FaultKind, times: usize) -> ExitCode {
     }
 }
 
-fn campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32, faults: &[FaultKind]) -> ExitCode {
+fn campaign(
+    nodes: u16,
+    shelf_megabytes: u64,
+    first_seed: u64,
+    runs: u64,
+    rounds: u32,
+    faults: &[FaultKind],
+) -> ExitCode {
     let selected_faults = if faults.is_empty() { FaultKind::ALL } else { faults };
     let (mut total, mut failed) = (campaign::Report::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
-        match campaign::run(nodes, seed, rounds, selected_faults) {
+        let run = campaign::Campaign {
+            nodes,
+            shelf_megabytes,
+            seed,
+            rounds,
+            faults: selected_faults,
+        };
+        match run.run() {
             Ok(report) => {
                 println!("seed {seed}: all holds: {report}");
                 total += report;
@@ -371,7 +389,8 @@ fn campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32, faults: &[Fault
                 println!("{violation}");
                 let faults: Vec<String> = faults.iter().map(FaultKind::to_string).collect();
                 println!(
-                    "run it again: make chaos SEED={seed} ROUNDS={rounds} NODES={nodes} HARM=\"{}\"",
+                    "run it again: make chaos SEED={seed} ROUNDS={rounds} NODES={nodes} HARM=\"{}\" \
+                     ARGS=--shelf-megabytes={shelf_megabytes}",
                     faults.join(" ")
                 );
             }

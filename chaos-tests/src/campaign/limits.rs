@@ -11,6 +11,21 @@ pub(super) const GROUPS: u32 = 6;
 /// Accounts that get mail.
 pub(super) const ACCOUNTS: u32 = 20;
 
+/// The size of a shelf with old mail by default, in megabytes.
+pub const SHELF_MEGABYTES: u64 = 500;
+/// How full old mail makes the shelves.
+pub(super) const OLD_FILL_PERCENT: u64 = 80;
+/// Further accounts, which have the old mail.
+pub(super) const OLD_ACCOUNTS: u32 = 18;
+/// Maximum lines of a small old message.
+pub(super) const OLD_SMALL_LINES_MAX: usize = 300;
+/// Maximum lines of a large one: 4 MB.
+pub(super) const OLD_LARGE_LINES_MAX: usize = 50_000;
+/// One round in this many begins with a purge, if there is old mail.
+pub(super) const ROUNDS_PER_PURGE: u32 = 3;
+/// The fault follows at most this many seconds after the start of that purge.
+pub(super) const PURGE_WAIT_S_MAX: u64 = 6;
+
 /// Duration of the healthy phase before a fault, in milliseconds.
 pub(super) const UP_MS_MIN: u64 = 200;
 /// See [`UP_MS_MIN`].

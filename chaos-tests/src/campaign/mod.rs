@@ -18,6 +18,7 @@ pub mod limits;
 #[doc(hidden)]
 pub mod message;
 mod mutator;
+mod old_mail;
 mod rounds;
 mod sender;
 mod verify;
@@ -32,8 +33,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 pub use self::fault_kind::FaultKind;
-pub use self::limits::NODES;
-use self::limits::{ACCOUNTS, GROUPS, PACE_MS_MAX, SHELVES, SHORT_CAMPAIGN_PACE_MS_MAX};
+use self::limits::{ACCOUNTS, GROUPS, OLD_ACCOUNTS, PACE_MS_MAX, SHELVES, SHORT_CAMPAIGN_PACE_MS_MAX};
+pub use self::limits::{NODES, SHELF_MEGABYTES};
+use self::old_mail::OldMail;
 pub(crate) use self::rounds::Load;
 use self::rounds::Rounds;
 pub use self::world::Counts;
@@ -131,7 +133,7 @@ impl fmt::Display for Report {
     }
 }
 
-/// [`run`] for the test suite: clients send less between faults, and the report is printed.
+/// A [`Campaign`] for the test suite: the shelves begin empty, clients send less between faults, and the report is printed.
 ///
 /// # Panics
 /// When an invariant is violated, or the cluster cannot be run at all.
@@ -152,74 +154,89 @@ pub fn run_short(seed: u64, faults: &[FaultKind]) -> Report {
 
 fn run_and_print(pace_ms_max: u64, seed: u64, rounds: u32, faults: &[FaultKind]) -> Report {
     println!("seed {seed}, {rounds} rounds of {faults:?}");
-    let report = run_with_load(NODES, Load::AroundFaults, pace_ms_max, seed, rounds, faults)
-        .unwrap_or_else(|violation| panic!("{violation}"));
+    let campaign = Campaign {
+        nodes: NODES,
+        shelf_megabytes: 0,
+        seed,
+        rounds,
+        faults,
+    };
+    let report = campaign.run_with_load(Load::AroundFaults, pace_ms_max);
+    let report = report.unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     report
 }
 
-/// Runs `rounds` rounds on a dedicated cluster of `nodes` nodes, each with one of `faults`. Clients of a larger cluster are slower,
-/// because all its nodes share one machine.
-///
-/// # Errors
-/// The first violation. The cluster's directory is then preserved, and the text names it.
-///
-/// # Panics
-/// When the cluster cannot be run at all, or `faults` is empty.
-pub fn run(nodes: u16, seed: u64, rounds: u32, faults: &[FaultKind]) -> Result<Report, Violation> {
-    let pace_ms_max = PACE_MS_MAX * u64::from(nodes) / u64::from(NODES);
-    run_with_load(nodes, Load::Always, pace_ms_max, seed, rounds, faults)
+/// One run on a dedicated cluster.
+#[derive(Clone, Copy)]
+pub struct Campaign<'c> {
+    /// The nodes of the cluster.
+    pub nodes: u16,
+    /// The size of the shelves, which old mail fills before the first round. With 0, they are large and begin empty.
+    pub shelf_megabytes: u64,
+    /// The seed for the faults and the messages.
+    pub seed: u64,
+    /// The number of rounds.
+    pub rounds: u32,
+    /// Each round has one of these.
+    pub faults: &'c [FaultKind],
 }
 
-fn run_with_load(
-    nodes: u16,
-    load: Load,
-    pace_ms_max: u64,
-    seed: u64,
-    rounds: u32,
-    faults: &[FaultKind],
-) -> Result<Report, Violation> {
-    // A large cluster needs nearly all ports.
-    if !faults.contains(&FaultKind::Partition) && nodes == NODES {
-        return run_on_this_thread(nodes, load, pace_ms_max, seed, rounds, faults, None);
+impl Campaign<'_> {
+    /// Runs the rounds. Clients of a larger cluster are slower, because all its nodes share one machine.
+    ///
+    /// # Errors
+    /// The first violation. The cluster's directory is then preserved, and the text names it.
+    ///
+    /// # Panics
+    /// When the cluster cannot be run at all, or `faults` is empty.
+    pub fn run(self) -> Result<Report, Violation> {
+        self.run_with_load(Load::Always, PACE_MS_MAX * u64::from(self.nodes) / u64::from(NODES))
     }
-    // Use a separate thread, because a thread cannot leave the private network again.
-    let run = || {
-        run_on_this_thread(
-            nodes,
-            load,
-            pace_ms_max,
-            seed,
-            rounds,
-            faults,
-            Some(&PrivateNetwork::enter()),
-        )
-    };
-    thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-}
 
-fn run_on_this_thread(
-    nodes: u16,
-    load: Load,
-    pace_ms_max: u64,
-    seed: u64,
-    rounds: u32,
-    faults: &[FaultKind],
-    network: Option<&PrivateNetwork>,
-) -> Result<Report, Violation> {
-    let started_at = Instant::now();
-    let mut cluster = if faults.iter().any(|fault| fault.needs_mounts()) {
-        Cluster::start_on_mounts(shape_of(nodes), seed)
-    } else {
-        Cluster::start(shape_of(nodes))
-    };
-    let mut report = Report::default();
-    let may_rebuild = faults.contains(&FaultKind::Rot);
-    report.counts = run_with_clients(&mut cluster, seed, may_rebuild, |world, cluster| {
-        world.set_pace(pace_ms_max);
-        Rounds::new(world, cluster, network, &mut report, load).run(rounds, faults, started_at)
-    })?;
-    Ok(report)
+    fn run_with_load(self, load: Load, pace_ms_max: u64) -> Result<Report, Violation> {
+        // A large cluster needs nearly all ports.
+        if !self.faults.contains(&FaultKind::Partition) && self.nodes == NODES {
+            return self.run_on_this_thread(load, pace_ms_max, None);
+        }
+        // Use a separate thread, because a thread cannot leave the private network again.
+        let run = || self.run_on_this_thread(load, pace_ms_max, Some(&PrivateNetwork::enter()));
+        thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+    }
+
+    fn run_on_this_thread(
+        self,
+        load: Load,
+        pace_ms_max: u64,
+        network: Option<&PrivateNetwork>,
+    ) -> Result<Report, Violation> {
+        let (started_at, has_old_mail) = (Instant::now(), self.shelf_megabytes > 0);
+        let (Self { seed, faults, .. }, mut shape) = (self, shape_of(self.nodes));
+        let last_used_account = shape.accounts;
+        shape.accounts += if has_old_mail { OLD_ACCOUNTS } else { 0 };
+        let mut cluster = if has_old_mail || faults.iter().any(|fault| fault.needs_mounts()) {
+            Cluster::start_on_mounts(shape, seed)
+        } else {
+            Cluster::start(shape)
+        };
+        let shelf_bytes = self.shelf_megabytes * 1_000_000;
+        let mut old_mail = has_old_mail.then(|| OldMail::store(&cluster, seed, last_used_account, shelf_bytes));
+        let mut report = Report::default();
+        let may_rebuild = faults.contains(&FaultKind::Rot);
+        report.counts = run_with_clients(&mut cluster, seed, may_rebuild, |world, cluster| {
+            world.set_pace(pace_ms_max);
+            Rounds::new(world, cluster, network, &mut report, old_mail.as_mut(), load).run(
+                self.rounds,
+                faults,
+                started_at,
+            )?;
+            let Some(old_mail) = &mut old_mail else { return Ok(()) };
+            world.reduce_load();
+            old_mail.size_shelves(cluster);
+            old_mail.verify(cluster, !may_rebuild && !faults.contains(&FaultKind::LyingLink))
+        })?;
+        Ok(report)
+    }
 }
 
 /// Runs clients on a cluster like [`SHAPE`] while `operation` acts on the cluster, then verifies every message at three nodes.

@@ -11,7 +11,10 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 
 use super::fault_kind::FaultKind;
-use super::limits::{ACCOUNTS, DOWN_MS_MAX, HANG_MS_MAX, SHELVES, SPOT_CHECKS_PER_ROUND, UP_MS_MAX, UP_MS_MIN};
+use super::limits::{
+    ACCOUNTS, DOWN_MS_MAX, HANG_MS_MAX, ROUNDS_PER_PURGE, SHELVES, SPOT_CHECKS_PER_ROUND, UP_MS_MAX, UP_MS_MIN,
+};
+use super::old_mail::OldMail;
 use super::witness::Witness;
 use super::world::{NodeSession, World};
 use super::{Report, Violation, verify};
@@ -36,6 +39,7 @@ pub(super) struct Rounds<'r> {
     /// Present if the run includes partitions.
     network: Option<&'r PrivateNetwork>,
     report: &'r mut Report,
+    old_mail: Option<&'r mut OldMail>,
     load: Load,
     rng: StdRng,
     witnesses: Vec<Witness>,
@@ -49,6 +53,7 @@ impl<'r> Rounds<'r> {
         cluster: &'r mut Cluster,
         network: Option<&'r PrivateNetwork>,
         report: &'r mut Report,
+        old_mail: Option<&'r mut OldMail>,
         load: Load,
     ) -> Self {
         Self {
@@ -59,6 +64,7 @@ impl<'r> Rounds<'r> {
             cluster,
             network,
             report,
+            old_mail,
             load,
         }
     }
@@ -95,6 +101,12 @@ impl<'r> Rounds<'r> {
             self.longest_pause = Duration::ZERO;
             // Replicas lost to the last fault may still be rebuilding. A cluster does not promise to survive two faults at once.
             self.cluster.wait_until_fully_replicated();
+            if let Some(old_mail) = &mut self.old_mail {
+                println!("the shelves are {:?} % full", old_mail.size_shelves(self.cluster));
+                if self.rng.random_ratio(1, ROUNDS_PER_PURGE) {
+                    old_mail.erase_and_purge(self.cluster, &mut self.rng);
+                }
+            }
             self.inject_fault(fault, hits_all_nodes)
                 .map_err(|Violation(description)| Violation(format!("{fault}: {description}")))?;
             let (times, pause) = self.report.faults.entry(fault).or_default();

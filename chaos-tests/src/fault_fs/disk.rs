@@ -16,6 +16,7 @@ use fuser::{FileAttr, FileType, INodeNo};
 use nix::errno::Errno;
 use nix::fcntl::FallocateFlags;
 
+use super::capacity::{Capacity, Space};
 use super::listing::Entry;
 use super::names::Names;
 use super::unsynced::{Loss, LostData, PendingSync, Unsynced};
@@ -44,6 +45,8 @@ pub(super) struct Disk {
     last_handle: u64,
     unsynced: Unsynced,
     unsynced_names: UnsyncedNames,
+    /// `None` if the mount is as large as the disk behind it.
+    capacity: Option<Capacity>,
 }
 
 /// The attributes to set on a file.
@@ -67,7 +70,23 @@ impl Disk {
             open_handles: HashMap::new(),
             last_handle: 0,
             unsynced: Unsynced::default(),
+            capacity: None,
         }
+    }
+
+    pub(super) fn set_capacity(&mut self, bytes: u64) {
+        self.capacity = Some(Capacity::new(bytes));
+    }
+
+    /// The space of a mount with a capacity.
+    pub(super) fn limited_space(&mut self) -> Option<Space> {
+        self.capacity.as_mut().map(|capacity| capacity.measure(&self.root))
+    }
+
+    fn take_space(&mut self, bytes: u64) -> io::Result<()> {
+        self.capacity
+            .as_mut()
+            .map_or(Ok(()), |capacity| capacity.take(&self.root, bytes))
     }
 
     pub(super) fn root(&self) -> &Path {
@@ -277,6 +296,7 @@ impl Disk {
 
     pub(super) fn write(&mut self, handle: u64, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let (number, file) = self.file(handle)?;
+        self.take_space(bytes.len() as u64)?;
         self.unsynced.record_write(number, &file, offset, bytes.len() as u64)?;
         file.write_all_at(bytes, offset)
     }
@@ -294,6 +314,7 @@ impl Disk {
         } else {
             0
         };
+        self.take_space(len - zeroed)?;
         self.unsynced.record_write(number, &file, offset, zeroed)?;
         let signed = |number: u64| i64::try_from(number).map_err(|_| Errno::EFBIG);
         Ok(nix::fcntl::fallocate(&file, flags, signed(offset)?, signed(len)?)?)

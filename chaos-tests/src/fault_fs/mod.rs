@@ -20,6 +20,7 @@
 
 #[doc(hidden)]
 pub mod call;
+mod capacity;
 mod counts;
 mod disk;
 mod fault;

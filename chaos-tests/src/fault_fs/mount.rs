@@ -13,6 +13,7 @@ use nix::fcntl::OFlag;
 use nix::mount::{MntFlags, umount2};
 use nix::unistd::Uid;
 
+use super::capacity;
 use super::counts::Counts;
 use super::disk::Disk;
 use super::fault::{Fault, FaultId, Files};
@@ -103,6 +104,17 @@ impl Mount {
     #[must_use]
     pub fn backing_dir(&self) -> &Path {
         &self.backing_dir
+    }
+
+    /// Makes the mount a disk of this size from now on.
+    pub fn set_capacity(&self, bytes: u64) {
+        self.shared.disk().set_capacity(bytes);
+    }
+
+    /// Returns the space that the files take.
+    #[must_use]
+    pub fn used_bytes(&self) -> u64 {
+        capacity::used_bytes(&self.backing_dir)
     }
 
     /// Injects a fault in addition to the active ones.

@@ -9,6 +9,8 @@ use fuser::{
 };
 use nix::sys::statvfs::Statvfs;
 
+use super::capacity::Space;
+
 /// A TTL of zero: the kernel may not cache any reply.
 const NO_CACHE_TTL: Duration = Duration::ZERO;
 /// Bypass the page cache, and skip the flush on close that a killed process would wait for.
@@ -141,17 +143,22 @@ impl FuseReply for ReplyDirectory {
 }
 
 impl FuseReply for ReplyStatfs {
-    type Value = (Statvfs, bool);
+    type Value = (Statvfs, Option<Space>, bool);
 
-    fn send_outcome(self, outcome: Result<(Statvfs, bool), Errno>) {
+    fn send_outcome(self, outcome: Result<Self::Value, Errno>) {
         match outcome {
-            Ok((space, is_full)) => {
+            Ok((space, limited, is_full)) => {
+                let blocks = |bytes: u64| bytes / space.fragment_size();
+                let (total, unused, available) = match limited {
+                    Some(Space { total, free }) => (blocks(total), blocks(free), blocks(free)),
+                    None => (space.blocks(), space.blocks_free(), space.blocks_available()),
+                };
                 let free = |blocks: u64| if is_full { 0 } else { blocks };
                 let to_u32 = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
                 self.statfs(
-                    space.blocks(),
-                    free(space.blocks_free()),
-                    free(space.blocks_available()),
+                    total,
+                    free(unused),
+                    free(available),
                     space.files(),
                     space.files_free(),
                     to_u32(space.block_size()),

@@ -503,7 +503,7 @@ impl Filesystem for Server {
         self.run(request, call_info, reply, |shared, corruption| {
             let root = shared.disk().root().to_owned();
             let space = nix::sys::statvfs::statvfs(&root)?;
-            Ok((space, corruption.is_full))
+            Ok((space, shared.disk().limited_space(), corruption.is_full))
         });
     }
 

@@ -1,0 +1,182 @@
+//! The mail that a cluster has before its campaign. It fills the shelves, and belongs to accounts that no client uses. Some of them
+//! are erased and purged just before a fault, so that faults also hit the freeing of space.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::thread;
+use std::time::Duration;
+
+use rand::rngs::StdRng;
+use rand::seq::IteratorRandom;
+use rand::{RngExt, SeedableRng};
+
+use super::Violation;
+use super::limits::{
+    OLD_ACCOUNTS, OLD_FILL_PERCENT, OLD_LARGE_LINES_MAX, OLD_SMALL_LINES_MAX, PURGE_WAIT_S_MAX, SHELVES,
+};
+use super::world::user;
+use crate::process::Cluster;
+use crate::process::client::{ClientError, Imap, retry_while_temporary};
+
+const LINE_BYTES: usize = 78;
+const BASE64: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+/// The messages that one FETCH reads.
+const FETCH_MESSAGES: u32 = 40;
+
+/// The old mail of one run.
+pub(super) struct OldMail {
+    seed: u64,
+    /// Random lines. Each body is a part of them.
+    lines: Vec<u8>,
+    /// The number of messages of each account that is not erased.
+    accounts: BTreeMap<u32, u32>,
+    /// The size of each shelf, by node and number.
+    shelf_bytes: BTreeMap<(u16, u16), u64>,
+}
+
+impl OldMail {
+    /// Fills the [`OLD_ACCOUNTS`] accounts after `last_used_account`, until the average shelf has its share of `shelf_bytes`.
+    pub(super) fn store(cluster: &Cluster, seed: u64, last_used_account: u32, shelf_bytes: u64) -> Self {
+        let (mut rng, mut lines) = (StdRng::seed_from_u64(seed), Vec::new());
+        for _ in 0..2 * OLD_LARGE_LINES_MAX {
+            lines.extend((2..LINE_BYTES).map(|_| BASE64[rng.random_range(0..BASE64.len())]));
+            lines.extend_from_slice(b"\r\n");
+        }
+        let shelves = cluster
+            .nodes()
+            .flat_map(|node| (1..=SHELVES).map(move |shelf| (node, shelf)));
+        let mut mail = Self {
+            seed,
+            lines,
+            accounts: BTreeMap::new(),
+            shelf_bytes: shelves.map(|shelf| (shelf, shelf_bytes)).collect(),
+        };
+        // Each message has three replicas, and base64 is stored in three quarters of its size.
+        let stored_bytes = mail.shelf_bytes.values().sum::<u64>() / 100 * OLD_FILL_PERCENT;
+        let account_bytes = stored_bytes * 4 / 9 / u64::from(OLD_ACCOUNTS);
+        let counts = thread::scope(|scope| {
+            let mail = &mail;
+            let fill = |account| (account, scope.spawn(move || mail.fill(cluster, account, account_bytes)));
+            let fills = Vec::from_iter((1..=OLD_ACCOUNTS).map(|number| fill(last_used_account + number)));
+            let join = |(account, fill): (u32, thread::ScopedJoinHandle<'_, u32>)| {
+                (account, fill.join().expect("it is stored"))
+            };
+            fills.into_iter().map(join).collect()
+        });
+        mail.accounts = counts;
+        mail
+    }
+
+    /// Returns the number of messages.
+    fn fill(&self, cluster: &Cluster, account: u32, bytes: u64) -> u32 {
+        let mut session = Imap::log_in(cluster.port(1, 143), &user(account), "demo").expect("the account exists");
+        let (mut count, mut stored) = (0, 0);
+        while stored < bytes {
+            count += 1;
+            let message = self.message(account, count);
+            session
+                .append("INBOX", "", &message, false)
+                .expect("the cluster has no fault yet");
+            stored += message.len() as u64;
+        }
+        count
+    }
+
+    /// Every other message is small, so that messages of different accounts share blocks.
+    fn message(&self, account: u32, uid: u32) -> Vec<u8> {
+        let mut rng = StdRng::seed_from_u64(self.seed ^ (u64::from(account) << 40) ^ (u64::from(uid) << 16));
+        let lines_max = if uid.is_multiple_of(2) {
+            OLD_LARGE_LINES_MAX
+        } else {
+            OLD_SMALL_LINES_MAX
+        };
+        let (first, count) = (rng.random_range(0..OLD_LARGE_LINES_MAX), rng.random_range(1..lines_max));
+        let header = format!(
+            "Message-ID: <{account}.{uid}@old.example>\r\nFrom: sender@old.example\r\nSubject: old mail\r\nMIME-Version: 1.0\r\n\
+             Content-Type: application/zip\r\nContent-Transfer-Encoding: base64\r\n\r\n"
+        );
+        [
+            header.as_bytes(),
+            &self.lines[first * LINE_BYTES..][..count * LINE_BYTES],
+        ]
+        .concat()
+    }
+
+    /// Enlarges each shelf that is more than [`OLD_FILL_PERCENT`] full, since the clients keep adding mail. Returns the fill of the
+    /// shelves, in percent.
+    pub(super) fn size_shelves(&mut self, cluster: &Cluster) -> Vec<u64> {
+        let size = |((node, shelf), bytes): (&(u16, u16), &mut u64)| {
+            let mount = cluster.shelf(*node, *shelf);
+            let used_bytes = mount.used_bytes();
+            *bytes = (used_bytes * 100).div_ceil(OLD_FILL_PERCENT).max(*bytes);
+            mount.set_capacity(*bytes);
+            (used_bytes * 100).div_ceil(*bytes)
+        };
+        self.shelf_bytes.iter_mut().map(size).collect()
+    }
+
+    /// Erases one account, unless half of them are gone. Then starts a purge, and returns while that may still run.
+    pub(super) fn erase_and_purge(&mut self, cluster: &Cluster, rng: &mut StdRng) {
+        if self.accounts.len() > OLD_ACCOUNTS as usize / 2
+            && let Some(account) = self.accounts.keys().copied().choose(rng)
+        {
+            self.accounts.remove(&account);
+            for verb in ["remove", "erase"] {
+                let _outcome = cluster.tool_json(&["account", verb, &user(account)]);
+            }
+        }
+        let wait = Duration::from_secs(rng.random_range(1..=PURGE_WAIT_S_MAX));
+        let _interrupted = cluster.tool_with_timeout(wait, &["shelf", "purge"]);
+    }
+
+    /// Checks every byte of the remaining mail. With `must_be_undamaged`, also checks that no replica has needed a repair.
+    pub(super) fn verify(&self, cluster: &Cluster, must_be_undamaged: bool) -> Result<(), Violation> {
+        for (node, (account, count)) in cluster
+            .nodes()
+            .collect::<Vec<_>>()
+            .into_iter()
+            .cycle()
+            .zip(&self.accounts)
+        {
+            let read = || self.first_wrong_uid(cluster.port(node, 143), *account, *count);
+            match retry_while_temporary(ClientError::is_temporary, read) {
+                Ok(None) => {}
+                Ok(Some(uid)) => {
+                    return Err(Violation(format!(
+                        "{}: old message {uid} is wrong or missing",
+                        user(*account)
+                    )));
+                }
+                Err(error) => return Err(Violation(format!("reading {} at n{node}: {error}", user(*account)))),
+            }
+        }
+        if !must_be_undamaged {
+            return Ok(());
+        }
+        thread::scope(|scope| {
+            for &(node, shelf) in self.shelf_bytes.keys() {
+                scope.spawn(move || cluster.wait_until_scrubbed(node, shelf));
+            }
+        });
+        let kinds = BTreeSet::from_iter(cluster.events(&[]));
+        match kinds.contains("shelf-mended") {
+            true => Err(Violation(
+                "a piece was repaired, though no fault has damaged one".to_owned(),
+            )),
+            false => Ok(()),
+        }
+    }
+
+    fn first_wrong_uid(&self, port: u16, account: u32, count: u32) -> Result<Option<u32>, ClientError> {
+        let mut session = Imap::log_in_once(port, &user(account), "demo")?;
+        session.select("INBOX")?;
+        for first in (1..=count).step_by(FETCH_MESSAGES as usize) {
+            let last = count.min(first + FETCH_MESSAGES - 1);
+            let mut rows = session.fetch(&format!("{first}:{last}"), "BODY.PEEK[]")?.into_iter();
+            let is_wrong = |uid: &u32| rows.next().is_none_or(|row| row.octets != self.message(account, *uid));
+            if let Some(uid) = (first..=last).find(is_wrong) {
+                return Ok(Some(uid));
+            }
+        }
+        Ok(None)
+    }
+}
