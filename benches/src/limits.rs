@@ -168,6 +168,12 @@ pub(crate) const REBUILD_BASELINE_DURATION: Duration = Duration::from_secs(8);
 pub(crate) const REBUILD_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The same interval on an idle cluster, where each check takes CPU time from the rebuild.
 pub(crate) const REBUILD_IDLE_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Maximum megabytes of mail for `bench volume`.
+pub(crate) const VOLUME_MEGABYTES_MAX: u64 = 100_000;
+/// A repair may cost this many times the rows of its groups, beyond the missing bodies and [`VOLUME_SLACK_BYTES`].
+pub(crate) const VOLUME_ROWS_FACTOR: u64 = 5;
+/// The bytes that a repair may cost in any case.
+pub(crate) const VOLUME_SLACK_BYTES: u64 = 32_000_000;
 /// Timeout for a rebuild.
 pub(crate) const REBUILD_TIMEOUT: Duration = Duration::from_secs(600);
 /// The rebuild under load is slow, so its amount of mail is divided by this.

@@ -56,6 +56,7 @@ mod small_disk;
 mod statistics;
 mod steady_load;
 mod turns;
+mod volume;
 mod written;
 
 use std::path::PathBuf;
@@ -120,6 +121,8 @@ enum Benchmark {
     Restart(restart::Options),
     /// Time and CPU time for three nodes to rebuild a lost shelf, and the effect on client latency
     Rebuild(rebuild::Options),
+    /// Bytes read and written to catch up, to repair one bad bit, and to purge one message. Needs 20 GB, so it is not part of all
+    Volume(volume::Options),
     /// Adding a fourth node to three nearly full ones, and the effect on client latency. Needs root, so it is not part of all
     Grow(grow::Options),
     /// Outbound mail to many domains, a third of them dead, compared with Postfix. Needs root, so it is not part of all
@@ -155,6 +158,7 @@ fn main() -> ExitCode {
         Benchmark::Written(options) => written::run(&arguments.dir, options),
         Benchmark::Restart(options) => restart::run(&arguments.dir, options),
         Benchmark::Rebuild(options) => rebuild::run(&arguments.dir, options),
+        Benchmark::Volume(options) => volume::run(&arguments.dir, options),
         Benchmark::Grow(options) => grow::run(&arguments.dir, options),
         Benchmark::Queue(options) => queue::run(&arguments.dir, options),
         Benchmark::Lists(options) => lists::run(&arguments.dir, options),

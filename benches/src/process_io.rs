@@ -10,6 +10,10 @@ pub(crate) struct Io {
     pub(crate) read_bytes: u64,
     /// A page counts each time it becomes dirty, even if only part of it is written.
     pub(crate) write_bytes: u64,
+    /// The bytes of all read calls, also of those that the page cache has served.
+    pub(crate) rchar: u64,
+    /// The bytes of all write calls.
+    pub(crate) wchar: u64,
 }
 
 /// Returns the I/O counters of one process.
@@ -30,6 +34,8 @@ fn parse(text: &str) -> Option<Io> {
     Some(Io {
         read_bytes: number("read_bytes")?,
         write_bytes: number("write_bytes")?,
+        rchar: number("rchar")?,
+        wchar: number("wchar")?,
     })
 }
 
@@ -43,6 +49,8 @@ mod tests {
         let expected = Io {
             read_bytes: 4_096,
             write_bytes: 8_192,
+            rchar: 1,
+            wchar: 2,
         };
         assert_eq!(parse(text), Some(expected));
         assert_eq!(parse("rchar: 1\n"), None);

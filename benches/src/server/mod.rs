@@ -54,7 +54,7 @@ pub(crate) struct Server {
     /// The trust anchor for the certificate of `imaps` and `http`.
     pub(crate) trust_anchor: PathBuf,
     /// The data directory.
-    dir: PathBuf,
+    pub(crate) dir: PathBuf,
     /// The processes whose CPU time counts, including their descendants.
     roots: Vec<u32>,
     processes: Vec<Process>,
