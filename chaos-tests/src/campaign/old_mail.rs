@@ -1,7 +1,7 @@
 //! The mail that a cluster has before its campaign. It fills the shelves, and belongs to accounts that no client uses. Some of them
 //! are erased and purged just before a fault, so that faults also hit the freeing of space.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::thread;
 use std::time::Duration;
 
@@ -54,8 +54,8 @@ impl OldMail {
         let stored_bytes = mail.shelf_bytes.values().sum::<u64>() / 100 * OLD_FILL_PERCENT;
         let account_bytes = stored_bytes * 4 / 9 / u64::from(OLD_ACCOUNTS);
         let counts = thread::scope(|scope| {
-            let mail = &mail;
-            let fill = |account| (account, scope.spawn(move || mail.fill(cluster, account, account_bytes)));
+            let (mail, port) = (&mail, cluster.port(1, 143));
+            let fill = |account| (account, scope.spawn(move || mail.fill(port, account, account_bytes)));
             let fills = Vec::from_iter((1..=OLD_ACCOUNTS).map(|number| fill(last_used_account + number)));
             let join = |(account, fill): (u32, thread::ScopedJoinHandle<'_, u32>)| {
                 (account, fill.join().expect("it is stored"))
@@ -67,8 +67,8 @@ impl OldMail {
     }
 
     /// Returns the number of messages.
-    fn fill(&self, cluster: &Cluster, account: u32, bytes: u64) -> u32 {
-        let mut session = Imap::log_in(cluster.port(1, 143), &user(account), "demo").expect("the account exists");
+    fn fill(&self, port: u16, account: u32, bytes: u64) -> u32 {
+        let mut session = Imap::log_in(port, &user(account), "demo").expect("the account exists");
         let (mut count, mut stored) = (0, 0);
         while stored < bytes {
             count += 1;
@@ -152,18 +152,13 @@ impl OldMail {
         if !must_be_undamaged {
             return Ok(());
         }
-        thread::scope(|scope| {
-            for &(node, shelf) in self.shelf_bytes.keys() {
-                scope.spawn(move || cluster.wait_until_scrubbed(node, shelf));
-            }
-        });
-        let kinds = BTreeSet::from_iter(cluster.events(&[]));
-        match kinds.contains("shelf-mended") {
-            true => Err(Violation(
+        cluster.wait_until_all_scrubbed(&Vec::from_iter(self.shelf_bytes.keys().copied()));
+        if cluster.events(&[]).iter().any(|kind| kind == "shelf-mended") {
+            return Err(Violation(
                 "a piece was repaired, though no fault has damaged one".to_owned(),
-            )),
-            false => Ok(()),
+            ));
         }
+        Ok(())
     }
 
     fn first_wrong_uid(&self, port: u16, account: u32, count: u32) -> Result<Option<u32>, ClientError> {

@@ -92,17 +92,25 @@ impl Cluster {
     /// # Panics
     /// When the scrub does not finish.
     pub fn wait_until_scrubbed(&self, node: u16, shelf: u16) {
-        let name = format!("n{node}/shelf{shelf}");
-        let scrubbed_ms = || {
-            self.tool_json(&["shelf", "show", &name])["scrubbed_ms"]
+        self.wait_until_all_scrubbed(&[(node, shelf)]);
+    }
+
+    /// Like [`Self::wait_until_scrubbed`], for several shelves at once, each given by its node and number.
+    pub(crate) fn wait_until_all_scrubbed(&self, shelves: &[(u16, u16)]) {
+        let scrubbed_ms = |name: &str| {
+            self.tool_json(&["shelf", "show", name])["scrubbed_ms"]
                 .as_u64()
                 .unwrap_or(0)
         };
-        let before = scrubbed_ms();
-        wait_for(&format!("{name} is read"), || {
-            // A shelf that fails during the scrub starts over, so the scrub must be requested again.
-            let _refused_meanwhile = self.tool(&["shelf", "scrub", &name]);
-            (scrubbed_ms() > before).then_some(())
+        let names = shelves.iter().map(|(node, shelf)| format!("n{node}/shelf{shelf}"));
+        let mut unread = Vec::from_iter(names.map(|name| (scrubbed_ms(&name), name)));
+        wait_for(&format!("the shelves {shelves:?} are read"), || {
+            unread.retain(|(before, name)| {
+                // A shelf that fails during the scrub starts over, so the scrub must be requested again.
+                let _refused_meanwhile = self.tool(&["shelf", "scrub", name]);
+                scrubbed_ms(name) <= *before
+            });
+            unread.is_empty().then_some(())
         });
     }
 
