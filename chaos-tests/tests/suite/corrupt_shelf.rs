@@ -8,6 +8,7 @@ use std::time::Instant;
 use chaos_tests::process::limits::WAIT_TIMEOUT;
 use chaos_tests::process::{Cluster, Shape};
 use chaos_tests::scenarios::serving::{DeliveredMessages, assert_serves, replicas};
+use shelf::limits::UNPACKED_BYTES_MAX;
 use shelf::{Batch, Column, Engine, KeyRange, RocksEngine, SharedPool, ShelfLabel};
 
 const THREE_NODES: Shape = Shape {
@@ -75,7 +76,7 @@ fn corrupt_piece_is_replaced_with_one_event_and_shelf_stays_in_use() {
     let replicas_before = replicas(&cluster, 2);
 
     // Garbage collection finds the damage, while new mail arrives and no client reads the old mail.
-    let file = restart_with_corrupt_piece(&mut cluster, 2, 1 << 20);
+    let file = restart_with_corrupt_piece(&mut cluster, 2, UNPACKED_BYTES_MAX.try_into().expect("a few MiB"));
     let (deadline, mut delivered) = (Instant::now() + WAIT_TIMEOUT, 0);
     while file.exists() || delivered < 10 {
         assert!(

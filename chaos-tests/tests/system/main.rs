@@ -22,6 +22,7 @@ mod migration;
 mod monitoring;
 mod names;
 mod openings;
+mod packs;
 mod problems;
 mod purge;
 mod queue;

@@ -167,7 +167,7 @@ const IDENTITY: ShelfIdentity = ShelfIdentity {
     shelf: ShelfId([3; 16]),
 };
 
-fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
+pub(crate) fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
     let (dir, state_dir) = (root.join("shelf"), root.join("state"));
     for path in [&dir, &state_dir] {
         std::fs::create_dir(path).expect("the directory is created");
@@ -190,7 +190,7 @@ fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
 }
 
 /// Closes its shelf. RocksDB aborts a process that exits while another thread still closes a database.
-struct CloseOnDrop(Shelf);
+pub(crate) struct CloseOnDrop(pub(crate) Shelf);
 
 impl Drop for CloseOnDrop {
     fn drop(&mut self) {

@@ -275,13 +275,14 @@ pub(crate) enum SnapshotError {
 
 #[cfg(test)]
 mod tests {
-    use mail_model::{GroupId, ReplicaId};
-    use shelf::{Crash, ErrorClass, LogEntry, MemDisk, ReplicaStore, Shelf};
+    use mail_model::{GroupId, Level, LevelMark, ReplicaId};
+    use shelf::{Crash, ErrorClass, LogEntry, MemDisk, ReplicaStore, SharedPool, Shelf};
 
     use super::*;
     use crate::api::Token;
+    use crate::raft::conformance::{CloseOnDrop, shelf_in};
     use crate::raft::pieces::newer_format_record;
-    use crate::raft::snapshot::tests::{log_id_at, machine, record};
+    use crate::raft::snapshot::tests::{body, log_id_at, machine, record};
 
     /// A replica whose log has blobs at 1 and 3.
     fn replica(shelf: &Shelf, id: u64) -> ReplicaStore {
@@ -306,6 +307,27 @@ mod tests {
         assert_eq!(missing_blobs(&machine, last), [3]);
         machine.applied().replace(Token(3));
         assert!(missing_blobs(&machine, last).is_empty());
+    }
+
+    #[test]
+    fn own_blobs_in_packs_are_staged_without_a_read_up_to_the_applied_index() {
+        let (root, pool) = (tempfile::tempdir().unwrap(), SharedPool::new(1, 1 << 20).unwrap());
+        let shelf = CloseOnDrop(shelf_in(root.path(), &pool));
+        shelf.0.raise_level(&LevelMark::of(Level::ONE_ZERO)).unwrap();
+        let store = shelf.0.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let entries = (0..=5).map(|index| LogEntry::new(LogIndex(index), Bytes::new(), Some(body(index))));
+        store.append(entries.collect(), Box::new(|done| done.unwrap()));
+        store.wait_written(LogIndex(5)).unwrap();
+        shelf.0.collector(u64::MAX, 1_000).step().unwrap();
+        let (machine, last) = (machine(store, &[1, 2, 4, 5]), log_id_at(9));
+        machine.applied().replace(Token(4));
+        for _ in 0..2 {
+            machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+            let missing = machine.missing_blobs(last, LogIndex(0)).unwrap();
+            assert_eq!((missing.blobs, missing.read_bytes), (vec![LogIndex(5)], 0));
+        }
+        let staged_view = machine.staging_for(last).unwrap().view().unwrap();
+        assert!(staged_view.blob(LogIndex(4)).unwrap() == Some(body(4)));
     }
 
     #[test]

@@ -59,7 +59,7 @@ pub(super) fn log_id_at(index: u64) -> LogId {
     LogId::new(Vote::new_committed(2, ReplicaId(2)).leader_id, index)
 }
 
-fn body(index: u64) -> Bytes {
+pub(super) fn body(index: u64) -> Bytes {
     let mut noise = vec![0; 250_000];
     blake3::Hasher::new()
         .update(&index.to_be_bytes())
