@@ -36,6 +36,9 @@ pub(crate) struct PackFiles {
     readers: Mutex<Readers>,
     /// Cleared once the file system has refused to punch a hole.
     pub(super) can_punch: AtomicBool,
+    /// Makes each write store its first byte wrongly, like a faulty disk.
+    #[cfg(test)]
+    pub(super) corrupts_writes: AtomicBool,
 }
 
 #[derive(Default)]
@@ -51,6 +54,8 @@ impl PackFiles {
             shelf_dir: shelf_dir.to_owned(),
             readers: Mutex::default(),
             can_punch: AtomicBool::new(true),
+            #[cfg(test)]
+            corrupts_writes: AtomicBool::new(false),
         }
     }
 
@@ -115,6 +120,10 @@ impl PackFiles {
     pub(super) fn write(&self, pack: PackId, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let file = OpenOptions::new().write(true).open(self.path(pack))?;
         file.write_all_at(bytes, offset)?;
+        #[cfg(test)]
+        if self.corrupts_writes.load(Ordering::Relaxed) {
+            file.write_all_at(&[!bytes[0]], offset)?;
+        }
         file.sync_data()
     }
 

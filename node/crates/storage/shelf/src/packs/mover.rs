@@ -259,7 +259,7 @@ impl Packs {
     }
 
     /// Compares what is on the disk with what was written. A difference counts as a misread, and ends only this move.
-    pub(super) fn read_back(&self, core: &Core, pack: PackId, offset: u64, written: &[u8]) -> Result<(), ShelfError> {
+    fn read_back(&self, core: &Core, pack: PackId, offset: u64, written: &[u8]) -> Result<(), ShelfError> {
         let is_same = |_: &u32| {
             self.files.evict(pack, offset, written.len());
             self.files

@@ -81,19 +81,10 @@ fn move_never_undoes_a_deletion_or_a_write() {
 #[test]
 fn piece_that_does_not_read_back_stays_in_the_database() {
     let (rig, store) = Rig::with_packed(1, LEN);
-    // This disk accepts every write, and returns zeros.
-    let pack = rig.pack_files().remove(0);
-    std::fs::rename(&pack, pack.with_extension("real")).unwrap();
-    std::os::unix::fs::symlink("/dev/zero", &pack).unwrap();
-    let core = rig.shelf.core();
-    let id = super::super::format::PackId {
-        group: GROUP,
-        number: rig.packs().files.numbers(GROUP).unwrap()[0],
-    };
-    assert!(rig.packs().read_back(core, id, 0, b"written").is_err());
-    assert!(rig.shelf.failure().is_none() && rig.shelf.incidents().len() == 1);
+    rig.packs().files.corrupts_writes.store(true, Ordering::Relaxed);
     append(&store, [record(1, LEN)]);
-    assert!(rig.packs().move_recent(core, store.id(), 0).is_err());
+    assert!(rig.packs().move_recent(rig.shelf.core(), store.id(), 0).is_err());
+    assert!(rig.shelf.failure().is_none() && rig.shelf.incidents().len() == 1);
     assert_eq!(rig.disk.keys(Column::Blob), [key_of(&store, 1)]);
 }
 
