@@ -874,6 +874,11 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
         &["BLOB_FILE_OVERHEAD_BYTES"],
     ),
     ("node/crates/storage/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
+    ("node/crates/storage/shelf/src/packs/files.rs", &["FOLIO_BYTES_MAX"]),
+    (
+        "node/crates/storage/shelf/src/packs/format.rs",
+        &["FIXED_HEADER_BYTES", "HEADER_BYTES_PER_PIECE"],
+    ),
     ("node/crates/storage/shelf/src/piece.rs", &["HEADER_BYTES"]),
     ("node/crates/storage/shelf/src/record.rs", &["HEADER_BYTES"]),
     ("node/crates/storage/shelf/src/state_cache.rs", &["ROW_OVERHEAD_BYTES"]),
