@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use admin_api::{CapacityReport, GetCapacity, SpaceRow};
 use clap::Args;
-use inspect::capacity::{describe_days, describe_growth, describe_loss, problem};
+use inspect::capacity::{describe_days, describe_growth, describe_loss, large_groups_note, problem};
 
 use super::plan::print_table;
 use super::{Global, note};
@@ -31,6 +31,9 @@ pub(super) fn run(global: &Global, capacity: &Capacity) -> anyhow::Result<ExitCo
         output::json(&report)?
     } else {
         show(&report)?
+    }
+    if let Some(advice) = large_groups_note(&report) {
+        note(&advice);
     }
     if !report.unmeasured.is_empty() {
         let names = output::escaped(&report.unmeasured.join(", "));

@@ -19,6 +19,9 @@ pub struct CapacityReport {
     pub nodes: Vec<NodeLossRow>,
     /// What needs attention.
     pub warnings: Vec<CapacityWarning>,
+    /// The groups that have more mail than is advised. That is no warning.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub large_groups: Vec<u32>,
     /// The shelves and groups that did not answer. Their figures are older, or missing.
     pub unmeasured: Vec<String>,
 }
@@ -114,6 +117,13 @@ pub enum CapacityWarning {
     NoSpaceForLoss {
         /// The nodes.
         nodes: Vec<String>,
+    },
+    /// Replicas are lost or unreachable, and no shelf has the space to rebuild them.
+    NoSpaceForRebuild {
+        /// Their groups.
+        groups: Vec<u32>,
+        /// The bytes of mail, before compression, for which space is lacking.
+        lacking_bytes: u64,
     },
     /// Groups have replicas outside their class, and no shelf of the class can take them.
     ClassUnmet {

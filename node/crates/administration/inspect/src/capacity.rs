@@ -9,7 +9,7 @@ use cluster_config::admin::{
 use mail_model::ShelfId;
 use placement::{NodeLoss, PlannerInput};
 
-use crate::limits::FULL_SOON_DAYS;
+use crate::limits::{ADVISED_GROUP_BYTES_MAX, FULL_SOON_DAYS};
 use crate::problem::{Problem, ProblemKind};
 
 /// The report without domains and accounts. A shelf is full at `full_percent`. `recently_full` is as for the planner's forecast.
@@ -34,6 +34,12 @@ pub fn report(
     let needed_nodes = nodes.iter().filter(|row| row.loss == NodeLoss::NoSpace);
     let needed_nodes = Vec::from_iter(needed_nodes.map(|row| row.node.clone()));
     warnings.extend((!needed_nodes.is_empty()).then_some(CapacityWarning::NoSpaceForLoss { nodes: needed_nodes }));
+    let (groups, lacking_bytes) = input.groups_without_space(recently_full);
+    // Otherwise the groups are not measured yet, or the shelves' own problems say that they are full.
+    if lacking_bytes > 0 {
+        let groups = groups.iter().map(|group| group.0).collect();
+        warnings.push(CapacityWarning::NoSpaceForRebuild { groups, lacking_bytes });
+    }
     let mut unmet: BTreeMap<String, Vec<u32>> = BTreeMap::new();
     for group in input.groups_outside_class(recently_full) {
         let class = input.capacity.group_classes[&group].clone();
@@ -44,8 +50,11 @@ pub fn report(
             .into_iter()
             .map(|(class, groups)| CapacityWarning::ClassUnmet { class, groups }),
     );
+    let groups = input.capacity.usage.groups.iter();
+    let large_groups = groups.filter(|(_, usage)| usage.bytes > ADVISED_GROUP_BYTES_MAX);
     CapacityReport {
         classes: class_rows(&shelves, full_percent),
+        large_groups: large_groups.map(|(group, _)| group.0).collect(),
         shelves,
         nodes,
         warnings,
@@ -100,6 +109,19 @@ fn with_days_until_full(space: SpaceRow, full_percent: u32) -> SpaceRow {
     }
 }
 
+/// The note on the [`CapacityReport::large_groups`], if there are any.
+#[must_use]
+pub fn large_groups_note(report: &CapacityReport) -> Option<String> {
+    (!report.large_groups.is_empty()).then(|| {
+        format!(
+            "more than {} of mail is in {}. A replica is rebuilt only where a whole group fits, so add groups and move large \
+             accounts to them",
+            crate::amounts::bytes(ADVISED_GROUP_BYTES_MAX),
+            group_list(report.large_groups.iter().copied())
+        )
+    })
+}
+
 /// A warning as `holdfast status` lists it.
 #[must_use]
 pub fn problem(warning: &CapacityWarning) -> Problem {
@@ -121,6 +143,16 @@ pub fn problem(warning: &CapacityWarning) -> Problem {
                 nodes.join(" or ")
             ),
             "add shelves; holdfast capacity has the details",
+        ),
+        CapacityWarning::NoSpaceForRebuild { groups, lacking_bytes } => Problem::new(
+            ProblemKind::Capacity,
+            "",
+            &format!(
+                "the missing replicas of {} cannot be rebuilt: the shelves lack space for about {} of mail",
+                group_list(groups.iter().copied()),
+                crate::amounts::bytes(*lacking_bytes)
+            ),
+            "bring back or replace the shelf that had them, or add a shelf",
         ),
         CapacityWarning::ClassUnmet { class, groups } => Problem::new(
             ProblemKind::ClassUnmet,
@@ -232,6 +264,17 @@ mod tests {
             capacity: &capacity,
         };
         report(&input, &inventory, 95, &BTreeSet::new())
+    }
+
+    #[test]
+    fn large_group_gets_a_note_and_no_warning() {
+        assert_eq!(large_groups_note(&report_after(|_| ())), None);
+        let report = report_after(|capacity| {
+            (capacity.usage.shelves.values_mut()).for_each(|shelf| shelf.mail_bytes_max = u64::MAX / 8);
+            capacity.usage.groups.entry(GroupId(2)).or_default().bytes = ADVISED_GROUP_BYTES_MAX + 1;
+        });
+        assert!(large_groups_note(&report).unwrap().contains("of mail is in group 2."));
+        assert_eq!(report.warnings, []);
     }
 
     fn descriptions(report: &CapacityReport) -> Vec<String> {

@@ -30,6 +30,8 @@ pub const STANDBY_LAG_MAX: Duration = Duration::from_secs(30);
 
 /// A shelf that will be full within this many days is a problem.
 pub const FULL_SOON_DAYS: u64 = 30;
+/// The advised maximum of mail in one group, in bytes. A larger group gets a note.
+pub const ADVISED_GROUP_BYTES_MAX: u64 = 100 << 30;
 
 /// Timeout for one query of `dns check`.
 pub const DNS_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
@@ -45,7 +47,7 @@ pub const NODE_RECORD_TTL_S: u32 = 300;
 mail_model::limits_table!("inspect":
     PROBE_CONNECT_TIMEOUT as "PROBE_ACCEPTED_WITHIN", PROBE_SESSION_TIMEOUT as "PROBE_TALK_WITHIN",
     PROBE_ANSWER_BYTES_MAX, PROBE_POLICIES_MAX,
-    SHELF_REASON_CHARS_MAX, LABEL_CHARS_MAX, LISTED_NAMES_MAX, STANDBY_LAG_MAX, FULL_SOON_DAYS,
+    SHELF_REASON_CHARS_MAX, LABEL_CHARS_MAX, LISTED_NAMES_MAX, STANDBY_LAG_MAX, FULL_SOON_DAYS, ADVISED_GROUP_BYTES_MAX,
     DNS_QUERY_TIMEOUT as "DNS_ANSWER_WITHIN", DNS_RETRIES, DNS_DOMAIN_CONCURRENCY as "DNS_DOMAINS_AT_ONCE",
     RECORD_TTL_S, NODE_RECORD_TTL_S,
 );

@@ -7,7 +7,8 @@ use minicbor::{Decode, Encode};
 
 use crate::assignment::{Groups, Stage};
 use crate::domains::ShelfLocation;
-use crate::limits::{BALANCE_MARGIN_PERCENT, REPLICA_BYTES_MIN};
+use crate::limits::{BALANCE_MARGIN_PERCENT, MOVE_FILL_PERCENT_MAX, OVERFILL_PERCENT_MAX, REPLICA_BYTES_MIN};
+use crate::measurement::compression_ratio;
 
 /// What the directory knows about space. The default value makes all shelves alike, and all replicas the same size.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -135,6 +136,34 @@ impl Capacity {
     pub(crate) fn can_hold(&self, shelf: ShelfId, mail_bytes: u64) -> bool {
         let usage = self.usage.shelves.get(&shelf);
         usage.is_none_or(|usage| mail_bytes <= usage.mail_bytes_max)
+    }
+
+    /// The bytes of mail that required moves may still bring to a shelf. It has `mail_bytes`, of which `incoming_bytes` are being
+    /// copied. An unmeasured shelf has no limit.
+    ///
+    /// A low estimate would keep a group from being repaired, so this takes the higher of two. The shelf's own is too low if it is
+    /// empty, or shares its file system. The other uses the `compression` ratio of the whole cluster.
+    pub(crate) fn room(&self, shelf: ShelfId, mail_bytes: u64, incoming_bytes: u64, compression: f64) -> u64 {
+        let Some(usage) = self.usage.shelves.get(&shelf) else {
+            return u64::MAX;
+        };
+        let own_limit = (usage.mail_bytes_max).saturating_add(usage.size_bytes / 100 * OVERFILL_PERCENT_MAX);
+        let as_mail = |disk_bytes: u64| (disk_bytes as f64 * compression) as u64;
+        let taken_bytes = mail_bytes.max(as_mail(usage.used_bytes).saturating_add(incoming_bytes));
+        let by_disk = as_mail(usage.size_bytes / 100 * MOVE_FILL_PERCENT_MAX).saturating_sub(taken_bytes);
+        own_limit.saturating_sub(mail_bytes).max(by_disk)
+    }
+
+    /// The bytes of mail in a used byte of the shelves that have mail.
+    pub(crate) fn compression(&self, groups: &Groups) -> f64 {
+        let by_shelf = self
+            .mail_bytes_by_shelf(&[], groups)
+            .into_iter()
+            .filter(|(_, bytes)| *bytes > 0);
+        let measured = by_shelf.filter_map(|(shelf, bytes)| Some((bytes, self.usage.shelves.get(&shelf)?.used_bytes)));
+        let add = |sum: (u64, u64), next: (u64, u64)| (sum.0.saturating_add(next.0), sum.1.saturating_add(next.1));
+        let (mail_bytes, used_bytes) = measured.fold((0, 0), add);
+        compression_ratio(mail_bytes, used_bytes)
     }
 
     /// The part of a shelf's space for mail that this much mail takes; 0 for an unmeasured shelf.

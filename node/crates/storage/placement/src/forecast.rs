@@ -123,6 +123,38 @@ impl PlannerInput<'_> {
         stuck_groups.map(|(group, _)| *group).collect()
     }
 
+    /// The groups with a lost or unreachable replica that only the lack of space keeps from being rebuilt, and the bytes of mail
+    /// for which space is lacking.
+    #[must_use]
+    pub fn groups_without_space(&self, recently_full: &BTreeSet<ShelfId>) -> (BTreeSet<GroupId>, u64) {
+        let (uses, groups) = (self.expected_uses(recently_full), groups_after_moves(self.groups));
+        let mut any_fill_uses = uses.clone();
+        let is_full = |shelf_use: &&mut ShelfUse| matches!(shelf_use, ShelfUse::NearlyFull | ShelfUse::Filling);
+        (any_fill_uses.values_mut().filter(is_full)).for_each(|shelf_use| *shelf_use = ShelfUse::Open);
+        let [view, any_fill_view] =
+            [&uses, &any_fill_uses].map(|uses| PlacementView::new(self.sites, &groups, uses, self.capacity));
+        let loads = Loads::of(&view);
+        let (mut stuck, mut needed_bytes) = (BTreeSet::new(), BTreeMap::<ShelfId, u64>::new());
+        for row in groups.iter().flat_map(|(group, rows)| seats(rows, *group)) {
+            let reason = match self.shelves.get(&row.place.shelf) {
+                _ if row.retired => MoveReason::Lost,
+                Some(condition) if condition.is_unavailable => MoveReason::Away,
+                _ => continue,
+            };
+            let may_move = |to: &ShelfId| view.may_move(&row, *to, reason);
+            if view.choose_target(&row, reason, &loads).filter(may_move).is_none()
+                && let Some(to) = any_fill_view
+                    .best_target(&row, reason, &loads, |_| true)
+                    .filter(may_move)
+            {
+                stuck.insert(row.group);
+                *needed_bytes.entry(to).or_default() += self.capacity.group_bytes(row.group);
+            }
+        }
+        let lacking = |(shelf, bytes): (ShelfId, u64)| bytes.saturating_sub(view.room_on(shelf, &loads));
+        (stuck, needed_bytes.into_iter().map(lacking).sum())
+    }
+
     /// How the planner will use each shelf, if nothing changes.
     pub(crate) fn expected_uses(&self, recently_full: &BTreeSet<ShelfId>) -> BTreeMap<ShelfId, ShelfUse> {
         let mut uses = self.uses_after_probation();

@@ -19,6 +19,12 @@ pub const VOTE_SWAPS_MAX: usize = 32;
 
 /// How long the successor of a lost replica waits for the original shelf to become ready, in milliseconds.
 pub const SUCCESSOR_DELAY_MS: u64 = 5_000;
+/// The same while that shelf is out of use: its database is probably being renewed, and it may still have the bodies.
+pub const RENEWAL_DELAY_MS: u64 = 20_000;
+/// The fill of its target, in percent, that a required move may reach. By default, replicas move away again from 90 % on.
+pub const MOVE_FILL_PERCENT_MAX: u64 = 89;
+/// With another fill limit: how far such a move may go past the first watermark, in percent of the shelf.
+pub const OVERFILL_PERCENT_MAX: u64 = 4;
 /// Interval between placement checks while the cluster is unchanged.
 pub const IDLE_PLAN_INTERVAL: Duration = Duration::from_secs(5);
 /// Concurrent incoming replicas per shelf. Their size and copy time are unknown in advance.
@@ -74,6 +80,7 @@ const _: () = assert!(REPLICATION_MAX <= SYSTEM_VOTERS_MAX);
 
 mail_model::limits_table!("placement":
     REPLICATION_MAX, SYSTEM_VOTERS_MAX, SUCCESSOR_DELAY_MS as "SUCCESSOR_AFTER_MS", IDLE_PLAN_INTERVAL as "RESTED_FOR",
+    RENEWAL_DELAY_MS, MOVE_FILL_PERCENT_MAX, OVERFILL_PERCENT_MAX,
     INCOMING_PER_SHELF_MAX as "ARRIVING_PER_SHELF_MAX", VOTERS_MAX, FORMING_GROUPS_MAX,
     SEAT_STEPS_BATCH_MAX as "SEAT_STEPS_AT_ONCE", FULL_SHELF_COOLDOWN as "FILLED_FOR",
     INCOMING_STALL_TIMEOUT as "ARRIVAL_STOPPED_MAX", LOSS_WINDOW_MS as "LOSSES_WITHIN_MS", NORMAL_MOVES_PER_NODE_MAX,

@@ -77,7 +77,7 @@ impl PlannerInput<'_> {
 }
 
 /// The bytes of mail that a byte on a shelf holds. Other data on the file system lowers the estimate.
-fn compression_ratio(mail_bytes: u64, used_bytes: u64) -> f64 {
+pub(crate) fn compression_ratio(mail_bytes: u64, used_bytes: u64) -> f64 {
     match used_bytes {
         0 => 1.0,
         _ => (mail_bytes as f64 / used_bytes as f64).clamp(1.0, COMPRESSION_RATIO_MAX.into()),

@@ -16,7 +16,7 @@ use crate::forecast::groups_after_moves;
 use crate::free_space::FreeSpaceClass;
 use crate::limits::{
     BALANCE_FAILURE_BACKOFF_MS, FULL_SHELF_COOLDOWN, IDLE_PLAN_INTERVAL, INCOMING_STALL_TIMEOUT, LOSS_WINDOW_MS,
-    SUCCESSOR_DELAY_MS,
+    RENEWAL_DELAY_MS, SUCCESSOR_DELAY_MS,
 };
 use crate::pace::{BalanceBlocker, Pace};
 use crate::rebalance::{Rebalance, RebalanceCommand, RebalanceState};
@@ -144,7 +144,10 @@ impl Planner {
                 abandoned.push((row, "its group must first replace a lost voter"));
             }
         }
-        let just_lost = lost_within(groups, SUCCESSOR_DELAY_MS, wall_ms).map(|row| row.replica);
+        let is_out_of_use = |row: &&Assignment| uses.get(&row.place.shelf) == Some(&ShelfUse::Closed);
+        let in_renewal = lost_within(groups, RENEWAL_DELAY_MS, wall_ms).filter(is_out_of_use);
+        let just_lost = lost_within(groups, SUCCESSOR_DELAY_MS, wall_ms).chain(in_renewal);
+        let just_lost = just_lost.map(|row| row.replica);
         let mut plan = view.required_moves(&just_lost.collect());
         let all_groups_complete = groups.iter().all(|(group, rows)| {
             let lost = vacancies(rows, *group);
@@ -224,7 +227,7 @@ impl Planner {
             if !condition.is_unavailable && self.unavailable_since.contains_key(&shelf) {
                 self.healthy_since = now;
             }
-            let is_full = condition.free_space >= FreeSpaceClass::NoGrowth;
+            let is_full = condition.free_space >= FreeSpaceClass::NoLeaders;
             for (timers, applies) in [
                 (&mut self.unavailable_since, condition.is_unavailable),
                 (&mut self.full_since, is_full),

@@ -7,11 +7,13 @@
 //! - Every chain of moves terminates: a move leaves a shelf that accepts no replicas, makes a group safer, or enters the
 //!   group's class.
 //! - No successor goes where the sites forbid it (`site_rule.rs`), whatever the reason. Among equal shelves it stays at its site.
+//! - No move is planned that would fill its target. A shelf that has lost a replica may still have its bodies, and is exempt.
 //! - A class decides only between equally safe shelves.
 //!
 //! Must not know: clocks, disks, the directory.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 use mail_model::{GroupId, ReplicaId, ShelfId};
 
@@ -34,6 +36,8 @@ pub enum ShelfUse {
     WasFilling,
     /// The shelf is new or had problems recently. It accepts only successors of lost replicas.
     OnProbation,
+    /// The shelf is nearly full. It accepts only the successors of its own lost replicas, which reuse their bodies.
+    NearlyFull,
     /// The shelf keeps its replicas and accepts no new replicas.
     Closed,
     /// The shelf is filling up. Its replicas should move away one at a time.
@@ -55,7 +59,13 @@ impl ShelfUse {
         match self {
             Self::Drained => Some(Drain::Safely),
             Self::DrainedAtAnyRisk => Some(Drain::AtAnyRisk),
-            Self::Open | Self::WasFilling | Self::OnProbation | Self::Closed | Self::Filling | Self::Away => None,
+            Self::Open
+            | Self::WasFilling
+            | Self::OnProbation
+            | Self::NearlyFull
+            | Self::Closed
+            | Self::Filling
+            | Self::Away => None,
         }
     }
 }
@@ -104,6 +114,8 @@ pub struct PlacementView<'a> {
     locations_by_kind: Vec<Vec<&'a ShelfLocation>>,
     /// Each shelf with the index of its kind.
     by_shelf: BTreeMap<ShelfId, (&'a ShelfLocation, usize)>,
+    /// See [`Capacity::compression`].
+    compression: OnceLock<f64>,
 }
 
 /// The result of planning.
@@ -125,6 +137,7 @@ struct Load {
     total: u64,
     mail_bytes: u64,
     incoming: usize,
+    incoming_bytes: u64,
 }
 
 impl Loads {
@@ -145,6 +158,7 @@ impl Loads {
         load.total += capacity.replica_load(group);
         load.mail_bytes += capacity.group_bytes(group);
         load.incoming += usize::from(is_incoming);
+        load.incoming_bytes += u64::from(is_incoming) * capacity.group_bytes(group);
     }
 }
 
@@ -176,6 +190,7 @@ impl<'a> PlacementView<'a> {
             roles: ShelfRoles::new(locations),
             locations_by_kind: kinds,
             by_shelf,
+            compression: OnceLock::new(),
         }
     }
 
@@ -204,13 +219,24 @@ impl<'a> PlacementView<'a> {
             .collect();
         candidates.sort_by_key(|(move_reason, seat)| (*move_reason, self.roles.is_remote_learner(seat)));
         let (mut decided_groups, mut incomplete_groups) = (BTreeSet::new(), BTreeSet::new());
-        for (move_reason, from) in candidates {
+        for (mut move_reason, from) in candidates {
             let is_incomplete = incomplete_groups.contains(&from.group);
             if decided_groups.contains(&from.group) || is_incomplete && move_reason != MoveReason::Lost {
                 continue;
             }
-            let to = self.choose_target(&from, move_reason, &loads);
-            let Some(to) = to.filter(|to| self.may_move(&from, *to, move_reason)) else {
+            let target_for = |reason| {
+                let to = self.choose_target(&from, reason, &loads);
+                to.filter(|to| self.may_move(&from, *to, reason))
+            };
+            let mut to = target_for(move_reason);
+            // The safer shelves lack room, but the replica may have another reason to move.
+            if to.is_none()
+                && move_reason == MoveReason::Crowded
+                && let Some(reason) = self.reason_of_shelf(&from)
+            {
+                (move_reason, to) = (reason, target_for(reason));
+            }
+            let Some(to) = to else {
                 if !is_incomplete && matches!(move_reason, MoveReason::Lost | MoveReason::Drained) {
                     plan.unplaceable.push(from);
                 }
@@ -252,7 +278,9 @@ impl<'a> PlacementView<'a> {
         uses.insert(successor.place.shelf, shelf_use);
         let replanned = PlacementView::new(self.locations, &groups, &uses, self.capacity);
         let loads = Loads::of(&replanned);
-        replanned.choose_target(&predecessor, replanned.move_reason(&predecessor)?, &loads)
+        // The measured space of its present shelf lacks what it has received so far.
+        let has_room = |shelf| shelf == successor.place.shelf || replanned.has_room(shelf, &predecessor, &loads);
+        replanned.best_target(&predecessor, replanned.move_reason(&predecessor)?, &loads, has_room)
     }
 
     /// Whether a group has just lost a replica whose shelf is not yet ready for the successor.
@@ -260,7 +288,7 @@ impl<'a> PlacementView<'a> {
         let is_ready = |row: &Assignment| {
             matches!(
                 self.use_of(row.place.shelf),
-                ShelfUse::Open | ShelfUse::WasFilling | ShelfUse::OnProbation
+                ShelfUse::Open | ShelfUse::WasFilling | ShelfUse::OnProbation | ShelfUse::NearlyFull
             )
         };
         let mut lost = rows.iter().filter(|row| just_lost.contains(&row.replica));
@@ -274,15 +302,22 @@ impl<'a> PlacementView<'a> {
     fn move_reason(&self, seat: &Assignment) -> Option<MoveReason> {
         // The seat planner takes the votes from a standby without a copy, and drops the learners of a former primary.
         let role = self.roles.of(seat);
-        match self.use_of(seat.place.shelf) {
-            _ if role == SiteRole::Former && !(seat.retired && seat.votes && self.has_majority(seat.group)) => None,
+        match role {
+            SiteRole::Former if !(seat.retired && seat.votes && self.has_majority(seat.group)) => None,
             _ if seat.retired => Some(MoveReason::Lost),
-            _ if role == SiteRole::Active && self.is_crowded(seat) => Some(MoveReason::Crowded),
+            SiteRole::Active if self.is_crowded(seat) => Some(MoveReason::Crowded),
+            _ => self.reason_of_shelf(seat),
+        }
+    }
+
+    /// Why an intact replica should leave its shelf, apart from crowding.
+    fn reason_of_shelf(&self, seat: &Assignment) -> Option<MoveReason> {
+        match self.use_of(seat.place.shelf) {
             ShelfUse::Drained | ShelfUse::DrainedAtAnyRisk => Some(MoveReason::Drained),
             ShelfUse::Away => Some(MoveReason::Away),
             ShelfUse::Filling => Some(MoveReason::Filling),
-            ShelfUse::Open | ShelfUse::WasFilling | ShelfUse::OnProbation | ShelfUse::Closed => {
-                let stays_at_site = role == SiteRole::Active || !seat.votes;
+            ShelfUse::Open | ShelfUse::WasFilling | ShelfUse::OnProbation | ShelfUse::NearlyFull | ShelfUse::Closed => {
+                let stays_at_site = self.roles.of(seat) == SiteRole::Active || !seat.votes;
                 (stays_at_site && !self.capacity.allows(seat.group, seat.place.shelf)).then_some(MoveReason::Class)
             }
         }
@@ -319,6 +354,7 @@ impl<'a> PlacementView<'a> {
             ShelfUse::Open | ShelfUse::WasFilling => from.retired || shelf != from.place.shelf,
             // Placing two replicas on one node for lack of another shelf would be riskier.
             ShelfUse::OnProbation => from.retired,
+            ShelfUse::NearlyFull => from.retired && shelf == from.place.shelf,
             ShelfUse::Closed | ShelfUse::Filling | ShelfUse::Away | ShelfUse::Drained | ShelfUse::DrainedAtAnyRisk => {
                 false
             }
@@ -344,11 +380,38 @@ impl<'a> PlacementView<'a> {
         self.rule.is_stretched() && from.votes && self.locations.iter().any(is_free)
     }
 
-    /// The best shelf for a successor. For a lost replica, this may be the original shelf.
+    /// The best shelf for a successor, among those that have room for it. For a lost replica, this may be the original shelf.
     pub(crate) fn choose_target(&self, from: &Assignment, reason: MoveReason, loads: &Loads) -> Option<ShelfId> {
+        self.best_target(from, reason, loads, |shelf| self.has_room(shelf, from, loads))
+    }
+
+    fn has_room(&self, shelf: ShelfId, from: &Assignment, loads: &Loads) -> bool {
+        self.capacity.group_bytes(from.group) <= self.room_on(shelf, loads) || from.retired && shelf == from.place.shelf
+    }
+
+    /// The bytes of mail that required moves may still bring to a shelf.
+    pub(crate) fn room_on(&self, shelf: ShelfId, loads: &Loads) -> u64 {
+        let (load, compression) = (
+            loads.on(shelf),
+            self.compression.get_or_init(|| self.capacity.compression(self.groups)),
+        );
+        self.capacity
+            .room(shelf, load.mail_bytes, load.incoming_bytes, *compression)
+    }
+
+    /// The best of the shelves that `is_allowed` accepts.
+    pub(crate) fn best_target(
+        &self,
+        from: &Assignment,
+        reason: MoveReason,
+        loads: &Loads,
+        is_allowed: impl Fn(ShelfId) -> bool,
+    ) -> Option<ShelfId> {
         let previous_shelf = from.retired.then_some(from.place.shelf);
         let neighbours = self.neighbours_of(from);
-        let is_free = |location: &&ShelfLocation| self.is_target(location, from, reason, &neighbours);
+        let is_free = |location: &&ShelfLocation| {
+            is_allowed(location.shelf) && self.is_target(location, from, reason, &neighbours)
+        };
         let (capacity, bytes) = (self.capacity, self.capacity.group_bytes(from.group));
         let is_in_class = |shelf| capacity.allows(from.group, shelf);
         // The used space of the previous shelf may still include the lost replica.
@@ -366,6 +429,8 @@ impl<'a> PlacementView<'a> {
                 !has_space(location.shelf),
                 !is_in_class(location.shelf),
                 !neighbours.is_own_site(location),
+                // The previous shelf may still have the bodies.
+                Some(location.shelf) != previous_shelf,
             )
         };
         let free_locations = self.locations.iter().filter(is_useful).filter(is_free);
@@ -386,7 +451,9 @@ impl<'a> PlacementView<'a> {
 
     pub(crate) fn may_move(&self, from: &Assignment, to: ShelfId, reason: MoveReason) -> bool {
         match reason {
-            MoveReason::Lost | MoveReason::Crowded => true,
+            MoveReason::Lost => true,
+            // The safer shelves may lack room.
+            MoveReason::Crowded => self.risk(from, to).voters < self.risk(from, from.place.shelf).voters,
             MoveReason::Drained => {
                 !self.reduces_fault_tolerance(from, to) || self.use_of(from.place.shelf) == ShelfUse::DrainedAtAnyRisk
             }

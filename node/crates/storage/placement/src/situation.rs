@@ -42,7 +42,7 @@ impl ShelfCondition {
             _ if self.is_unavailable => ShelfUse::Closed,
             FreeSpaceClass::Enough if self.is_unfit => ShelfUse::OnProbation,
             FreeSpaceClass::Enough => ShelfUse::Open,
-            FreeSpaceClass::NoReplicas => ShelfUse::Closed,
+            FreeSpaceClass::NoReplicas => ShelfUse::NearlyFull,
             FreeSpaceClass::NoLeaders | FreeSpaceClass::NoGrowth | FreeSpaceClass::Nothing => ShelfUse::Filling,
         }
     }

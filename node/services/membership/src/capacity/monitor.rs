@@ -61,7 +61,10 @@ impl CapacityMonitor {
             return Ok(());
         };
         let is_old = schedule.last_success.elapsed() >= MEASUREMENT_INTERVAL;
-        let is_due = is_old || self.has_shelf_without_share(&topology.capacity.usage);
+        // The rebuild starts as soon as a measurement shows that space was freed.
+        let lacks_space = |warning: &CapacityWarning| matches!(warning, CapacityWarning::NoSpaceForRebuild { .. });
+        let is_rebuild_waiting = self.warnings.borrow().iter().any(lacks_space);
+        let is_due = is_old || is_rebuild_waiting || self.has_shelf_without_share(&topology.capacity.usage);
         if is_due && (schedule.last_attempt).is_none_or(|attempt| attempt.elapsed() >= MEASUREMENT_INTERVAL_MIN) {
             schedule.last_attempt = Some(Instant::now());
             Box::pin(self.measure(&topology)).await?;

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::testing::{World, shelf_id};
-use crate::{ReplicaPlace, is_complete_group};
+use crate::{PlannerInput, ReplicaPlace, ShelfCondition, ShelfUsage, is_complete_group};
 
 #[test]
 fn newly_bootstrapped_cluster_needs_no_moves() {
@@ -67,6 +67,105 @@ fn a_shelf_that_fills_up_loses_one_replica_at_a_time() {
         ..first_move.from
     });
     assert_eq!(world.required_moves(), Plan::default());
+}
+
+#[test]
+fn lost_replica_returns_to_its_shelf_even_if_that_is_nearly_full_and_has_more_replicas() {
+    let mut world = World::with_shelves(&[2, 2, 2]);
+    let (full, sibling) = (shelf_id(0, 0), shelf_id(0, 1));
+    world.uses.insert(sibling, ShelfUse::Drained);
+    world.settle();
+    world.uses.insert(sibling, ShelfUse::Open);
+    let rows = world.groups.get_mut(&GroupId(1)).unwrap();
+    rows.iter_mut().find(|row| row.place.shelf == full).unwrap().retired = true;
+    for shelf_use in [ShelfUse::Open, ShelfUse::NearlyFull] {
+        world.uses.insert(full, shelf_use);
+        let moves = world.required_moves().moves;
+        assert_eq!(Vec::from_iter(moves.iter().map(|next| next.to)), [full]);
+    }
+    // A nearly full shelf takes no lost replica of another shelf.
+    world
+        .uses
+        .extend([(full, ShelfUse::Closed), (sibling, ShelfUse::NearlyFull)]);
+    assert!(world.required_moves().moves.iter().all(|next| next.to != sibling));
+}
+
+#[test]
+fn no_move_fills_its_target_and_the_forecast_says_what_is_lacking() {
+    let mut world = World::with_shelves(&[2, 2, 2]);
+    let (away, sibling) = (shelf_id(0, 0), shelf_id(0, 1));
+    let usage = &mut world.capacity.usage;
+    for group in world.groups.keys().filter(|group| **group != GroupId::SYSTEM) {
+        usage.groups.entry(*group).or_default().bytes = 100;
+    }
+    let mail_bytes = world.capacity.mail_bytes_by_shelf(&world.sites, &world.groups);
+    // With its overfill of 40, each shelf has room for one more group, but not for two.
+    let shelf_usage = |bytes: u64| ShelfUsage {
+        size_bytes: 1_000,
+        used_bytes: 850,
+        mail_bytes_max: bytes + 100,
+        ..ShelfUsage::default()
+    };
+    world.capacity.usage.shelves = mail_bytes
+        .iter()
+        .map(|(shelf, bytes)| (*shelf, shelf_usage(*bytes)))
+        .collect();
+    world.uses.insert(away, ShelfUse::Away);
+    world.settle();
+    let settled_bytes = world.capacity.mail_bytes_by_shelf(&world.sites, &world.groups);
+    assert_eq!(settled_bytes[&sibling], mail_bytes[&sibling] + 100);
+
+    let condition = |shelf| ShelfCondition {
+        is_unavailable: shelf == away,
+        ..ShelfCondition::default()
+    };
+    let input = PlannerInput {
+        sites: &world.sites,
+        groups: &world.groups,
+        shelves: mail_bytes.keys().map(|shelf| (*shelf, condition(*shelf))).collect(),
+        capacity: &world.capacity,
+    };
+    let expected = (world.groups_on(away), settled_bytes[&away] - 40);
+    assert_eq!(input.groups_without_space(&BTreeSet::new()), expected);
+}
+
+#[test]
+fn empty_shelf_takes_a_group_that_fits_only_compressed_and_keeps_it_while_it_fills() {
+    let mut world = World::with_shelves(&[2, 2, 2]);
+    let lost = &mut world.groups.get_mut(&GroupId(1)).unwrap()[0];
+    lost.retired = true;
+    let lost = *lost;
+    let is_sibling = |spot: &&ShelfLocation| spot.node == lost.place.node && spot.shelf != lost.place.shelf;
+    let empty = world.sites.iter().find(is_sibling).unwrap().shelf;
+    world.uses.insert(lost.place.shelf, ShelfUse::Closed);
+    world.capacity.usage.groups.entry(GroupId(1)).or_default().bytes = 1_200;
+    let usage = |used_bytes| ShelfUsage {
+        size_bytes: 1_000,
+        used_bytes,
+        mail_bytes_max: 850 - used_bytes,
+        ..ShelfUsage::default()
+    };
+    let shelves = world
+        .sites
+        .iter()
+        .map(|spot| (spot.shelf, usage(if spot.shelf == empty { 0 } else { 800 })));
+    world.capacity.usage.shelves = shelves.collect();
+    assert_eq!(world.required_moves().moves[0].to, empty);
+
+    let successor = Assignment {
+        replica: ReplicaId(999),
+        place: ReplicaPlace {
+            shelf: empty,
+            ..lost.place
+        },
+        retired: false,
+        succeeds: Some(lost.replica),
+        stage: Stage::Joining,
+        ..lost
+    };
+    world.groups.get_mut(&GroupId(1)).unwrap().push(successor);
+    world.capacity.usage.shelves.insert(empty, usage(700));
+    assert_eq!(world.view().replanned_target(&successor, ShelfUse::Open), Some(empty));
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //!
 //! A replica that catches up from a snapshot stages a second copy of those of its bodies that are not in packs: below level 30, of
 //! all. The first copy becomes garbage with the install. A new replica has no bodies, and placement has chosen a shelf with space for it.
+//! If that estimate was wrong, the new replica pauses at the second watermark.
 //!
 //! | [`Space`] | the next step | then |
 //! |---|---|---|
@@ -155,12 +156,20 @@ impl<C: GroupTypes> Replicas<C> {
     pub(super) async fn has_space_for(&self, replica: &Replica<C>, step: &RequestRow) -> Result<bool, SnapshotError> {
         let space = self.record_step(replica);
         let is_new_replica = replica.applied() == Token(0);
-        // The shelf's other replicas need the remaining space. A new replica resumes once there is space again.
-        if self.peers.health().free_space(replica.place()) >= FreeSpaceClass::NoGrowth {
-            if !is_new_replica {
-                self.cancel_reservation(replica.id());
-                discard_staged(replica).await?;
-            }
+        // The shelf's other replicas need the remaining space. A new replica keeps what it has, so it stops one watermark earlier.
+        let limit = if is_new_replica && replica.group() != GroupId::SYSTEM {
+            FreeSpaceClass::NoLeaders
+        } else {
+            FreeSpaceClass::NoGrowth
+        };
+        let is_full = self.peers.health().free_space(replica.place()) >= limit;
+        if is_new_replica {
+            self.record_lack(replica.id(), is_full);
+        } else if is_full {
+            self.cancel_reservation(replica.id());
+            discard_staged(replica).await?;
+        }
+        if is_full {
             return Ok(false);
         }
         match (step, space) {
@@ -222,6 +231,14 @@ impl<C: GroupTypes> Replicas<C> {
                 bytes: bytes.max(with_margin(reception.staged_bytes)),
                 measured_at: C::now(),
             };
+        }
+    }
+
+    /// While its shelf is full, a new replica lacks the space for all that it has yet to receive.
+    fn record_lack(&self, replica: ReplicaId, is_full: bool) {
+        if let Some(Reception { snapshot, .. }) = self.incoming.lock().get_mut(&replica) {
+            let estimate = snapshot.estimate.filter(|_| is_full);
+            snapshot.lacking_bytes = estimate.map_or(0, |estimate| estimate.bytes_left);
         }
     }
 
