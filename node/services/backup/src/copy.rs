@@ -1,11 +1,12 @@
 //! Copies the history of a group from a replica of this node into an archive.
 
 use backup_archive::limits::SEGMENT_BYTES;
-use backup_archive::{ArchiveError, BaseStart, SegmentName, Writer};
+use backup_archive::{ArchiveError, BaseStart, MissingBlobs, SegmentName, Writer};
+use futures::{StreamExt, stream};
 use mail_model::{GroupId, LogPosition};
 use replication::{BackupReadError, BackupReader, ShelfError, StateSnapshot};
 
-use super::limits::BASE_BLOB_BATCH_MAX;
+use super::limits::{BASE_BLOB_BATCH_MAX, BASE_BLOB_PAGE_MAX};
 
 /// Why something was not archived.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -72,34 +73,37 @@ pub async fn archive_base(
         base.add_rows(rows).await?;
         progress(base.added_bytes());
     }
-    let missing = base.add_known_blobs(&state.blobs().await?);
-    let (lost, missing): (Vec<_>, Vec<_>) = missing.into_iter().partition(|index| base.was_lost(*index));
-    let mut is_replica_unreachable = false;
-    for index in lost {
-        // Every replica has already been asked for this blob once, so a replica that is unreachable now does not block the base
-        // snapshot.
-        let records = if is_replica_unreachable {
-            Err(BackupReadError::Unreachable(index))
-        } else {
-            reader.blobs(&state, &[index]).await
-        };
-        is_replica_unreachable = matches!(records, Err(BackupReadError::Unreachable(_)));
-        let records = if is_replica_unreachable {
-            vec![(index, None)]
-        } else {
-            records?
-        };
-        base.add_blobs(records).await?;
+    let (mut pages, mut is_replica_unreachable) =
+        (stream::iter(state.blobs().await?).chunks(BASE_BLOB_PAGE_MAX), false);
+    while let Some(page) = pages.next().await {
+        let MissingBlobs { lost_before, new } = base.add_known_blobs(page).await?;
         progress(base.added_bytes());
-    }
-    let mut remaining = &missing[..];
-    while !remaining.is_empty() {
-        let records = reader
-            .blobs(&state, &remaining[..remaining.len().min(BASE_BLOB_BATCH_MAX)])
-            .await?;
-        remaining = &remaining[records.len()..];
-        base.add_blobs(records).await?;
-        progress(base.added_bytes());
+        for index in lost_before {
+            // Every replica has already been asked for this blob once, so a replica that is unreachable now does not block the
+            // base snapshot.
+            let records = if is_replica_unreachable {
+                Err(BackupReadError::Unreachable(index))
+            } else {
+                reader.blobs(&state, &[index]).await
+            };
+            is_replica_unreachable = matches!(records, Err(BackupReadError::Unreachable(_)));
+            let records = if is_replica_unreachable {
+                vec![(index, None)]
+            } else {
+                records?
+            };
+            base.add_blobs(records).await?;
+            progress(base.added_bytes());
+        }
+        let mut remaining = &new[..];
+        while !remaining.is_empty() {
+            let records = reader
+                .blobs(&state, &remaining[..remaining.len().min(BASE_BLOB_BATCH_MAX)])
+                .await?;
+            remaining = &remaining[records.len()..];
+            base.add_blobs(records).await?;
+            progress(base.added_bytes());
+        }
     }
     Ok(base.finish().await?)
 }

@@ -232,7 +232,11 @@ impl JobRunner {
     async fn write_base(&self, target: &Target, task: BaseTask) -> Result<(), JobError> {
         let (reader, row, began_ms) = (&self.readers[0], &task.row, now_ms());
         let (archive, mut writer) = target.writer().await?;
-        if let Some(runs) = self.context.local.config.limits.backup_verify_runs {
+        let local = &self.context.local;
+        if let Some(node) = local.config.node(&local.name) {
+            writer.set_temporary_dir(&node.state_dir);
+        }
+        if let Some(runs) = local.config.limits.backup_verify_runs {
             writer.set_verify_runs(runs);
         }
         // If the cluster has written this archive before, continue at its end.

@@ -59,6 +59,11 @@ const _: () = assert!(BACKUP_REPORT_BATCH_MAX * (BACKUP_ERROR_BYTES_MAX + 256) <
 
 /// Blobs that a base snapshot job requests from a replica in one batch. The replica returns about one mebibyte.
 pub const BASE_BLOB_BATCH_MAX: usize = 1_024;
+/// Blobs that a base snapshot job compares with the previous base snapshot in one step.
+pub const BASE_BLOB_PAGE_MAX: usize = 16_384;
+/// A restore of up to this many accounts leaves their groups in the archive, and reads what it needs. For more accounts, loading
+/// each group takes fewer requests.
+pub const ON_DEMAND_ACCOUNTS_MAX: usize = 50;
 /// Segments that a restore reads ahead of the one that it applies.
 pub const SEGMENT_READAHEAD: usize = 4;
 /// Blobs that a check or a new cluster reads from a backup in one step: 64 MiB at most.
@@ -126,6 +131,6 @@ mail_model::limits_table!("node: backup":
     BACKUP_READBACK_CONCURRENCY as "BACKUP_READBACKS_AT_ONCE", BACKUP_READBACK_TIMEOUT,
     BASE_BLOB_BATCH_MAX as "BASE_BLOBS_AT_ONCE", SEGMENT_READAHEAD as "SEGMENTS_AHEAD",
     SEED_BLOB_BATCH_MAX as "SEED_BLOBS_AT_ONCE", SEED_READ_CONCURRENCY as "SEED_READS_AT_ONCE", MERGE_READ_CONCURRENCY,
-    SCRATCH_CLOSE_TIMEOUT as "SCRATCH_CLOSED_WITHIN",
+    SCRATCH_CLOSE_TIMEOUT as "SCRATCH_CLOSED_WITHIN", BASE_BLOB_PAGE_MAX, ON_DEMAND_ACCOUNTS_MAX,
     RECOVERY_STEP_TIMEOUT, RECOVERY_AUDIT_MARGIN_MS, RECOVERY_SEAT_ATTEMPTS_MAX,
 );

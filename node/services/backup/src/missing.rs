@@ -58,7 +58,8 @@ pub(super) async fn lost_bodies(
     accounts: &DirectoryAccounts,
 ) -> anyhow::Result<(BackupLoss, BTreeSet<AccountId>)> {
     let blobs = past.state().snapshot().await?.blobs().await?;
-    let reads = stream::iter(blobs.chunks(SEED_BLOB_BATCH_MAX)).map(|batch| intact_records(past, batch));
+    let batches = stream::iter(blobs).chunks(SEED_BLOB_BATCH_MAX);
+    let reads = batches.map(|batch| async move { intact_records(past, &batch).await });
     let (mut reads, mut loss) = (reads.buffered(SEED_READ_CONCURRENCY), BackupLoss::default());
     while let Some(read) = reads.try_next().await? {
         loss.missing_pieces += read.records.iter().filter(|(_, record)| record.is_none()).count() as u64;

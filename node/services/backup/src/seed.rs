@@ -115,8 +115,9 @@ impl<'a> Seeder<'a> {
 
         let mut state = past.state().snapshot().await?;
         let seeding = replication::ReplicaSeeder::begin(&mut state, stores).await?;
-        let (blobs, mut lost) = (state.blobs().await?, 0);
-        let reads = stream::iter(blobs.chunks(SEED_BLOB_BATCH_MAX)).map(|batch| intact_records(&past, batch));
+        let (blobs, past, mut lost) = (state.blobs().await?, &past, 0);
+        let batches = stream::iter(blobs.clone()).chunks(SEED_BLOB_BATCH_MAX);
+        let reads = batches.map(|batch| async move { intact_records(past, &batch).await });
         let mut reads = reads.buffered(SEED_READ_CONCURRENCY);
         while let Some(Records { records, .. }) = reads.try_next().await? {
             lost += records.iter().filter(|(_, record)| record.is_none()).count();
@@ -128,7 +129,7 @@ impl<'a> Seeder<'a> {
         if lost > 0 {
             tracing::error!(%group, lost, "the backup lacks pieces of messages: holdfast check --mail will name them");
         }
-        tracing::info!(%group, pieces = blobs.len(), "group restored");
+        tracing::info!(%group, pieces = blobs.count(), "group restored");
         Ok(())
     }
 

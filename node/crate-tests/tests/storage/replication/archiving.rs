@@ -40,7 +40,7 @@ async fn base_and_log_reproduce_the_state_despite_damage_and_a_new_level() {
     let shelf = Shelf::start(ShelfLabel::new("past", 1), Arc::new(MemDisk::new("past").open())).expect("starts");
     let loader = BaseLoader::new(shelf.create_replica(ReplicaId(1), GROUP).expect("created"));
     loader.add_rows(rows_of(&mut base).await).await.expect("written");
-    assert_eq!(base.blobs().await.expect("read"), first_pieces);
+    assert_eq!(Vec::from_iter(base.blobs().await.expect("read")), first_pieces);
     let records = readers[1].blobs(&base, &first_pieces).await.expect("read");
     assert_eq!(records[0], (first_pieces[0], piece_command(0).blob));
     let mut replay = loader

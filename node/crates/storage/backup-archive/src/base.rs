@@ -7,18 +7,20 @@
 //! | list | for each blob, ascending: its index (8, big-endian) and its name; zeros if no replica had an intact copy | no, so that `check` and `prune` need no key |
 
 use std::collections::HashSet;
+use std::sync::Arc;
 
 use bytes::{Buf, BufMut, Bytes};
 use mail_model::{GroupId, LevelMark, LogIndex, LogPosition};
 use minicbor::{Decode, Encode};
 
-use crate::catalog::Catalog;
-use crate::error::{ArchiveError, FaultKind};
+use crate::catalog::{Catalog, Mark};
+use crate::error::{ArchiveError, FaultKind, run_blocking};
 use crate::frame::FileHeader;
 use crate::key::SealingKey;
 use crate::label::Archive;
-use crate::limits::{LIST_PIECE_BLOBS, LIST_PIECE_BLOBS_MAX};
+use crate::limits::{LIST_PIECE_BLOBS, LIST_PIECE_BLOBS_MAX, LIST_PIECES_BATCH_MAX};
 use crate::names::{FileName, PieceName};
+use crate::spill::Spill;
 
 /// The key and the value of a row.
 pub type Row = (Bytes, Bytes);
@@ -75,96 +77,173 @@ impl BaseHead {
     }
 }
 
-/// A base snapshot whose blob lists have been read.
+/// A base snapshot whose blob lists have been read. Its methods block, unless they are async.
 pub(crate) struct Base {
     file: String,
     pub(crate) head: BaseHead,
-    /// The blobs, in ascending index order.
-    pub(crate) blobs: Vec<Blob>,
+    /// The lists, one after the other.
+    entries: Spill,
+    /// The first blob of each list that is not empty, and where the list begins in `entries`.
+    lists: Vec<(LogIndex, u64)>,
+    /// The number of row pieces that are in no pack.
+    missing_rows: u64,
+    /// The number of blobs whose piece is in no pack.
+    pub(crate) missing_blobs: u64,
+    /// The number of blobs of which no replica had an intact copy.
+    pub(crate) lost_blobs: u64,
 }
 
 impl Base {
-    /// Reads a base snapshot. With a key, also verifies that a node wrote the file.
+    /// Reads a base snapshot, and counts what the catalog lacks of it. With a key, also verifies that a node wrote the file.
     pub(crate) async fn read(
         archive: &Archive,
         catalog: &Catalog,
         (group, position): (GroupId, LogPosition),
         key: Option<&SealingKey>,
-    ) -> Result<Self, ArchiveError> {
+    ) -> Result<Arc<Self>, ArchiveError> {
         let file = position.file(group);
-        let (head, blobs) = (BaseHead::read(archive, &file, key).await?, Vec::new());
-        let mut base = Self { file, head, blobs };
-        let lists = PieceName::parse_all(&base.head.lists);
-        base.expect_pieces(&lists, catalog)?;
-        for list in catalog.read(&lists, None).await? {
-            base.blobs
-                .extend(list.as_chunks::<LIST_ENTRY_BYTES>().0.iter().map(|entry| {
-                    let (mut entry, mut name) = (&entry[..], PieceName::NONE);
-                    let index = LogIndex(entry.get_u64());
-                    entry.copy_to_slice(&mut name.0);
-                    (index, name)
-                }));
+        let (head, task_catalog) = (BaseHead::read(archive, &file, key).await?, catalog.clone());
+        let (lists, entries) = (PieceName::parse_all(&head.lists), Spill::new(&archive.spill));
+        let begin = move || {
+            let count = |names: &[u8]| count_missing(&task_catalog, PieceName::parse_all(names));
+            let (missing_rows, missing_lists) = (count(&head.rows)?, count(&head.lists)?);
+            let base = Self {
+                file,
+                head,
+                entries,
+                lists: Vec::new(),
+                missing_rows,
+                missing_blobs: 0,
+                lost_blobs: 0,
+            };
+            match missing_lists {
+                0 => Ok(base),
+                _ => Err(base.lack_error(missing_rows + missing_lists, &task_catalog)),
+            }
+        };
+        let mut base = run_blocking(begin).await?;
+        for names in lists.chunks(LIST_PIECES_BATCH_MAX) {
+            let (lists, catalog) = (catalog.read(names, None).await?, catalog.clone());
+            let add = move || {
+                lists
+                    .iter()
+                    .try_for_each(|list| base.add_list(list, &catalog))
+                    .map(|()| base)
+            };
+            base = run_blocking(add).await?;
         }
-        Ok(base)
+        Ok(Arc::new(base))
     }
 
-    /// The names of all pieces of this base snapshot.
-    pub(crate) fn pieces(&self) -> impl Iterator<Item = PieceName> {
-        let blobs = self.blobs.iter().map(|(_, name)| *name);
-        let metadata_pieces = [&self.head.rows, &self.head.lists].map(|names| PieceName::parse_all(names));
-        let piece_names = metadata_pieces.into_iter().flatten().chain(blobs);
-        piece_names.filter(|name| *name != PieceName::NONE)
+    fn add_list(&mut self, list: &[u8], catalog: &Catalog) -> Result<(), ArchiveError> {
+        let (blobs, offset) = (decode_list(list), self.entries.len());
+        self.lists.extend(blobs.first().map(|(index, _)| (*index, offset)));
+        self.entries.grow(list.len() as u64)?;
+        self.entries.write(offset, list)?;
+        let stored = Vec::from_iter(stored_pieces(&blobs));
+        self.lost_blobs += (blobs.len() - stored.len()) as u64;
+        self.missing_blobs += count_missing(catalog, stored)?;
+        Ok(())
     }
 
-    /// The piece that holds a blob, if the state refers to that blob.
-    pub(crate) fn blob(&self, index: LogIndex) -> Option<PieceName> {
-        let position = self.blobs.binary_search_by_key(&index, |(index, _)| *index).ok()?;
-        Some(self.blobs[position].1)
+    fn list(&self, number: usize) -> Result<Vec<Blob>, ArchiveError> {
+        let (start, next) = (self.lists[number].1, self.lists.get(number + 1));
+        let len = next.map_or(self.entries.len(), |(_, end)| *end) - start;
+        let mut list = vec![0; usize::try_from(len).unwrap_or(0)];
+        self.entries.read(start, &mut list)?;
+        Ok(decode_list(&list))
     }
 
-    /// Checks that every row piece is in some pack.
-    pub(crate) fn expect_rows(&self, catalog: &Catalog) -> Result<(), ArchiveError> {
-        self.expect_pieces(&PieceName::parse_all(&self.head.rows), catalog)
-    }
-
-    /// Checks that the catalog has `pieces`. The error counts all missing pieces of the base snapshot.
-    fn expect_pieces(&self, pieces: &[PieceName], catalog: &Catalog) -> Result<(), ArchiveError> {
-        if pieces.iter().all(|name| catalog.has(*name)) {
+    /// Marks all pieces of this base snapshot in the catalog.
+    pub(crate) async fn mark_pieces(self: Arc<Self>, catalog: &Catalog, mark: Mark) -> Result<(), ArchiveError> {
+        let catalog = catalog.clone();
+        run_blocking(move || {
+            let metadata_pieces = [&self.head.rows, &self.head.lists].map(|names| PieceName::parse_all(names));
+            (metadata_pieces.into_iter().flatten()).try_for_each(|name| catalog.mark(name, mark))?;
+            for number in 0..self.lists.len() {
+                stored_pieces(&self.list(number)?).try_for_each(|name| catalog.mark(name, mark))?;
+            }
             Ok(())
-        } else {
-            self.expect_complete(catalog)
+        })
+        .await
+    }
+
+    /// The piece of each blob, if the state refers to that blob. Ascending indexes are fastest.
+    pub(crate) fn pieces_of(&self, indexes: &[LogIndex]) -> Result<Vec<Option<PieceName>>, ArchiveError> {
+        let (mut current, mut list) = (None, Vec::new());
+        let find = |index: &LogIndex| -> Result<_, ArchiveError> {
+            let number = self.lists.partition_point(|(first, _)| first <= index).checked_sub(1);
+            if std::mem::replace(&mut current, number) != number {
+                list = number.map(|number| self.list(number)).transpose()?.unwrap_or_default();
+            }
+            let position = list.binary_search_by_key(index, |(index, _)| *index).ok();
+            Ok(position.map(|position| list[position].1))
+        };
+        indexes.iter().map(find).collect()
+    }
+
+    /// Checks that every row piece is in some pack. Does not block.
+    pub(crate) fn expect_rows(&self, catalog: &Catalog) -> Result<(), ArchiveError> {
+        match self.missing_rows {
+            0 => Ok(()),
+            _ => self.expect_complete(catalog),
         }
     }
 
-    /// Checks that every piece of this base snapshot is in some pack.
+    /// Checks that every piece of this base snapshot is in some pack. Does not block.
     pub(crate) fn expect_complete(&self, catalog: &Catalog) -> Result<(), ArchiveError> {
-        let pieces = self.pieces().filter(|name| !catalog.has(*name)).count() as u64;
-        if pieces == 0 {
-            return Ok(());
+        match self.missing_rows + self.missing_blobs {
+            0 => Ok(()),
+            pieces => Err(self.lack_error(pieces, catalog)),
         }
+    }
+
+    fn lack_error(&self, pieces: u64, catalog: &Catalog) -> ArchiveError {
         let present: HashSet<_> = catalog.packs().iter().map(|pack| pack.name.leaf()).collect();
         let absent = self.head.packs.iter().filter(|pack| !present.contains(*pack));
         let packs = absent.map(|pack| format!("packs/{}", pack.escape_debug())).collect();
-        Err(FaultKind::LacksPieces { pieces, packs }.into_error(&self.file))
+        FaultKind::LacksPieces { pieces, packs }.into_error(&self.file)
     }
 }
 
-/// Counts the blobs of which no replica had an intact copy.
-pub(crate) fn count_lost(blobs: &[Blob]) -> u64 {
-    blobs.iter().filter(|(_, name)| *name == PieceName::NONE).count() as u64
+fn count_missing(catalog: &Catalog, pieces: Vec<PieceName>) -> Result<u64, ArchiveError> {
+    pieces.into_iter().map(|name| Ok(u64::from(!catalog.has(name)?))).sum()
+}
+
+fn stored_pieces(blobs: &[Blob]) -> impl Iterator<Item = PieceName> {
+    blobs
+        .iter()
+        .map(|(_, name)| *name)
+        .filter(|name| *name != PieceName::NONE)
+}
+
+fn decode_list(list: &[u8]) -> Vec<Blob> {
+    let decode = |entry: &[u8; LIST_ENTRY_BYTES]| {
+        let (mut entry, mut name) = (&entry[..], PieceName::NONE);
+        let index = LogIndex(entry.get_u64());
+        entry.copy_to_slice(&mut name.0);
+        (index, name)
+    };
+    list.as_chunks().0.iter().map(decode).collect()
 }
 
 /// Splits blobs, in ascending order, into lists. List boundaries depend only on the blob indexes, so a change affects only one
 /// list.
-pub(crate) fn encode_lists(blobs: &[Blob]) -> impl Iterator<Item = Vec<u8>> {
-    let ends_list = |(index, _): &Blob| (index.0.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 32) % LIST_PIECE_BLOBS == 0;
-    let lists = blobs.split_inclusive(ends_list);
-    lists.flat_map(|list| list.chunks(LIST_PIECE_BLOBS_MAX)).map(|list| {
-        let mut bytes = Vec::with_capacity(list.len() * LIST_ENTRY_BYTES);
-        for (index, name) in list {
-            bytes.put_u64(index.0);
-            bytes.put_slice(&name.0);
-        }
-        bytes
-    })
+#[derive(Default)]
+pub(crate) struct ListEncoder(Vec<u8>);
+
+impl ListEncoder {
+    /// Returns a list if this blob ends one.
+    pub(crate) fn push(&mut self, (index, name): Blob) -> Option<Vec<u8>> {
+        self.0.put_u64(index.0);
+        self.0.put_slice(&name.0);
+        let ends_list = (index.0.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 32).is_multiple_of(LIST_PIECE_BLOBS);
+        let is_full = self.0.len() >= LIST_PIECE_BLOBS_MAX * LIST_ENTRY_BYTES;
+        (ends_list || is_full).then(|| std::mem::take(&mut self.0))
+    }
+
+    /// Returns the last list, unless it would be empty.
+    pub(crate) fn finish(&mut self) -> Option<Vec<u8>> {
+        Some(std::mem::take(&mut self.0)).filter(|list| !list.is_empty())
+    }
 }

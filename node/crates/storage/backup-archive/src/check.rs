@@ -13,15 +13,15 @@ use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LogPosition};
 use tokio::time::sleep;
 
-use crate::base::{self, Base};
-use crate::catalog::{Catalog, Pack};
+use crate::base::Base;
+use crate::catalog::{Catalog, CatalogBuilder, Pack, PackHead};
 use crate::destination::LABELS;
 use crate::error::{ArchiveError, Fault, FaultKind, run_blocking, split_fault};
 use crate::frame::FileHeader;
 use crate::history::{Gap, History};
 use crate::key::BackupKey;
 use crate::label::{Archive, read_label};
-use crate::limits::{ARCHIVE_READ_CONCURRENCY, RECEIPT_TIMEOUT};
+use crate::limits::{ARCHIVE_READ_CONCURRENCY, PACK_HEADS_BATCH_MAX, RECEIPT_TIMEOUT};
 use crate::names::{FileName, PackName, SegmentName};
 use crate::pack::Opener;
 use crate::receipt::Receipt;
@@ -110,11 +110,13 @@ impl Check<'_> {
         let receipts = names(&receipt_files);
         let listed_history = History::new(names(&bases), names(&segments)).with_receipts(&receipts);
 
-        let mut catalog = Catalog::empty(self.archive, group);
-        let packs = self.archive.files(group).await?;
-        for pack in self.read_all(group, packs, open_pack).await? {
-            catalog.add(pack);
+        let mut builder = CatalogBuilder::new(self.archive);
+        for packs in self.archive.files(group).await?.chunks(PACK_HEADS_BATCH_MAX) {
+            builder = builder
+                .add(self.read_all(group, packs.to_vec(), open_pack).await?)
+                .await?;
         }
+        let catalog = builder.finish(self.archive, group);
         let segments = self.read_all(group, segments, open_segment).await?;
         self.read_all(group, receipt_files, open_receipt).await?;
         let bases = self.check_bases(group, bases, &catalog).await?;
@@ -160,7 +162,7 @@ impl Check<'_> {
             bases
                 .complete
                 .extend(self.record_fault(base.expect_complete(catalog))?.map(|()| position));
-            latest = Some((position, base::count_lost(&base.blobs)));
+            latest = Some((position, base.lost_blobs));
         }
         if let Some((position, lost)) = latest.filter(|(_, lost)| *lost > 0) {
             self.report.lost_blobs += lost;
@@ -247,17 +249,17 @@ struct File<N> {
     key: Option<BackupKey>,
 }
 
-fn open_pack(file: File<PackName>) -> Result<Pack, ArchiveError> {
-    let pack = Pack::from_header(file.name, file.bytes, &file.header)?;
+fn open_pack(file: File<PackName>) -> Result<PackHead, ArchiveError> {
+    let (pack, pieces) = Pack::from_header(file.name, file.bytes, &file.header)?;
     if file.key.is_some() {
         let (mut opener, start) = (Opener::new(&pack.envelopes, file.key.as_ref())?, file.header.body().0);
-        for (name, slot) in &pack.pieces {
+        for (name, slot) in &pieces {
             let stored = slot.slice_of(&file.body, start as u64);
             let plain = stored.and_then(|stored| opener.open(*name, *slot, stored));
             plain.ok_or_else(|| file.header.damaged_error())?;
         }
     }
-    Ok(pack)
+    Ok((pack, pieces))
 }
 
 /// Verifies a segment. Returns its name and whether it should have a receipt.

@@ -50,6 +50,9 @@ pub enum ArchiveError {
     /// Another base snapshot of the same state already has the name that the new one needs.
     #[error("{0} exists with other contents")]
     NameTaken(String),
+    /// A temporary file could not be created, written or read. The text names its directory and the cause.
+    #[error("failed to use a temporary file in {0}")]
+    TemporaryFile(String),
     /// A library call failed, or a task ended early.
     #[error("{0} failed")]
     Failed(&'static str),

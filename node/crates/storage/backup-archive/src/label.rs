@@ -14,6 +14,7 @@ use crate::history::History;
 use crate::key::{KeyId, SealingKey};
 use crate::names::{FileName, GROUPS, PackName, SegmentName};
 use crate::receipt::Receipt;
+use crate::spill::SpillPolicy;
 
 /// Identifies the cluster of an archive, and holds the data that the recovery key needs to open it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -46,6 +47,7 @@ pub struct Usage {
 pub struct Archive {
     destination: Arc<dyn Destination>,
     label: Arc<Label>,
+    pub(crate) spill: SpillPolicy,
 }
 
 impl Archive {
@@ -88,6 +90,7 @@ impl Archive {
                     return Ok(Self {
                         destination: place,
                         label,
+                        spill: SpillPolicy::default(),
                     });
                 }
                 Err(Fault {

@@ -16,12 +16,14 @@
 //! - A base snapshot is written after all its pieces. A *receipt* (a marker file) is written after each base snapshot and
 //!   segment.
 //! - A writer verifies every existing file before relying on it.
+//! - Memory grows with the files of a group, not with its pieces: what is known of each piece is in temporary files (`spill.rs`).
 //!
 //! Must not know: what rows, entries and blobs mean; consensus; shelves.
 
 mod base;
 mod catalog;
 mod check;
+mod chunker;
 pub mod destination;
 mod error;
 mod frame;
@@ -32,10 +34,12 @@ pub mod limits;
 mod names;
 mod pack;
 mod pairs;
+mod piece_table;
 mod prune;
 mod reader;
 mod receipt;
 mod segment;
+mod spill;
 #[cfg(test)]
 mod tests;
 mod verify;
@@ -52,4 +56,4 @@ pub use names::SegmentName;
 pub use prune::{PruneReport, prune};
 pub use reader::{BaseReader, Reader};
 pub use segment::Entry;
-pub use writer::{BaseStart, BaseWriter, Writer};
+pub use writer::{BaseStart, BaseWriter, MissingBlobs, Writer};

@@ -20,6 +20,17 @@ pub(crate) const LIST_PIECE_BLOBS: u64 = 256;
 /// Maximum number of blobs that one piece lists.
 pub(crate) const LIST_PIECE_BLOBS_MAX: usize = 4_096;
 
+/// Size at which a table or list of pieces moves from memory to a temporary file, in bytes.
+pub(crate) const SPILL_MEMORY_BYTES_MAX: u64 = 4 << 20;
+/// Entries of a table of pieces that a lookup reads at once.
+pub(crate) const TABLE_PROBE_ENTRIES: usize = 8;
+/// Entries of such a table that a scan reads at once.
+pub(crate) const TABLE_SCAN_ENTRIES: usize = 2_048;
+/// Packs whose heads are in memory at once, while a group's catalog is built.
+pub(crate) const PACK_HEADS_BATCH_MAX: usize = 16;
+/// Lists of a base snapshot that are read in one step.
+pub(crate) const LIST_PIECES_BATCH_MAX: usize = 256;
+
 /// Maximum number of archive files that are read concurrently.
 pub(crate) const ARCHIVE_READ_CONCURRENCY: usize = 8;
 /// Pieces of rows that a restore reads in one step.
@@ -95,6 +106,7 @@ const _: () = assert!((ROWS_PIECE_BYTES as usize) < ROWS_PIECE_BYTES_MAX && ROWS
 
 mail_model::limits_table!("archive":
     PACK_BYTES, SEGMENT_BYTES, ARCHIVE_FILE_BYTES_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, LIST_PIECE_BLOBS,
+    SPILL_MEMORY_BYTES_MAX, TABLE_PROBE_ENTRIES, TABLE_SCAN_ENTRIES, PACK_HEADS_BATCH_MAX, LIST_PIECES_BATCH_MAX,
     LIST_PIECE_BLOBS_MAX, ARCHIVE_READ_CONCURRENCY as "ARCHIVE_READS_AT_ONCE",
     ROWS_PIECES_BATCH_MAX as "ROWS_PIECES_AT_ONCE", CATALOG_RELOADS_MAX as "PIECES_SOUGHT_MAX",
     READ_COALESCE_GAP_BYTES_MAX as "READ_ALONG_BYTES_MAX", VERIFY_RUNS, VERIFY_ALL_BYTES,

@@ -34,10 +34,10 @@ struct Head {
 /// Where a piece is in its pack.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Slot {
-    key: u32,
+    pub(crate) key: u32,
     /// Offset from the beginning of the file.
-    offset: u32,
-    len: u32,
+    pub(crate) offset: u32,
+    pub(crate) len: u32,
 }
 
 impl Slot {

@@ -18,21 +18,21 @@
 //! - Pieces of the latest base snapshot are copied into separate packs, so that such a pack is not copied again until the
 //!   retention period has passed.
 
-use std::collections::{HashMap, HashSet};
 use std::mem;
 
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LogPosition};
 
 use crate::base::Base;
-use crate::catalog::{Catalog, Pack};
+use crate::catalog::{Catalog, Mark};
 use crate::destination::DestinationErrorKind;
-use crate::error::{ArchiveError, split_fault};
+use crate::error::{ArchiveError, run_blocking, split_fault};
 use crate::frame::{self, FileHeader};
 use crate::label::Archive;
 use crate::limits::ARCHIVE_READ_CONCURRENCY;
 use crate::names::{FileName, PackName, PieceName, SegmentName};
-use crate::pack::Packer;
+use crate::pack::{self, Packer};
+use crate::piece_table::PieceTable;
 use crate::receipt::Receipt;
 
 /// What pruning deleted from one group, or would delete in a dry run.
@@ -48,8 +48,12 @@ pub struct PruneReport {
     pub freed_bytes: u64,
 }
 
-/// The pieces of the retained base snapshots, each with whether the latest base snapshot uses it.
-type NeededPieces = HashMap<PieceName, bool>;
+/// A pack that has a piece which no retained base snapshot needs.
+struct StalePack {
+    name: PackName,
+    unneeded_bytes: u64,
+    has_needed_piece: bool,
+}
 
 /// Prunes a group, retaining every state from `keep_from_ms` on, in milliseconds since 1970. With `is_dry_run` it only counts.
 ///
@@ -89,17 +93,15 @@ pub async fn prune(
         }
     };
     let (old_bases, bases) = bases.split_at(bases.partition_point(|(base, _)| *base < oldest));
-    let mut needed = NeededPieces::new();
     for (position, _) in bases {
         let base = Base::read(archive, &catalog, (group, *position), None).await?;
         let is_latest = bases.last().is_some_and(|(latest, _)| latest == position);
-        needed.extend(base.pieces().map(|name| (name, is_latest)));
+        let mark = if is_latest { Mark::LatestBase } else { Mark::EarlierBase };
+        base.mark_pieces(&catalog, mark).await?;
     }
 
-    let is_stale = |pack: &&Pack| {
-        pack.name.time_ms < oldest.time_ms && pack.pieces.iter().any(|(name, _)| !needed.contains_key(name))
-    };
-    let stale: Vec<_> = catalog.packs().iter().filter(is_stale).collect();
+    let marked_catalog = catalog.clone();
+    let stale = run_blocking(move || stale_packs(&marked_catalog, oldest.time_ms)).await?;
     let mut old_segments = archive.files::<SegmentName>(group).await?;
     old_segments.retain(|(segment, _)| segment.last.entry <= oldest.entry);
     let pruned = PruneReport {
@@ -108,7 +110,7 @@ pub async fn prune(
         packs: stale.len() as u64,
         freed_bytes: (old_bases.iter().map(|(_, file)| file.bytes))
             .chain(old_segments.iter().map(|(_, bytes)| *bytes))
-            .chain(stale.iter().map(|pack| unneeded_bytes(pack, &needed)))
+            .chain(stale.iter().map(|pack| pack.unneeded_bytes))
             .sum(),
     };
     if !is_dry_run {
@@ -116,17 +118,36 @@ pub async fn prune(
         delete(archive, old_segments.iter().map(|(name, _)| name.file(group)).collect()).await?;
         let old_receipts = receipts.iter().filter(|receipt| receipt.is_before(oldest.entry));
         delete(archive, old_receipts.map(|receipt| receipt.file(group)).collect()).await?;
-        replace_packs(archive, group, stale, &needed).await?;
+        replace_packs(archive, group, stale, &catalog).await?;
     }
     Ok(pruned)
 }
 
-fn unneeded_bytes(pack: &Pack, needed: &NeededPieces) -> u64 {
-    let retained = pack.pieces.iter().filter(|(name, _)| needed.contains_key(name));
-    pack.bytes
-        - retained
-            .map(|(_, slot)| slot.range().end - slot.range().start)
-            .sum::<u64>()
+/// The stale packs from before `oldest_ms`, oldest first. Blocks.
+fn stale_packs(catalog: &Catalog, oldest_ms: u64) -> Result<Vec<StalePack>, ArchiveError> {
+    let unscanned = catalog.packs().iter().map(|pack| StalePack {
+        name: pack.name,
+        unneeded_bytes: pack.bytes,
+        has_needed_piece: false,
+    });
+    let mut packs = Vec::from_iter(unscanned.map(|pack| (pack, false)));
+    catalog.scan(|_, copy| {
+        let (pack, is_stale) = &mut packs[copy.pack];
+        if copy.mark == Mark::Unused {
+            *is_stale = pack.name.time_ms < oldest_ms;
+        } else {
+            pack.unneeded_bytes -= u64::from(copy.slot.len);
+            pack.has_needed_piece = true;
+        }
+        Ok(())
+    })?;
+    let mut stale = Vec::from_iter(
+        packs
+            .into_iter()
+            .filter_map(|(pack, is_stale)| is_stale.then_some(pack)),
+    );
+    stale.sort_unstable_by_key(|pack| pack.name);
+    Ok(stale)
 }
 
 async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveError> {
@@ -142,32 +163,36 @@ async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveErro
     deleted.boxed().try_collect().await
 }
 
-/// Replaces packs, oldest first, by new ones that hold their `needed` pieces. Identical copies are deduplicated.
+/// Replaces packs, oldest first, by new ones that hold their marked pieces. Identical copies are deduplicated.
 async fn replace_packs(
     archive: &Archive,
     group: GroupId,
-    stale: Vec<&Pack>,
-    needed: &NeededPieces,
+    stale: Vec<StalePack>,
+    catalog: &Catalog,
 ) -> Result<(), ArchiveError> {
-    let is_needed = |pack: &&Pack| pack.pieces.iter().any(|(name, _)| needed.contains_key(name));
-    let (stale, unneeded): (Vec<_>, Vec<_>) = stale.into_iter().partition(is_needed);
+    let (stale, unneeded): (Vec<_>, Vec<_>) = stale.into_iter().partition(|pack| pack.has_needed_piece);
     // Delete wholly unneeded packs first, since a full destination has no free space for copies.
     delete(archive, unneeded.iter().map(|pack| pack.name.file(group)).collect()).await?;
 
-    let (mut packers, mut copied, mut fingerprints) = (<[Packer; 2]>::default(), Vec::new(), HashSet::new());
+    let (mut packers, mut copied) = (<[Packer; 2]>::default(), Vec::new());
+    let mut fingerprints = PieceTable::new(&archive.spill);
     for (number, pack) in stale.iter().enumerate() {
-        let file = pack.name.file(group);
+        let (file, catalog) = (pack.name.file(group), catalog.clone());
         let (header, body) = FileHeader::read_whole(archive.destination(), &file).await?;
-        for &(name, slot) in &pack.pieces {
-            let Some(&is_of_latest) = needed.get(&name) else {
-                continue;
-            };
-            let stored = slot.slice_of(&body, header.body().0 as u64);
-            let stored = stored.ok_or_else(|| header.damaged_error())?;
-            if fingerprints.insert(pack.envelopes.fingerprint_of(name, slot, stored)) {
-                packers[usize::from(is_of_latest)].copy(name, slot, stored, &pack.envelopes);
+        let copy_needed = move || {
+            let (envelopes, pieces) = pack::contents(&header)?;
+            for (name, slot) in pieces {
+                let mark = catalog.copies(name)?.first().map_or(Mark::Unused, |copy| copy.mark);
+                let stored = slot.slice_of(&body, header.body().0 as u64);
+                let stored = stored.ok_or_else(|| header.damaged_error())?;
+                let fingerprint = || PieceName::from_hash(&envelopes.fingerprint_of(name, slot, stored));
+                if mark != Mark::Unused && fingerprints.insert_new(fingerprint())? {
+                    packers[usize::from(mark == Mark::LatestBase)].copy(name, slot, stored, &envelopes);
+                }
             }
-        }
+            Ok((packers, fingerprints))
+        };
+        (packers, fingerprints) = run_blocking(copy_needed).await?;
         copied.push(file);
         if packers.iter().any(Packer::is_full) || number + 1 == stale.len() {
             for packer in mem::take(&mut packers).into_iter().filter(|packer| !packer.is_empty()) {

@@ -6,7 +6,7 @@
 //! - A piece that disappears while its base snapshot is being read never counts as lost: `prune` moves pieces, and disks get
 //!   unmounted.
 
-use std::collections::HashSet;
+use std::path::Path;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -40,6 +40,14 @@ impl Reader {
     pub fn new(archive: Archive, key: BackupKey) -> Result<Self, ArchiveError> {
         archive.expect_key(&key.sealing_key()?)?;
         Ok(Self { archive, key })
+    }
+
+    /// A reader that keeps the temporary files of a large group in `dir`, instead of the system's directory for them.
+    #[must_use]
+    pub fn with_temporary_dir(&self, dir: &Path) -> Self {
+        let mut reader = self.clone();
+        reader.archive.spill.dir = dir.into();
+        reader
     }
 
     /// The archive being read.
@@ -97,7 +105,7 @@ impl Reader {
             self.key.sealing_key()?,
             history.bases().first().map(|base| base.time_ms),
         );
-        let mut best: Result<(Route, Base), _> = Err(ArchiveError::TooEarly { group, oldest_ms });
+        let mut best: Result<(Route, Arc<Base>), _> = Err(ArchiveError::TooEarly { group, oldest_ms });
         while let Some(route) = history.route_at(moment_ms) {
             if best
                 .as_ref()
@@ -121,13 +129,13 @@ impl Reader {
         }
         let (route, base) = best?;
         if !base.head.level.is_supported(Level::MAX_SUPPORTED) {
-            return Err(ArchiveError::NewerLevel(base.head.level));
+            return Err(ArchiveError::NewerLevel(base.head.level.clone()));
         }
         let reader = BaseReader {
             group,
             key: self.key.clone(),
             rows: PieceName::parse_all(&base.head.rows),
-            missing_pieces: base.pieces().filter(|name| !catalog.has(*name)).collect(),
+            incomplete_catalog: (base.missing_blobs > 0).then(|| catalog.clone()),
             catalog: Mutex::new(Arc::new(catalog)),
             base,
         };
@@ -150,10 +158,10 @@ pub struct BaseReader {
     group: GroupId,
     key: BackupKey,
     catalog: Mutex<Arc<Catalog>>,
-    base: Base,
+    base: Arc<Base>,
     rows: Vec<PieceName>,
-    /// The body pieces that were in no pack when the base snapshot was opened.
-    missing_pieces: HashSet<PieceName>,
+    /// The catalog at the opening of the base snapshot, if that lacked body pieces.
+    incomplete_catalog: Option<Catalog>,
 }
 
 impl BaseReader {
@@ -165,8 +173,8 @@ impl BaseReader {
 
     /// The number of body pieces of the base snapshot that are in no pack.
     #[must_use]
-    pub fn missing_piece_count(&self) -> usize {
-        self.missing_pieces.len()
+    pub fn missing_piece_count(&self) -> u64 {
+        self.base.missing_blobs
     }
 
     /// The number of pages of rows in the base snapshot.
@@ -180,12 +188,37 @@ impl BaseReader {
     /// # Errors
     /// A fault in a pack, [`ArchiveError::Gone`], or an error from the destination.
     pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
-        let names = self.rows.chunks(ROWS_PIECES_BATCH_MAX).nth(page).unwrap_or_default();
+        let pieces = self.row_pieces(self.page(page)).await?;
+        Ok(pieces.into_iter().flatten().collect())
+    }
+
+    /// Reads and verifies a page like [`BaseReader::rows`], but returns only the first key of each of its pieces.
+    ///
+    /// # Errors
+    /// As [`BaseReader::rows`].
+    pub async fn first_keys(&self, page: usize) -> Result<Vec<Box<[u8]>>, ArchiveError> {
+        let first_key = |rows: &Vec<Row>| rows.first().map(|(key, _)| key[..].into()).unwrap_or_default();
+        Ok(self.row_pieces(self.page(page)).await?.iter().map(first_key).collect())
+    }
+
+    /// Reads the rows of one piece, counted from 0 over all pages.
+    ///
+    /// # Errors
+    /// As [`BaseReader::rows`].
+    pub async fn row_piece(&self, number: usize) -> Result<Vec<Row>, ArchiveError> {
+        let names = self.rows.get(number..=number).unwrap_or_default();
+        Ok(self.row_pieces(names).await?.pop().unwrap_or_default())
+    }
+
+    fn page(&self, page: usize) -> &[PieceName] {
+        self.rows.chunks(ROWS_PIECES_BATCH_MAX).nth(page).unwrap_or_default()
+    }
+
+    async fn row_pieces(&self, names: &[PieceName]) -> Result<Vec<Vec<Row>>, ArchiveError> {
         let (pieces, group) = (self.read(names).await?, self.group);
         run_blocking(move || {
             let rows: Option<Vec<_>> = pieces.iter().map(|piece| pairs::unpack(piece)).collect();
-            let rows = rows.ok_or_else(|| FaultKind::Damaged.into_error(&PackName::folder(group)))?;
-            Ok(rows.into_iter().flatten().collect())
+            rows.ok_or_else(|| FaultKind::Damaged.into_error(&PackName::folder(group)))
         })
         .await
     }
@@ -196,9 +229,13 @@ impl BaseReader {
     /// # Errors
     /// A fault in a pack, [`ArchiveError::Gone`], or an error from the destination.
     pub async fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ArchiveError> {
-        let is_present = |name: &PieceName| *name != PieceName::NONE && !self.missing_pieces.contains(name);
-        let name_of = |index: &LogIndex| self.base.blob(*index).filter(is_present);
-        let names: Vec<_> = indexes.iter().map(name_of).collect();
+        let (base, catalog, indexes) = (self.base.clone(), self.incomplete_catalog.clone(), indexes.to_vec());
+        let if_present = move |name: Option<PieceName>| match (name.filter(|name| *name != PieceName::NONE), &catalog) {
+            (Some(name), Some(catalog)) => catalog.has(name).map(|has| has.then_some(name)),
+            (name, _) => Ok(name),
+        };
+        let names: Vec<_> =
+            run_blocking(move || base.pieces_of(&indexes)?.into_iter().map(if_present).collect()).await?;
         let present: Vec<_> = names.iter().flatten().copied().collect();
         let mut records = self.read(&present).await?.into_iter();
         Ok(names.iter().map(|name| name.and_then(|_| records.next())).collect())

@@ -10,14 +10,14 @@
 //!   write them.
 //! - A base snapshot relies on no piece of a pack that fails verification.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::GroupId;
 
 use crate::base::Base;
-use crate::catalog::Catalog;
+use crate::catalog::{Catalog, Mark, PieceCopy};
 use crate::error::{ArchiveError, map_read_error, run_blocking, split_fault};
 use crate::frame::FileHeader;
 use crate::label::Archive;
@@ -25,12 +25,16 @@ use crate::limits::PACK_VERIFY_CONCURRENCY;
 use crate::names::{FileName, PackName, PieceName};
 
 /// The existing data that a new base snapshot of one group may reuse.
+#[derive(Clone)]
 pub(crate) struct ReusableData {
+    /// The pieces of `latest` are marked in it.
     pub(crate) catalog: Catalog,
     /// The latest base snapshot, if it can be read.
     pub(crate) latest: Option<Arc<Base>>,
     /// The log timestamp of the latest base snapshot, readable or not.
     pub(crate) latest_ms: u64,
+    /// The packs that have failed verification.
+    pub(crate) damaged: HashSet<PackName>,
 }
 
 /// Selects which packs of the latest base snapshot are verified.
@@ -45,24 +49,19 @@ pub(crate) struct VerifySelection {
 }
 
 impl ReusableData {
-    /// Returns the pieces that a new base snapshot need not write, each with its pack. Calls `progress` after reading each pack.
+    /// Finds the damaged packs among those that a new base snapshot would rely on. Calls `progress` after reading each pack.
     pub(crate) async fn verify(
-        self: &Arc<Self>,
+        &mut self,
         (archive, group): (&Archive, GroupId),
         selection: VerifySelection,
         progress: &(dyn Fn() + Sync),
-    ) -> Result<HashMap<PieceName, PackName>, ArchiveError> {
-        let (mut verified, mut damaged) = (HashSet::new(), HashSet::new());
+    ) -> Result<(), ArchiveError> {
+        let mut verified = HashSet::new();
         loop {
-            let (reusable, excluded_packs) = (self.clone(), damaged.clone());
-            let (pieces, mut pending_packs) = run_blocking(move || {
-                let pieces = reusable.pieces(&excluded_packs);
-                let pending_packs = reusable.packs_to_verify(&pieces, selection);
-                Ok((pieces, pending_packs))
-            })
-            .await?;
+            let reusable = self.clone();
+            let mut pending_packs = run_blocking(move || reusable.packs_to_verify(selection)).await?;
             pending_packs.retain(|pack| verified.insert(*pack));
-            let damaged_before = damaged.len();
+            let damaged_before = self.damaged.len();
             let read =
                 |pack: PackName| async move { is_intact(archive, pack.file(group)).await.map(|intact| (pack, intact)) };
             let mut packs = stream::iter(pending_packs)
@@ -70,36 +69,44 @@ impl ReusableData {
                 .buffered(PACK_VERIFY_CONCURRENCY)
                 .boxed();
             while let Some((pack, is_intact_pack)) = packs.try_next().await? {
-                damaged.extend((!is_intact_pack).then_some(pack));
+                self.damaged.extend((!is_intact_pack).then_some(pack));
                 progress();
             }
             // Other copies replace the pieces of a damaged pack, and the packs with those copies may need verification too.
-            if damaged.len() == damaged_before {
-                return Ok(pieces);
+            if self.damaged.len() == damaged_before {
+                return Ok(());
             }
         }
     }
 
-    /// The pieces that `prune` keeps, each with the latest pack that has it and is not `damaged`.
-    fn pieces(&self, damaged: &HashSet<PackName>) -> HashMap<PieceName, PackName> {
-        let pack_of = |name| self.catalog.packs_of(name).find(|pack| !damaged.contains(pack));
-        let base_pieces = self.latest.iter().flat_map(|base| base.pieces());
-        let base_pieces = base_pieces.filter_map(|name| Some((name, pack_of(name)?)));
-        let recent = self.catalog.packs().iter();
-        let recent = recent.filter(|pack| pack.name.time_ms >= self.latest_ms && !damaged.contains(&pack.name));
-        let recent = recent.flat_map(|pack| pack.pieces.iter().map(|(name, _)| (*name, pack.name)));
-        base_pieces.chain(recent).collect()
+    /// The latest pack with a copy of the piece that a new base snapshot may rely on. Blocks.
+    pub(crate) fn pack_of(&self, piece: PieceName) -> Result<Option<PackName>, ArchiveError> {
+        let copies = self.catalog.copies(piece)?;
+        Ok(copies.into_iter().find_map(|copy| self.reliable_pack(copy)))
     }
 
-    /// The packs of these pieces that are to be verified now.
-    fn packs_to_verify(&self, pieces: &HashMap<PieceName, PackName>, selection: VerifySelection) -> Vec<PackName> {
-        let used: BTreeSet<_> = pieces.values().copied().collect();
+    /// The pack of a copy, if it is not damaged and `prune` keeps the copy.
+    fn reliable_pack(&self, copy: PieceCopy) -> Option<PackName> {
+        let pack = self.catalog.packs()[copy.pack].name;
+        let is_kept = copy.mark == Mark::LatestBase || pack.time_ms >= self.latest_ms;
+        (is_kept && !self.damaged.contains(&pack)).then_some(pack)
+    }
+
+    /// The packs of the reusable pieces that are to be verified now. Blocks.
+    fn packs_to_verify(&self, selection: VerifySelection) -> Result<Vec<PackName>, ArchiveError> {
+        let mut used = BTreeSet::new();
+        self.catalog.scan(|piece, copy| {
+            if self.reliable_pack(copy).is_some_and(|pack| !used.contains(&pack)) {
+                used.extend(self.pack_of(piece)?);
+            }
+            Ok(())
+        })?;
         let packs = self.catalog.packs().iter().filter(|pack| used.contains(&pack.name));
         let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= selection.verify_all_bytes_max;
         let base_packs: HashSet<_> = self.latest.iter().flat_map(|base| &base.head.packs).collect();
         let is_selected = |pack: &PackName| pack.random % selection.runs == selection.run_number % selection.runs;
         let is_due = |pack: &PackName| is_small || is_selected(pack) || !base_packs.contains(&pack.leaf());
-        used.into_iter().filter(is_due).collect()
+        Ok(used.into_iter().filter(is_due).collect())
     }
 }
 

@@ -10,31 +10,29 @@
 //! - If a file's name already exists, the file counts as written only if the existing file is intact.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::HashSet;
 use std::mem;
-use std::sync::Arc;
+use std::path::Path;
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LevelMark, LogIndex, LogPosition};
 use tokio::task::JoinSet;
 
-use crate::base::{self, Audit, Base, BaseHead, Blob, Row};
-use crate::catalog::Catalog;
+use crate::base::{Base, BaseHead, Row};
+use crate::catalog::{Catalog, Mark};
+use crate::chunker::Chunker;
 use crate::destination::LABELS;
 use crate::error::{ArchiveError, run_blocking, split_fault};
+use crate::frame;
 use crate::history::History;
 use crate::key::SealingKey;
 use crate::label::{Archive, read_label};
-use crate::limits::{
-    ARCHIVE_READ_CONCURRENCY, RECEIPTS_ADDED_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, VERIFY_ALL_BYTES, VERIFY_RUNS,
-};
-use crate::names::{FileName, PackName, PieceName, SegmentName};
-use crate::pack::Packer;
+use crate::limits::{ARCHIVE_READ_CONCURRENCY, RECEIPTS_ADDED_MAX, VERIFY_ALL_BYTES, VERIFY_RUNS};
+use crate::names::{FileName, SegmentName};
 use crate::receipt::Receipt;
 use crate::segment::{self, Entry};
 use crate::verify::{ReusableData, VerifySelection};
-use crate::{frame, pairs};
 
 /// Adds segments and base snapshots to an archive. Cheap to clone.
 #[derive(Clone)]
@@ -81,6 +79,11 @@ impl Writer {
         self.verify_runs = runs.max(1).into();
     }
 
+    /// Keeps the temporary files of a large group in `dir`, instead of the system's directory for them.
+    pub fn set_temporary_dir(&mut self, dir: &Path) {
+        self.archive.spill.dir = dir.into();
+    }
+
     /// Adds the committed entries that `name` describes. Returns the bytes added, once they are durable.
     ///
     /// # Errors
@@ -124,9 +127,7 @@ impl Writer {
         }
         // Release 0.11.0 did not record the number of lost blobs, so count them here.
         let catalog = Catalog::load(archive, group).await?;
-        Ok(base::count_lost(
-            &Base::read(archive, &catalog, (group, base), key).await?.blobs,
-        ))
+        Ok(Base::read(archive, &catalog, (group, base), key).await?.lost_blobs)
     }
 
     /// Begins a base snapshot. First verifies a subset of the packs, and calls `progress` after each pack. If the log up to the
@@ -142,9 +143,10 @@ impl Writer {
         let catalog = Catalog::load(archive, group).await?;
         let (position, mut latest) = (history.bases().last().copied(), None);
         if let Some(position) = position {
-            latest = split_fault(Base::read(archive, &catalog, (group, position), Some(&self.key)).await)?
-                .ok()
-                .map(Arc::new);
+            latest = split_fault(Base::read(archive, &catalog, (group, position), Some(&self.key)).await)?.ok();
+        }
+        if let Some(latest) = latest.clone() {
+            latest.mark_pieces(&catalog, Mark::LatestBase).await?;
         }
         let audit = latest.as_ref().and_then(|base| base.head.audit);
         let selection = VerifySelection {
@@ -160,22 +162,25 @@ impl Writer {
             },
         };
         let latest_ms = position.map_or(0, |latest| latest.time_ms);
-        let reusable_data = Arc::new(ReusableData {
+        let mut reusable = ReusableData {
             catalog,
             latest,
             latest_ms,
-        });
-        let reusable_pieces = reusable_data.verify((archive, group), selection, progress).await?;
+            damaged: HashSet::new(),
+        };
+        reusable.verify((archive, group), selection, progress).await?;
         let entry = start.position.entry;
         let is_descendant = run_blocking(move || Ok(history.descends_from_latest_base(entry))).await?;
+        let ancestor = reusable.latest.clone().filter(|_| is_descendant);
+        let chunker = Chunker::new(
+            self.key.clone(),
+            reusable,
+            ancestor,
+            &archive.spill,
+            start.position.time_ms,
+        );
         Ok(BaseWriter {
-            chunker: Some(Box::new(Chunker::new(
-                self.key.clone(),
-                reusable_pieces,
-                start.position.time_ms,
-            ))),
-            ancestor: reusable_data.latest.clone().filter(|_| is_descendant),
-            reusable: reusable_data,
+            chunker: Some(Box::new(chunker)),
             run_number: selection.run_number,
             writer: self.clone(),
             start,
@@ -205,12 +210,19 @@ impl Writer {
     }
 }
 
+/// The blobs of a state that the archive is not known to have.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct MissingBlobs {
+    /// Those of which no replica had an intact copy when the previous base snapshot was written.
+    pub lost_before: Vec<LogIndex>,
+    /// All others.
+    pub new: Vec<LogIndex>,
+}
+
 /// Writes one base snapshot. The writer is unusable after an error. Dropping the writer cancels its upload.
 pub struct BaseWriter {
     writer: Writer,
     start: BaseStart,
-    ancestor: Option<Arc<Base>>,
-    reusable: Arc<ReusableData>,
     run_number: u64,
     /// `None` while the chunker runs on a blocking thread.
     chunker: Option<Box<Chunker>>,
@@ -229,50 +241,22 @@ impl BaseWriter {
             .await
     }
 
-    /// Adds those blobs of the state that the archive is known to have. Returns the others, for [`BaseWriter::add_blobs`].
-    pub fn add_known_blobs(&mut self, blobs: &[LogIndex]) -> Vec<LogIndex> {
-        let mut missing = blobs.to_vec();
-        if let (Some(ancestor), Some(chunker)) = (&self.ancestor, &mut self.chunker) {
-            missing.retain(|index| {
-                let reused_piece = ancestor.blob(*index).filter(|name| chunker.try_reuse(*name));
-                chunker.blobs.extend(reused_piece.map(|name| (*index, name)));
-                reused_piece.is_none()
-            });
-        }
-        missing
+    /// Begins the next page of the state's blobs, whose indexes are higher than those of all earlier pages. Adds the blobs that
+    /// the archive is known to have. Returns the others, which [`BaseWriter::add_blobs`] must get before the next page.
+    ///
+    /// # Errors
+    /// If the destination returns an error.
+    pub async fn add_known_blobs(&mut self, blobs: Vec<LogIndex>) -> Result<MissingBlobs, ArchiveError> {
+        self.run_chunker(move |chunker| chunker.add_known_blobs(&blobs)).await
     }
 
-    /// Whether the previous base snapshot already recorded that no replica has an intact copy of this blob.
-    #[must_use]
-    pub fn was_lost(&self, index: LogIndex) -> bool {
-        self.ancestor_piece(index) == Some(PieceName::NONE)
-    }
-
-    fn ancestor_piece(&self, index: LogIndex) -> Option<PieceName> {
-        self.ancestor.as_ref()?.blob(index)
-    }
-
-    /// Adds blobs with their records, in any order. `None` means that no replica has an intact copy.
+    /// Adds blobs of the present page with their records, in any order. `None` means that no replica has an intact copy.
     ///
     /// # Errors
     /// If the destination returns an error.
     pub async fn add_blobs(&mut self, blobs: Vec<(LogIndex, Option<Bytes>)>) -> Result<(), ArchiveError> {
-        let last_copy = |index| {
-            self.ancestor_piece(index)
-                .filter(|name| self.reusable.catalog.has(*name))
-        };
-        let lost = blobs.iter().filter(|(_, record)| record.is_none());
-        let lost = Vec::from_iter(lost.map(|(index, _)| (*index, last_copy(*index).unwrap_or(PieceName::NONE))));
         self.run_chunker(move |chunker| {
-            chunker.lost_blobs += lost.len() as u64;
-            chunker.blobs.extend(lost);
-            for (index, record) in blobs {
-                if let Some(record) = record {
-                    let name = chunker.add_sealed(&record)?;
-                    chunker.blobs.push((index, name));
-                }
-            }
-            Ok(())
+            (blobs.iter()).try_for_each(|(index, record)| chunker.add_blob(*index, record.as_deref()))
         })
         .await
     }
@@ -334,116 +318,5 @@ impl BaseWriter {
             self.added_bytes += joined.map_err(|_| ArchiveError::Failed("an upload"))??;
         }
         Ok(())
-    }
-}
-
-/// Splits a state into pieces, and packs the new pieces. No I/O.
-struct Chunker {
-    key: SealingKey,
-    /// The pieces that the base snapshot may rely on, each with its pack.
-    reusable_pieces: HashMap<PieceName, PackName>,
-    used_packs: HashSet<PackName>,
-    open_pack: (PackName, Packer),
-    full_packs: Vec<(PackName, Packer)>,
-    /// The rows that are in no piece yet.
-    rows: Vec<u8>,
-    row_pieces: Vec<u8>,
-    blobs: Vec<Blob>,
-    lost_blobs: u64,
-}
-
-impl Chunker {
-    fn new(key: SealingKey, reusable: HashMap<PieceName, PackName>, time_ms: u64) -> Self {
-        Self {
-            key,
-            reusable_pieces: reusable,
-            used_packs: HashSet::new(),
-            open_pack: (PackName::new(time_ms), Packer::default()),
-            full_packs: Vec::new(),
-            rows: Vec::new(),
-            row_pieces: Vec::new(),
-            blobs: Vec::new(),
-            lost_blobs: 0,
-        }
-    }
-
-    /// Returns whether a piece is already stored and need not be written. If so, marks its pack as used.
-    fn try_reuse(&mut self, name: PieceName) -> bool {
-        let pack = self.reusable_pieces.get(&name).copied();
-        self.used_packs.extend(pack);
-        pack.is_some()
-    }
-
-    /// Each row alone decides whether it ends a piece (content-defined chunking). So a changed row affects at most two pieces.
-    fn add_row(&mut self, key: &[u8], value: &[u8]) -> Result<(), ArchiveError> {
-        pairs::push(&mut self.rows, key, value);
-        let ends_piece = self.key.row_hash(key) % u64::from(ROWS_PIECE_BYTES) < (key.len() + value.len()) as u64;
-        if ends_piece || self.rows.len() >= ROWS_PIECE_BYTES_MAX {
-            self.end_rows()
-        } else {
-            Ok(())
-        }
-    }
-
-    fn end_rows(&mut self) -> Result<(), ArchiveError> {
-        if !self.rows.is_empty() {
-            let name = self.add_sealed(&pairs::compress(&self.rows)?)?;
-            self.row_pieces.extend(name.0);
-            self.rows.clear();
-        }
-        Ok(())
-    }
-
-    fn add_sealed(&mut self, plaintext: &[u8]) -> Result<PieceName, ArchiveError> {
-        let name = self.key.name_of(plaintext);
-        if !self.try_reuse(name) {
-            self.open_pack.1.seal(name, plaintext, &self.key)?;
-            self.record_packed(name);
-        }
-        Ok(name)
-    }
-
-    fn record_packed(&mut self, name: PieceName) {
-        self.reusable_pieces.insert(name, self.open_pack.0);
-        self.used_packs.insert(self.open_pack.0);
-        if self.open_pack.1.is_full() {
-            self.end_pack();
-        }
-    }
-
-    fn end_pack(&mut self) {
-        if !self.open_pack.1.is_empty() {
-            let next = (PackName::new(self.open_pack.0.time_ms), Packer::default());
-            self.full_packs.push(mem::replace(&mut self.open_pack, next));
-        }
-    }
-
-    /// Packs the remaining data, and returns the head of the base snapshot.
-    fn finish(&mut self, start: BaseStart, run_number: u64) -> Result<BaseHead, ArchiveError> {
-        self.end_rows()?;
-        let (mut blobs, mut lists) = (mem::take(&mut self.blobs), Vec::new());
-        blobs.sort_unstable();
-        for list in base::encode_lists(&blobs) {
-            let name = PieceName::from_unsealed(&list);
-            if !self.try_reuse(name) {
-                self.open_pack.1.add_unsealed(name, &list);
-                self.record_packed(name);
-            }
-            lists.extend(name.0);
-        }
-        self.end_pack();
-        let packs: BTreeSet<_> = self.used_packs.iter().map(PackName::leaf).collect();
-        Ok(BaseHead {
-            level: start.level,
-            groups: start.groups,
-            ends_gap: start.ends_gap,
-            rows: mem::take(&mut self.row_pieces),
-            lists,
-            packs: packs.into_iter().collect(),
-            audit: Some(Audit {
-                run_number,
-                lost_blobs: self.lost_blobs,
-            }),
-        })
     }
 }

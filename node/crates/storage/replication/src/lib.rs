@@ -58,8 +58,8 @@ pub use api::{
     GroupClient, ProposeError, QueryReply, ReadError, StateMachine, Token,
 };
 pub use archiving::{
-    BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, ReplicaSeeder,
-    StateSnapshot, retired_log_end, retired_log_fork, timeline_of, visit_retired_commands,
+    BackupReadError, BackupReader, BaseLoader, BlobIndexes, CommittedEntries, Rebootstrap, Replay, ReplayError,
+    ReplicaSeeder, StateSnapshot, retired_log_end, retired_log_fork, timeline_of, visit_retired_commands,
 };
 pub use members::{
     Candidate, Comparison, CopySource, CopySurvey, MemberChangeError, MemberProgress, RecoveryError, Refill,

@@ -65,7 +65,7 @@ impl KeptReplica {
     }
 
     /// The blobs that its state refers to.
-    pub(super) async fn blobs(&self) -> anyhow::Result<Vec<LogIndex>> {
+    pub(super) async fn blobs(&self) -> anyhow::Result<replication::BlobIndexes> {
         let past = PastGroup::of_retired(&self.shelf, self.group, self.replica).await?;
         Ok(past.state().snapshot().await?.blobs().await?)
     }

@@ -45,8 +45,7 @@ pub(super) fn report_lost_pieces(count: usize) -> anyhow::Result<()> {
 /// Below level 30 the voters cannot be asked to verify their pieces, so this node reads each piece that it could supply.
 async fn read_pieces(replicator: &NodeReplicator, kept: &KeptReplica, fork: LogIndex) -> anyhow::Result<()> {
     let group = kept.group;
-    let mut shared = kept.blobs().await?;
-    shared.retain(|index| *index <= fork);
+    let shared = kept.blobs().await?.take_while(move |index| *index <= fork);
     let reads = stream::iter(shared).map(|index| replicator.read_blob(BlobId { group, index }, READ_TIMEOUT));
     let mut reads = reads.buffer_unordered(MERGE_READ_CONCURRENCY);
     while let Some(read) = reads.next().await {

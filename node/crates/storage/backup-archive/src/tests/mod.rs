@@ -97,7 +97,9 @@ impl TestArchive {
             sealed_key: Vec::new(),
             sealed_authority_key: String::new(),
         };
-        let archive = Archive::create(destination, label).await.unwrap();
+        let mut archive = Archive::create(destination, label).await.unwrap();
+        // All but the smallest tables and lists go to files, as those of a large group do.
+        archive.spill.memory_bytes_max = 2_048;
         Self {
             writer: Writer::new(archive.clone(), sealing_key).unwrap(),
             reader: Reader::new(archive.clone(), key.clone()).unwrap(),
@@ -121,10 +123,15 @@ impl TestArchive {
     async fn fill(&self, start: BaseStart, state: &State) -> (BaseWriter, usize) {
         let mut base = self.writer.begin_base(start, &|| ()).await.unwrap();
         base.add_rows(state.rows.clone().into_iter().collect()).await.unwrap();
-        let missing = base.add_known_blobs(&state.blobs.keys().copied().collect::<Vec<_>>());
-        let records = missing.iter().map(|index| (*index, Some(state.blobs[index].clone())));
-        base.add_blobs(records.collect()).await.unwrap();
-        (base, missing.len())
+        let mut requested = 0;
+        for page in Vec::from_iter(state.blobs.keys().copied()).chunks(100) {
+            let missing = base.add_known_blobs(page.to_vec()).await.unwrap();
+            let missing = [missing.new, missing.lost_before].concat();
+            requested += missing.len();
+            let records = missing.iter().map(|index| (*index, Some(state.blobs[index].clone())));
+            base.add_blobs(records.collect()).await.unwrap();
+        }
+        (base, requested)
     }
 
     /// Writes a base snapshot as if at its log timestamp. Returns the bytes added, and how many blobs the writer requested.

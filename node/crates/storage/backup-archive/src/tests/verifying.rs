@@ -144,8 +144,9 @@ async fn a_body_that_no_replica_had_is_a_fault_until_a_base_has_it() {
             .to_string()]
     );
     rig.write_segment(2, 3).await;
-    let next = rig.writer.begin_base(TestArchive::start(3), &|| ()).await.unwrap();
-    assert!(next.was_lost(LogIndex(2)) && !next.was_lost(LogIndex(1)));
+    let mut next = rig.writer.begin_base(TestArchive::start(3), &|| ()).await.unwrap();
+    let missing = next.add_known_blobs(vec![LogIndex(1), LogIndex(2)]).await.unwrap();
+    assert_eq!((missing.lost_before, missing.new), (vec![LogIndex(2)], vec![]));
     rig.run(3, &State::of([1, 2])).await.unwrap();
     assert_eq!(rig.writer.verify_base(GROUP, position(3)).await, Ok(0));
     assert_eq!(rig.faults().await, [""; 0]);
@@ -161,7 +162,11 @@ async fn a_damaged_pack_keeps_the_last_copy_of_a_body_that_no_replica_has() {
         rig.write_segment(at - 1, at).await;
         let mut base = rig.writer.begin_base(TestArchive::start(at), &|| ()).await.unwrap();
         base.add_rows(state.rows.clone().into_iter().collect()).await.unwrap();
-        let missing = base.add_known_blobs(&Vec::from_iter(state.blobs.keys().copied()));
+        let missing = base
+            .add_known_blobs(state.blobs.keys().copied().collect())
+            .await
+            .unwrap();
+        let missing = [missing.lost_before, missing.new].concat();
         let record = |index: LogIndex| (index, (index.0 != 1).then(|| state.blobs[&index].clone()));
         base.add_blobs(missing.into_iter().map(record).collect()).await.unwrap();
         base.finish().await.unwrap();

@@ -5,6 +5,7 @@
 //! Must not know: the backup's destination and format.
 
 mod backup_reader;
+mod blob_indexes;
 mod replay;
 mod retired;
 mod seed;
@@ -14,6 +15,7 @@ use mail_model::{EntryId, LogIndex, LogPosition};
 use shelf::{ShelfError, StateView};
 
 pub use self::backup_reader::{BackupReadError, BackupReader, CommittedEntries};
+pub use self::blob_indexes::BlobIndexes;
 pub use self::replay::{BaseLoader, Replay, ReplayError};
 pub use self::retired::{retired_log_end, retired_log_fork, visit_retired_commands};
 pub use self::seed::{Rebootstrap, ReplicaSeeder};

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use mail_model::{LevelMark, LogIndex, LogPosition};
 use shelf::{KeyRange, ShelfError, StateView};
 
-use super::position_of;
+use super::{BlobIndexes, position_of};
 use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX};
 use crate::raft::level::level_of;
 use crate::raft::machine::Machine;
@@ -24,7 +24,8 @@ pub struct StateSnapshot {
     /// Dropped once the rows are read, because a view blocks garbage collection for all groups on its shelf.
     view: Option<StateView>,
     next_row: Vec<u8>,
-    blobs: Vec<LogIndex>,
+    /// Empty while there is a view.
+    blobs: BlobIndexes,
     /// Pins the log, and with it the blobs of this state.
     pub(super) log_pin: Option<Arc<LogIndex>>,
 }
@@ -42,7 +43,7 @@ impl StateSnapshot {
                 machine,
                 view: Some(view),
                 next_row: Vec::new(),
-                blobs: Vec::new(),
+                blobs: BlobIndexes::default(),
                 log_pin: None,
             }))
         };
@@ -81,21 +82,24 @@ impl StateSnapshot {
     ///
     /// # Errors
     /// Shelf errors.
-    pub async fn blobs(&mut self) -> Result<Vec<LogIndex>, ShelfError> {
+    pub async fn blobs(&mut self) -> Result<BlobIndexes, ShelfError> {
         self.release_view().await?;
         Ok(self.blobs.clone())
     }
 
     async fn release_view(&mut self) -> Result<(), ShelfError> {
+        let (mut gaps, mut last) = (Vec::new(), None);
         while let Some(view) = self.view.clone() {
-            let from = self.blobs.last().map_or(LogIndex(0), |last| LogIndex(last.0 + 1));
+            let from = LogIndex(last.map_or(0, |last| last + 1));
             let app = self.machine.app().clone();
             let page = move || app.live_blobs(&view, from, COPY_ROWS_MAX);
             let page = self.machine.store().shelf().run_io(page).await?;
             if page.is_empty() {
-                self.view = None;
+                (self.view, self.blobs) = (None, BlobIndexes::new(std::mem::take(&mut gaps)));
             }
-            self.blobs.extend(page);
+            for LogIndex(index) in page {
+                BlobIndexes::push_gap(&mut gaps, index - last.replace(index).unwrap_or(0));
+            }
         }
         Ok(())
     }
