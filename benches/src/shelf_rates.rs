@@ -91,6 +91,7 @@ fn open(temp_dir: &Path) -> anyhow::Result<Shelf> {
     let config = ShelfConfig {
         name: "bench".to_owned(),
         dir,
+        fast_dir: None,
         cluster: identity.cluster,
         node: identity.node,
         state_dir,

@@ -365,7 +365,10 @@ pub struct ShelfRow {
     /// How much of the file system's usable space is used, if known.
     #[serde(default)]
     pub used_percent: Option<u8>,
-    /// Whether the shelf has passed its first free space watermark.
+    /// The same for the fast disk, if the shelf has its database on one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fast_disk_used_percent: Option<u8>,
+    /// Whether the shelf has passed its first free space watermark, on either disk.
     #[serde(default)]
     pub is_filling_up: bool,
     /// Whether the shelf's directory `damaged/` has files.

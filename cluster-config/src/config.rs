@@ -301,6 +301,19 @@ pub struct ShelfDir {
     pub has_weight: bool,
 }
 
+impl ShelfDir {
+    /// The directory for the shelf's database and search index, if they are on a second disk.
+    #[must_use]
+    pub fn fast_dir(&self) -> Option<PathBuf> {
+        Some(Path::new(self.labels.fast_disk.as_ref()?).join(self.name.as_str()))
+    }
+
+    /// The shelf's directory, and its fast directory if it has one.
+    pub fn dirs(&self) -> impl Iterator<Item = PathBuf> + use<> {
+        std::iter::once(self.path.clone()).chain(self.fast_dir())
+    }
+}
+
 /// The address of another node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {

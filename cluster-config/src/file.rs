@@ -382,6 +382,7 @@ pub(crate) struct ListenerTable {
 pub(crate) struct ShelfTable {
     pub(crate) name: Spanned<String>,
     pub(crate) path: Spanned<PathBuf>,
+    pub(crate) fast_disk: Option<Spanned<PathBuf>>,
     pub(crate) labels: Option<Spanned<Labels>>,
     pub(crate) weight: Option<Spanned<u32>>,
 }

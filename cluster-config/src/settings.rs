@@ -769,6 +769,9 @@ fn shelf(rows: &mut Rows, node: &NodeConfig, shelf: &ShelfDir, shelf_table: &She
         Some(shelf_table.path.span()),
         DEFAULT,
     );
+    if let Some(path) = &shelf.labels.fast_disk {
+        rows.add(key("fast_disk"), path, span(&shelf_table.fast_disk), DEFAULT);
+    }
     rows.add(key("weight"), shelf.weight, span(&shelf_table.weight), DEFAULT);
     let shelf_labels = shelf_table
         .labels

@@ -332,7 +332,10 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
 fn admin_dir(report: &mut Report<'_>, configured_dir: Option<&Spanned<PathBuf>>, nodes: &[NodeConfig]) -> PathBuf {
     let dir = report.path(configured_dir.map_or(Path::new("admin"), |configured_dir| configured_dir.get_ref()));
     for node in nodes {
-        let shelf = node.shelves.iter().find(|shelf| dir.starts_with(&shelf.path));
+        let shelf = node
+            .shelves
+            .iter()
+            .find(|shelf| shelf.dirs().any(|path| dir.starts_with(path)));
         if let Some(owner) = shelf
             .map(|shelf| &shelf.name)
             .or((dir == node.state_dir).then_some(&node.name))

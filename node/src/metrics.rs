@@ -110,6 +110,10 @@ impl Metrics {
         describe_gauge!("holdfast_shelf_free_bytes", "free bytes of the shelf's file system");
         describe_gauge!("holdfast_shelf_bytes", "bytes of the shelf's file system");
         describe_gauge!(
+            "holdfast_shelf_fast_disk_used_ratio",
+            "the used share of the disk with the shelf's database, if that is a second disk"
+        );
+        describe_gauge!(
             "holdfast_shelf_mail_bytes",
             "bytes of mail in the shelf's replicas before compression, as last measured"
         );
@@ -636,6 +640,9 @@ fn update_gauges(status: &NodeStatus) {
         gauge!("holdfast_shelf_encrypted", "shelf" => name.clone()).set(encrypted);
         let scrubbed_s = shelf.scrubbed_ms.unwrap_or(0) / 1_000;
         gauge!("holdfast_shelf_scrubbed_seconds", "shelf" => name.clone()).set(scrubbed_s as f64);
+        if let Some(percent) = shelf.fast_disk_used_percent {
+            gauge!("holdfast_shelf_fast_disk_used_ratio", "shelf" => name.clone()).set(f64::from(percent) / 100.0);
+        }
         if let (Some(free), Some(total)) = (shelf.free_bytes, shelf.total_bytes) {
             gauge!("holdfast_shelf_free_bytes", "shelf" => name.clone()).set(free as f64);
             gauge!("holdfast_shelf_bytes", "shelf" => name).set(total as f64);

@@ -111,7 +111,12 @@ enum Command {
     },
     /// The child process that `openings` starts to use the shelf
     #[command(hide = true)]
-    UseShelf { task: openings::user::Task, root: PathBuf },
+    UseShelf {
+        task: openings::user::Task,
+        root: PathBuf,
+        #[arg(long)]
+        fast_disk: bool,
+    },
     /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on hosts in namespaces; then cut a sender off
     Routes,
     /// Send ordinary and awkward messages through every way in and out of a node and of Postfix, and compare what arrives
@@ -185,8 +190,8 @@ fn main() -> ExitCode {
         Command::Routes => routes(),
         Command::BesidePostfix => beside_postfix(),
         Command::Openings { seed, per_kind } => openings(seed, per_kind.unwrap_or(usize::MAX)),
-        Command::UseShelf { task, root } => {
-            openings::user::run(task, &root);
+        Command::UseShelf { task, root, fast_disk } => {
+            openings::user::run(task, &root, fast_disk);
             ExitCode::SUCCESS
         }
         Command::Simulate { seed, scale, .. } if !scale.is_empty() => simulate_scale(seed, &scale),
@@ -225,9 +230,10 @@ fn main() -> ExitCode {
             runs,
             rounds,
             nodes,
+            shelf_megabytes,
             careless: true,
             ..
-        } => careless_campaign(nodes, seed, runs, rounds),
+        } => careless_campaign(nodes, shelf_megabytes, seed, runs, rounds),
         Command::Campaign {
             seed,
             runs,
@@ -404,13 +410,13 @@ fn campaign(
     }
 }
 
-fn careless_campaign(nodes: u16, first_seed: u64, runs: u64, rounds: u32) -> ExitCode {
+fn careless_campaign(nodes: u16, shelf_megabytes: u64, first_seed: u64, runs: u64, rounds: u32) -> ExitCode {
     let network = PrivateNetwork::enter();
     let (mut total, mut total_commands, mut failed) = (campaign::Counts::default(), CommandCounts::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
         let scenario = campaign::careless::Scenario::of_seed(seed, nodes);
         println!("seed {seed}: {scenario:?}");
-        match campaign::careless::run(&network, scenario, seed, rounds) {
+        match campaign::careless::run(&network, scenario, seed, rounds, shelf_megabytes) {
             Ok((counts, commands)) => {
                 println!("seed {seed}: all holds: {counts}");
                 total += counts;

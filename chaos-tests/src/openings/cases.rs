@@ -5,7 +5,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::files::Files;
-use super::rig::Rig;
+use super::rig::{Layout, Rig};
 use crate::fault_fs::{Call, CallFault, FileKind, Links, Listing, TracedCall};
 
 const LOG_BLOCK_BYTES: usize = 32 << 10;
@@ -44,7 +44,6 @@ pub(super) fn all(rig: &Rig) -> Vec<Case> {
     let mut add = |kind, fault| cases.push(Case { kind, fault });
     faulty_calls(rig, &mut add);
     wrong_writes(rig, &mut add);
-    old_rollbacks(rig, &mut add);
     for call in &rig.writer_calls {
         let is_mutating = matches!(
             call.call,
@@ -60,6 +59,11 @@ pub(super) fn all(rig: &Rig) -> Vec<Case> {
     for links in [Links::Symbolic, Links::Any] {
         add("no links", Fault::NoLinks(links));
     }
+    // A move copies damaged files as they are, and the opening then meets them as on the other shelves.
+    if rig.layout == Layout::Moving {
+        return cases;
+    }
+    old_rollbacks(rig, &mut add);
     for (path, bytes) in &rig.files {
         flipped_headers(rig, path, bytes, &mut add);
         damaged_file(rig, path, bytes, &mut add);
@@ -78,7 +82,11 @@ fn faulty_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
                 }
             }
             Call::List => {
-                let names = rig.files.keys().filter(|path| path.starts_with("shelf/db")).count();
+                let names = rig
+                    .files
+                    .keys()
+                    .filter(|path| path.parent().is_some_and(|dir| dir.ends_with("db")))
+                    .count();
                 let incomplete_listings = (0..names).map(Listing::Without);
                 for listing in incomplete_listings.chain([Listing::Empty, Listing::Garbled]) {
                     add("a listing wrong once", fault_on_call(CallFault::Listing(listing)));
@@ -95,7 +103,8 @@ fn wrong_writes(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
     let mut is_open = false;
     let writes = rig.reader_calls.iter().filter(|call| call.call == Call::Write);
     for (number, call) in (1_u64..).zip(writes.filter(|call| !is_text_log(&call.path))) {
-        is_open |= call.path.to_string_lossy().contains("OPTIONS");
+        // A move copies the old options. RocksDB writes new ones under a temporary name.
+        is_open |= call.path.to_string_lossy().contains("OPTIONS") && call.path.extension().is_some();
         let kind = match FileKind::of(&call.path) {
             FileKind::Sst | FileKind::Manifest if is_open => continue,
             FileKind::Sst => "a write of a table wrong",
@@ -114,8 +123,8 @@ fn wrong_writes(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
 fn old_rollbacks(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
     for (opening, earlier) in rig.earlier_files.iter().enumerate() {
         let linked = earlier.iter().filter_map(|(path, bytes)| {
-            let name = path.strip_prefix("shelf/db").ok()?;
-            Some((Path::new("shelf/db.before").join(name), bytes.clone()))
+            let name = path.strip_prefix(rig.database()).ok()?;
+            Some((rig.database().with_extension("before").join(name), bytes.clone()))
         });
         let whole: Files = linked.collect();
         for missing in whole.keys() {

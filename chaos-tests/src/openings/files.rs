@@ -33,7 +33,7 @@ pub(super) fn write(root: &Path, files: &Files) {
     for entry in fs::read_dir(root).expect("the root can be listed") {
         fs::remove_dir_all(entry.expect("the root can be listed").path()).expect("the entry can be removed");
     }
-    for dir in ["shelf", "state"] {
+    for dir in ["shelf", "state", "fast"] {
         fs::create_dir(root.join(dir)).expect("the directory can be created");
     }
     for (path, bytes) in files {

@@ -1,13 +1,14 @@
 //! Opens a shelf under one fault at a time (DESIGN D35).
 //!
 //! The shelf has tables from several openings, blobs that bypassed the write-ahead log, and two live logs. It was shut down
-//! cleanly, or lost power in the middle of a write. `cases.rs` lists the faults. Each case opens a fresh copy, as a node would:
+//! cleanly, or lost power in the middle of a write. Other shelves also have a pack, and their database is on a fast disk, or moves
+//! there at the opening. `cases.rs` lists the faults. Each case opens a fresh copy, as a node would:
 //!
 //! | fault | must end with |
 //! |---|---|
 //! | one call goes wrong once; the file system has no links; there is an old rollback directory | a healthy shelf with all rows equal |
 //! | the power is cut at a call | the same at the next opening, except for what was being written |
-//! | a file is damaged | the same, or a refusal to open that loses no file |
+//! | a file is damaged | the same, or a refusal to open that loses no file. A damaged pack may also make its bodies unreadable |
 
 mod cases;
 mod files;
@@ -22,14 +23,14 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 
-use self::rig::{Outcome, Rig, Stop};
+use self::rig::{Layout, Outcome, Rig, Stop};
 
 /// Which cases to run.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample {
     /// Seed for the order of the cases.
     pub seed: u64,
-    /// Number of cases of each kind, for each way of stopping.
+    /// Number of cases of each kind, for each shelf.
     pub per_kind: usize,
 }
 
@@ -89,8 +90,13 @@ impl fmt::Display for Report {
 #[must_use]
 pub fn run(program: &Path, sample: Sample) -> Report {
     let mut report = Report::default();
-    for stop in [Stop::InOrder, Stop::PowerCut] {
-        let rig = Rig::new(program, stop);
+    for (layout, stop) in [
+        (Layout::BlobFiles, Stop::InOrder),
+        (Layout::BlobFiles, Stop::PowerCut),
+        (Layout::FastDisk, Stop::PowerCut),
+        (Layout::Moving, Stop::InOrder),
+    ] {
+        let rig = Rig::new(program, layout, stop);
         let mut all_cases = cases::all(&rig);
         all_cases.shuffle(&mut StdRng::seed_from_u64(sample.seed));
         let mut started_per_kind = BTreeMap::<_, usize>::new();
@@ -105,7 +111,9 @@ pub fn run(program: &Path, sample: Sample) -> Report {
                 Ok(Outcome::RowsEqual) => tally.rows_equal += 1,
                 Ok(Outcome::Refused) => tally.refused += 1,
                 Ok(Outcome::NotTriggered) => tally.not_triggered += 1,
-                Err(violation) => report.failures.push(format!("{stop:?}, {}: {violation}", case.fault)),
+                Err(violation) => report
+                    .failures
+                    .push(format!("{layout:?}, {stop:?}, {}: {violation}", case.fault)),
             }
         }
     }

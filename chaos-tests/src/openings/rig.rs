@@ -14,7 +14,7 @@ use tempfile::TempDir;
 
 use super::cases::Fault;
 use super::files::{self, Files};
-use super::user::{DOUBTFUL, REFUSED, Task};
+use super::user::{DOUBTFUL, REFUSED, Task, UNREADABLE_BODY};
 use crate::fault_fs::{self, CallFault, FileKind, Loss, Mount, TracedCall};
 use crate::process::limits::WAIT_TIMEOUT;
 
@@ -28,6 +28,17 @@ pub(super) enum Stop {
     PowerCut,
 }
 
+/// Where the shelf has its bodies and its database.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Layout {
+    /// One disk, and no packs.
+    BlobFiles,
+    /// Packs, and the database on a second disk.
+    FastDisk,
+    /// Packs, and the database moves to a second disk at the next opening.
+    Moving,
+}
+
 /// How a case may end.
 pub(super) enum Outcome {
     RowsEqual,
@@ -38,6 +49,7 @@ pub(super) enum Outcome {
 type Rows = Vec<(&'static str, Vec<u8>, Vec<u8>)>;
 
 pub(super) struct Rig {
+    pub(super) layout: Layout,
     /// The shelf and the state directory of its node.
     pub(super) files: Files,
     /// The same files after each earlier opening.
@@ -57,11 +69,17 @@ pub(super) struct Rig {
 }
 
 impl Rig {
-    pub(super) fn new(program: &Path, stop: Stop) -> Self {
+    pub(super) fn new(program: &Path, layout: Layout, stop: Stop) -> Self {
         let dir = tempfile::tempdir().expect("a directory can be made");
         let mount_point = dir.path().join("mounted");
         fs::create_dir(&mount_point).expect("a directory can be made");
         let mut rig = Self {
+            // A moving shelf is written on one disk.
+            layout: if layout == Layout::Moving {
+                Layout::BlobFiles
+            } else {
+                layout
+            },
             files: Files::new(),
             earlier_files: Vec::new(),
             reader_calls: Vec::new(),
@@ -73,15 +91,27 @@ impl Rig {
             mount: Mount::new(&dir.path().join("behind"), &mount_point, 0).expect("the file system can be mounted"),
             _dir: dir,
         };
-        rig.write_shelf(stop);
+        rig.write_shelf(layout != Layout::BlobFiles, stop);
+        rig.layout = layout;
         rig.writer_calls = rig.trace(Task::Extend);
         rig.reader_calls = rig.trace(Task::Read);
         rig.rows = rig.stored_rows().expect("the shelf opens without a fault");
         rig
     }
 
-    fn write_shelf(&mut self, stop: Stop) {
+    /// The directory of the database after an opening.
+    pub(super) fn database(&self) -> &'static Path {
+        Path::new(match self.layout {
+            Layout::BlobFiles => "shelf/db",
+            Layout::FastDisk | Layout::Moving => "fast/tested/db",
+        })
+    }
+
+    fn write_shelf(&mut self, has_packs: bool, stop: Stop) {
         files::write(self.mount.backing_dir(), &Files::new());
+        if has_packs {
+            self.run_on_mount(Task::Pack);
+        }
         for _ in 0..EARLIER_OPENINGS {
             self.run_on_mount(Task::Write);
             self.earlier_files.push(files::read(self.mount.backing_dir()));
@@ -151,12 +181,14 @@ impl Rig {
             before.iter().find(|(path, content)| after.get(*path) != Some(content))
         } else if output.starts_with(DOUBTFUL) && FileKind::of(damaged) == FileKind::Wal {
             // The shelf opened: its old files are set aside, and a compaction may have merged tables.
-            let must_survive = |path: &Path| path.starts_with("shelf/db") && FileKind::of(path) != FileKind::Sst;
+            let must_survive = |path: &Path| path.starts_with(self.database()) && FileKind::of(path) != FileKind::Sst;
             let is_kept = |content| after.values().any(|kept| kept == content);
             before
                 .iter()
                 .find(|(path, content)| must_survive(path) && !is_kept(*content))
-        } else if output.starts_with(DOUBTFUL) && damaged.starts_with("state/marks") {
+        } else if output.starts_with(DOUBTFUL) && damaged.starts_with("state/marks")
+            || output.starts_with(UNREADABLE_BODY) && damaged.starts_with("shelf/packs")
+        {
             return self.expect_stored_rows().map(|()| Outcome::Refused);
         } else {
             return self.expect_all_rows(&output);
@@ -190,7 +222,7 @@ impl Rig {
     }
 
     fn stored_rows(&self) -> Result<Rows, String> {
-        let database = self.mount.backing_dir().join("shelf/db");
+        let database = self.mount.backing_dir().join(self.database());
         let engine = RocksEngine::open(&ShelfLabel::new("stored", 1), &database, &self.pool);
         let (engine, mut rows) = (engine.map_err(|error| error.to_string())?, Rows::new());
         for column in Column::ALL {
@@ -222,6 +254,7 @@ impl Rig {
         let mut command = Command::new(&self.program);
         let task = task.to_possible_value().expect("no task is hidden from clap");
         command.args(["use-shelf", task.get_name()]).arg(root);
+        command.args((self.layout != Layout::BlobFiles).then_some("--fast-disk"));
         let mut child = command
             .stdout(Stdio::piped())
             .spawn()

@@ -10,7 +10,9 @@ use std::thread;
 
 use bytes::Bytes;
 use clap::ValueEnum;
-use mail_model::{ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
+use mail_model::{ClusterId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
+use rand::rngs::StdRng;
+use rand::{Rng, SeedableRng};
 use shelf::{
     Completion, KeyRange, LogEntry, NextAction, OpenOutcome, RecoveryEvent, ReplicaStore, SharedPool, Shelf,
     ShelfConfig, ShelfError, ShelfIdentity, StateTxn, piece,
@@ -20,6 +22,7 @@ use crate::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 
 pub(super) const REFUSED: &str = "refused";
 pub(super) const DOUBTFUL: &str = "doubtful";
+pub(super) const UNREADABLE_BODY: &str = "a body is unreadable";
 
 /// The replica that gets entries, state and votes in each opening.
 const WRITTEN_REPLICA: ReplicaId = ReplicaId(1);
@@ -29,6 +32,11 @@ const SNAPSHOT_REPLICA: ReplicaId = ReplicaId(2);
 const LAST_CREATED_REPLICA: ReplicaId = ReplicaId(3);
 /// The replica that gets data that may be lost. It is excluded from the digest.
 const EXTRA_REPLICA: ReplicaId = ReplicaId(4);
+/// The replica whose bodies are in a pack.
+const PACKED_REPLICA: ReplicaId = ReplicaId(5);
+/// Enough bodies for the mover to begin.
+const PACKED_BLOBS: u64 = 5;
+const PACKED_BLOB_BYTES: usize = 220_000;
 const SNAPSHOT_BLOBS: u64 = 3;
 /// The number of examinations and openings within which the shelf must recover from a single bad read.
 const RECOVERY_EVENTS_MAX: usize = 5;
@@ -40,6 +48,8 @@ type Outcome<T> = Result<T, Box<dyn Error>>;
 pub enum Task {
     /// Create the shelf if it does not exist, and write to it
     Write,
+    /// Create the shelf at level 30, and fill a pack
+    Pack,
     /// Write, install a snapshot, and write again
     Install,
     /// Like `install`, then exit in the middle of a write
@@ -48,23 +58,24 @@ pub enum Task {
     Read,
     /// Read the shelf if it opens at the first attempt
     ReadOnce,
-    /// Like `read-once`, then install a snapshot in another replica
+    /// Like `read-once`, then install a snapshot in another replica, and at level 30 fill a pack
     Extend,
 }
 
-/// Does the task with the shelf and the state directory below `root`, and prints its line.
-pub fn run(task: Task, root: &Path) {
-    match open_and_run(task, root) {
+/// Does the task with the shelf, its fast disk and the state directory below `root`, and prints its line.
+pub fn run(task: Task, root: &Path, has_fast_disk: bool) {
+    match open_and_run(task, root, has_fast_disk) {
         Ok(digest) => println!("rows {digest:016x}"),
         Err(error) => println!("{error}"),
     }
 }
 
-fn open_and_run(task: Task, root: &Path) -> Outcome<u64> {
+fn open_and_run(task: Task, root: &Path, has_fast_disk: bool) -> Outcome<u64> {
     let (cluster, node, shelf) = (ClusterId([1; 16]), NodeId([2; 16]), ShelfId([3; 16]));
     let config = ShelfConfig {
         name: "tested".to_owned(),
         dir: root.join("shelf"),
+        fast_dir: has_fast_disk.then(|| root.join("fast/tested")),
         cluster,
         node,
         state_dir: root.join("state"),
@@ -73,7 +84,7 @@ fn open_and_run(task: Task, root: &Path) -> Outcome<u64> {
         max_level: Level::MAX_SUPPORTED,
     };
     let pool = SharedPool::new(1, 8 << 20)?;
-    if task == Task::Write && !config.dir.join("db").exists() {
+    if matches!(task, Task::Write | Task::Pack) && !shelf::is_shelf(&config.dir) {
         shelf::init(
             &config.name,
             &config.dir,
@@ -83,7 +94,12 @@ fn open_and_run(task: Task, root: &Path) -> Outcome<u64> {
     }
     let mut recovery_events = Vec::new();
     loop {
-        let event = match shelf::open(&config, &pool) {
+        let mut prepared = shelf::prepare_fast_disk(&config);
+        if task == Task::Read {
+            // A node repeats this step without a verdict. A misread of the identity skips it.
+            prepared = shelf::prepare_fast_disk(&config);
+        }
+        let event = match prepared.and_then(|()| shelf::open(&config, &pool)) {
             Ok(OpenOutcome::Trusted(shelf, _)) => {
                 let outcome = run_task(&shelf, task, &config);
                 assert!(shelf.close(WAIT_TIMEOUT));
@@ -117,7 +133,14 @@ fn run_task(shelf: &Shelf, task: Task, config: &ShelfConfig) -> Outcome<u64> {
             write(&store, 100)?;
             install(&store)?;
             write(&store, 20_000)?;
+            if shelf.level().level >= Level::ONE_ZERO {
+                pack(&store)?;
+            }
             return digest(shelf);
+        }
+        Task::Pack => {
+            shelf.raise_level(&LevelMark::of(Level::ONE_ZERO))?;
+            pack(&replica(shelf, PACKED_REPLICA)?)?;
         }
         Task::Write => write(&replica(shelf, WRITTEN_REPLICA)?, 100)?,
         Task::Install | Task::InstallAndDie => {
@@ -149,6 +172,21 @@ fn write(store: &ReplicaStore, head_bytes: usize) -> Outcome<()> {
     durably(|done| store.append(vec![entry], done))?;
     put_state(store, index, &index.0.to_be_bytes(), vec![8; 50])?;
     durably(|done| store.save_vote(format!("vote {index}").into(), done))
+}
+
+/// Appends entries with large bodies, moves those into a pack, and syncs their references.
+fn pack(store: &ReplicaStore) -> Outcome<()> {
+    let first = store.bounds()?.last.map_or(0, |(last, _)| last.0 + 1);
+    for index in first..first + PACKED_BLOBS {
+        let mut body = vec![0; PACKED_BLOB_BYTES];
+        StdRng::seed_from_u64(index).fill_bytes(&mut body);
+        let record = piece::encode(&body, piece::PiecePosition::Whole)?.record;
+        let entry = LogEntry::new(LogIndex(index), Bytes::new(), Some(record));
+        durably(|done| store.append(vec![entry], done))?;
+    }
+    // Moving is the first job. A sweep would make the rows depend on the opening.
+    store.shelf().collector(u64::MAX, 1_000).step()?;
+    Ok(store.shelf().sync()?)
 }
 
 fn put_state(store: &ReplicaStore, index: LogIndex, key: &[u8], value: Vec<u8>) -> Result<(), ShelfError> {
@@ -209,14 +247,20 @@ fn wait_for_high_water_mark(shelf: &Shelf, config: &ShelfConfig) {
 
 fn digest(shelf: &Shelf) -> Outcome<u64> {
     let mut hasher = DefaultHasher::new();
-    for replica in shelf
-        .replicas()?
-        .into_iter()
-        .filter(|replica| replica.id != EXTRA_REPLICA)
-    {
+    for replica in shelf.replicas()? {
         let store = shelf.replica(replica.id)?;
+        let entries = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true)?;
+        if entries
+            .iter()
+            .any(|entry| entry.blob_len.is_some() && entry.blob.is_none())
+        {
+            return Err(UNREADABLE_BODY.into());
+        }
+        if replica.id == EXTRA_REPLICA {
+            continue;
+        }
         (format!("{replica:?}"), store.vote()).hash(&mut hasher);
-        for entry in store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true)? {
+        for entry in entries {
             (entry.index.0, entry.head, entry.blob).hash(&mut hasher);
         }
         let indexes: Vec<_> = (0..SNAPSHOT_BLOBS).map(LogIndex).collect();

@@ -61,6 +61,7 @@ fn config(root: &Path) -> ShelfConfig {
     ShelfConfig {
         name: "lying".to_owned(),
         dir: root.join("mounted"),
+        fast_dir: None,
         cluster: ClusterId([1; 16]),
         node: NodeId([2; 16]),
         state_dir: root.join("state"),

@@ -7,6 +7,7 @@ mod bounds;
 mod campaign;
 mod capacity;
 mod demo;
+mod fast_disk;
 mod faults;
 mod features;
 mod foreign_clients;

@@ -241,7 +241,7 @@ impl<'a> ClusterDraft<'a> {
         let service = authority.service(config, self.now)?;
         for (node, issued) in config.nodes.iter().zip(&self.certificates) {
             let dir = if locations.is_local(&node.name) {
-                files.must_be_empty(node.shelves.iter().map(|shelf| shelf.path.clone()));
+                files.must_be_empty(node.shelves.iter().flat_map(cluster_config::ShelfDir::dirs));
                 node.state_dir.clone()
             } else {
                 let dir = locations.bundles.join(node.name.as_str());

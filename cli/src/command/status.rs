@@ -307,11 +307,11 @@ fn usage_cell(shelf: &ShelfRow) -> Cell {
     } else {
         Tone::Plain
     };
-    tone.cell(
-        shelf
-            .used_percent
-            .map_or_else(|| "?".to_owned(), |percent| format!("{percent}%")),
-    )
+    tone.cell(match (shelf.used_percent, shelf.fast_disk_used_percent) {
+        (None, _) => "?".to_owned(),
+        (Some(percent), None) => format!("{percent}%"),
+        (Some(percent), Some(fast)) => format!("{percent}%, fast disk {fast}%"),
+    })
 }
 
 /// Formats a problem as one line, in the color of its severity.

@@ -382,6 +382,7 @@ mod tests {
             total_bytes: None,
             scrubbed_ms: None,
             used_percent: None,
+            fast_disk_used_percent: None,
             is_filling_up: false,
             has_quarantine: false,
             encrypted: admin_api::Encrypted::Unknown,

@@ -452,6 +452,7 @@ fn the_fields_of_capacity_and_classes_are_documented() {
                 groups: vec![],
             },
         ],
+        large_groups: vec![1],
         unmeasured: vec![],
     };
     assert_documented("`capacity`", &report);
@@ -490,6 +491,7 @@ fn node_report() -> NodeReport {
             total_bytes: None,
             scrubbed_ms: None,
             used_percent: None,
+            fast_disk_used_percent: None,
             is_filling_up: false,
             has_quarantine: false,
             encrypted: admin_api::Encrypted::Unknown,

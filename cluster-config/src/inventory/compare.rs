@@ -143,6 +143,7 @@ impl ShelfEntry {
             ("rack", &self.labels.rack),
             ("enclosure", &self.labels.enclosure),
             ("link", &self.labels.link),
+            ("fast_disk", &self.labels.fast_disk),
         ];
         let labels = labels
             .iter()

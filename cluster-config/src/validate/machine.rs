@@ -211,6 +211,14 @@ fn used_paths(node: &LocatedNode<'_>) -> Vec<UsedPath> {
             key: node.key(&format!("shelf {}: path", shelf.name)),
             span: table.map_or_else(|| node.span(), |table| table.path.span()),
         });
+        if let (Some(path), Some(written)) = (shelf.fast_dir(), table.and_then(|table| table.fast_disk.as_ref())) {
+            used.push(UsedPath {
+                path,
+                purpose: PathPurpose::Shelf,
+                key: node.key(&format!("shelf {}: fast_disk", shelf.name)),
+                span: written.span(),
+            });
+        }
     }
     if let (Some(socket), Some(table)) = (&node.node.lmtp_socket, &node.table.lmtp_socket) {
         used.push(UsedPath {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
+use std::path::PathBuf;
 
 use mail_model::Domain;
 use placement::Labels;
@@ -11,7 +12,8 @@ use super::{Report, outbound, public, sites};
 use crate::config::{LmtpSocket, NodeConfig, ServiceConfig, ShelfDir};
 use crate::file::{ListenerTable, NodeTable};
 use crate::limits::{
-    GROUP_NAME_BYTES_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, SHELVES_PER_NODE_MAX, SOCKET_PATH_BYTES_MAX,
+    FAST_DISK_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, SHELVES_PER_NODE_MAX,
+    SOCKET_PATH_BYTES_MAX,
 };
 use crate::listener::{Listener, ListenerBinding};
 use crate::tls::RESERVED_SUFFIX;
@@ -224,6 +226,17 @@ fn addresses(report: &mut Report<'_>, key: &str, list: Option<&Spanned<Vec<Spann
     Some(parsed.collect())
 }
 
+/// The path is also the name of a failure domain, which the directory stores.
+fn fast_disk(report: &mut Report<'_>, key: &str, written: &Spanned<PathBuf>) -> String {
+    let path = report.path(written.get_ref()).to_string_lossy().into_owned();
+    if written.get_ref().as_os_str().is_empty() || path.len() > FAST_DISK_PATH_BYTES_MAX {
+        let what = "the path is empty or too long";
+        let advice = format!("write where the disk is mounted, in at most {FAST_DISK_PATH_BYTES_MAX} bytes");
+        report.add(Some(written.span()), &format!("{key}: fast_disk"), what, advice);
+    }
+    path
+}
+
 fn shelves(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Vec<ShelfDir> {
     if table.shelves.is_empty() || table.shelves.len() > SHELVES_PER_NODE_MAX {
         let what = format!("the node has {} shelves", table.shelves.len());
@@ -241,6 +254,12 @@ fn shelves(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Vec<ShelfDi
         );
         let [shelf_labels, node_labels] = [&shelf_table.labels, &table.labels]
             .map(|labels| labels.clone().map(Spanned::into_inner).unwrap_or_default());
+        if shelf_labels.fast_disk.or(node_labels.fast_disk).is_some() {
+            let span = shelf_table.labels.as_ref().or(table.labels.as_ref()).map(Spanned::span);
+            let advice = "write fast_disk beside the shelf's path";
+            report.add(span, &format!("{key}: labels"), "fast_disk is not a label", advice);
+        }
+        let fast_disk = (shelf_table.fast_disk.as_ref()).map(|path| fast_disk(report, &key, path));
         let key = format!("{key}: name");
         let Some(name) = report.name(&key, &shelf_table.name) else {
             continue;
@@ -261,6 +280,7 @@ fn shelves(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Vec<ShelfDi
                 rack: shelf_labels.rack.or(node_labels.rack),
                 enclosure: shelf_labels.enclosure.or(node_labels.enclosure),
                 link: shelf_labels.link.or(node_labels.link),
+                fast_disk,
             },
             weight,
             has_weight: shelf_table.weight.is_some(),

@@ -163,6 +163,30 @@ fn role_name_falls_back_to_the_first_service_name() {
 }
 
 #[test]
+fn fast_disk_has_a_directory_for_each_shelf_outside_all_shelves() {
+    let file_with =
+        |line: &str| TWO_NODES.replacen("path = \"/srv/sun1\"", &format!("path = \"/srv/sun1\"\n{line}"), 1);
+    let shelves = parse(&file_with("fast_disk = \"/ssd/\""))
+        .unwrap()
+        .nodes
+        .remove(0)
+        .shelves;
+    assert_eq!(
+        [shelves[0].fast_dir(), shelves[1].fast_dir()],
+        [None, Some("/ssd/sun1".into())]
+    );
+    for (line, expected) in [
+        ("fast_disk = \"/srv/sun0\"", "lies inside"),
+        ("fast_disk = \"/srv\"", "is also used by"),
+        ("fast_disk = \"\"", "empty or too long"),
+        ("labels = { fast_disk = \"/ssd\" }", "is not a label"),
+    ] {
+        let found = format!("{:?}", problems(&file_with(line)));
+        assert!(found.contains(expected), "{found}");
+    }
+}
+
+#[test]
 fn dns_listener_requires_a_zone() {
     let port = |text: &str| {
         parse(text).unwrap().nodes[0]

@@ -41,7 +41,7 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     }
     // A locked disk may have a used shelf, and a shelf in its mount point would not be encrypted.
     for dir in &setup.node.shelves {
-        if let Some(hint) = locked_hint(&dir.path) {
+        if let Some(hint) = dir.dirs().find_map(|path| locked_hint(&path)) {
             bail!("shelf {}: {hint}", dir.name);
         }
     }
@@ -117,11 +117,13 @@ fn create_shelf(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Res
 }
 
 fn open(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<Shelf> {
-    match shelf::open(&setup.shelf_config(dir), pool)? {
+    let config = setup.shelf_config(dir);
+    shelf::prepare_fast_disk(&config)?;
+    match shelf::open(&config, pool)? {
         OpenOutcome::Trusted(shelf, _) => Ok(shelf),
         OpenOutcome::Doubtful(_) => bail!(
             "an earlier attempt was cut off in the middle of this shelf: remove {} and try again",
-            dir.path.display()
+            Vec::from_iter(dir.dirs().map(|path| path.display().to_string())).join(" and ")
         ),
     }
 }

@@ -140,6 +140,7 @@ impl Cluster {
         ShelfConfig {
             name: format!("n{number}-shelf1"),
             dir: node_path("shelf1"),
+            fast_dir: None,
             cluster: CLUSTER,
             node: node_id(number),
             state_dir: node_path("state"),

@@ -11,6 +11,7 @@ use membership::shelves::await_first_open;
 use tokio::time::timeout;
 
 use super::failure::ApiError;
+use super::level::ensure_level;
 use super::shrink::ensure_dispensable;
 use super::{CallContext, inventory};
 use crate::limits::NEW_SHELF_TIMEOUT;
@@ -122,6 +123,9 @@ pub(super) async fn add_shelf(node: CallContext, call: AddShelf) -> Result<Inven
             local.name
         )));
     };
+    if dir.fast_dir().is_some() {
+        ensure_level(&node, Level::ONE_ZERO).await?;
+    }
     let id = match inventory::entry(&node, &local.name)?.shelf(name) {
         Some(existing) => existing.id,
         None => {

@@ -8,13 +8,14 @@ use admin_api::{
     TrustShelf,
 };
 use cluster_directory::{DrainShelf, Read};
-use mail_model::ShelfId;
+use mail_model::{Level, ShelfId};
 use membership::guard::{self, Change, Refusal};
 use membership::shelves::{ShelfHandle, explain};
 use membership::upkeep::retire_shelf;
 use tokio::time::timeout;
 
 use super::failure::ApiError;
+use super::level::ensure_level;
 use super::shrink::ensure_no_last_copy;
 use super::{CallContext, inventory};
 use crate::limits::SHELF_ADVICE_TIMEOUT;
@@ -93,6 +94,9 @@ pub(super) async fn replace(node: CallContext, call: ReplaceShelf) -> Result<Don
             // The directory itself may need this shelf.
             Err(error) => return Err(replacement_refusal(&node, shelf.id).await.map_or(error, ApiError::from)),
         };
+        if shelf.database_dir() != shelf.dir() {
+            ensure_level(&node, Level::ONE_ZERO).await?;
+        }
         let (owner, accept_risk) = (node.local.id, call.accept_risk);
         Box::pin(ensure_no_last_copy(
             &node,

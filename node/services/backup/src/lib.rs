@@ -5,6 +5,7 @@ use std::sync::Arc;
 use cluster_config::limits::DELETED_TEXT_CHARS_MAX;
 use tokio::sync::watch;
 mod archived_copy;
+mod archived_log;
 mod comparison;
 mod copy;
 mod group_state;
@@ -31,7 +32,7 @@ mod worker;
 
 pub use self::archived_copy::{ArchivedCopy, check_archived_state};
 pub use self::copy::{CopyError, archive_base, archive_entries};
-pub use self::past::{Past, PastError, PastGroup};
+pub use self::past::{Loading, Past, PastError, PastGroup};
 pub use self::replay::check_by_replay;
 pub use self::report::{BackupSnapshot, without_absent_nodes};
 pub use self::restore::{

@@ -1,7 +1,7 @@
 //! Rebuilds groups at a point in time, from an archive onto a scratch shelf.
 //!
 //! The scratch shelf gets the rows of a base snapshot and the log after it. The snapshot's bodies stay in the archive until they
-//! are read. [`Past`] is a read-only [`GroupClient`], so the usual mail store and directory handles can read it.
+//! are read, and with [`Loading::OnDemand`] so do its rows and the bodies of the log. [`Past`] is a read-only [`GroupClient`], so the usual mail store and directory handles can read it.
 //!
 //! Invariant: a damaged file counts as missing. The replay starts again without it, from an older base snapshot or up to a gap.
 
@@ -15,16 +15,17 @@ use backup_archive::{ArchiveError, BaseReader, ExcludedFiles, Gap, Reader, Route
 use bytes::Bytes;
 use cluster_directory::{AccountState, AccountSummary, Directory, DirectoryMachine, Read, Unavailable};
 use futures::{StreamExt, stream};
-use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
+use mail_model::{BlobId, GroupId, Level, LogIndex, LogPosition, ReplicaId};
 use mailstore::MailMachine;
 use node_base::replicator::NodeReplicator;
 use replication::{
     Applied, BaseLoader, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError,
     Replay, ReplayError, ShelfError, StateMachine, Token,
 };
-use shelf::{ErrorClass, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use shelf::{BaseRows, ErrorClass, ReplicaStore, SharedPool, Shelf};
 use tempfile::TempDir;
 
+use super::archived_log::ArchivedLog;
 use super::kept_copies::KeptCopies;
 use super::limits::{SCRATCH_CLOSE_TIMEOUT, SEGMENT_READAHEAD};
 
@@ -83,8 +84,18 @@ enum Goal {
     Position(LogPosition),
 }
 
+/// How much of a group a replay stores on its scratch shelf.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Loading {
+    /// All rows, and the log with its bodies.
+    Whole,
+    /// Only the log without its bodies, and the rows that it changes. Reading many accounts is slower.
+    OnDemand,
+}
+
 /// What a replay is to produce.
 struct ReplayTask {
+    loading: Loading,
     group: GroupId,
     goal: Goal,
     app: Arc<dyn StateMachine>,
@@ -107,7 +118,9 @@ pub struct PastGroup {
     group: GroupId,
     replay: Replay,
     /// `None` for an empty group or a retired replica.
-    base: Option<BaseReader>,
+    base: Option<Arc<BaseReader>>,
+    /// Set if the scratch shelf lacks the bodies of the log.
+    log: Option<ArchivedLog>,
     gap: Option<Gap>,
     /// `None` for a retired replica, which is read where it is.
     _scratch: Option<Scratch>,
@@ -122,10 +135,12 @@ impl PastGroup {
     pub async fn open(
         reader: &Reader,
         (group, moment_ms): (GroupId, u64),
+        loading: Loading,
         scratch: (&Path, &SharedPool),
         progress: impl Fn(usize, usize),
     ) -> Result<Self, PastError> {
         let task = ReplayTask {
+            loading,
             group,
             goal: Goal::Time(moment_ms),
             app: machine_of(group),
@@ -149,6 +164,7 @@ impl PastGroup {
             return Self::empty(group, scratch).await;
         }
         let mut task = ReplayTask {
+            loading: Loading::Whole,
             group,
             goal: Goal::Position(position),
             app: machine_of(group),
@@ -174,17 +190,19 @@ impl PastGroup {
             group,
             replay: Replay::of_retired(shelf, replica, machine_of(group)).await?,
             base: None,
+            log: None,
             gap: None,
             _scratch: None,
         })
     }
 
     async fn empty(group: GroupId, scratch: (&Path, &SharedPool)) -> Result<Self, PastError> {
-        let (scratch, store) = Scratch::with_replica(group, scratch).await?;
+        let (scratch, store) = Scratch::with_replica(group, scratch, None).await?;
         Ok(Self {
             group,
             replay: Replay::empty(store, machine_of(group)).await?,
             base: None,
+            log: None,
             gap: None,
             _scratch: Some(scratch),
         })
@@ -197,7 +215,7 @@ impl PastGroup {
         scratch: (&Path, &SharedPool),
         progress: impl Fn(usize, usize),
     ) -> Result<Self, PastError> {
-        let mut first_fault = None;
+        let (reader, mut first_fault) = (&reader.with_temporary_dir(scratch.0), None);
         loop {
             let route = match task.goal {
                 Goal::Time(moment_ms) => reader.route(task.group, moment_ms, &task.excluded).await,
@@ -230,10 +248,16 @@ impl PastGroup {
             Goal::Position(position) if route.end() < position.entry => return Err(unreachable_error(position)),
             Goal::Position(_) => u64::MAX,
         };
-        let group = task.group;
-        let (scratch, store) = Scratch::with_replica(group, scratch).await?;
-        let (loader, steps) = (BaseLoader::new(store), base.page_count() + route.steps.len());
-        for page in 0..base.page_count() {
+        let (group, base, is_on_demand) = (task.group, Arc::new(base), task.loading == Loading::OnDemand);
+        let (steps, mut base_rows) = (base.page_count() + route.steps.len(), None);
+        if is_on_demand {
+            let indexed = index_rows(&base, |pages| progress(pages, steps)).await;
+            base_rows = Some(indexed.inspect_err(|_| task.excluded.bases.push(route.base))?);
+        }
+        let log = is_on_demand.then(|| ArchivedLog::new(reader, group, route.base.entry.index, route.steps.clone()));
+        let (scratch, store) = Scratch::with_replica(group, scratch, base_rows).await?;
+        let loader = BaseLoader::new(store);
+        for page in (0..base.page_count()).filter(|_| !is_on_demand) {
             let rows = base.rows(page).await;
             loader
                 .add_rows(rows.inspect_err(|_| task.excluded.bases.push(route.base))?)
@@ -245,7 +269,13 @@ impl PastGroup {
         let mut segments = stream::iter(route.steps).map(read).buffered(SEGMENT_READAHEAD).boxed();
         let mut steps_done = base.page_count();
         while let Some((step, entries)) = segments.next().await {
-            let entries = entries.inspect_err(|_| task.excluded.segments.push(step.segment))?;
+            let mut entries = entries.inspect_err(|_| task.excluded.segments.push(step.segment))?;
+            if is_on_demand {
+                for (head, blob) in &mut entries {
+                    // A slice would keep the whole segment in memory.
+                    (*head, *blob) = (Bytes::copy_from_slice(head), None);
+                }
+            }
             replay.apply(entries, step.last_index, moment_ms).await?;
             steps_done += 1;
             progress(steps_done, steps);
@@ -254,6 +284,7 @@ impl PastGroup {
             group,
             replay,
             base: Some(base),
+            log,
             gap: route.gap,
             _scratch: Some(scratch),
         })
@@ -278,8 +309,8 @@ impl PastGroup {
 
     /// The number of body pieces of the base snapshot that the archive lacks.
     #[must_use]
-    pub fn missing_piece_count(&self) -> usize {
-        self.base.as_ref().map_or(0, BaseReader::missing_piece_count)
+    pub fn missing_piece_count(&self) -> u64 {
+        self.base.as_deref().map_or(0, BaseReader::missing_piece_count)
     }
 
     /// Reads blob records in the order of `indexes`, with `None` for those that the backup lacks. Batching saves requests.
@@ -287,7 +318,10 @@ impl PastGroup {
     /// # Errors
     /// The archive is damaged, or its storage or the scratch shelf fails.
     pub async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
-        let log_records = self.replay.blobs(indexes.to_vec()).await?;
+        let log_records = match &self.log {
+            Some(log) => log.blobs(indexes, self.replay.position().entry.index).await?,
+            None => self.replay.blobs(indexes.to_vec()).await?,
+        };
         let Some(base) = &self.base else { return Ok(log_records) };
         let base_records = base.blobs(indexes).await?;
         Ok(log_records
@@ -302,6 +336,23 @@ impl PastGroup {
     }
 }
 
+/// Reads all rows of a base snapshot once, so that damage shows while an older one can still be chosen. Keeps only where they are.
+async fn index_rows(base: &Arc<BaseReader>, progress: impl Fn(usize)) -> Result<BaseRows, ArchiveError> {
+    let mut first_keys = Vec::new();
+    for page in 0..base.page_count() {
+        first_keys.extend(base.first_keys(page).await?);
+        progress(page + 1);
+    }
+    // The shelf reads on threads of its own.
+    let (base, runtime) = (base.clone(), tokio::runtime::Handle::current());
+    let read = move |number| {
+        runtime
+            .block_on(base.row_piece(number))
+            .map_err(|error| error.to_string())
+    };
+    Ok(BaseRows::new(first_keys, read))
+}
+
 /// A shelf in a temporary directory that is removed on drop.
 struct Scratch {
     shelf: Shelf,
@@ -313,38 +364,17 @@ impl Scratch {
     async fn with_replica(
         group: GroupId,
         (dir, pool): (&Path, &SharedPool),
+        base: Option<BaseRows>,
     ) -> Result<(Self, ReplicaStore), PastError> {
         let (dir, pool) = (dir.to_owned(), pool.clone());
         let open = tokio::task::spawn_blocking(move || {
-            let scratch = Self::new(&dir, &pool)?;
+            let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(dir)?;
+            let (shelf, dir) = (shelf::open_scratch(dir.path(), &pool, base)?, Some(dir));
+            let scratch = Self { shelf, dir };
             let store = scratch.shelf.create_replica(ReplicaId(1), group)?;
             Ok((scratch, store))
         });
         open.await.map_err(io::Error::from)?
-    }
-
-    /// Creates the directory and an empty shelf in it. Blocks.
-    fn new(parent_dir: &Path, pool: &SharedPool) -> Result<Self, PastError> {
-        let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(parent_dir)?;
-        let (cluster, node, shelf) = (ClusterId::default(), NodeId::default(), ShelfId::default());
-        let config = ShelfConfig {
-            name: "scratch".to_owned(),
-            dir: dir.path().join("shelf"),
-            cluster,
-            node,
-            state_dir: dir.path().to_owned(),
-            siblings: Vec::new(),
-            epoch: 1,
-            max_level: Level::MAX_SUPPORTED,
-        };
-        std::fs::create_dir(&config.dir)?;
-        shelf::init(&config.name, &config.dir, &ShelfIdentity { cluster, node, shelf }, pool)?;
-        let shelf = match shelf::open(&config, pool)? {
-            OpenOutcome::Trusted(shelf, _) => shelf,
-            OpenOutcome::Doubtful(doubtful) => doubtful.mark_replicas_doubtful()?,
-        };
-        let dir = Some(dir);
-        Ok(Self { shelf, dir })
     }
 }
 

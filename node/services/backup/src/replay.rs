@@ -33,6 +33,7 @@ pub async fn check_by_replay(input: &BackupCheckInput, scratch: &Path) -> anyhow
     let open = async |group, report: &mut BackupCheckOutput| match PastGroup::open(
         &reader,
         (group, u64::MAX),
+        crate::Loading::Whole,
         (scratch, &pool),
         |_, _| (),
     )

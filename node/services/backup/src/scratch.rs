@@ -17,7 +17,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 use super::limits::SCRATCH_SPACE_CHECK_INTERVAL;
-use super::past::{PastGroup, SCRATCH_PREFIX};
+use super::past::{Loading, PastGroup, SCRATCH_PREFIX};
 
 /// The disks that can hold scratch shelves.
 pub(super) struct ScratchDisks {
@@ -41,6 +41,7 @@ impl ScratchDisks {
         &self,
         reader: &Reader,
         restore_point: (GroupId, u64),
+        loading: Loading,
         progress: impl Fn(usize, usize),
     ) -> anyhow::Result<PastGroup> {
         // Above this threshold, groups drop deleted mail.
@@ -68,7 +69,7 @@ impl ScratchDisks {
             }
         };
         tokio::select! {
-            opened = Box::pin(PastGroup::open(reader, restore_point, (&dir, &self.local.pool), progress)) => Ok(opened?),
+            opened = Box::pin(PastGroup::open(reader, restore_point, loading, (&dir, &self.local.pool), progress)) => Ok(opened?),
             () = disk_full => Err(anyhow!("{} on node {node} has too little room to replay group {}", dir.display(), restore_point.0)),
         }
     }

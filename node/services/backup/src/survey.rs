@@ -160,7 +160,14 @@ impl SurveyedGroup {
 impl Survey<'_> {
     async fn open(&self, group: GroupId) -> Result<(Arc<PastGroup>, SurveyedGroup), PastError> {
         let scratch = (self.scratch, &self.pool);
-        let past = PastGroup::open(&self.reader, (group, self.moment_ms), scratch, |_, _| {}).await?;
+        let past = PastGroup::open(
+            &self.reader,
+            (group, self.moment_ms),
+            crate::Loading::Whole,
+            scratch,
+            |_, _| {},
+        )
+        .await?;
         let (position, history) = (past.state().position(), self.reader.archive().history(group).await?);
         let is_stalled = position.time_ms < self.moment_ms && history.is_stalled_after(position);
         let surveyed = SurveyedGroup {

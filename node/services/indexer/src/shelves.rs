@@ -49,11 +49,11 @@ impl LocalShelves {
             let previous = known
                 .filter(|known| known.is_in_use)
                 .map_or(DerivedSpace::Grow, |known| known.space);
-            let space = previous.next(status.space, status.space_level, local.config.limits.shelf_full_percent);
+            let space = previous.next_for_shelf(&status, local.config.limits.shelf_full_percent);
             LocalShelf {
                 id: shelf.id,
                 name: shelf.name.clone(),
-                files: known.map_or_else(|| IndexShelf::new(shelf.dir()), |known| known.files.clone()),
+                files: known.map_or_else(|| IndexShelf::new(shelf.database_dir()), |known| known.files.clone()),
                 is_in_use: shelf.is_in_use(),
                 is_drained: shelf.is_drained(),
                 is_full,

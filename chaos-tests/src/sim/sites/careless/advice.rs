@@ -109,6 +109,7 @@ impl Careless<'_> {
             total_bytes: None,
             scrubbed_ms: None,
             used_percent: None,
+            fast_disk_used_percent: None,
             is_filling_up: false,
             has_quarantine: false,
             encrypted: Encrypted::No,

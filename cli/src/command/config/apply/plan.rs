@@ -167,7 +167,14 @@ fn unsupported_change(node: &str, shelves: &[&str], change: &Change) -> Option<S
     let key = change.key.strip_prefix(&format!("node {node}: "))?;
     let shelf = key.strip_prefix("shelf ").and_then(|rest| rest.strip_suffix(": path"));
     let is_in_use = shelf.is_some_and(|name| shelves.contains(&name)) && !change.old.is_empty();
+    let fast_disk_of = key
+        .strip_prefix("shelf ")
+        .and_then(|rest| rest.strip_suffix(": fast_disk"));
     let advice = match key {
+        // The previous file could not be restored once a database has moved.
+        _ if fast_disk_of.is_some_and(|name| shelves.contains(&name)) => {
+            "change the file on the node's machine, and restart the node there"
+        }
         "host" | "state_dir" | "listeners: admin: port" | "listeners: admin: bind" => {
             "change the file on each machine, and restart the node there"
         }
@@ -193,6 +200,13 @@ mod tests {
             ),
             ("node n1: shelf a: path", "/a", "/b", Some("move the shelf")),
             ("node n1: shelf a: path", "", "/a", None),
+            (
+                "node n1: shelf a: fast_disk",
+                "",
+                "/ssd",
+                Some("restart the node there"),
+            ),
+            ("node n1: shelf new: fast_disk", "", "/ssd", None),
             ("node n1: shelf removed: path", "/r", "", None),
             ("node n1: listeners: imap: port", "143", "144", None),
             ("node n2: host", "removed", "", None),

@@ -117,6 +117,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         &["status", "shelf list"],
         "Each of the `shelves` has `name`, `state` (`starting`, `healthy`, `suspect`, `failed`, `stalled`, \
          `link-down`, `full` or `damaged`), `reason`, `free_bytes`, `total_bytes`, `used_percent`, `is_filling_up`, \
+         `fast_disk_used_percent` (only if it has a fast disk), \
          `has_quarantine` (only if its directory damaged/ has files), \
          `scrubbed_ms` (when all of it was last read from its disk), `encrypted` (`yes`, `no` or `unknown`).",
     ),
@@ -523,7 +524,7 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (
         &["status", "config check"],
-        "Each of the `failure_domains` has `kind` (`site`, `rack` or `enclosure`), `name`, its `site`, whether it \
+        "Each of the `failure_domains` has `kind` (`site`, `rack`, `enclosure` or `fast-disk`), `name`, its `site`, whether it \
          `may_be_lost`, and the groups that its loss `stops`, for which it `loses_mail`, and for which it `loses_all` \
          replicas. `config check` assumes the placement at bootstrap, and lists none once the cluster has changed.",
     ),

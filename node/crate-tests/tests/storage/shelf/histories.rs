@@ -394,6 +394,7 @@ proptest! {
         let config = ShelfConfig {
             name: "disk".to_owned(),
             dir: root.path().join("shelf"),
+            fast_dir: None,
             cluster: identity.cluster,
             node: identity.node,
             state_dir: root.path().to_path_buf(),

@@ -40,6 +40,7 @@ fn open(root: &Path, pool: &SharedPool) -> Shelf {
     let config = ShelfConfig {
         name: "kill".to_owned(),
         dir: root.join("shelf"),
+        fast_dir: None,
         cluster: IDENTITY.cluster,
         node: IDENTITY.node,
         state_dir: root.join("state"),

@@ -129,10 +129,10 @@ fn shelf_of_another_draft_is_untouched() {
 #[test]
 fn shelf_of_a_newer_format_is_untouched() {
     let rig = Rig::new();
-    fs::write(rig.path("shelf/holdfast-shelf"), identity(3)).expect("written");
+    fs::write(rig.path("shelf/holdfast-shelf"), identity(4)).expect("written");
     let error_text = assert_unmodified(&rig, &rig.config());
     assert!(
-        error_text.contains("the shelf has format 3, this release supports 2"),
+        error_text.contains("the shelf has format 4, this release supports 3"),
         "{error_text}"
     );
     assert_eq!(rig.level().expect_err("newer").class(), ErrorClass::Newer);

@@ -297,7 +297,8 @@ fn rollback_that_misses_the_marks_quarantines_the_newer_database() {
 fn renewed_shelf_is_empty_and_trusted_and_keeps_its_old_database() {
     let rig = Rig::crashed();
     let before = contents(&rig.path("shelf/db")).len();
-    let old = shelf::renew(&rig.config(), &rig.pool).expect("renewed");
+    let renew = || shelf::renew(&rig.config(), &rig.pool).expect("renewed");
+    let old = renew().expect("it had a database");
     assert_eq!(contents(&old).len(), before);
     let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
@@ -307,7 +308,7 @@ fn renewed_shelf_is_empty_and_trusted_and_keeps_its_old_database() {
     assert_eq!(error.class(), ErrorClass::Refused, "{error}");
     assert!(shelf.close(TIMEOUT));
 
-    let again = shelf::renew(&rig.config(), &rig.pool).expect("renewed");
+    let again = renew().expect("it had a database");
     assert!(again != old && old.is_dir() && again.is_dir());
     // The renewed shelf crashes immediately, and no other disk has a high-water mark for it.
     fs::remove_file(rig.path("shelf/clean-stop")).expect("removed");

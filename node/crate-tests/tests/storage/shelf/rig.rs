@@ -63,6 +63,7 @@ impl Rig {
         ShelfConfig {
             name: "sun0".to_owned(),
             dir: self.path("shelf"),
+            fast_dir: None,
             cluster: IDENTITY.cluster,
             node: IDENTITY.node,
             state_dir: self.path("state"),

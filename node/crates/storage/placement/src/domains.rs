@@ -5,7 +5,7 @@
 //! - A group's voters are at active sites, and spread over them as evenly as possible.
 //! - A group's replicas are on distinct shelves, and on distinct nodes if there are enough. With fewer nodes, no node has more
 //!   replicas of the group than necessary.
-//! - With lower priority, a greedy search from each starting shelf minimises shared racks, enclosures and links. With the lowest
+//! - With lower priority, a greedy search from each starting shelf minimises shared fast disks, racks, enclosures and links. With the lowest
 //!   priority, shelves and nodes are loaded evenly.
 //! - Replica ids count up from the given counter and are never reused.
 
@@ -36,6 +36,10 @@ pub struct Labels {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[n(2)]
     pub link: Option<String>,
+    /// Where the disk with the shelf's database is mounted, from level 30 on. Only shelves of one node share it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[n(3)]
+    pub fast_disk: Option<String>,
 }
 
 impl Labels {
@@ -204,6 +208,7 @@ struct NodeLoad {
 pub(crate) struct SharedDomains {
     sites: usize,
     nodes: usize,
+    fast_disks: usize,
     racks: usize,
     enclosures: usize,
     links: usize,
@@ -349,6 +354,8 @@ impl SharedDomains {
         let shared_with = |other: &ShelfLocation| Self {
             sites: usize::from(location.shares_site_with(other)),
             nodes: usize::from(location.node == other.node),
+            fast_disks: usize::from(location.node == other.node)
+                * same_label(&location.labels.fast_disk, &other.labels.fast_disk),
             racks: same_label(&location.labels.rack, &other.labels.rack),
             enclosures: same_label(&location.labels.enclosure, &other.labels.enclosure),
             links: same_label(&location.labels.link, &other.labels.link),
@@ -367,6 +374,7 @@ impl SharedDomains {
         Self {
             sites: self.sites + other.sites,
             nodes: self.nodes + other.nodes,
+            fast_disks: self.fast_disks + other.fast_disks,
             racks: self.racks + other.racks,
             enclosures: self.enclosures + other.enclosures,
             links: self.links + other.links,

@@ -9,10 +9,10 @@ use nix::errno::Errno;
 use nix::fcntl::{AT_FDCWD, AtFlags};
 use nix::unistd::{AccessFlags, faccessat};
 
-use crate::committer::Core;
+use crate::committer::{Core, ShelfDirs};
 use crate::crashsafe;
 use crate::error::{ErrorClass, ShelfError};
-use crate::identity::DATABASE;
+use crate::identity::{self, DATABASE};
 use crate::shelf::Shelf;
 
 const IDLE_PROBE: &str = "probe-idle";
@@ -22,7 +22,13 @@ impl Core {
     pub(crate) fn check_access(&self) -> Result<(), ShelfError> {
         self.check_open()?;
         let required_access = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
-        for dir in self.dir.iter().flat_map(|dir| [dir.clone(), dir.join(DATABASE)]) {
+        let Some(ShelfDirs { own, fast }) = &self.dirs else {
+            return Ok(());
+        };
+        // A bare mount point is writable too.
+        let identity = fast.as_ref().map(|_| (identity::path(own), AccessFlags::F_OK));
+        let dirs = [own.clone(), fast.as_ref().unwrap_or(own).join(DATABASE)];
+        for (dir, required_access) in dirs.map(|dir| (dir, required_access)).into_iter().chain(identity) {
             let error = match faccessat(AT_FDCWD, &dir, required_access, AtFlags::AT_EACCESS) {
                 Err(errno @ (Errno::EACCES | Errno::EROFS)) => {
                     ShelfError::io(&self.label, "check permissions", dir.display(), &errno.into())
@@ -49,7 +55,7 @@ impl Shelf {
         self.core().check_access()
     }
 
-    /// Writes and syncs a small file, unless the log was synced since the last call. Blocks, and counts as a call in flight.
+    /// Writes and syncs a small file on each disk, unless the log was synced there since the last call. Blocks, and counts as a call in flight.
     ///
     /// # Errors
     /// As for [`Self::check_access`], or if the write fails, which fails the shelf.
@@ -57,16 +63,20 @@ impl Shelf {
         // The file must not land in a bare mount point.
         self.check_access()?;
         let core = self.core();
-        let Some(dir) = core.dir.as_ref().filter(|_| !core.call_tracker.take_has_synced()) else {
+        let Some(ShelfDirs { own, fast }) = &core.dirs else {
             return Ok(());
         };
-        let write = || crashsafe::write_file(dir, IDLE_PROBE, b"\n");
-        match core.call_tracker.watch("write test file", write) {
-            // The watermarks deal with a full disk.
-            Err(error) if error.kind() != ErrorKind::StorageFull => {
-                Err(core.fail(ShelfError::io(&core.label, "write test file", dir.display(), &error)))
+        let log_dir = Some(fast.as_ref().unwrap_or(own)).filter(|_| !core.call_tracker.take_has_synced());
+        for dir in log_dir.into_iter().chain(fast.as_ref().map(|_| own)) {
+            let write = || crashsafe::write_file(dir, IDLE_PROBE, b"\n");
+            match core.call_tracker.watch("write test file", write) {
+                // The watermarks deal with a full disk.
+                Err(error) if error.kind() != ErrorKind::StorageFull => {
+                    return Err(core.fail(ShelfError::io(&core.label, "write test file", dir.display(), &error)));
+                }
+                _ => {}
             }
-            _ => Ok(()),
         }
+        Ok(())
     }
 }

@@ -8,14 +8,13 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use nix::sys::statvfs::statvfs;
 use parking_lot::{Mutex, MutexGuard};
 use rocksdb::ColumnFamily;
 
 use crate::engine::{Batch, BatchOp, Column};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::rocks_engine::{Db, family};
-use crate::space::BlobUsage;
+use crate::space::{BlobUsage, disk_bytes};
 
 const QUERY_OPERATION: &str = "query blob files";
 
@@ -82,13 +81,13 @@ impl BlobFiles {
     /// Returns the totals over all files. Much cheaper than [`BlobFiles::list`].
     pub(crate) fn usage(&self) -> Result<BlobUsage, ShelfError> {
         let dir = self.db.path();
-        let fs_stats =
-            statvfs(dir).map_err(|errno| ShelfError::io(&self.label, QUERY_OPERATION, dir.display(), &errno.into()))?;
+        let (disk_used_bytes, disk_free_bytes) =
+            disk_bytes(dir).map_err(|error| ShelfError::io(&self.label, QUERY_OPERATION, dir.display(), &error))?;
         Ok(BlobUsage {
             total_bytes: self.numeric_property("rocksdb.live-blob-file-size")?,
             garbage_bytes: self.numeric_property("rocksdb.live-blob-file-garbage-size")?,
-            disk_used_bytes: fs_stats.blocks().saturating_sub(fs_stats.blocks_free()) * fs_stats.fragment_size(),
-            disk_free_bytes: fs_stats.blocks_available() * fs_stats.fragment_size(),
+            disk_used_bytes,
+            disk_free_bytes,
         })
     }
 

@@ -49,6 +49,8 @@ pub(crate) struct BlobCollector {
     round: Option<Round>,
     /// Whether the last check started a round.
     is_collecting: bool,
+    /// Whether the shelf has reached level 30 in this opening, and may still have older files. Those are emptied however small.
+    is_converting: bool,
     /// The number of the newest blob file before the first of the present series of rounds, and before the latest.
     newest_before_series: u64,
     newest_before_round: u64,
@@ -83,6 +85,7 @@ impl BlobCollector {
             full_permille,
             round: None,
             is_collecting: false,
+            is_converting: shelf.core().packs().is_none(),
             newest_before_series: 0,
             newest_before_round: 0,
             selected_files: BTreeSet::new(),
@@ -137,13 +140,15 @@ impl BlobCollector {
         };
         if self.shelf.core().packs().is_some() {
             // A purge must not wait for the conversion of a whole shelf.
-            if usage.total_bytes >= UNPACKED_BYTES_MAX && self.required_files.is_empty() {
+            if (self.is_converting || usage.total_bytes >= UNPACKED_BYTES_MAX) && self.required_files.is_empty() {
                 let mut listed = files.list()?;
                 self.selected_files
                     .retain(|number| listed.binary_search_by_key(number, |file| file.number).is_ok());
                 listed.retain(|file| !self.selected_files.contains(&file.number));
-                chosen = choose_files_to_pack(&listed, usage.disk_free_bytes);
+                let pack_disk = self.shelf.core().pack_disk_usage()?.unwrap_or(usage);
+                chosen = choose_files_to_pack(&listed, pack_disk.disk_free_bytes);
                 self.selected_files.extend(&chosen);
+                self.is_converting &= !listed.is_empty();
             }
         } else if should_collect(usage.total_bytes, usage.garbage_bytes, budget, self.is_collecting) {
             let (already_selected, candidates): (Vec<_>, _) = files

@@ -1,13 +1,16 @@
 //! Runs the background work on the bodies of a shelf. Its jobs take turns, so that none starves and none stops the others:
 //! moving new pieces into packs, adopting and sweeping the packs, and emptying blob files.
 
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
 use crate::blob_garbage::BlobCollector;
 use crate::collect_step::CollectStep;
 use crate::error::ShelfError;
 use crate::packs::{Adopter, Sweeper};
 use crate::shelf::Shelf;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Job {
     MoveRecent,
     Adopt,
@@ -22,6 +25,8 @@ pub struct Collector {
     full_permille: u32,
     /// The next job is the first.
     jobs: [Job; 4],
+    /// The jobs that wait after an error, and until when.
+    paused: BTreeMap<Job, Instant>,
     adopter: Adopter,
     pub(crate) blob_files: BlobCollector,
     pub(crate) sweeper: Sweeper,
@@ -38,6 +43,7 @@ impl Shelf {
             bytes_per_second,
             full_permille,
             jobs: [Job::MoveRecent, Job::Adopt, Job::Sweep, Job::EmptyBlobFiles],
+            paused: BTreeMap::new(),
             adopter: Adopter::default(),
             blob_files: BlobCollector::new(self, bytes_per_second, full_permille),
             sweeper: Sweeper::default(),
@@ -54,6 +60,9 @@ impl Collector {
     pub fn step(&mut self) -> Result<CollectStep, ShelfError> {
         for job in self.jobs {
             self.jobs.rotate_left(1);
+            if self.paused.get(&job).is_some_and(|until| Instant::now() < *until) {
+                continue;
+            }
             let step = self.run(job)?;
             if step != CollectStep::Idle {
                 self.steps_done += u64::from(matches!(job, Job::Sweep | Job::EmptyBlobFiles));
@@ -61,6 +70,12 @@ impl Collector {
             }
         }
         Ok(CollectStep::Idle)
+    }
+
+    /// Skips the job of the last step, which has failed, for `delay`. The other jobs continue.
+    pub fn pause_failed_job(&mut self, delay: Duration) {
+        let [.., job] = self.jobs;
+        self.paused.insert(job, Instant::now() + delay);
     }
 
     /// Counts the steps that have made progress in reclaiming space.
@@ -76,7 +91,7 @@ impl Collector {
             (Job::MoveRecent, Some(packs)) if packs.move_all_recent(core)? => Ok(CollectStep::More),
             (Job::Adopt, Some(packs)) => self.adopter.step(&self.shelf, packs),
             (Job::Sweep, Some(packs)) => {
-                let usage = self.shelf.blob_usage()?;
+                let usage = core.pack_disk_usage()?;
                 let is_space_low = self.shelf.bulk().is_space_wanted()
                     || usage
                         .is_some_and(|usage| usage.disk_used_bytes >= usage.disk_bytes_at(self.full_permille.into()));

@@ -80,6 +80,13 @@ struct Engines {
     database: Arc<dyn Engine>,
 }
 
+/// Where an open shelf has its files.
+pub(crate) struct ShelfDirs {
+    pub(crate) own: PathBuf,
+    /// Has the database, if that is on a second disk.
+    pub(crate) fast: Option<PathBuf>,
+}
+
 /// The state that all handles of an open shelf share.
 pub(crate) struct Core {
     pub(crate) label: ShelfLabel,
@@ -97,8 +104,8 @@ pub(crate) struct Core {
     pub(crate) replica_lifecycle_lock: Mutex<()>,
     pub(crate) incidents: Incidents,
     pub(crate) bulk_transfers: BulkCoordinator,
-    /// The shelf's directory. A shelf in memory has none.
-    pub(crate) dir: Option<PathBuf>,
+    /// A shelf in memory has none.
+    pub(crate) dirs: Option<ShelfDirs>,
     pub(crate) level: OpenLevel,
     /// Number of the last batch written.
     sequence: AtomicU64,
@@ -119,16 +126,16 @@ impl Core {
     pub(crate) fn new(
         label: ShelfLabel,
         engine: Arc<dyn Engine>,
-        dir: Option<PathBuf>,
+        dirs: Option<ShelfDirs>,
         sequence: u64,
         simulated: bool,
     ) -> Arc<Self> {
         let watch = CallTracker::new();
         let weak_engine = Arc::downgrade(&engine);
         let level = OpenLevel::new(engine.level_at_open());
-        let packs = dir
+        let packs = dirs
             .as_ref()
-            .map(|dir| Packs::new(&label, dir, engine.level_at_open().level));
+            .map(|dirs| Packs::new(&label, &dirs.own, engine.level_at_open().level));
         Arc::new_cyclic(|core| {
             let wrap = |engine: Arc<dyn Engine>| -> Arc<dyn Engine> {
                 let core = core.clone();
@@ -154,7 +161,7 @@ impl Core {
                 replica_lifecycle_lock: Mutex::default(),
                 incidents: Incidents::default(),
                 bulk_transfers: BulkCoordinator::default(),
-                dir,
+                dirs,
                 level,
                 sequence: AtomicU64::new(sequence),
                 numbering_lock: Mutex::default(),

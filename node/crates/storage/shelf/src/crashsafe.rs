@@ -5,7 +5,9 @@
 
 use std::fs::{self, File};
 use std::io::{self, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+use crate::disk_bytes;
 
 /// Writes `dir/name`, replacing any existing file.
 ///
@@ -18,14 +20,29 @@ pub fn write_file(dir: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
     })
 }
 
-/// Like [`write_file`], but passes the file to `hold` before the file gets its final name. Returns the result of `hold`.
-pub(crate) fn write_file_held<T>(
+/// Like [`write_file_held`], for a file that a shelf cannot be opened without: it is read back before it replaces the old one.
+pub(crate) fn write_file_verified<T>(
     dir: &Path,
     name: &str,
     bytes: &[u8],
     hold: impl FnOnce(File) -> io::Result<T>,
 ) -> io::Result<T> {
-    let temporary = dir.join(format!("{name}.tmp"));
+    write_file_held(dir, name, bytes, |file| {
+        if disk_bytes::read(&temporary_path(dir, name))? != bytes {
+            let detail = format!("{name} does not read back as it was written");
+            return Err(io::Error::new(io::ErrorKind::NotConnected, detail));
+        }
+        hold(file)
+    })
+}
+
+fn temporary_path(dir: &Path, name: &str) -> PathBuf {
+    dir.join(format!("{name}.tmp"))
+}
+
+/// Like [`write_file`], but passes the file to `hold` before the file gets its final name. Returns the result of `hold`.
+fn write_file_held<T>(dir: &Path, name: &str, bytes: &[u8], hold: impl FnOnce(File) -> io::Result<T>) -> io::Result<T> {
+    let temporary = temporary_path(dir, name);
     let mut file = File::create(&temporary)?;
     file.write_all(bytes)?;
     file.sync_all()?;

@@ -247,6 +247,11 @@ impl ShelfError {
         self.class == ErrorClass::Medium && !self.file().is_some_and(|file| file.ends_with(".sst"))
     }
 
+    /// The text without the operation and the shelf.
+    pub(crate) fn detail(&self) -> &str {
+        &self.detail
+    }
+
     /// The operation that failed.
     #[must_use]
     pub fn operation(&self) -> &'static str {

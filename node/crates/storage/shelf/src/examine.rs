@@ -19,6 +19,7 @@ use crate::crashsafe;
 use crate::database_files::{self, CURRENT, Kind};
 use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
+use crate::fast_disk;
 use crate::identity::{self, DATABASE};
 use crate::limits::{PROBE_BYTES, REREAD_DELAY, REREADS_MAX};
 use crate::open::ShelfConfig;
@@ -103,6 +104,17 @@ impl Examination {
         identity.any(|finding| matches!(finding.class(), Some(ErrorClass::Refused | ErrorClass::Newer)))
     }
 
+    /// Writes a file on each disk of the shelf.
+    fn record_writes(&mut self, config: &ShelfConfig, file: &str) {
+        self.record(WRITE_STEP, check_write_read_back(&config.dir, file));
+        if let Some(dir) = config.fast_dir.as_ref().filter(|dir| identity::exists(dir)) {
+            self.record(
+                format!("{WRITE_STEP} on the fast disk"),
+                check_write_read_back(dir, file),
+            );
+        }
+    }
+
     fn record(&mut self, step: impl Into<String>, outcome: Result<(), StepError>) {
         self.findings.push(Finding {
             step: step.into(),
@@ -172,7 +184,7 @@ pub fn examine(config: &ShelfConfig) -> Examination {
 fn examine_once(config: &ShelfConfig) -> Examination {
     let mut examination = read_twice(config);
     if !examination.must_not_write() {
-        examination.record(WRITE_STEP, check_write_read_back(&config.dir, PROBE));
+        examination.record_writes(config, PROBE);
     }
     examination
 }
@@ -180,7 +192,7 @@ fn examine_once(config: &ShelfConfig) -> Examination {
 /// Reads, twice, all files that are needed to open a closed shelf.
 fn read_twice(config: &ShelfConfig) -> Examination {
     let mut examination = check_metadata(config);
-    let database = database_dir(&config.dir);
+    let database = current_database(config.database_dir());
     for name in list_logs(&database) {
         examination.record(
             format!("read {DATABASE}/{name} twice"),
@@ -203,13 +215,13 @@ pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
         examination.record(IDENTITY_STEP, check_identity(config));
     }
     if identity::exists(&config.dir) && !examination.must_not_write() {
-        examination.record(WRITE_STEP, check_write_read_back(&config.dir, REQUESTED_PROBE));
+        examination.record_writes(config, REQUESTED_PROBE);
     }
     examination
 }
 
 /// The database directory that the next open uses. The directory has a different name after an interrupted open or renewal.
-fn database_dir(shelf: &Path) -> PathBuf {
+fn current_database(shelf: &Path) -> PathBuf {
     // After an error here, the steps on that directory report the cause.
     if open_rollback::needs_rollback(shelf).unwrap_or_else(|_| shelf.join(open_rollback::ROLLBACK_DIR).is_dir()) {
         return shelf.join(open_rollback::ROLLBACK_DIR);
@@ -223,7 +235,7 @@ fn database_dir(shelf: &Path) -> PathBuf {
 
 /// Checks the metadata that determines the live files: the identity, the directory listing, CURRENT and the manifest.
 pub(crate) fn check_metadata(config: &ShelfConfig) -> Examination {
-    let database = database_dir(&config.dir);
+    let database = current_database(config.database_dir());
     let mut examination = Examination::default();
     examination.record(IDENTITY_STEP, check_identity(config));
     let names = check_listing(&database);
@@ -249,6 +261,7 @@ fn check_identity(config: &ShelfConfig) -> Result<(), StepError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     check_reads_agree(&identity::path(&config.dir))?;
     config.check(&label)?;
+    fast_disk::check(config, &label)?;
     Ok(())
 }
 

@@ -26,6 +26,10 @@ const FILE: &str = "holdfast-shelf";
 const UNFINISHED_FILE: &str = "holdfast-shelf.new";
 /// The name of the database directory inside the shelf's directory.
 pub(crate) const DATABASE: &str = "db";
+/// The name of the search index's directory, beside the database.
+pub const INDEX_DIR: &str = "index";
+/// The file that identifies the fast directory of a shelf (`fast_disk.rs`).
+pub(crate) const FAST_DIR_FILE: &str = "holdfast-database";
 
 /// The format version of everything else on the shelf. It is raised when an older release must not touch the shelf.
 ///
@@ -33,7 +37,14 @@ pub(crate) const DATABASE: &str = "db";
 /// |---|---|
 /// | 1 | all that release 66f3db8 knows |
 /// | 2 | the file `level`: releases that do not check it must not open the shelf |
+/// | 3 | the database is in a fast directory. Other shelves stay at format 2 |
 const FORMAT: u32 = 2;
+const PAIRED_FORMAT: u32 = 3;
+
+/// A value that a shelf shares only with its fast directory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(transparent)]
+pub(crate) struct Pairing(#[cbor(n(0), with = "minicbor::bytes")] pub(crate) [u8; 16]);
 
 /// The ids of a shelf and of its owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,6 +67,8 @@ struct IdentityRecord {
     node: [u8; 16],
     #[cbor(n(3), with = "minicbor::bytes")]
     shelf: [u8; 16],
+    #[n(4)]
+    pairing: Option<Pairing>,
 }
 
 /// The path of a shelf's identity file.
@@ -63,10 +76,15 @@ pub(crate) fn path(dir: &Path) -> PathBuf {
     dir.join(FILE)
 }
 
-/// Whether `dir` looks like a shelf: a bare mount point does not.
+/// Whether `dir` looks like a shelf, or like the fast directory of one: a bare mount point does not.
 #[must_use]
 pub fn exists(dir: &Path) -> bool {
-    dir.join(FILE).is_file()
+    dir.join(FILE).is_file() || dir.join(FAST_DIR_FILE).is_file()
+}
+
+/// The pairing of the shelf in `dir`, if its database is in a fast directory.
+pub(crate) fn pairing(label: &ShelfLabel, dir: &Path) -> Result<Option<Pairing>, ShelfError> {
+    Ok(read_record(label, dir)?.pairing)
 }
 
 /// Reads the identity of the shelf in `dir`.
@@ -100,9 +118,9 @@ fn read_record(label: &ShelfLabel, dir: &Path) -> Result<IdentityRecord, ShelfEr
         ));
     };
     let record: IdentityRecord = unseal(label, READ, &Bytes::from(bytes))?;
-    if record.format > FORMAT {
+    if record.format > PAIRED_FORMAT {
         let detail = format_args!(
-            "the shelf has format {}, this release supports {FORMAT}: install a newer release",
+            "the shelf has format {}, this release supports {PAIRED_FORMAT}: install a newer release",
             record.format
         );
         return Err(ShelfError::new(label, ErrorClass::Newer, READ, detail));
@@ -169,22 +187,36 @@ fn lock_file(file: File) -> std::io::Result<Option<Flock<File>>> {
     }
 }
 
-/// Raises the identity of an opened shelf to the current format, so that older releases refuse the shelf. Extends the shelf's
-/// `lock` to the new file before that file is renamed into place.
+/// Raises the identity of an opened shelf to the current format, so that older releases refuse the shelf.
 pub(crate) fn raise_format(label: &ShelfLabel, dir: &Path, lock: &mut ShelfLock) -> Result<(), ShelfError> {
     let stored = read_record(label, dir)?;
-    if stored.format == FORMAT {
+    if stored.format >= FORMAT {
         return Ok(());
     }
     let raised = IdentityRecord {
         format: FORMAT,
         ..stored
     };
-    let bytes = record::seal_twice(FILE.as_bytes(), &raised);
-    let locked = crashsafe::write_file_held(dir, FILE, &bytes, lock_file);
+    rewrite(label, dir, &raised, lock)
+}
+
+/// Records that the shelf's database is in the fast directory with this pairing.
+pub(crate) fn pair(label: &ShelfLabel, dir: &Path, pairing: Pairing, lock: &mut ShelfLock) -> Result<(), ShelfError> {
+    let paired = IdentityRecord {
+        format: PAIRED_FORMAT,
+        pairing: Some(pairing),
+        ..read_record(label, dir)?
+    };
+    rewrite(label, dir, &paired, lock)
+}
+
+/// Extends the shelf's `lock` to the new file before that file is renamed into place.
+fn rewrite(label: &ShelfLabel, dir: &Path, raised: &IdentityRecord, lock: &mut ShelfLock) -> Result<(), ShelfError> {
+    let bytes = record::seal_twice(FILE.as_bytes(), raised);
+    let locked = crashsafe::write_file_verified(dir, FILE, &bytes, lock_file);
     lock.files
         .extend(locked.map_err(|error| ShelfError::io(label, "raise format", dir.display(), &error))?);
-    tracing::info!(shelf = %label.name, from = stored.format, to = FORMAT, "older releases cannot use this shelf any more");
+    tracing::info!(shelf = %label.name, format = raised.format, "older releases cannot use this shelf any more");
     Ok(())
 }
 
@@ -253,6 +285,7 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     // Also accept the temporary files of these names.
     let is_allowed = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
         "lost+found" | UNFINISHED_FILE => true,
+        FAST_DIR_FILE => *name != FAST_DIR_FILE,
         DATABASE | clean_stop::FILE => is_unfinished,
         _ => false,
     };
@@ -263,6 +296,11 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     Ok(())
 }
 
+/// Removes the mark that [`reserve`] has left in a fast directory.
+pub(crate) fn end_reservation(dir: &Path) -> std::io::Result<()> {
+    crashsafe::remove_file(dir, UNFINISHED_FILE)
+}
+
 /// Writes the identity, which makes the directory a shelf.
 pub(crate) fn finish(label: &ShelfLabel, dir: &Path, identity: &ShelfIdentity) -> Result<(), ShelfError> {
     let record = IdentityRecord {
@@ -270,6 +308,7 @@ pub(crate) fn finish(label: &ShelfLabel, dir: &Path, identity: &ShelfIdentity) -
         cluster: identity.cluster.0,
         node: identity.node.0,
         shelf: identity.shelf.0,
+        pairing: None,
     };
     let bytes = record::seal_twice(FILE.as_bytes(), &record);
     crashsafe::write_file(dir, UNFINISHED_FILE, &bytes)

@@ -1,4 +1,4 @@
-//! Durable storage on one disk. This is the only crate that uses RocksDB.
+//! Durable storage on one disk, or on a large and a fast one (`fast_disk.rs`). This is the only crate that uses RocksDB.
 //!
 //! A [`Shelf`] holds replicas of groups ([`ReplicaStore`]): an ordered log, a vote, applied state ([`StateView`], [`StateTxn`])
 //! and the blobs that log entries carried. One committer per shelf combines the writes of all replicas into one batch and one
@@ -41,6 +41,8 @@ mod engine;
 mod error;
 #[cfg(feature = "rocksdb")]
 mod examine;
+#[cfg(feature = "rocksdb")]
+mod fast_disk;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 mod high_water;
@@ -67,6 +69,7 @@ mod mismatch;
 mod open;
 #[cfg(feature = "rocksdb")]
 mod open_rollback;
+mod overlay;
 mod packs;
 pub mod piece;
 #[cfg(feature = "rocksdb")]
@@ -90,6 +93,8 @@ mod rocks_options;
 mod rocks_rewrite;
 #[cfg(feature = "rocksdb")]
 mod rocks_snapshot;
+#[cfg(feature = "rocksdb")]
+mod scratch;
 mod scrub;
 mod shelf;
 mod space;
@@ -112,7 +117,11 @@ pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVi
 pub use error::{ErrorClass, ShelfError, ShelfLabel};
 #[cfg(feature = "rocksdb")]
 pub use examine::{Examination, Finding, examine, probe};
-pub use identity::{ShelfIdentity, check_reservable, exists as is_shelf, is_reserved, read as read_identity, reserve};
+#[cfg(feature = "rocksdb")]
+pub use fast_disk::prepare_fast_disk;
+pub use identity::{
+    INDEX_DIR, ShelfIdentity, check_reservable, exists as is_shelf, is_reserved, read as read_identity, reserve,
+};
 pub use incident::{Incident, Reread};
 pub use install::{StagedSnapshot, Staging};
 pub use level::read_level;
@@ -120,6 +129,7 @@ pub use mem_engine::{Crash, MemDisk, MemEngine, MemFaults, UNDOABLE_BATCHES_MAX}
 pub use mismatch::Mismatch;
 #[cfg(feature = "rocksdb")]
 pub use open::{DoubtfulShelf, OpenOutcome, RestartVerdict, ShelfConfig, init, open, store_copy};
+pub use overlay::BaseRows;
 #[cfg(feature = "rocksdb")]
 pub use purge::{Purge, PurgeLeftover, PurgeStep};
 #[cfg(feature = "rocksdb")]
@@ -131,6 +141,8 @@ pub use renew::renew;
 pub use replica::{LogBounds, ReplicaStore, StateGuard};
 #[cfg(feature = "rocksdb")]
 pub use rocks_engine::{RocksEngine, SharedPool};
+#[cfg(feature = "rocksdb")]
+pub use scratch::open_scratch;
 pub use scrub::{DamagedPiece, Scrub, ScrubReport, ScrubStep};
 pub use shelf::{Shelf, StoredReplica};
 pub use space::BlobUsage;

@@ -110,6 +110,12 @@ pub const MEMTABLE_FILTER_BYTES: usize = 160 << 10;
 pub const MEMTABLE_BYTES_MAX: usize = 256 << 20;
 /// Maximum size of the live write-ahead log of one shelf. It bounds the time that reopening takes.
 pub const WAL_BYTES_MAX: u64 = 256 << 20;
+/// On a small disk, the write-ahead log takes at most this fraction. RocksDB preallocates no more than that, either.
+pub const WAL_DISK_DIVISOR: u64 = 32;
+/// The write-ahead log may always have this size, so that flushes are not tiny.
+pub const WAL_BYTES_MIN: u64 = 8 << 20;
+/// A database moves to a fast disk only if that is at most this full afterwards.
+pub const FAST_DISK_MOVE_PERCENT_MAX: u64 = 80;
 
 /// Size at which RocksDB starts a new blob file. Garbage collection rewrites one such file at a time.
 pub const BLOB_FILE_BYTES: u64 = 256 << 20;
@@ -193,6 +199,8 @@ pub const PACK_FREE_BYTES_MIN: u64 = 3 * PACK_PAGE_BYTES as u64;
 pub const RECENT_PIECES_MAX: usize = 8 * PACK_PAGE_PIECES;
 /// Total size of the blob files at which their pieces move into packs.
 pub const UNPACKED_BYTES_MAX: u64 = 8 << 20;
+/// Pages of base rows that a scratch shelf keeps in memory. A page of a backup has about 32 KiB.
+pub const CACHED_BASE_PAGES_MAX: usize = 1_024;
 /// Packs that a shelf keeps open for reading.
 pub const OPEN_PACKS_MAX: usize = 256;
 /// References in one page of a scan.
@@ -223,6 +231,7 @@ mail_model::limits_table!("shelf":
     PROBE_BYTES, BACKGROUND_YIELD_DELAY as "GIVE_WAY_PAUSE", BACKGROUND_YIELDS_MAX as "GIVE_WAY_PAUSES_MAX",
     BULK_SENDS_MAX, SCRUB_PAGE_BYTES, SCRUB_PROBES_MAX, RELEASE_POLL_INTERVAL as "RELEASE_POLL",
     BLOB_WRITE_BUFFER_BYTES, WRITE_BUFFER_BYTES, MEMTABLE_FILTER_BYTES, MEMTABLE_BYTES_MAX, WAL_BYTES_MAX,
+    WAL_DISK_DIVISOR, WAL_BYTES_MIN, FAST_DISK_MOVE_PERCENT_MAX, CACHED_BASE_PAGES_MAX,
     BLOB_FILE_BYTES, GARBAGE_CHECK_INTERVAL as "GARBAGE_LOOK_EVERY", RECLAIM_INTERVAL as "RECLAIM_EVERY",
     COMPACTION_TRIGGER_DELETIONS as "DELETIONS_TOGETHER", CACHE_EVICTION_TIMEOUT as "FORGET_WITHIN",
     GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX,

@@ -17,9 +17,11 @@ use std::time::Duration;
 use mail_model::{ClusterId, Level, NodeId, ShelfId};
 
 use crate::clean_stop;
+use crate::committer::ShelfDirs;
 use crate::crashsafe;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::examine;
+use crate::fast_disk;
 use crate::high_water::{self, HighWater, MarkLocation};
 use crate::identity::{self, DATABASE, ShelfIdentity};
 use crate::level;
@@ -37,6 +39,8 @@ pub struct ShelfConfig {
     pub name: String,
     /// The shelf's directory.
     pub dir: PathBuf,
+    /// The directory on a second disk that has the shelf's database and search index (`fast_disk.rs`).
+    pub fast_dir: Option<PathBuf>,
     /// The cluster that the shelf must belong to.
     pub cluster: ClusterId,
     /// The node that the shelf must belong to.
@@ -59,7 +63,8 @@ impl ShelfConfig {
     }
 
     pub(crate) fn mark_locations(&self) -> Vec<MarkLocation> {
-        let siblings = self.siblings.iter().map(|dir| MarkLocation {
+        let own_dir = self.fast_dir.as_ref().map(|_| &self.dir);
+        let siblings = self.siblings.iter().chain(own_dir).map(|dir| MarkLocation {
             dir: dir.clone(),
             max_shelf_level: Some(self.max_level),
         });
@@ -220,22 +225,24 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
     let shelf_identity = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let mut lock = identity::lock(&label, &config.dir)?;
     let level = level::check(&label, &config.dir, config.max_level)?;
-    let cleaned_up = open_rollback::recover(&config.dir).and_then(|()| renew::finish_interrupted(&config.dir));
-    let directory_error = |error| ShelfError::directory_io(&label, "open shelf", &config.dir, &error);
+    fast_disk::check(config, &label)?;
+    let dir = config.database_dir();
+    let cleaned_up = open_rollback::recover(dir).and_then(|()| renew::finish_interrupted(dir));
+    let directory_error = |error| ShelfError::directory_io(&label, "open shelf", dir, &error);
     cleaned_up.map_err(directory_error)?;
     examine::require_intact_metadata(config)?;
 
     let mark = high_water::highest_mark(&label, shelf_identity.shelf, config.mark_locations());
-    let clean_stop = clean_stop::read(&label, &config.dir)?;
+    let clean_stop = clean_stop::read(&label, dir)?;
     let recovery = Recovery {
         label: &label,
-        dir: &config.dir,
+        dir,
         pool,
         acknowledged: mark.max(clean_stop).unwrap_or(0),
         was_clean_shutdown: clean_stop.is_some(),
     };
     let mut recovered = recovery.open()?;
-    let lengths = Arc::new(LengthRecorder::new(&label, &config.dir, recovered.database_id));
+    let lengths = Arc::new(LengthRecorder::new(&label, dir, recovered.database_id));
     if recovered.is_verified {
         lengths.record_manifest()?;
     }
@@ -252,13 +259,12 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
     } else {
         RestartVerdict::Unproved
     };
-    open_rollback::settle_displaced(&config.dir, verdict.is_trusted()).map_err(directory_error)?;
-    let shelf = Shelf::start_in(
-        label,
-        Arc::new(recovered.engine),
-        Some(config.dir.clone()),
-        mark.unwrap_or(0),
-    )?;
+    open_rollback::settle_displaced(dir, verdict.is_trusted()).map_err(directory_error)?;
+    let dirs = ShelfDirs {
+        own: config.dir.clone(),
+        fast: config.fast_dir.clone(),
+    };
+    let shelf = Shelf::start_in(label, Arc::new(recovered.engine), Some(dirs), mark.unwrap_or(0))?;
     if verdict.is_trusted() {
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
         return Ok(OpenOutcome::Trusted(
@@ -286,10 +292,10 @@ fn start_recording(
     config: &ShelfConfig,
     lengths: Arc<LengthRecorder>,
 ) -> Result<Shelf, ShelfError> {
-    clean_stop::remove(shelf.label(), &config.dir)?;
+    clean_stop::remove(shelf.label(), config.database_dir())?;
     let marks = HighWater::start(shelf.label(), id, config.mark_locations(), &shelf.acknowledged());
     shelf.set_shutdown_resources(ShutdownResources {
-        dir: config.dir.clone(),
+        dir: config.database_dir().to_owned(),
         lengths,
         _marks: marks,
     });

@@ -32,7 +32,7 @@ use crate::{disk_bytes, log_lengths, quarantine};
 pub(crate) const ROLLBACK_DIR: &str = "db.before";
 const UNFINISHED_DIR: &str = "db.before.new";
 const UNDONE_DIR: &str = "db.undone";
-const DISPLACED_DIR: &str = "db.displaced";
+pub(crate) const DISPLACED_DIR: &str = "db.displaced";
 
 /// Cleans up after an interrupted open. The caller ends with [`settle_displaced`].
 pub(crate) fn recover(shelf: &Path) -> io::Result<()> {
@@ -85,11 +85,8 @@ pub(crate) fn settle_displaced(shelf: &Path, has_all_writes: bool) -> io::Result
 }
 
 fn move_to_quarantine(shelf: &Path, name: &str) -> io::Result<()> {
-    let from = shelf.join(name);
-    if from.try_exists()? {
-        let to = quarantine::path_for_database(shelf)?;
-        crashsafe::move_to(&from, &to)?;
-        tracing::warn!(from = %from.display(), to = %to.display(), "quarantined a second copy of the shelf's database");
+    if let Some(to) = quarantine::move_database(shelf, name)? {
+        tracing::warn!(from = name, to = %to.display(), "quarantined a second copy of the shelf's database");
     }
     Ok(())
 }

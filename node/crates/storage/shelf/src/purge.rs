@@ -24,10 +24,12 @@ use std::time::Instant;
 
 use crate::blob_files::BlobFiles;
 use crate::collector::Collector;
+use crate::committer::ShelfDirs;
 use crate::database_files::{self, Kind};
 use crate::engine::{Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
-use crate::identity::DATABASE;
+use crate::fast_disk;
+use crate::identity::{DATABASE, INDEX_DIR};
 use crate::limits::{MANIFEST_PADDINGS_MAX, MANIFEST_ROLLOVER_BYTES, PURGE_WORKING_BYTES};
 use crate::packs::PACKS_DIR;
 use crate::purge_schedule::PurgeSchedule;
@@ -37,7 +39,9 @@ use crate::shelf::Shelf;
 
 const PURGE: &str = "purge files";
 /// The directories of a shelf that are purged, here or by their owner, or that never have rows.
-const PURGED_DIRS: [&str; 6] = [DATABASE, NEW_DATABASE, PACKS_DIR, "index", "marks", "lost+found"];
+const PURGED_DIRS: [&str; 3] = [PACKS_DIR, "marks", "lost+found"];
+/// The same, on the disk that has the database.
+const PURGED_DATABASE_DIRS: [&str; 3] = [DATABASE, NEW_DATABASE, INDEX_DIR];
 
 /// The result of one step of a purge.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -238,10 +242,16 @@ impl Purge {
 
     fn finish(&self) -> Result<PurgeStep, ShelfError> {
         let mut leftovers = self.leftovers.clone();
-        if let Some(dir) = &self.shelf.core().dir {
-            let listed = kept_directories(dir);
+        let Some(ShelfDirs { own, fast }) = &self.shelf.core().dirs else {
+            return Ok(PurgeStep::Finished(leftovers));
+        };
+        let database_dir = fast.as_ref().unwrap_or(own);
+        for dir in std::iter::once(own).chain(fast) {
+            let listed = kept_directories(dir, dir == database_dir);
             leftovers.extend(listed.map_err(|error| ShelfError::directory_io(self.shelf.label(), PURGE, dir, &error))?);
         }
+        let abandoned = fast_disk::abandoned_dirs(self.shelf.label(), own, fast.as_deref())?;
+        leftovers.extend(abandoned.into_iter().map(PurgeLeftover::Directory));
         Ok(PurgeStep::Finished(leftovers))
     }
 
@@ -298,10 +308,11 @@ fn retain_obsolete(
 }
 
 /// The other directories of a shelf, unless they are empty: the quarantine, copies of the database, the scratch data of a restore.
-fn kept_directories(shelf: &Path) -> std::io::Result<Vec<PurgeLeftover>> {
+fn kept_directories(shelf: &Path, has_database: bool) -> std::io::Result<Vec<PurgeLeftover>> {
     let names = database_files::list(shelf)?.into_iter();
     let paths = names
         .filter(|name| !PURGED_DIRS.contains(&name.as_str()))
+        .filter(|name| !(has_database && PURGED_DATABASE_DIRS.contains(&name.as_str())))
         .map(|name| shelf.join(name));
     let kept = paths.filter(|path| path.is_dir() && !database_files::list(path).is_ok_and(|names| names.is_empty()));
     Ok(kept.map(PurgeLeftover::Directory).collect())

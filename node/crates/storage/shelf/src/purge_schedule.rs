@@ -4,6 +4,7 @@
 
 use minicbor::{Decode, Encode};
 
+use crate::committer::ShelfDirs;
 use crate::error::ShelfError;
 use crate::shelf::Shelf;
 use crate::{crashsafe, record};
@@ -28,7 +29,7 @@ impl Shelf {
     /// # Errors
     /// An I/O error.
     pub fn purge_schedule(&self) -> Result<Option<PurgeSchedule>, ShelfError> {
-        let (label, Some(dir)) = (self.label(), &self.core().dir) else {
+        let (label, Some(ShelfDirs { own: dir, .. })) = (self.label(), &self.core().dirs) else {
             return Ok(None);
         };
         let bytes =
@@ -50,7 +51,7 @@ impl Shelf {
     pub(crate) fn write_purge_schedule(&self, schedule: PurgeSchedule) -> Result<(), ShelfError> {
         // The file must not land in a bare mount point.
         self.check_access()?;
-        let Some(dir) = &self.core().dir else {
+        let Some(ShelfDirs { own: dir, .. }) = &self.core().dirs else {
             return Ok(());
         };
         let written = crashsafe::write_file(dir, FILE, &record::seal_record(FILE.as_bytes(), &schedule));

@@ -47,11 +47,11 @@ pub(crate) fn quarantine_blob(
     if matches!(&stored, Ok(Some(record)) if *record == piece::lost()) {
         return Ok(false);
     }
-    let Some(dir) = &core.dir else {
+    let Some(dirs) = &core.dirs else {
         return Ok(true);
     };
     let saved = match stored {
-        Ok(Some(damaged)) => save_piece(dir, replica, index, &damaged).map_err(|error| error.to_string()),
+        Ok(Some(damaged)) => save_piece(&dirs.own, replica, index, &damaged).map_err(|error| error.to_string()),
         Ok(None) => Ok(()),
         Err(error) => Err(error.to_string()),
     };
@@ -70,10 +70,16 @@ fn save_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) 
     crashsafe::write_file(&folder, &format!("piece-{replica}-{index}"), record)
 }
 
-/// Returns an unused path for a quarantined database.
+/// Quarantines the database `shelf/name`, if it exists, and returns its new path.
 #[cfg(feature = "rocksdb")]
-pub(crate) fn path_for_database(shelf: &Path) -> io::Result<PathBuf> {
-    unused_path(&ensure_quarantine_dir(shelf)?, "db")
+pub(crate) fn move_database(shelf: &Path, name: &str) -> io::Result<Option<PathBuf>> {
+    let from = shelf.join(name);
+    if !from.try_exists()? {
+        return Ok(None);
+    }
+    let to = unused_path(&ensure_quarantine_dir(shelf)?, "db")?;
+    crashsafe::move_to(&from, &to)?;
+    Ok(Some(to))
 }
 
 /// Creates a folder for the files that are replaced while the shelf is opened.

@@ -45,7 +45,7 @@ const OPEN: &str = "open database";
 /// A database to be opened.
 pub(crate) struct Recovery<'r> {
     pub(crate) label: &'r ShelfLabel,
-    /// The shelf's directory.
+    /// The directory that has the database.
     pub(crate) dir: &'r Path,
     pub(crate) pool: &'r SharedPool,
     /// The highest acknowledged batch number of which a record survives.

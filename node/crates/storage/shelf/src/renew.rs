@@ -18,6 +18,7 @@ use crate::clean_stop;
 use crate::crashsafe;
 use crate::engine::{Batch, Column, Engine};
 use crate::error::{ShelfError, ShelfLabel};
+use crate::fast_disk;
 use crate::high_water;
 use crate::identity::{self, DATABASE};
 use crate::key;
@@ -32,33 +33,43 @@ use crate::rocks_engine::{self, RocksEngine, SharedPool};
 pub(crate) const NEW_DATABASE: &str = "db.new";
 
 /// Quarantines the database of a closed shelf, and replaces it with an empty database. The next opening is trusted and has no
-/// replicas. Returns the new path of the old database. Blocks.
+/// replicas. Returns the new path of the old database. If the fast directory is reserved, because its disk was lost, the new
+/// database is created there. Blocks.
 ///
 /// # Errors
 /// `Refused` if the shelf belongs to another node or is in use, `Newer` if only a newer release can read it, or an I/O error. The
 /// call is safe to retry.
-pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfError> {
+pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<Option<PathBuf>, ShelfError> {
     const RENEW: &str = "renew shelf";
     let label = ShelfLabel::new(&config.name, config.epoch);
-    let io = |error: io::Error| ShelfError::io(&label, RENEW, config.dir.display(), &error);
+    let dir = config.database_dir();
+    let io = |error: io::Error| ShelfError::io(&label, RENEW, dir.display(), &error);
     let shelf_identity = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let _lock = identity::lock(&label, &config.dir)?;
     level::check(&label, &config.dir, config.max_level)?;
-    open_rollback::recover(&config.dir)
-        .and_then(|()| open_rollback::settle_displaced(&config.dir, false))
-        .and_then(|()| finish_interrupted(&config.dir))
+    let new_disk_pairing = identity::pairing(&label, &config.dir)?.filter(|_| identity::is_reserved(dir));
+    if new_disk_pairing.is_none() {
+        fast_disk::check(config, &label)?;
+    }
+    open_rollback::recover(dir)
+        .and_then(|()| open_rollback::settle_displaced(dir, false))
+        .and_then(|()| finish_interrupted(dir))
         .map_err(io)?;
 
     let mark = high_water::highest_mark(&label, shelf_identity.shelf, config.mark_locations());
-    let recorded = mark.max(clean_stop::read(&label, &config.dir)?).unwrap_or(0);
+    let recorded = mark.max(clean_stop::read(&label, dir)?).unwrap_or(0);
     let first_batch = (recorded / RENEWAL_BATCHES + 1) * RENEWAL_BATCHES;
-    create_database(&label, &config.dir.join(NEW_DATABASE), first_batch, pool)?;
-    clean_stop::write(&label, &config.dir, first_batch)?;
+    create_database(&label, &dir.join(NEW_DATABASE), first_batch, pool)?;
+    clean_stop::write(&label, dir, first_batch)?;
 
-    let old = quarantine::path_for_database(&config.dir).map_err(io)?;
-    crashsafe::move_to(&config.dir.join(DATABASE), &old).map_err(io)?;
-    finish_interrupted(&config.dir).map_err(io)?;
-    tracing::warn!(shelf = %config.name, old = %old.display(), "replaced the shelf's database with an empty one");
+    let old = quarantine::move_database(dir, DATABASE).map_err(io)?;
+    finish_interrupted(dir).map_err(io)?;
+    if let Some(pairing) = new_disk_pairing {
+        fast_disk::mark_complete(&label, dir, shelf_identity.shelf, pairing)?;
+        identity::end_reservation(dir).map_err(io)?;
+    }
+    let old_path = old.as_ref().map(|old| tracing::field::display(old.display()));
+    tracing::warn!(shelf = %config.name, old = old_path, "replaced the shelf's database with an empty one");
     Ok(old)
 }
 

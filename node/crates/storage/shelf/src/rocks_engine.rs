@@ -105,7 +105,7 @@ pub(crate) struct OwningShelf {
 
 /// Makes an empty database in a directory that has none.
 pub(crate) fn create(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Result<(), ShelfError> {
-    let mut options = database_options(label, pool, &memtables())?;
+    let mut options = database_options(label, dir, pool, &memtables())?;
     options.create_if_missing(true);
     options.create_missing_column_families(true);
     options.set_error_if_exists(true);
@@ -123,7 +123,7 @@ impl RocksEngine {
     /// If the database is missing, in use, damaged or unreachable, or if its log ends in the middle of a record.
     pub fn open(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Result<Self, ShelfError> {
         let memtables = memtables();
-        let options = database_options(label, pool, &memtables)?;
+        let options = database_options(label, dir, pool, &memtables)?;
         let db = Db::open_cf_descriptors(&options, dir, columns(label, pool)?);
         let db = Arc::new(db.map_err(|error| ShelfError::rocks(label, "open database", &error))?);
         Ok(Self {

@@ -1,5 +1,7 @@
 //! The RocksDB options of a shelf: those that safety depends on, the file formats, and memory use.
 
+use std::path::Path;
+
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, ColumnFamilyDescriptor, DBCompressionType, DBRecoveryMode, Options,
     WriteBufferManager,
@@ -9,9 +11,11 @@ use crate::engine::Column;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::limits::{
     BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, COMPACTION_TRIGGER_DELETIONS, MANIFEST_ROLLOVER_BYTES,
-    MEMTABLE_BYTES_MAX, MEMTABLE_FILTER_BYTES, OPEN_FILES_MAX, WAL_BYTES_MAX, WRITE_BUFFER_BYTES,
+    MEMTABLE_BYTES_MAX, MEMTABLE_FILTER_BYTES, OPEN_FILES_MAX, WAL_BYTES_MAX, WAL_BYTES_MIN, WAL_DISK_DIVISOR,
+    WRITE_BUFFER_BYTES,
 };
 use crate::rocks_engine::SharedPool;
+use crate::space;
 
 /// Options that the bindings have no setter for are given as text.
 ///
@@ -41,6 +45,7 @@ pub(crate) fn memtables() -> WriteBufferManager {
 
 pub(crate) fn database_options(
     label: &ShelfLabel,
+    dir: &Path,
     pool: &SharedPool,
     memtables: &WriteBufferManager,
 ) -> Result<Options, ShelfError> {
@@ -53,7 +58,7 @@ pub(crate) fn database_options(
     options.set_recycle_log_file_num(0);
     options.set_track_and_verify_wals_in_manifest(true);
     options.set_max_manifest_file_size(MANIFEST_ROLLOVER_BYTES);
-    options.set_max_total_wal_size(WAL_BYTES_MAX);
+    options.set_max_total_wal_size(wal_bytes_max(dir));
     options.set_write_buffer_manager(memtables);
     // When writers meet, the first inserts the rows of all. Parallel inserts wake each writer once more, and ignore the hint of
     // `TEXT_COLUMN_OPTIONS`.
@@ -73,6 +78,14 @@ pub(crate) fn database_options(
     options.set_max_log_file_size(16 << 20);
     options.set_keep_log_file_num(4);
     Ok(options)
+}
+
+/// The limit for the log of the database in `dir`, which need not exist yet.
+fn wal_bytes_max(dir: &Path) -> u64 {
+    match space::disk_bytes(dir.parent().unwrap_or(dir)) {
+        Ok((used, free)) if used + free > 0 => ((used + free) / WAL_DISK_DIVISOR).clamp(WAL_BYTES_MIN, WAL_BYTES_MAX),
+        _ => WAL_BYTES_MAX,
+    }
 }
 
 pub(crate) fn columns(label: &ShelfLabel, pool: &SharedPool) -> Result<Vec<ColumnFamilyDescriptor>, ShelfError> {

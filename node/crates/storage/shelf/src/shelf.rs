@@ -20,7 +20,7 @@ use tokio::sync::oneshot;
 
 use crate::bulk::BulkCoordinator;
 use crate::clean_stop;
-use crate::committer::Core;
+use crate::committer::{Core, ShelfDirs};
 use crate::engine::{Batch, Column, Engine, KeyRange};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::high_water::HighWater;
@@ -96,14 +96,14 @@ impl Shelf {
         Self::start_in(label, engine, None, 0)
     }
 
-    /// Like [`Shelf::start`], but keeps packs and quarantined pieces in `dir`, and numbers batches above `min_sequence`.
+    /// Like [`Shelf::start`], but keeps packs and quarantined pieces in `dirs`, and numbers batches above `min_sequence`.
     pub(crate) fn start_in(
         label: ShelfLabel,
         engine: Arc<dyn Engine>,
-        dir: Option<PathBuf>,
+        dirs: Option<ShelfDirs>,
         min_sequence: u64,
     ) -> Result<Self, ShelfError> {
-        let core = new_core(label, engine, dir, min_sequence, false)?;
+        let core = new_core(label, engine, dirs, min_sequence, false)?;
         let threads = Threads::start(&core.label)?;
         let thread_core = core.clone();
         let thread = std::thread::Builder::new().name(format!("{}-commit", core.label.name));
@@ -129,7 +129,8 @@ impl Shelf {
 
     /// Like [`Shelf::simulated`], but with real packs in `dir`.
     pub(crate) fn simulated_in(engine: MemEngine, dir: Option<PathBuf>) -> Result<Self, ShelfError> {
-        let core = new_core(engine.label().clone(), Arc::new(engine), dir, 0, true)?;
+        let dirs = dir.map(|own| ShelfDirs { own, fast: None });
+        let core = new_core(engine.label().clone(), Arc::new(engine), dirs, 0, true)?;
         Ok(Self {
             handle: Arc::new(Handle {
                 core,
@@ -654,12 +655,12 @@ fn release(core: &Core, engine: Arc<dyn Engine>, resources: Option<&ShutdownReso
 fn new_core(
     label: ShelfLabel,
     engine: Arc<dyn Engine>,
-    dir: Option<PathBuf>,
+    dirs: Option<ShelfDirs>,
     min_sequence: u64,
     simulated: bool,
 ) -> Result<Arc<Core>, ShelfError> {
     let sequence = load::sequence(&label, engine.as_ref())?.max(min_sequence);
-    Ok(Core::new(label, engine, dir, sequence, simulated))
+    Ok(Core::new(label, engine, dirs, sequence, simulated))
 }
 
 fn read_row(core: &Core, key: &[u8], value: &Bytes) -> Result<StoredReplica, ShelfError> {

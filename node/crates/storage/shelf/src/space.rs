@@ -1,5 +1,11 @@
 //! How much space the bodies of a shelf take, and how much its disk has left.
 
+use std::io;
+use std::path::Path;
+
+use nix::sys::statvfs::statvfs;
+
+use crate::committer::{Core, ShelfDirs};
 use crate::error::ShelfError;
 use crate::limits::GARBAGE_PERMILLE_MIN;
 use crate::shelf::Shelf;
@@ -32,8 +38,30 @@ impl BlobUsage {
     }
 }
 
+/// The used bytes of the file system of `dir`, and the bytes that this process may still use.
+pub(crate) fn disk_bytes(dir: &Path) -> io::Result<(u64, u64)> {
+    let stats = statvfs(dir)?;
+    let used_blocks = stats.blocks().saturating_sub(stats.blocks_free());
+    Ok((
+        used_blocks * stats.fragment_size(),
+        stats.blocks_available() * stats.fragment_size(),
+    ))
+}
+
+impl Core {
+    /// Like [`Shelf::blob_usage`], but with the figures of the disk that has the packs.
+    pub(crate) fn pack_disk_usage(&self) -> Result<Option<BlobUsage>, ShelfError> {
+        let mut usage = self.database()?.blob_usage()?;
+        if let (Some(usage), Some(ShelfDirs { own, fast: Some(_) })) = (&mut usage, &self.dirs) {
+            (usage.disk_used_bytes, usage.disk_free_bytes) = disk_bytes(own)
+                .map_err(|error| ShelfError::directory_io(&self.label, "query free space", own, &error))?;
+        }
+        Ok(usage)
+    }
+}
+
 impl Shelf {
-    /// Measures the shelf. `None` for a shelf without files. Blocks.
+    /// Measures the shelf's blob files, and the disk that has its database. `None` for a shelf without files. Blocks.
     ///
     /// # Errors
     /// If the shelf is closed or has failed, or its file system cannot be queried.

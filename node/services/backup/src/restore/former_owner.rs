@@ -55,7 +55,12 @@ impl PastDirectories<'_> {
     async fn open(&self, moment_ms: u64) -> anyhow::Result<Option<(Directory, u64)>> {
         match self
             .disks
-            .open(self.reader, (GroupId::SYSTEM, moment_ms), |_, _| {})
+            .open(
+                self.reader,
+                (GroupId::SYSTEM, moment_ms),
+                crate::Loading::Whole,
+                |_, _| {},
+            )
             .await
         {
             Ok(past) => {

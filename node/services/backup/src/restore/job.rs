@@ -31,9 +31,9 @@ use super::held::{compare_held, copy_held};
 use super::moved::{Next, PastState, Sighting, Trail};
 use super::sources::{Source, find_account, find_same_account};
 use super::space::SpaceGuard;
-use crate::limits::MISSING_BODIES_LISTED_MAX;
+use crate::limits::{MISSING_BODIES_LISTED_MAX, ON_DEMAND_ACCOUNTS_MAX};
 use crate::scratch::ScratchDisks;
-use crate::{Past, PastError};
+use crate::{Loading, Past, PastError};
 
 /// The inputs of one restore.
 pub struct Job {
@@ -229,7 +229,13 @@ impl Job {
         let on_progress = |done, all| {
             job_progress.set_activity(format!("reading group {group} from the backup: step {done} of {all}"))
         };
-        let past = disks.open(&self.reader, (group, moment_ms), on_progress).await?;
+        let loading = match &self.accounts {
+            Some(named) if named.len() <= ON_DEMAND_ACCOUNTS_MAX && group != GroupId::SYSTEM => Loading::OnDemand,
+            _ => Loading::Whole,
+        };
+        let past = disks
+            .open(&self.reader, (group, moment_ms), loading, on_progress)
+            .await?;
         let history = self.reader.archive().history(group).await?;
         let recorded = history.latest().filter(|latest| history.is_stalled_after(*latest));
         let end = self.stalled.get(&group).copied().or(recorded);

@@ -138,7 +138,10 @@ impl Restores {
     /// If the archive cannot be read, or this node has no room.
     pub async fn replay_latest(&self, reader: &Reader, group: GroupId) -> anyhow::Result<ArchivedCopy> {
         let _permit = self.replay_permit.acquire().await;
-        let past = self.disks.open(reader, (group, u64::MAX), |_, _| {}).await?;
+        let past = self
+            .disks
+            .open(reader, (group, u64::MAX), crate::Loading::Whole, |_, _| {})
+            .await?;
         Ok(ArchivedCopy::new(past).await?)
     }
 

@@ -11,10 +11,10 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use mail_index::{Error, Segment, Source};
+use shelf::INDEX_DIR;
 
 use super::names::{AccountKey, MailboxKey, UidSpan};
 
-const INDEX_DIR: &str = "index";
 /// The name under which a file is written.
 const NEW_FILE: &str = "new";
 /// The error numbers of a machine that lacks memory or file descriptors: ENOMEM, ENFILE and EMFILE.

@@ -236,6 +236,7 @@ impl Machines {
         ShelfConfig {
             name: dir.name.to_string(),
             dir: dir.path.clone(),
+            fast_dir: dir.fast_dir(),
             cluster: self.bootstrap_inventory.cluster,
             node: self.id,
             state_dir: self.node_config.state_dir.clone(),

@@ -1,10 +1,10 @@
-//! Registers this node's address and site in the directory after each start, and the labels and weights of its initial shelves once.
+//! Registers this node's address, site and fast disks in the directory after each start, and the labels and weights of its initial shelves once.
 //! Registers the node and its shelves again, with the same ids, if a recovered directory has lost them.
 
 use std::sync::Arc;
 
 use anyhow::Context;
-use cluster_config::{NodeEndpoint, NodeEntry, ShelfEntry};
+use cluster_config::{Inventory, NodeEndpoint, NodeEntry, ShelfDir, ShelfEntry};
 use cluster_directory::{
     AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, SetNodeSite, Topology,
 };
@@ -24,7 +24,11 @@ impl Worker for NodeRegistrar {
 
     fn work(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            tokio::join!(self.keep_node_registered(), self.keep_site_registered());
+            tokio::join!(
+                self.keep_node_registered(),
+                self.keep_site_registered(),
+                self.register_fast_disks()
+            );
         })
     }
 }
@@ -74,6 +78,29 @@ impl NodeRegistrar {
         }
     }
 
+    /// Registers the fast disks of the cluster file, which the shelves use from this start on.
+    async fn register_fast_disks(&self) {
+        let Self(machines, directory) = self;
+        machines.wait_for_level(Level::ONE_ZERO).await;
+        for dir in &machines.node_config.shelves {
+            // The registration of the address also writes the attributes, and must not undo this.
+            let mut updates = machines.subscribe();
+            let has_address =
+                |inventory: &Arc<Inventory>| machines.own_entry(inventory).is_some_and(|entry| entry.reach.is_some());
+            drop(updates.wait_for(has_address).await);
+            while let Some(shelf) = with_new_fast_disk(machines.own_entry(&machines.current()), dir) {
+                let node = machines.id;
+                match directory.change(AddShelf { node, shelf }).await {
+                    Ok(_) => break,
+                    Err(error) => {
+                        tracing::debug!(%error, "failed to register a fast disk in the directory, will retry")
+                    }
+                }
+                sleep(INVENTORY_RETRY_INTERVAL).await;
+            }
+        }
+    }
+
     async fn register_with_retries(&self) {
         while let Err(error) = self.register().await {
             if let Some(ChangeError::Rejected(_)) = error.downcast_ref() {
@@ -96,7 +123,13 @@ impl NodeRegistrar {
             .await?
             .context("the directory is not bootstrapped")?;
         let address = address(NodeEndpoint::from_config(node_config));
+        // A restored cluster may be at an older level than its cluster file. Its fast disks are registered later.
+        let for_level = |mut shelf: AddedShelf| {
+            (shelf.attributes.labels.fast_disk).take_if(|_| topology.cluster.level < Level::ONE_ZERO);
+            shelf
+        };
         let shelves = unlisted_shelves(machines.own_entry(&inventory), &topology);
+        let shelves = Vec::from_iter(shelves.into_iter().map(for_level));
         let Some(info) = topology.nodes.iter().find(|info| info.id == node) else {
             // The directory refuses a node that it has removed.
             directory
@@ -126,10 +159,10 @@ impl NodeRegistrar {
                     .iter()
                     .find(|dir| dir.name.as_str() == initial_shelf.name);
                 let weight = configured.map_or(initial_shelf.weight, |dir| dir.weight);
-                let shelf = added_shelf(ShelfEntry {
+                let shelf = for_level(added_shelf(ShelfEntry {
                     weight,
                     ..initial_shelf.clone()
-                });
+                }));
                 directory.change(AddShelf { node, shelf }).await?;
             }
         }
@@ -141,6 +174,13 @@ impl NodeRegistrar {
         }
         Ok(())
     }
+}
+
+/// The shelf with the fast disk of the cluster file, if the inventory has another one.
+fn with_new_fast_disk(own_entry: Option<&NodeEntry>, dir: &ShelfDir) -> Option<AddedShelf> {
+    let mut shelf = own_entry?.shelf(dir.name.as_str())?.clone();
+    let registered = std::mem::replace(&mut shelf.labels.fast_disk, dir.labels.fast_disk.clone());
+    (registered != dir.labels.fast_disk).then(|| added_shelf(shelf))
 }
 
 /// The shelves of this node that the directory neither lists nor has removed.

@@ -63,6 +63,13 @@ impl EncryptionWatch {
     }
 }
 
+/// Combines the answers for the directories of one shelf.
+pub(super) fn of_all(watches: &[EncryptionWatch]) -> Encrypted {
+    let answers = Vec::from_iter(watches.iter().map(EncryptionWatch::current));
+    let worst_first = [Encrypted::No, Encrypted::Unknown, Encrypted::Yes];
+    (worst_first.into_iter().find(|answer| answers.contains(answer))).unwrap_or_default()
+}
+
 /// Returns the id of the mount that contains `dir`. Unlike a path, it is right for symbolic links and for mounts that hide others.
 /// Unlike a device number, it is right for the subvolumes of btrfs. Blocks.
 fn mount_id(dir: &Path) -> Option<String> {

@@ -40,7 +40,11 @@ pub(super) async fn run(
 ) -> Result<(), ShelfError> {
     loop {
         let task_shared = shared.clone();
-        match run_blocking(&shelf, move || lock(&task_shared.collector).step()).await {
+        let step = move || {
+            let mut collector = lock(&task_shared.collector);
+            (collector.step()).inspect_err(|_| collector.pause_failed_job(GARBAGE_RETRY_DELAY))
+        };
+        match run_blocking(&shelf, step).await {
             Ok(CollectStep::More) => {}
             Ok(CollectStep::Damaged(piece)) => {
                 if !repair_piece(&shelf, &replicator, piece).await {
@@ -56,7 +60,7 @@ pub(super) async fn run(
             Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),
             Err(error) => {
                 tracing::warn!(%error, "garbage collection failed, will retry");
-                sleep(GARBAGE_RETRY_DELAY).await;
+                sleep(GARBAGE_CHECK_INTERVAL).await;
             }
         }
     }

@@ -217,6 +217,11 @@ impl ShelfHandle {
         &self.config.dir
     }
 
+    /// The directory that holds the shelf's database and search index.
+    pub fn database_dir(&self) -> &std::path::Path {
+        self.config.database_dir()
+    }
+
     /// Returns the current status.
     pub fn snapshot(&self) -> ShelfSnapshot {
         self.status.borrow().clone()
@@ -346,11 +351,12 @@ impl ShelfHandle {
             total_bytes: status.space.map(|space| space.total),
             scrubbed_ms: self.scrubs.ended_ms(),
             used_percent: status.space.and_then(Space::used_percent),
+            fast_disk_used_percent: status.fast_space.and_then(Space::used_percent),
             is_filling_up: status.space_level > FreeSpaceClass::Enough,
-            has_quarantine: status.space.is_some_and(|space| space.has_quarantine),
+            has_quarantine: (status.space.iter().chain(&status.fast_space)).any(|space| space.has_quarantine),
             // The directory of a shelf that is not in use may be a bare mount point on another disk.
             encrypted: if status.state.is_in_use() {
-                status.encryption.current()
+                encryption::of_all(&status.encryption)
             } else {
                 Encrypted::Unknown
             },

@@ -14,17 +14,27 @@ use shelf::ShelfConfig;
 
 use super::mount_tables::mount_table;
 
+const HINT_PREFIX: &str = "mount-of-";
+/// Ends the name of a fast disk's hint file. No shelf has a plus sign in its name.
+const FAST_SUFFIX: &str = "+fast";
+
 fn hint_file(config: &ShelfConfig, shelf: &str) -> PathBuf {
-    config.state_dir.join(format!("mount-of-{shelf}"))
+    config.state_dir.join(format!("{HINT_PREFIX}{shelf}"))
 }
 
 /// Records the mount point of a shelf that was just opened. Blocks.
 pub(super) fn record_mount_point(config: &ShelfConfig) -> io::Result<()> {
-    let current = mount_point(&config.dir)?;
-    if recorded_mount_point(config, &config.name).as_ref() == Some(&current) {
-        return Ok(());
+    for (dir, name) in config.dirs().zip([config.name.clone(), fast_disk_name(config)]) {
+        let current = mount_point(dir)?;
+        if recorded_mount_point(config, &name).as_ref() != Some(&current) {
+            fs::write(hint_file(config, &name), current.as_os_str().as_bytes())?;
+        }
     }
-    fs::write(hint_file(config, &config.name), current.as_os_str().as_bytes())
+    Ok(())
+}
+
+fn fast_disk_name(config: &ShelfConfig) -> String {
+    format!("{}{FAST_SUFFIX}", config.name)
 }
 
 fn recorded_mount_point(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
@@ -38,6 +48,38 @@ fn recorded_mount_point(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
 pub(super) fn unmounted_warning(config: &ShelfConfig, other_shelves: &[String]) -> Option<String> {
     let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
     ShelfLocation::inspect(config, other_shelves, &fstab, &mounts)?.unmounted_warning()
+}
+
+/// Returns a warning if the fast disk of a shelf appears not to be mounted. That disk may be shared, or be the system disk. Blocks.
+pub(super) fn fast_disk_warning(config: &ShelfConfig) -> Option<String> {
+    let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
+    let fast_config = ShelfConfig {
+        name: fast_disk_name(config),
+        dir: config.fast_dir.clone()?,
+        ..config.clone()
+    };
+    let location = ShelfLocation::inspect(&fast_config, &[], &fstab, &mounts)?;
+    // Other shelves may know that mount point, if this one has not moved there yet.
+    let hint_files = fs::read_dir(&config.state_dir).into_iter().flatten().flatten();
+    let names = hint_files.filter_map(|file| Some(file.file_name().to_str()?.strip_prefix(HINT_PREFIX)?.to_owned()));
+    let real_path = resolve_symlinks(&fast_config.dir);
+    let mut old_mounts = names
+        .filter(|name| name.ends_with(FAST_SUFFIX))
+        .filter_map(|name| recorded_mount_point(config, &name));
+    let old_mount = old_mounts.find(|old| real_path.starts_with(old) && is_below(old, &location.mount_point));
+    if let Some(point) = location.unmounted_fstab_entry.or(old_mount) {
+        return Some(format!(
+            "its fast disk belongs at {}, and nothing is mounted there",
+            point.display()
+        ));
+    }
+    let is_only_part_in_memory = location.is_in_memory && mount_point(&config.dir).ok()? != location.mount_point;
+    is_only_part_in_memory.then(|| {
+        format!(
+            "its fast disk would be {}, which is kept in memory",
+            location.mount_point.display()
+        )
+    })
 }
 
 /// The file system on which a new shelf would be created.
@@ -180,6 +222,7 @@ mod tests {
         ShelfConfig {
             name: "new".to_owned(),
             dir: dir.to_owned(),
+            fast_dir: None,
             cluster: ClusterId([1; 16]),
             node: NodeId([1; 16]),
             state_dir: state_dir.to_owned(),
@@ -225,6 +268,31 @@ mod tests {
         for fstab in [&format!(" #{disk}"), "/dev/a / ext4\n/dev/b none swap\nbroken\na \\9\\"] {
             assert_eq!(unmounted("disk 3", fstab, ""), None, "{fstab}");
         }
+    }
+
+    #[test]
+    fn fast_disk_is_missing_if_another_shelf_had_it_mounted() {
+        let dir = tempfile::tempdir().unwrap();
+        let root = dir.path().canonicalize().unwrap();
+        let config = ShelfConfig {
+            fast_dir: Some(root.join("ssd/new")),
+            ..config(&root, &root.join("shelf"))
+        };
+        let record = |point: &str| {
+            fs::write(
+                hint_file(&config, "other+fast"),
+                root.join(point).as_os_str().as_bytes(),
+            )
+            .unwrap()
+        };
+        record("ssd2");
+        assert_eq!(fast_disk_warning(&config), None);
+        record("ssd");
+        assert!(
+            fast_disk_warning(&config)
+                .unwrap()
+                .ends_with("/ssd, and nothing is mounted there")
+        );
     }
 
     #[test]

@@ -17,15 +17,15 @@ use parking_lot::Mutex;
 use replication::{FreeSpaceClass, ReplicaPlace, ReplicaSpec, StartError, StateMachine};
 use shelf::{
     ErrorClass, Judgement, NextAction, OpenOutcome, RecoveryEvent, ReplicaState, ReplicaStore, SharedPool, Shelf,
-    ShelfConfig, ShelfError, ShelfIdentity, ShelfLabel, Verdict, examine, is_reserved, read_identity, read_level,
-    store_copy,
+    ShelfConfig, ShelfError, ShelfIdentity, ShelfLabel, Verdict, examine, is_reserved, is_shelf, prepare_fast_disk,
+    read_identity, read_level, store_copy,
 };
 use tokio::task::{JoinError, spawn_blocking};
 
 use super::fault_history::FaultHistory;
 use super::health::Finding;
 use super::locked::locked_hint;
-use super::space::{Space, Watermarks};
+use super::space::{ShelfSpace, Watermarks};
 use super::{StateFileCopies, mount};
 use crate::limits::SHELF_CLOSE_TIMEOUT;
 
@@ -136,27 +136,22 @@ impl ShelfOpener {
             lock_history().record(RecoveryEvent::OpenFailed(error));
             return Err(failure);
         }
-        if let Some(space) = Space::of(&config.dir)
-            && self.watermarks.space_level(space, FreeSpaceClass::Nothing) == FreeSpaceClass::Nothing
+        if let Some(space) = ShelfSpace::of(config)
+            && self.watermarks.shelf_level(space, FreeSpaceClass::Nothing) == FreeSpaceClass::Nothing
         {
             let label = ShelfLabel::new(&config.name, config.epoch);
             let error = ShelfError::new(&label, ErrorClass::Full, "open shelf", no_space_reason(space));
             lock_history().record(RecoveryEvent::OpenFailed(error));
             return Err(OpenFailure::new(Finding::NoSpace, no_space_reason(space)));
         }
-        if is_reserved(&config.dir) {
+        if is_reserved(config.dir_to_replace()) {
             if !may_reinitialize {
                 return Err(OpenFailure::new(Finding::Damage, REPLACEMENT_REASON));
             }
-            let identity = ShelfIdentity {
-                cluster: config.cluster,
-                node: config.node,
-                shelf: self.id,
-            };
-            shelf::init(&config.name, &config.dir, &identity, &self.pool)?;
+            self.reinitialize(config)?;
             *lock_history() = FaultHistory::after_reinitialization(None, REPLACEMENT_REASON.to_owned());
         }
-        if let Err(error) = ensure_expected_shelf(config, self.id) {
+        if let Err(error) = ensure_expected_shelf(config, self.id).and_then(|()| prepare_fast_disk(config)) {
             let failure = OpenFailure::new(Finding::Unreachable, &error);
             lock_history().record(RecoveryEvent::OpenFailed(error));
             return Err(failure);
@@ -181,6 +176,20 @@ impl ShelfOpener {
             }
         }
         Ok(opened)
+    }
+
+    /// Creates what a lost disk had: the whole shelf, or only its database.
+    fn reinitialize(&self, config: &ShelfConfig) -> Result<(), ShelfError> {
+        if !is_reserved(&config.dir) {
+            ensure_expected_shelf(config, self.id)?;
+            return shelf::renew(config, &self.pool).map(drop);
+        }
+        let identity = ShelfIdentity {
+            cluster: config.cluster,
+            node: config.node,
+            shelf: self.id,
+        };
+        shelf::init(&config.name, &config.dir, &identity, &self.pool)
     }
 
     /// Starts the replicas of a shelf. A replica that cannot run is logged and skipped. Returns a description of the loss if
@@ -242,10 +251,15 @@ fn ensure_unlocked(config: &ShelfConfig, find_hint: fn(&Path) -> Option<String>)
         let identity = read_identity(&label, &config.dir);
         identity.is_err_and(|error| error.class() == ErrorClass::Refused) && !is_reserved(&config.dir)
     };
-    match find_hint(&config.dir) {
-        Some(hint) if is_absent() => Err(ShelfError::new(&label, ErrorClass::Refused, "open shelf", hint)),
-        _ => Ok(()),
-    }
+    let absent_fast_dir = (config.fast_dir.as_deref()).filter(|dir| !is_shelf(dir) && !is_reserved(dir));
+    let hint = find_hint(&config.dir).filter(|_| is_absent()).or_else(|| {
+        // The database must not move into a bare mount point.
+        let unmounted = || mount::fast_disk_warning(config).map(|warning| format!("{warning}; is it mounted?"));
+        find_hint(absent_fast_dir?).or_else(unmounted)
+    });
+    hint.map_or(Ok(()), |hint| {
+        Err(ShelfError::new(&label, ErrorClass::Refused, "open shelf", hint))
+    })
 }
 
 /// Fails if the directory holds a different shelf of this node, such as a removed shelf of the same name. All other identity
@@ -323,8 +337,10 @@ fn may_hold_own_shelf(config: &ShelfConfig) -> bool {
 }
 
 /// Returns the reason text for a shelf that has too little free space to run.
-pub(super) fn no_space_reason(space: Space) -> String {
-    format!("its file system has {} MiB left", space.free >> 20)
+pub(super) fn no_space_reason(ShelfSpace { own, fast }: ShelfSpace) -> String {
+    let fast = fast.map(|fast| format!(", and its fast disk {} MiB", fast.free >> 20));
+    let (own_mib, fast) = (own.free >> 20, fast.unwrap_or_default());
+    format!("its file system has {own_mib} MiB left{fast}")
 }
 
 /// Returns the state machine that applies the commands of a group.
@@ -361,6 +377,7 @@ mod tests {
         ShelfConfig {
             name: "a".to_owned(),
             dir: dir.to_owned(),
+            fast_dir: None,
             cluster: ClusterId([1; 16]),
             node: NodeId([2; 16]),
             state_dir: dir.join("state"),

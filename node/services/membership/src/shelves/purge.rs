@@ -283,6 +283,7 @@ mod tests {
         let config = ShelfConfig {
             name: "s".to_owned(),
             dir: shelf_dir,
+            fast_dir: None,
             cluster: IDENTITY.cluster,
             node: IDENTITY.node,
             state_dir: dir.to_owned(),

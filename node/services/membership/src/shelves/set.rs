@@ -104,8 +104,9 @@ impl Shelves {
                 return Ok(identity.shelf);
             }
             replace::check(&config, &other_shelves, accept_risk)?;
+            shelf::check_reservable(&label, config.database_dir())?;
             let shelf = ShelfId(rand::random());
-            shelf::reserve(&label, &config.dir)?;
+            replace::reserve(&config)?;
             shelf::init(
                 &config.name,
                 &config.dir,

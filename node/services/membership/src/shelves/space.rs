@@ -7,7 +7,9 @@ use std::path::Path;
 
 use cluster_config::admin::ShelfSpaceRow;
 use replication::FreeSpaceClass;
+use shelf::ShelfConfig;
 
+use super::ShelfSnapshot;
 use crate::limits::{DERIVED_DATA_MARGIN_PERMILLE, WORKING_SPACE_BYTES};
 
 /// The size and usage of a shelf's file system, in bytes.
@@ -21,6 +23,24 @@ pub struct Space {
     device: Option<u64>,
     /// Whether quarantined files take some of the space.
     pub(super) has_quarantine: bool,
+}
+
+/// The space on the disks of one shelf.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct ShelfSpace {
+    pub(super) own: Space,
+    /// `None` if the shelf has no fast directory, or that does not exist.
+    pub(super) fast: Option<Space>,
+}
+
+impl ShelfSpace {
+    /// Queries the file systems, and blocks if one hangs. Returns `None` on error.
+    pub(super) fn of(config: &ShelfConfig) -> Option<Self> {
+        Some(Self {
+            own: Space::of(&config.dir)?,
+            fast: config.fast_dir.as_deref().and_then(Space::of),
+        })
+    }
 }
 
 impl Space {
@@ -106,9 +126,18 @@ pub enum DerivedSpace {
 }
 
 impl DerivedSpace {
-    /// The value that follows this one. `level` is the shelf's current free space level.
+    /// The value that follows this one, for the disk that has the shelf's database.
     #[must_use]
-    pub fn next(self, space: Option<Space>, level: FreeSpaceClass, full_percent: u32) -> Self {
+    pub fn next_for_shelf(self, shelf: &ShelfSnapshot, full_percent: u32) -> Self {
+        let watermarks = Watermarks::from_fill_limit(full_percent);
+        let level = (shelf.fast_space).map_or(shelf.space_level, |fast| {
+            watermarks.space_level(fast, shelf.space_level)
+        });
+        self.next(shelf.fast_space.or(shelf.space), level, full_percent)
+    }
+
+    /// `level` is the disk's current free space level.
+    fn next(self, space: Option<Space>, level: FreeSpaceClass, full_percent: u32) -> Self {
         let [.., (_, first_watermark)] = Watermarks::from_fill_limit(full_percent).thresholds;
         let hysteresis = if self == Self::Grow {
             0
@@ -156,6 +185,12 @@ impl Watermarks {
             low_space_permille: full - step,
             hysteresis: headroom / 5,
         }
+    }
+
+    /// Returns the free space level of the fuller disk.
+    pub(super) fn shelf_level(self, space: ShelfSpace, previous: FreeSpaceClass) -> FreeSpaceClass {
+        let level = |space| self.space_level(space, previous);
+        level(space.own).max(space.fast.map_or(FreeSpaceClass::Enough, level))
     }
 
     /// Returns the free space level. `previous` is the previous level, for hysteresis.

@@ -32,7 +32,7 @@ use super::health::{Action, Event, Health, State};
 use super::opener::{OpenFailure, OpenedShelf, ShelfOpener, no_space_reason};
 use super::purge::{PurgeHandle, Purger};
 use super::scrub::{self, ScrubState};
-use super::space::Space;
+use super::space::{ShelfSpace, Space};
 use super::{RetireFn, access, garbage, messages, repairs};
 use crate::limits::{
     CALL_CHECK_INTERVAL, SHELF_CLOSE_TIMEOUT, SHELF_OPEN_TIMEOUT, SLOW_CALL_THRESHOLD, SLOW_CALLS_MAX,
@@ -61,14 +61,16 @@ pub struct ShelfSnapshot {
     pub(crate) probation_end: Option<Instant>,
     /// The size and usage of the shelf's file system, if known.
     pub space: Option<Space>,
-    /// How scarce free space is on the shelf.
+    /// The same for its fast disk, if it has one.
+    pub fast_space: Option<Space>,
+    /// How scarce free space is on the shelf, or on its fast disk if that is fuller.
     pub space_level: FreeSpaceClass,
     /// The handle from the last time the shelf was opened. The shelf may have failed since.
     pub(super) open_shelf: Option<Shelf>,
     /// Purges `open_shelf`.
     pub(super) purger: Option<PurgeHandle>,
-    /// Whether `open_shelf` is on encrypted disks.
-    pub(super) encryption: EncryptionWatch,
+    /// Whether each directory of `open_shelf` is on encrypted disks.
+    pub(super) encryption: Vec<EncryptionWatch>,
 }
 
 /// A command to a shelf's supervisor.
@@ -91,7 +93,7 @@ enum ActionResult {
 /// An input that wakes the supervisor.
 enum SupervisorInput {
     ActionFinished(ActionResult),
-    Space(Option<Space>),
+    Space(Option<ShelfSpace>),
     Misread(Vec<Incident>),
     Command(SupervisorCommand),
     /// All command senders have been dropped.
@@ -128,10 +130,11 @@ impl ShelfSnapshot {
             possible_loss: None,
             probation_end: None,
             space: None,
+            fast_space: None,
             space_level: FreeSpaceClass::Enough,
             open_shelf: None,
             purger: None,
-            encryption: EncryptionWatch::default(),
+            encryption: Vec::new(),
         }
     }
 }
@@ -144,7 +147,7 @@ struct LoopState {
     call_monitor: CallMonitor,
     /// The number of the last misread seen since the shelf was opened.
     last_misread: u64,
-    space_updates: mpsc::Receiver<Option<Space>>,
+    space_updates: mpsc::Receiver<Option<ShelfSpace>>,
     /// The number of consecutive failed free space checks.
     failed_space_checks: u32,
 }
@@ -335,7 +338,7 @@ impl ShelfSupervisor {
                     self.opener.replicator.mark_shelf_available(self.id);
                 }
                 let purger = self.start_background_tasks(shelf.clone());
-                let encryption = EncryptionWatch::start(&self.config.dir);
+                let encryption = Vec::from_iter(self.config.dirs().map(EncryptionWatch::start));
                 self.status.send_modify(|status| {
                     (status.purger, status.encryption) = (Some(purger), encryption);
                     (status.open_shelf, status.possible_loss) = (Some(shelf), doubt.clone());
@@ -475,10 +478,10 @@ impl ShelfSupervisor {
     }
 
     /// Records the free space, and fails the shelf if it has run out of space.
-    fn update_space(&self, space: Option<Space>) {
+    fn update_space(&self, space: Option<ShelfSpace>) {
         let previous = self.status.borrow().clone();
         let space_level = space.map_or(FreeSpaceClass::Enough, |space| {
-            self.opener.watermarks.space_level(space, previous.space_level)
+            self.opener.watermarks.shelf_level(space, previous.space_level)
         });
         if let (Some(space), FreeSpaceClass::Nothing, Some(shelf)) = (space, space_level, &previous.open_shelf)
             && previous.state.is_in_use()
@@ -491,8 +494,10 @@ impl ShelfSupervisor {
                 self.journal.record(kind, Subject::Shelf(self.id), text);
             }
         }
-        self.status
-            .send_modify(|status| (status.space, status.space_level) = (space, space_level));
+        self.status.send_modify(|status| {
+            (status.space, status.fast_space) = (space.map(|space| space.own), space.and_then(|space| space.fast));
+            status.space_level = space_level;
+        });
     }
 
     /// Closes the shelf. Stops waiting if the disk hangs.
@@ -549,11 +554,11 @@ async fn wait_for_misreads(shelf: Option<Shelf>, last_seen: u64) -> Vec<Incident
 }
 
 /// Polls the free space on a separate thread, because the file system may hang. The thread exits when the receiver is dropped.
-fn watch_space(config: &ShelfConfig) -> mpsc::Receiver<Option<Space>> {
+fn watch_space(config: &ShelfConfig) -> mpsc::Receiver<Option<ShelfSpace>> {
     let (sender, receiver) = mpsc::channel(1);
-    let (dir, name) = (config.dir.clone(), format!("{}-space", config.name));
+    let (config, name) = (config.clone(), format!("{}-space", config.name));
     let poll = move || {
-        while sender.blocking_send(Space::of(&dir)).is_ok() {
+        while sender.blocking_send(ShelfSpace::of(&config)).is_ok() {
             std::thread::sleep(SPACE_CHECK_INTERVAL);
         }
     };

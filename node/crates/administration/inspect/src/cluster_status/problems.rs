@@ -147,7 +147,10 @@ fn shelf_problem(node: &str, shelf: &ShelfRow) -> Option<Problem> {
         ),
         (_, Some(percent)) if shelf.is_filling_up => (
             Kind::ShelfFilling,
-            format!("shelf {name} is {percent}% full"),
+            match shelf.fast_disk_used_percent.filter(|fast| *fast > percent) {
+                Some(fast) => format!("the fast disk of shelf {name} is {fast}% full"),
+                None => format!("shelf {name} is {percent}% full"),
+            },
             "free space on its file system, or add a shelf".to_owned(),
         ),
         (ShelfState::Suspect, _) => (

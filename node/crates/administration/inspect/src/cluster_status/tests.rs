@@ -31,6 +31,7 @@ fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) 
             total_bytes: Some(2),
             scrubbed_ms: None,
             used_percent: Some(50),
+            fast_disk_used_percent: None,
             is_filling_up: false,
             has_quarantine: false,
             encrypted: Encrypted::No,

@@ -1,4 +1,4 @@
-//! Computes what the loss of each site, rack and enclosure would do, as a pure function of where the replicas are.
+//! Computes what the loss of each site, rack, enclosure and fast disk would do, as a pure function of where the replicas are.
 //!
 //! Invariants
 //! - A loss stops a group if the other running voters are no majority. In a membership change, both majorities count.
@@ -27,6 +27,9 @@ pub enum DomainKind {
     Rack,
     /// The shelves with one label `enclosure`.
     Enclosure,
+    /// The shelves of a node that have their databases on one disk.
+    #[serde(rename = "fast-disk")]
+    FastDisk,
 }
 
 /// Shelves that fail together.
@@ -37,7 +40,7 @@ pub struct FailureDomain {
     /// The site of a rack or an enclosure, if the cluster has sites.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub site: Option<String>,
-    /// The name of the site, or the label.
+    /// The name of the site, the label, or `NODE:PATH` for a fast disk.
     pub name: String,
 }
 
@@ -85,7 +88,7 @@ impl Layout {
         layout
     }
 
-    /// Whether no shelf has a site, a rack or an enclosure.
+    /// Whether no shelf has a site, a rack, an enclosure or a fast disk.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.domains().next().is_none()
@@ -99,10 +102,12 @@ impl Layout {
                 name: name.to_owned(),
             })
         };
+        let fast_disk = labels.fast_disk.as_ref().map(|path| format!("{node}:{path}"));
         let domains = [
             domain(DomainKind::Site, None, site),
             domain(DomainKind::Rack, site, labels.rack.as_deref()),
             domain(DomainKind::Enclosure, site, labels.enclosure.as_deref()),
+            domain(DomainKind::FastDisk, None, fast_disk.as_deref()),
         ];
         let shelves = self.shelves.entry(node.to_owned()).or_default();
         shelves.insert(shelf.to_owned(), domains.into_iter().flatten().collect());

@@ -119,6 +119,7 @@ impl DomainKind {
             Self::Site => "site",
             Self::Rack => "rack",
             Self::Enclosure => "enclosure",
+            Self::FastDisk => "fast disk",
         }
     }
 }

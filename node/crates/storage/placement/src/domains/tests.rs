@@ -159,6 +159,22 @@ fn search_avoids_a_shared_enclosure_that_greedy_choice_would_hit() {
 }
 
 #[test]
+fn replicas_on_one_node_avoid_a_shared_fast_disk_but_other_nodes_may_use_the_same_path() {
+    let fast_disk = |path: &str| Labels {
+        fast_disk: Some(path.to_owned()),
+        ..Labels::default()
+    };
+    let sites = Vec::from_iter((0..6).map(|shelf| site(1, shelf, fast_disk(["/a", "/b", "/c"][shelf / 2]))));
+    for group in place_groups(&sites, 6, 3) {
+        let locations = voters(&group).filter_map(|place| sites.iter().find(|spot| spot.shelf == place.shelf));
+        let disks = BTreeSet::from_iter(locations.map(|spot| &spot.labels.fast_disk));
+        assert_eq!(disks.len(), 3, "{group:?}");
+    }
+    let elsewhere = site(2, 0, fast_disk("/a"));
+    assert_eq!(SharedDomains::of(&elsewhere, sites.iter()), SharedDomains::default());
+}
+
+#[test]
 fn the_system_group_votes_on_up_to_five_nodes_and_is_on_all() {
     for (nodes, voter_total, node_total) in [(1, 1, 1), (2, 1, 2), (3, 3, 3), (4, 3, 4), (5, 5, 5), (9, 5, 9)] {
         let plans = place_groups(&unlabelled_sites(&vec![1; nodes]), 1, replication_default(nodes));

@@ -176,6 +176,7 @@ pub(crate) fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
     let config = ShelfConfig {
         name: "r".to_owned(),
         dir,
+        fast_dir: None,
         cluster: IDENTITY.cluster,
         node: IDENTITY.node,
         state_dir,

@@ -216,7 +216,7 @@ impl Packs {
         group: GroupId,
         pieces: &[NewPiece],
     ) -> Result<Vec<Reference>, ShelfError> {
-        let usage = core.database()?.blob_usage()?;
+        let usage = core.pack_disk_usage()?;
         if usage.is_some_and(|usage| usage.disk_free_bytes < PACK_FREE_BYTES_MIN) {
             return Err(ShelfError::new(
                 &self.label,

@@ -179,7 +179,10 @@ impl Sweeper {
 
     fn survey(&mut self, context: &Context<'_>, sweep: &mut Sweep) -> Result<CollectStep, ShelfError> {
         let (Context { shelf, packs, .. }, group, began) = (context, sweep.group, Instant::now());
-        let free_bytes = shelf.blob_usage()?.map_or(u64::MAX, |usage| usage.disk_free_bytes);
+        let free_bytes = context
+            .core
+            .pack_disk_usage()?
+            .map_or(u64::MAX, |usage| usage.disk_free_bytes);
         let window = sweep.window_start.map(|first| Window {
             first,
             bytes_max: SWEEP_WINDOW_BYTES.min(free_bytes / 8),

@@ -72,9 +72,18 @@ impl AddShelf {
 }
 
 impl AddedShelf {
+    pub(in crate::command) fn has_fast_disk(&self) -> bool {
+        self.attributes.labels.fast_disk.is_some()
+    }
+
     fn ensure_lengths(&self) -> Result<(), Rejection> {
-        let Labels { rack, enclosure, link } = &self.attributes.labels;
-        for label in [rack, enclosure, link].into_iter().flatten() {
+        let Labels {
+            rack,
+            enclosure,
+            link,
+            fast_disk,
+        } = &self.attributes.labels;
+        for label in [rack, enclosure, link, fast_disk].into_iter().flatten() {
             ensure_at_most("octets of a label", label.len(), MACHINE_TEXT_BYTES_MAX)?;
         }
         ensure_at_most("octets of a name", self.name.len(), NAME_BYTES_MAX)

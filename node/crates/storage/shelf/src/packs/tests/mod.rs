@@ -1,6 +1,8 @@
 //! Tests of packs. They are real files beside a database in memory, whose crashes the tests control.
 
 #[cfg(feature = "rocksdb")]
+mod fast_disk;
+#[cfg(feature = "rocksdb")]
 mod on_disk;
 mod random;
 mod rules;

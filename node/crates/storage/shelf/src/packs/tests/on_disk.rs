@@ -9,21 +9,22 @@ use crate::limits::UNPACKED_BYTES_MAX;
 use crate::{Collector, OpenOutcome, PurgeStep, SharedPool, ShelfConfig, ShelfIdentity};
 
 const LEN: usize = 200_000;
-const PIECES: u64 = 24;
+pub(super) const PIECES: u64 = 24;
 
-struct DiskRig {
-    dir: tempfile::TempDir,
-    pool: SharedPool,
-    config: ShelfConfig,
+pub(super) struct DiskRig {
+    pub(super) dir: tempfile::TempDir,
+    pub(super) pool: SharedPool,
+    pub(super) config: ShelfConfig,
 }
 
 impl DiskRig {
     /// A closed shelf at the first level, with two groups whose pieces share a blob file.
-    fn with_blob_file() -> Self {
+    pub(super) fn with_blob_file() -> Self {
         let (dir, pool) = (tempfile::tempdir().unwrap(), SharedPool::new(1, 1 << 20).unwrap());
         let config = ShelfConfig {
             name: "s".to_owned(),
             dir: dir.path().join("shelf"),
+            fast_dir: None,
             cluster: ClusterId([1; 16]),
             node: NodeId([2; 16]),
             state_dir: dir.path().to_owned(),
@@ -44,33 +45,33 @@ impl DiskRig {
         rig
     }
 
-    fn open(&self) -> Shelf {
+    pub(super) fn open(&self) -> Shelf {
         match crate::open(&self.config, &self.pool).unwrap() {
             OpenOutcome::Trusted(shelf, _) => shelf,
             OpenOutcome::Doubtful(_) => panic!("the shelf is doubtful"),
         }
     }
 
-    fn open_at_level_30(&self) -> Shelf {
+    pub(super) fn open_at_level_30(&self) -> Shelf {
         let shelf = self.open();
         shelf.raise_level(&LevelMark::of(Level::ONE_ZERO)).unwrap();
         shelf
     }
 }
 
-fn piece_of(replica: ReplicaId, index: u64) -> Bytes {
+pub(super) fn piece_of(replica: ReplicaId, index: u64) -> Bytes {
     record(100 * replica.0 + index, LEN)
 }
 
-fn close(shelf: Shelf) {
+pub(super) fn close(shelf: Shelf) {
     assert!(shelf.close(Duration::from_secs(120)));
 }
 
-fn collect(collector: &mut Collector) {
+pub(super) fn collect(collector: &mut Collector) {
     while collector.step().unwrap() != CollectStep::Idle {}
 }
 
-fn assert_has_all(store: &ReplicaStore) {
+pub(super) fn assert_has_all(store: &ReplicaStore) {
     assert!((0..PIECES).all(|index| stored(store, index) == Some(piece_of(store.id(), index))));
 }
 
@@ -123,7 +124,7 @@ fn renewal_quarantines_the_database_without_the_bodies() {
     let shelf = rig.open_at_level_30();
     collect(&mut shelf.collector(u64::MAX, 1_000));
     close(shelf);
-    let quarantined = crate::renew(&rig.config, &rig.pool).unwrap();
+    let quarantined = crate::renew(&rig.config, &rig.pool).unwrap().unwrap();
     assert!(serials_in(&quarantined).is_empty());
     let shelf = rig.open();
     // A collector that is short of space makes no pause between two groups.
