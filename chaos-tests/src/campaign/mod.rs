@@ -233,7 +233,11 @@ impl Campaign<'_> {
             let Some(old_mail) = &mut old_mail else { return Ok(()) };
             world.reduce_load();
             old_mail.size_shelves(cluster);
-            old_mail.verify(cluster, !may_rebuild && !faults.contains(&FaultKind::LyingLink))
+            old_mail.verify(
+                cluster,
+                &Vec::from_iter(cluster.nodes()),
+                !may_rebuild && !faults.contains(&FaultKind::LyingLink),
+            )
         })?;
         Ok(report)
     }

@@ -63,6 +63,11 @@ impl OldMail {
             fills.into_iter().map(join).collect()
         });
         mail.accounts = counts;
+        // Old mail has been measured long ago. Without this, the planner would learn the sizes only after ten minutes.
+        mail.size_shelves(cluster);
+        thread::sleep(2 * membership::limits::SPACE_CHECK_INTERVAL);
+        let _plan = cluster.tool_json(&["rebalance", "--pace", "slow"]);
+        let _plan = cluster.tool_json(&["plan", "stop"]);
         mail
     }
 
@@ -129,14 +134,8 @@ impl OldMail {
     }
 
     /// Checks every byte of the remaining mail. With `must_be_undamaged`, also checks that no replica has needed a repair.
-    pub(super) fn verify(&self, cluster: &Cluster, must_be_undamaged: bool) -> Result<(), Violation> {
-        for (node, (account, count)) in cluster
-            .nodes()
-            .collect::<Vec<_>>()
-            .into_iter()
-            .cycle()
-            .zip(&self.accounts)
-        {
+    pub(super) fn verify(&self, cluster: &Cluster, nodes: &[u16], must_be_undamaged: bool) -> Result<(), Violation> {
+        for (node, (account, count)) in nodes.iter().copied().cycle().zip(&self.accounts) {
             let read = || self.first_wrong_uid(cluster.port(node, 143), *account, *count);
             match retry_while_temporary(ClientError::is_temporary, read) {
                 Ok(None) => {}

@@ -234,20 +234,37 @@ impl Cluster {
         let mut cluster = Self::prepare(shape);
         // A short probation lets leaders return within the time of a test.
         cluster.add_setting("limits", "shelf_probation_s = 2");
-        for node in cluster.nodes() {
-            for shelf in 1..=shape.shelves {
-                let mount_point = cluster.node_dir(node).join(format!("shelf{shelf}"));
-                let storage_dir = cluster.dir.join(format!("behind-n{node}-shelf{shelf}"));
+        cluster.mount_shelves(seed, false);
+        cluster.start_demo();
+        cluster
+    }
+
+    /// Restarts a running cluster with every shelf on its own mount. The shelf's path is a symbolic link, which a test may move.
+    pub(crate) fn restart_on_linked_mounts(self, seed: u64) -> Self {
+        let mut cluster = self.stopped();
+        cluster.mount_shelves(seed, true);
+        cluster.start_demo();
+        cluster
+    }
+
+    fn mount_shelves(&mut self, seed: u64, are_linked: bool) {
+        for node in self.nodes() {
+            for shelf in 1..=self.shape.shelves {
+                let path = self.node_dir(node).join(format!("shelf{shelf}"));
+                let storage_dir = self.dir.join(format!("behind-n{node}-shelf{shelf}"));
                 fs::create_dir(&storage_dir).expect("a directory can be made");
-                fs::rename(&mount_point, storage_dir.join("files")).expect("both paths are on the same disk");
+                fs::rename(&path, storage_dir.join("files")).expect("both paths are on the same disk");
+                let mut mount_point = path.clone();
+                if are_linked {
+                    mount_point = self.dir.join(format!("mount-n{node}-shelf{shelf}"));
+                    std::os::unix::fs::symlink(&mount_point, &path).expect("a link can be made");
+                }
                 fs::create_dir(&mount_point).expect("a directory can be made");
                 let seed = seed ^ (u64::from(node) << 32) ^ (u64::from(shelf) << 48);
                 let mount = Mount::new(&storage_dir, &mount_point, seed).expect("the file system can be mounted");
-                cluster.mounts.insert((node, shelf), mount);
+                self.mounts.insert((node, shelf), mount);
             }
         }
-        cluster.start_demo();
-        cluster
     }
 
     /// Puts a line into a table of the cluster file, for nodes that start from now on.

@@ -14,7 +14,7 @@ use std::thread;
 
 use chaos_tests::clients::{Endpoint, Python};
 use chaos_tests::process::client::{Appended, ClientError, Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::{Cluster, directory};
+use chaos_tests::process::{Cluster, directory, wait_until};
 use chaos_tests::released::{self, archives, assert_success, raise_level, released_dir};
 use chaos_tests::sending::Receiver;
 use mail_model::Level;
@@ -240,6 +240,22 @@ fn assert_offices_usable(cluster: &Cluster, offices: &str) {
     assert_success(&python.output().expect("python3 runs"));
 }
 
+/// The files in which the databases of all shelves have bodies.
+fn blob_files(cluster: &Cluster) -> BTreeSet<PathBuf> {
+    let list = |dir: PathBuf| {
+        fs::read_dir(dir)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|entry| entry.path())
+    };
+    let shelves = cluster.nodes().flat_map(|node| list(cluster.node_dir(node)));
+    let files = shelves.flat_map(|shelf| list(shelf.join("db")));
+    files
+        .filter(|path| path.extension().is_some_and(|end| end == "blob"))
+        .collect()
+}
+
 /// Starts a cluster from an archive and compares it with the record. Then raises the level and compares, exercises all recorded
 /// objects, restarts, and compares again.
 fn assert_archive_usable(archive: &Path) {
@@ -268,7 +284,12 @@ fn assert_archive_usable(archive: &Path) {
 
     // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
     assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
+    let old_files = blob_files(&cluster);
+    assert!(!old_files.is_empty());
     raise_level(&cluster);
+    wait_until("the bodies have moved into packs", || {
+        blob_files(&cluster).is_disjoint(&old_files)
+    });
     // Accounts were enabled and restored.
     assert_tool_output(&cluster, &recorded, &["queue", "account"]);
     assert_mail_intact(&cluster, &accounts, &recorded.facts);

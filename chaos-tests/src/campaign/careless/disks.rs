@@ -72,6 +72,7 @@ impl Disk {
     }
 
     pub(super) fn plug_in(self, cluster: &Cluster) {
-        fs::rename(self.unplugged_dir(cluster), self.mount_point(cluster)).expect("the mount point is empty");
+        fs::remove_dir(self.mount_point(cluster)).expect("the mount point is empty");
+        fs::rename(self.unplugged_dir(cluster), self.mount_point(cluster)).expect("the shelf can be moved");
     }
 }

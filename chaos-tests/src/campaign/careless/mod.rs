@@ -26,15 +26,17 @@ use self::disaster::Disaster;
 use self::disks::Disk;
 pub use self::scenario::{PrimaryLoss, Scenario};
 use super::limits::{
-    CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, STANDBY_COMMAND_TIMEOUT, UP_MS_MAX,
+    CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, OLD_ACCOUNTS, STANDBY_COMMAND_TIMEOUT, UP_MS_MAX,
 };
+use super::old_mail::OldMail;
 use super::{Counts, Violation, World, run_with_clients};
 use crate::command_counts::CommandCounts;
 use crate::process::client::retry_while_temporary;
 use crate::process::tool::is_fully_replicated;
 use crate::process::{Cluster, PrivateNetwork};
 
-/// Runs `rounds` rounds on a new cluster, and prints each fault, command and answer.
+/// Runs `rounds` rounds on a new cluster, and prints each fault, command and answer. Without a standby, old mail fills four fifths
+/// of shelves of `shelf_megabytes`, unless that is 0.
 ///
 /// # Errors
 /// The first violation. The cluster's directory is then preserved, and the text names it.
@@ -46,8 +48,19 @@ pub fn run(
     scenario: Scenario,
     seed: u64,
     rounds: u32,
+    shelf_megabytes: u64,
 ) -> Result<(Counts, CommandCounts), Violation> {
-    let mut cluster = scenario.bootstrap();
+    let has_old_mail = shelf_megabytes > 0 && !scenario.has_standby();
+    let (mut cluster, mut old_mail) = (scenario.bootstrap(u32::from(has_old_mail) * OLD_ACCOUNTS), None);
+    if has_old_mail {
+        cluster = cluster.restart_on_linked_mounts(seed);
+        old_mail = Some(OldMail::store(
+            &cluster,
+            seed,
+            scenario.shape().accounts,
+            shelf_megabytes * 1_000_000,
+        ));
+    }
     let disaster = match scenario {
         Scenario::Disaster(loss) => Some(Disaster::inject(&mut cluster, network, seed, loss)),
         _ => None,
@@ -67,10 +80,16 @@ pub fn run(
             destroyed: None,
             nodes_with_new_disks: BTreeSet::new(),
         };
-        match &disaster {
-            Some(disaster) => campaign.run_disaster(disaster),
-            None => (1..=rounds).try_for_each(|round| campaign.run_round(round)),
+        if let Some(disaster) = &disaster {
+            return campaign.run_disaster(disaster);
         }
+        for round in 1..=rounds {
+            if let Some(old_mail) = &mut old_mail {
+                println!("the shelves are {:?} % full", old_mail.size_shelves(campaign.cluster));
+            }
+            campaign.run_round(round)?;
+        }
+        (old_mail.iter()).try_for_each(|old_mail| old_mail.verify(campaign.cluster, &campaign.nodes, false))
     })?;
     Ok((counts, commands))
 }
@@ -315,7 +334,20 @@ impl Campaign<'_> {
             self.world.allow_missing_replicas();
             return Ok(());
         }
-        self.wait_for_groups("has all its replicas", |group| is_fully_replicated(group, nodes))
+        self.wait(
+            "every group has all its replicas, or status says how much space that lacks",
+            |this| {
+                let (status, _) = this.cluster.status();
+                let problems = status["problems"].to_string();
+                if problems.contains("cannot be rebuilt: the shelves lack space for about") {
+                    // A removed shelf has no substitute.
+                    this.log(&format!("status reports {problems}"));
+                    this.world.allow_missing_replicas();
+                    return true;
+                }
+                this.groups().iter().all(|group| is_fully_replicated(group, nodes))
+            },
+        )
     }
 
     fn groups(&self) -> Vec<Value> {

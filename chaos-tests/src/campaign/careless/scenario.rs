@@ -63,11 +63,14 @@ impl Scenario {
         }
     }
 
-    pub(super) fn bootstrap(self) -> Cluster {
+    /// Starts a cluster, with `more_accounts` beyond those of the shape.
+    pub(super) fn bootstrap(self, more_accounts: u32) -> Cluster {
+        let mut shape = self.shape();
+        shape.accounts += more_accounts;
         match self {
-            Self::OneSite(_) => Cluster::bootstrap(self.shape()),
-            Self::Stretched => Cluster::bootstrap_at_sites(self.shape(), 3),
-            Self::Standby | Self::Disaster(_) => Cluster::bootstrap_at_sites(self.shape(), 2),
+            Self::OneSite(_) => Cluster::bootstrap(shape),
+            Self::Stretched => Cluster::bootstrap_at_sites(shape, 3),
+            Self::Standby | Self::Disaster(_) => Cluster::bootstrap_at_sites(shape, 2),
         }
     }
 }
