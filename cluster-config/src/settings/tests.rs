@@ -91,6 +91,7 @@ fn every_documented_key_has_a_setting() {
     let file = FILE.replace("[service]", services);
     let file = file.replace("[cluster]", "[cluster]\nsearch_index = true");
     let file = file.replace("[[node]]", "[[node]]\nsite = 'a'");
+    let file = file.replace("[[node.shelf]]", "[[node.shelf]]\nfast_disk = '/fast'");
     let file = file.replace(
         "[service]",
         "[service]\nzone = 'mail.example.org'\ndnsbl_from = ['::1']",

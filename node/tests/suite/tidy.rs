@@ -800,6 +800,10 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ),
     ("node/crates/storage/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
     (
+        "node/crates/storage/backup-archive/src/piece_table.rs",
+        &["ENTRY_BYTES"],
+    ),
+    (
         "node/crates/protocols/imap-wire/src/syntax/date.rs",
         &["SECONDS_PER_DAY"],
     ),
