@@ -17,6 +17,8 @@ pub const SHELF_MEGABYTES: u64 = 500;
 pub(super) const OLD_FILL_PERCENT: u64 = 80;
 /// Further accounts, which have the old mail.
 pub(super) const OLD_ACCOUNTS: u32 = 18;
+/// The first of them, which fill the shelves by themselves. The others have a fifth of their size, and may be erased.
+pub(super) const OLD_KEPT_ACCOUNTS: u32 = 12;
 /// Maximum lines of a small old message.
 pub(super) const OLD_SMALL_LINES_MAX: usize = 300;
 /// Maximum lines of a large one: 4 MB.

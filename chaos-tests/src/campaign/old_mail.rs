@@ -11,11 +11,12 @@ use rand::{RngExt, SeedableRng};
 
 use super::Violation;
 use super::limits::{
-    OLD_ACCOUNTS, OLD_FILL_PERCENT, OLD_LARGE_LINES_MAX, OLD_SMALL_LINES_MAX, PURGE_WAIT_S_MAX, SHELVES,
+    OLD_ACCOUNTS, OLD_FILL_PERCENT, OLD_KEPT_ACCOUNTS, OLD_LARGE_LINES_MAX, OLD_SMALL_LINES_MAX, PURGE_WAIT_S_MAX,
+    SHELVES,
 };
 use super::world::user;
-use crate::process::Cluster;
 use crate::process::client::{ClientError, Imap, retry_while_temporary};
+use crate::process::{Cluster, wait_until};
 
 const LINE_BYTES: usize = 78;
 const BASE64: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -29,8 +30,9 @@ pub(super) struct OldMail {
     lines: Vec<u8>,
     /// The number of messages of each account that is not erased.
     accounts: BTreeMap<u32, u32>,
-    /// The size of each shelf, by node and number.
-    shelf_bytes: BTreeMap<(u16, u16), u64>,
+    /// The shelves, by node and number.
+    shelves: Vec<(u16, u16)>,
+    shelf_bytes_min: u64,
 }
 
 impl OldMail {
@@ -48,21 +50,35 @@ impl OldMail {
             seed,
             lines,
             accounts: BTreeMap::new(),
-            shelf_bytes: shelves.map(|shelf| (shelf, shelf_bytes)).collect(),
+            shelves: shelves.collect(),
+            shelf_bytes_min: shelf_bytes,
         };
         // Each message has three replicas, and base64 is stored in three quarters of its size.
-        let stored_bytes = mail.shelf_bytes.values().sum::<u64>() / 100 * OLD_FILL_PERCENT;
-        let account_bytes = stored_bytes * 4 / 9 / u64::from(OLD_ACCOUNTS);
+        let stored_bytes = mail.shelves.len() as u64 * shelf_bytes / 100 * OLD_FILL_PERCENT;
+        let account_bytes = stored_bytes * 4 / 9 / u64::from(OLD_KEPT_ACCOUNTS);
         let counts = thread::scope(|scope| {
             let (mail, port) = (&mail, cluster.port(1, 143));
-            let fill = |account| (account, scope.spawn(move || mail.fill(port, account, account_bytes)));
-            let fills = Vec::from_iter((1..=OLD_ACCOUNTS).map(|number| fill(last_used_account + number)));
+            let fill = |number| {
+                let (account, divisor) = (
+                    last_used_account + number,
+                    if number > OLD_KEPT_ACCOUNTS { 5 } else { 1 },
+                );
+                (
+                    account,
+                    scope.spawn(move || mail.fill(port, account, account_bytes / divisor)),
+                )
+            };
+            let fills = Vec::from_iter((1..=OLD_ACCOUNTS).map(fill));
             let join = |(account, fill): (u32, thread::ScopedJoinHandle<'_, u32>)| {
                 (account, fill.join().expect("it is stored"))
             };
             fills.into_iter().map(join).collect()
         });
         mail.accounts = counts;
+        // Old mail has left the logs long ago. A successor would otherwise replay them, and store all bodies a second time.
+        wait_until("the logs are purged", || {
+            cluster.tool(&["shelf", "purge"]).status.success()
+        });
         // Old mail has been measured long ago. Without this, the planner would learn the sizes only after ten minutes.
         mail.size_shelves(cluster);
         thread::sleep(2 * membership::limits::SPACE_CHECK_INTERVAL);
@@ -106,23 +122,27 @@ impl OldMail {
         .concat()
     }
 
-    /// Enlarges each shelf that is more than [`OLD_FILL_PERCENT`] full, since the clients keep adding mail. Returns the fill of the
+    /// Resizes each shelf so that it is [`OLD_FILL_PERCENT`] full again, but not below its first size. Returns the fill of the
     /// shelves, in percent.
-    pub(super) fn size_shelves(&mut self, cluster: &Cluster) -> Vec<u64> {
-        let size = |((node, shelf), bytes): (&(u16, u16), &mut u64)| {
+    pub(super) fn size_shelves(&self, cluster: &Cluster) -> Vec<u64> {
+        let size = |(node, shelf): &(u16, u16)| {
             let mount = cluster.shelf(*node, *shelf);
             let used_bytes = mount.used_bytes();
-            *bytes = (used_bytes * 100).div_ceil(OLD_FILL_PERCENT).max(*bytes);
-            mount.set_capacity(*bytes);
-            (used_bytes * 100).div_ceil(*bytes)
+            let bytes = (used_bytes * 100).div_ceil(OLD_FILL_PERCENT).max(self.shelf_bytes_min);
+            mount.set_capacity(bytes);
+            (used_bytes * 100).div_ceil(bytes)
         };
-        self.shelf_bytes.iter_mut().map(size).collect()
+        self.shelves.iter().map(size).collect()
     }
 
-    /// Erases one account, unless half of them are gone. Then starts a purge, and returns while that may still run.
+    /// Erases one of the small accounts, if any is left. Then starts a purge, and returns while that may still run.
     pub(super) fn erase_and_purge(&mut self, cluster: &Cluster, rng: &mut StdRng) {
-        if self.accounts.len() > OLD_ACCOUNTS as usize / 2
-            && let Some(account) = self.accounts.keys().copied().choose(rng)
+        if let Some(account) = self
+            .accounts
+            .keys()
+            .copied()
+            .skip(OLD_KEPT_ACCOUNTS as usize)
+            .choose(rng)
         {
             self.accounts.remove(&account);
             for verb in ["remove", "erase"] {
@@ -151,7 +171,7 @@ impl OldMail {
         if !must_be_undamaged {
             return Ok(());
         }
-        cluster.wait_until_all_scrubbed(&Vec::from_iter(self.shelf_bytes.keys().copied()));
+        cluster.wait_until_all_scrubbed(&self.shelves);
         if cluster.events(&[]).iter().any(|kind| kind == "shelf-mended") {
             return Err(Violation(
                 "a piece was repaired, though no fault has damaged one".to_owned(),

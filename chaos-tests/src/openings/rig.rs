@@ -177,6 +177,8 @@ impl Rig {
         self.reset(&before);
         let output = self.run_on_backing_dir(Task::ReadOnce);
         let after = files::read(self.mount.backing_dir());
+        // The shelf was written below the mount point, so it has recorded a new path of its fast directory.
+        before.remove(Path::new("shelf/fast-dirs"));
         let lost = if output.starts_with(REFUSED) {
             before.iter().find(|(path, content)| after.get(*path) != Some(content))
         } else if output.starts_with(DOUBTFUL) && FileKind::of(damaged) == FileKind::Wal {

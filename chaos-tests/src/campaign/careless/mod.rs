@@ -84,7 +84,7 @@ pub fn run(
             return campaign.run_disaster(disaster);
         }
         for round in 1..=rounds {
-            if let Some(old_mail) = &mut old_mail {
+            if let Some(old_mail) = &old_mail {
                 println!("the shelves are {:?} % full", old_mail.size_shelves(campaign.cluster));
             }
             campaign.run_round(round)?;
