@@ -339,7 +339,12 @@ impl ShelfHandle {
             }
             State::Healthy if self.is_drained() => Some(messages::DRAINED.to_owned()),
             State::Healthy if status.space_level >= FreeSpaceClass::NoLeaders => {
-                Some(messages::describe_space_level(status.space_level).to_owned())
+                let [own, fast] = [status.space, status.fast_space].map(|space| space.and_then(Space::used_percent));
+                let subject = if fast > own { "its fast disk is " } else { "" };
+                Some(format!(
+                    "{subject}{}",
+                    messages::describe_space_level(status.space_level)
+                ))
             }
             _ => Some(status.reason).filter(|reason| !reason.is_empty()),
         };
