@@ -94,7 +94,15 @@ impl NodeEntry {
                 configured.weight = shelf.weight;
             }
             if configured != *shelf {
-                lines.push(format!("shelf {shelf_name} has {} in the cluster, and {} in the file: holdfast shelf add {shelf_name} applies the file's values", shelf.describe_attributes(), configured.describe_attributes()));
+                let fix = if configured.labels.fast_disk == shelf.labels.fast_disk {
+                    format!("holdfast shelf add {shelf_name} applies the file's values")
+                } else {
+                    format!("node {name} uses the fast_disk of its own file when it restarts")
+                };
+                let (known, written) = (shelf.describe_attributes(), configured.describe_attributes());
+                lines.push(format!(
+                    "shelf {shelf_name} has {known} in the cluster, and {written} in the file: {fix}"
+                ));
             }
         }
         for shelf in self.shelves_missing_from(config) {

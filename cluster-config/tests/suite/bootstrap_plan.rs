@@ -200,6 +200,11 @@ fn differences_from_the_cluster_file_are_listed() {
         lines[1].contains(r#"weight 50, rack "r9", link "own" in the file"#),
         "{lines:?}"
     );
+    assert!(lines[1].ends_with("holdfast shelf add n1/shelf1 applies the file's values"));
+
+    changed[0] = table("n1", "", "shelf1") + "fast_disk = '/fast'\n";
+    let lines = inventory.differences(&config(&changed));
+    assert!(lines[0].ends_with("node n1 uses the fast_disk of its own file when it restarts"));
 }
 
 #[test]
