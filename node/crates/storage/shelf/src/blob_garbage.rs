@@ -49,8 +49,9 @@ pub(crate) struct BlobCollector {
     round: Option<Round>,
     /// Whether the last check started a round.
     is_collecting: bool,
-    /// Whether the shelf has reached level 30 in this opening, and may still have older files. Those are emptied however small.
-    is_converting: bool,
+    /// If the shelf reaches level 30 in this opening: the number of its newest file at that time, and `None` until then. The files
+    /// up to that one are emptied however small they are. 0 if no such file is left.
+    last_file_to_convert: Option<u64>,
     /// The number of the newest blob file before the first of the present series of rounds, and before the latest.
     newest_before_series: u64,
     newest_before_round: u64,
@@ -85,7 +86,7 @@ impl BlobCollector {
             full_permille,
             round: None,
             is_collecting: false,
-            is_converting: shelf.core().packs().is_none(),
+            last_file_to_convert: shelf.core().packs().map(|_| 0),
             newest_before_series: 0,
             newest_before_round: 0,
             selected_files: BTreeSet::new(),
@@ -140,15 +141,23 @@ impl BlobCollector {
         };
         if self.shelf.core().packs().is_some() {
             // A purge must not wait for the conversion of a whole shelf.
-            if (self.is_converting || usage.total_bytes >= UNPACKED_BYTES_MAX) && self.required_files.is_empty() {
+            let is_converting = self.last_file_to_convert != Some(0);
+            if (is_converting || usage.total_bytes >= UNPACKED_BYTES_MAX) && self.required_files.is_empty() {
                 let mut listed = files.list()?;
+                let newest = listed.last().map_or(0, |file| file.number);
+                let last_to_convert = self.last_file_to_convert.get_or_insert(newest);
                 self.selected_files
                     .retain(|number| listed.binary_search_by_key(number, |file| file.number).is_ok());
                 listed.retain(|file| !self.selected_files.contains(&file.number));
+                if listed.iter().map(|file| file.bytes).sum::<u64>() < UNPACKED_BYTES_MAX {
+                    listed.retain(|file| file.number <= *last_to_convert);
+                }
+                if listed.is_empty() {
+                    *last_to_convert = 0;
+                }
                 let pack_disk = self.shelf.core().pack_disk_usage()?.unwrap_or(usage);
                 chosen = choose_files_to_pack(&listed, pack_disk.disk_free_bytes);
                 self.selected_files.extend(&chosen);
-                self.is_converting &= !listed.is_empty();
             }
         } else if should_collect(usage.total_bytes, usage.garbage_bytes, budget, self.is_collecting) {
             let (already_selected, candidates): (Vec<_>, _) = files
@@ -309,9 +318,6 @@ fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting:
 fn choose_files_to_pack(files: &[BlobFile], free: u64) -> Vec<u64> {
     let (mut chosen, mut bytes, mut copy_bytes) = (Vec::new(), 0, 0);
     let room = free.saturating_sub(PACK_FREE_BYTES_MIN);
-    if files.iter().map(|file| file.bytes).sum::<u64>() < UNPACKED_BYTES_MAX {
-        return chosen;
-    }
     for file in files {
         let live_bytes = file.bytes.saturating_sub(file.garbage_bytes);
         if live_bytes <= room.min(free / 4 * 3) {
@@ -382,7 +388,7 @@ mod tests {
         assert_eq!(chosen(&[64, 64, 64], 1_100), [1, 0]);
         assert_eq!(chosen(&[64, 64, 64], 100), [0]);
         assert_eq!(chosen(&[64, 20, 64], 70), [1]);
-        assert!(chosen(&[3, 4], 1_000).is_empty() && chosen(&[9], 20).is_empty());
+        assert!(chosen(&[9], 20).is_empty());
     }
 
     #[test]

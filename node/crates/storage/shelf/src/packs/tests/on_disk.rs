@@ -20,6 +20,10 @@ pub(super) struct DiskRig {
 impl DiskRig {
     /// A closed shelf at the first level, with two groups whose pieces share a blob file.
     pub(super) fn with_blob_file() -> Self {
+        Self::with_pieces(PIECES)
+    }
+
+    fn with_pieces(count: u64) -> Self {
         let (dir, pool) = (tempfile::tempdir().unwrap(), SharedPool::new(1, 1 << 20).unwrap());
         let config = ShelfConfig {
             name: "s".to_owned(),
@@ -39,7 +43,7 @@ impl DiskRig {
         let shelf = rig.open();
         for group in 1..=2 {
             let store = shelf.create_replica(ReplicaId(group.into()), GroupId(group)).unwrap();
-            append(&store, (0..PIECES).map(|index| piece_of(store.id(), index)));
+            append(&store, (0..count).map(|index| piece_of(store.id(), index)));
         }
         close(shelf);
         rig
@@ -92,6 +96,21 @@ fn older_shelf_is_converted_although_it_is_reopened_between_steps() {
     }
     let packed_bytes = allocated_bytes(&rig.config.dir.join("packs"));
     assert_eq!(packed_bytes / LEN as u64, 2 * PIECES);
+}
+
+#[test]
+fn small_blob_file_is_converted_when_the_level_rises() {
+    let rig = DiskRig::with_pieces(2);
+    let shelf = rig.open();
+    let blob_bytes = || shelf.blob_usage().unwrap().unwrap().total_bytes;
+    let mut collector = shelf.collector(u64::MAX, 1_000);
+    collect(&mut collector);
+    assert!((1..UNPACKED_BYTES_MAX).contains(&blob_bytes()));
+    shelf.raise_level(&LevelMark::of(Level::ONE_ZERO)).unwrap();
+    collect(&mut collector);
+    assert_eq!(blob_bytes(), 0);
+    let store = shelf.replica(ReplicaId(1)).unwrap();
+    assert_eq!(stored(&store, 1), Some(piece_of(store.id(), 1)));
 }
 
 #[test]
