@@ -17,7 +17,8 @@ use shelf::{ErrorClass, LogEntry};
 use self::rig::{REPLICA, Rig, TIMEOUT};
 
 const SMALL_DISK_ENV: &str = "ON_SMALL_DISK";
-const MOUNT_SCRIPT: &str = r#"mount -t tmpfs -o size=16m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;
+/// The disk is too small for RocksDB to preallocate a log. Otherwise the flush would release that space, and succeed.
+const MOUNT_SCRIPT: &str = r#"mount -t tmpfs -o size=8m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;
 
 #[test]
 fn flush_on_a_full_disk_fails_the_shelf_and_loses_nothing() {
