@@ -22,12 +22,12 @@ impl Core {
     pub(crate) fn check_access(&self) -> Result<(), ShelfError> {
         self.check_open()?;
         let required_access = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
-        let Some(ShelfDirs { own, fast }) = &self.dirs else {
+        let Some(dirs @ ShelfDirs { own, fast }) = &self.dirs else {
             return Ok(());
         };
         // A bare mount point is writable too.
         let identity = fast.as_ref().map(|_| (identity::path(own), AccessFlags::F_OK));
-        let dirs = [own.clone(), fast.as_ref().unwrap_or(own).join(DATABASE)];
+        let dirs = [own.clone(), dirs.database_dir().join(DATABASE)];
         for (dir, required_access) in dirs.map(|dir| (dir, required_access)).into_iter().chain(identity) {
             let error = match faccessat(AT_FDCWD, &dir, required_access, AtFlags::AT_EACCESS) {
                 Err(errno @ (Errno::EACCES | Errno::EROFS)) => {
@@ -55,7 +55,8 @@ impl Shelf {
         self.core().check_access()
     }
 
-    /// Writes and syncs a small file on each disk, unless the log was synced there since the last call. Blocks, and counts as a call in flight.
+    /// Writes and syncs a small file on each disk, unless the log was synced there since the last call. Blocks, and counts as a
+    /// call in flight.
     ///
     /// # Errors
     /// As for [`Self::check_access`], or if the write fails, which fails the shelf.
@@ -63,10 +64,10 @@ impl Shelf {
         // The file must not land in a bare mount point.
         self.check_access()?;
         let core = self.core();
-        let Some(ShelfDirs { own, fast }) = &core.dirs else {
+        let Some(dirs @ ShelfDirs { own, fast }) = &core.dirs else {
             return Ok(());
         };
-        let log_dir = Some(fast.as_ref().unwrap_or(own)).filter(|_| !core.call_tracker.take_has_synced());
+        let log_dir = Some(dirs.database_dir()).filter(|_| !core.call_tracker.take_has_synced());
         for dir in log_dir.into_iter().chain(fast.as_ref().map(|_| own)) {
             let write = || crashsafe::write_file(dir, IDLE_PROBE, b"\n");
             match core.call_tracker.watch("write test file", write) {

@@ -87,6 +87,13 @@ pub(crate) struct ShelfDirs {
     pub(crate) fast: Option<PathBuf>,
 }
 
+impl ShelfDirs {
+    /// The directory that has the database.
+    pub(crate) fn database_dir(&self) -> &PathBuf {
+        self.fast.as_ref().unwrap_or(&self.own)
+    }
+}
+
 /// The state that all handles of an open shelf share.
 pub(crate) struct Core {
     pub(crate) label: ShelfLabel,

@@ -1,7 +1,7 @@
 //! Keeps the database and the search index of a shelf in a *fast directory* on a second disk. Identity, level and packs stay in
 //! the shelf's own directory.
 //!
-//! Every shelf is created on one disk, and moves its database before an opening. A *pairing*, a random value in the identity and in
+//! Every shelf is created on one disk, and moves its database before an opening. A *pairing*, a unique value in the identity and in
 //! the fast directory's file `holdfast-database`, says which two directories belong together.
 //!
 //! | identity | `holdfast-database` | meaning | next step |

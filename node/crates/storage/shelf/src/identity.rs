@@ -285,7 +285,8 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     // Also accept the temporary files of these names.
     let is_allowed = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
         "lost+found" | UNFINISHED_FILE => true,
-        FAST_DIR_FILE => *name != FAST_DIR_FILE,
+        // The file itself means that the directory has the database of a shelf.
+        FAST_DIR_FILE => name.ends_with(".tmp"),
         DATABASE | clean_stop::FILE => is_unfinished,
         _ => false,
     };

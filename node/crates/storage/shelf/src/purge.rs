@@ -242,12 +242,11 @@ impl Purge {
 
     fn finish(&self) -> Result<PurgeStep, ShelfError> {
         let mut leftovers = self.leftovers.clone();
-        let Some(ShelfDirs { own, fast }) = &self.shelf.core().dirs else {
+        let Some(dirs @ ShelfDirs { own, fast }) = &self.shelf.core().dirs else {
             return Ok(PurgeStep::Finished(leftovers));
         };
-        let database_dir = fast.as_ref().unwrap_or(own);
         for dir in std::iter::once(own).chain(fast) {
-            let listed = kept_directories(dir, dir == database_dir);
+            let listed = kept_directories(dir, dir == dirs.database_dir());
             leftovers.extend(listed.map_err(|error| ShelfError::directory_io(self.shelf.label(), PURGE, dir, &error))?);
         }
         let abandoned = fast_disk::abandoned_dirs(self.shelf.label(), own, fast.as_deref())?;

@@ -1,5 +1,5 @@
-//! Registers this node's address, site and fast disks in the directory after each start, and the labels and weights of its initial shelves once.
-//! Registers the node and its shelves again, with the same ids, if a recovered directory has lost them.
+//! Registers this node's address, site and fast disks in the directory after each start, and the labels and weights of its
+//! initial shelves once. Registers the node and its shelves again, with the same ids, if a recovered directory has lost them.
 
 use std::sync::Arc;
 
@@ -78,7 +78,8 @@ impl NodeRegistrar {
         }
     }
 
-    /// Registers the fast disks of the cluster file, which the shelves use from this start on.
+    /// Registers the fast disks of the cluster file, which the shelves use from this start on. A shelf whose database cannot move
+    /// there is not opened, so no shelf in use has a wrong label.
     async fn register_fast_disks(&self) {
         let Self(machines, directory) = self;
         machines.wait_for_level(Level::ONE_ZERO).await;
