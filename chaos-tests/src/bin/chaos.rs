@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use chaos_tests::campaign::{self, FaultKind};
+use chaos_tests::campaign::{self, FaultKind, FilledClusters};
 use chaos_tests::command_counts::CommandCounts;
 use chaos_tests::imap_model::{self, Groups, Protocols, Simulator};
 use chaos_tests::machines;
@@ -74,7 +74,7 @@ enum Command {
               value_parser = clap::value_parser!(u16).range(i64::from(campaign::NODES)..=i64::from(DEMO_NODES_MAX)))]
         nodes: u16,
         /// Size of each shelf. Old mail fills four fifths of it, and is partly erased and purged. With 0, the shelves begin empty
-        #[arg(long, default_value_t = campaign::SHELF_MEGABYTES, conflicts_with = "careless")]
+        #[arg(long, default_value_t = campaign::SHELF_MEGABYTES)]
         shelf_megabytes: u64,
         /// Instead, let a careless administrator give commands during one or two faults, at one site, at three, and with a standby
         #[arg(long, conflicts_with = "harms")]
@@ -376,11 +376,12 @@ fn campaign(
     faults: &[FaultKind],
 ) -> ExitCode {
     let selected_faults = if faults.is_empty() { FaultKind::ALL } else { faults };
+    let filled = FilledClusters::new(shelf_megabytes);
     let (mut total, mut failed) = (campaign::Report::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
         let run = campaign::Campaign {
             nodes,
-            shelf_megabytes,
+            filled: filled.as_ref(),
             seed,
             rounds,
             faults: selected_faults,
@@ -411,12 +412,12 @@ fn campaign(
 }
 
 fn careless_campaign(nodes: u16, shelf_megabytes: u64, first_seed: u64, runs: u64, rounds: u32) -> ExitCode {
-    let network = PrivateNetwork::enter();
+    let (network, filled) = (PrivateNetwork::enter(), FilledClusters::new(shelf_megabytes));
     let (mut total, mut total_commands, mut failed) = (campaign::Counts::default(), CommandCounts::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
         let scenario = campaign::careless::Scenario::of_seed(seed, nodes);
         println!("seed {seed}: {scenario:?}");
-        match campaign::careless::run(&network, scenario, seed, rounds, shelf_megabytes) {
+        match campaign::careless::run(&network, scenario, seed, rounds, filled.as_ref()) {
             Ok((counts, commands)) => {
                 println!("seed {seed}: all holds: {counts}");
                 total += counts;
@@ -425,7 +426,10 @@ fn careless_campaign(nodes: u16, shelf_megabytes: u64, first_seed: u64, runs: u6
             Err(violation) => {
                 failed += 1;
                 println!("{violation}");
-                println!("run it again: make chaos SEED={seed} ROUNDS={rounds} NODES={nodes} ARGS=--careless");
+                println!(
+                    "run it again: make chaos SEED={seed} ROUNDS={rounds} NODES={nodes} \
+                     ARGS=\"--careless --shelf-megabytes={shelf_megabytes}\""
+                );
             }
         }
     }

@@ -11,6 +11,7 @@
 
 pub mod careless;
 mod fault_kind;
+mod filled_clusters;
 #[doc(hidden)]
 pub mod ledger;
 #[doc(hidden)]
@@ -33,9 +34,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 pub use self::fault_kind::FaultKind;
-use self::limits::{ACCOUNTS, GROUPS, OLD_ACCOUNTS, PACE_MS_MAX, SHELVES, SHORT_CAMPAIGN_PACE_MS_MAX};
+pub use self::filled_clusters::FilledClusters;
+use self::limits::{ACCOUNTS, GROUPS, PACE_MS_MAX, SHELVES, SHORT_CAMPAIGN_PACE_MS_MAX};
 pub use self::limits::{NODES, SHELF_MEGABYTES};
-use self::old_mail::OldMail;
 pub(crate) use self::rounds::Load;
 use self::rounds::Rounds;
 pub use self::world::Counts;
@@ -156,7 +157,7 @@ fn run_and_print(pace_ms_max: u64, seed: u64, rounds: u32, faults: &[FaultKind])
     println!("seed {seed}, {rounds} rounds of {faults:?}");
     let campaign = Campaign {
         nodes: NODES,
-        shelf_megabytes: 0,
+        filled: None,
         seed,
         rounds,
         faults,
@@ -172,8 +173,8 @@ fn run_and_print(pace_ms_max: u64, seed: u64, rounds: u32, faults: &[FaultKind])
 pub struct Campaign<'c> {
     /// The nodes of the cluster.
     pub nodes: u16,
-    /// The size of the shelves, which old mail fills before the first round. With 0, they are large and begin empty.
-    pub shelf_megabytes: u64,
+    /// Provides the cluster, with old mail. Without it, the shelves are large and begin empty.
+    pub filled: Option<&'c FilledClusters>,
     /// The seed for the faults and the messages.
     pub seed: u64,
     /// The number of rounds.
@@ -210,17 +211,17 @@ impl Campaign<'_> {
         pace_ms_max: u64,
         network: Option<&PrivateNetwork>,
     ) -> Result<Report, Violation> {
-        let (started_at, has_old_mail) = (Instant::now(), self.shelf_megabytes > 0);
-        let (Self { seed, faults, .. }, mut shape) = (self, shape_of(self.nodes));
-        let last_used_account = shape.accounts;
-        shape.accounts += if has_old_mail { OLD_ACCOUNTS } else { 0 };
-        let mut cluster = if has_old_mail || faults.iter().any(|fault| fault.needs_mounts()) {
-            Cluster::start_on_mounts(shape, seed)
-        } else {
-            Cluster::start(shape)
+        let (started_at, Self { seed, faults, .. }, shape) = (Instant::now(), self, shape_of(self.nodes));
+        let (mut cluster, mut old_mail) = match self.filled {
+            Some(filled) => {
+                let (mut cluster, old_mail) = filled.copy(self.nodes, 1);
+                cluster.mount_and_start(seed);
+                old_mail.size_and_measure_shelves(&cluster);
+                (cluster, Some(old_mail))
+            }
+            None if faults.iter().any(|fault| fault.needs_mounts()) => (Cluster::start_on_mounts(shape, seed), None),
+            None => (Cluster::start(shape), None),
         };
-        let shelf_bytes = self.shelf_megabytes * 1_000_000;
-        let mut old_mail = has_old_mail.then(|| OldMail::store(&cluster, seed, last_used_account, shelf_bytes));
         let mut report = Report::default();
         let may_rebuild = faults.contains(&FaultKind::Rot);
         report.counts = run_with_clients(&mut cluster, seed, may_rebuild, |world, cluster| {

@@ -23,9 +23,9 @@ const BASE64: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123
 /// The messages that one FETCH reads.
 const FETCH_MESSAGES: u32 = 40;
 
-/// The old mail of one run.
+/// The old mail of one cluster. It is the same for every seed.
+#[derive(Clone)]
 pub(super) struct OldMail {
-    seed: u64,
     /// Random lines. Each body is a part of them.
     lines: Vec<u8>,
     /// The number of messages of each account that is not erased.
@@ -37,8 +37,8 @@ pub(super) struct OldMail {
 
 impl OldMail {
     /// Fills the [`OLD_ACCOUNTS`] accounts after `last_used_account`, until the average shelf has its share of `shelf_bytes`.
-    pub(super) fn store(cluster: &Cluster, seed: u64, last_used_account: u32, shelf_bytes: u64) -> Self {
-        let (mut rng, mut lines) = (StdRng::seed_from_u64(seed), Vec::new());
+    pub(super) fn store(cluster: &Cluster, last_used_account: u32, shelf_bytes: u64) -> Self {
+        let (mut rng, mut lines) = (StdRng::seed_from_u64(0), Vec::new());
         for _ in 0..2 * OLD_LARGE_LINES_MAX {
             lines.extend((2..LINE_BYTES).map(|_| BASE64[rng.random_range(0..BASE64.len())]));
             lines.extend_from_slice(b"\r\n");
@@ -47,7 +47,6 @@ impl OldMail {
             .nodes()
             .flat_map(|node| (1..=SHELVES).map(move |shelf| (node, shelf)));
         let mut mail = Self {
-            seed,
             lines,
             accounts: BTreeMap::new(),
             shelves: shelves.collect(),
@@ -79,12 +78,16 @@ impl OldMail {
         wait_until("the logs are purged", || {
             cluster.tool(&["shelf", "purge"]).status.success()
         });
-        // Old mail has been measured long ago. Without this, the planner would learn the sizes only after ten minutes.
-        mail.size_shelves(cluster);
+        mail
+    }
+
+    /// Gives the shelves their sizes, and has the cluster measure them. The planner would otherwise learn them only after ten
+    /// minutes.
+    pub(super) fn size_and_measure_shelves(&self, cluster: &Cluster) {
+        self.size_shelves(cluster);
         thread::sleep(2 * membership::limits::SPACE_CHECK_INTERVAL);
         let _plan = cluster.tool_json(&["rebalance", "--pace", "slow"]);
         let _plan = cluster.tool_json(&["plan", "stop"]);
-        mail
     }
 
     /// Returns the number of messages.
@@ -104,7 +107,7 @@ impl OldMail {
 
     /// Every other message is small, so that messages of different accounts share blocks.
     fn message(&self, account: u32, uid: u32) -> Vec<u8> {
-        let mut rng = StdRng::seed_from_u64(self.seed ^ (u64::from(account) << 40) ^ (u64::from(uid) << 16));
+        let mut rng = StdRng::seed_from_u64((u64::from(account) << 40) ^ (u64::from(uid) << 16));
         let lines_max = if uid.is_multiple_of(2) {
             OLD_LARGE_LINES_MAX
         } else {

@@ -20,7 +20,7 @@ use super::demo::Demo;
 use super::limits::{GREETING_TIMEOUT, LOG_LINES, LOGS_SHOWN_MAX, START_TIMEOUT, START_TIMEOUT_PER_NODE, WAIT_TIMEOUT};
 use super::ports::Ports;
 use super::programs::Programs;
-use super::template::Template;
+use super::template::{Template, copy_dir};
 use super::wait::wait_for;
 use crate::fault_fs::{Calls, Fault, FaultId, Loss, LostData, Mount};
 
@@ -116,8 +116,11 @@ impl Cluster {
         Self::start_with(shape, Programs::under_test())
     }
 
-    /// Like [`Self::bootstrap`], with the demo's option `--sites`.
+    /// Like [`Self::bootstrap`], with the demo's option `--sites` if there are several.
     pub(crate) fn bootstrap_at_sites(shape: Shape, sites: u16) -> Self {
+        if sites == 1 {
+            return Self::bootstrap(shape);
+        }
         let mut cluster = Self::new(shape, Ports::reserve(shape.nodes), temporary_dir());
         cluster.start_demo_with(&["--sites", &sites.to_string()]);
         cluster
@@ -142,17 +145,27 @@ impl Cluster {
         cluster.stopped()
     }
 
-    fn stopped(mut self) -> Self {
+    pub(crate) fn stopped(mut self) -> Self {
         let exit_statuses = self.stop();
         assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
         self
     }
 
     fn copy(template: &Template, shape: Shape, spare_nodes: u16) -> Self {
-        let mut cluster = Self::new(shape, Ports::reserve(shape.nodes + spare_nodes), temporary_dir());
-        template.copy_to(&cluster.dir);
-        cluster.rewrite_ports();
+        let mut cluster = Self::from_dir(&template.cluster_dir(), shape, spare_nodes);
         cluster.recovery_key = Some(template.recovery_key());
+        cluster
+    }
+
+    /// Returns a copy of a stopped cluster.
+    pub(crate) fn duplicate(&self) -> Self {
+        Self::from_dir(&self.dir, self.shape, 0)
+    }
+
+    fn from_dir(source: &Path, shape: Shape, spare_nodes: u16) -> Self {
+        let mut cluster = Self::new(shape, Ports::reserve(shape.nodes + spare_nodes), temporary_dir());
+        copy_dir(source, &cluster.dir);
+        cluster.rewrite_ports();
         cluster.has_template_ports = true;
         cluster
     }
@@ -232,19 +245,25 @@ impl Cluster {
     #[must_use]
     pub fn start_on_mounts(shape: Shape, seed: u64) -> Self {
         let mut cluster = Self::prepare(shape);
-        // A short probation lets leaders return within the time of a test.
-        cluster.add_setting("limits", "shelf_probation_s = 2");
-        cluster.mount_shelves(seed, false);
-        cluster.start_demo();
+        cluster.mount_and_start(seed);
         cluster
     }
 
-    /// Restarts a running cluster with every shelf on its own mount. The shelf's path is a symbolic link, which a test may move.
-    pub(crate) fn restart_on_linked_mounts(self, seed: u64) -> Self {
-        let mut cluster = self.stopped();
-        cluster.mount_shelves(seed, true);
-        cluster.start_demo();
-        cluster
+    /// Starts a stopped cluster as [`Self::start_on_mounts`] does.
+    ///
+    /// # Panics
+    /// As that function.
+    pub fn mount_and_start(&mut self, seed: u64) {
+        // A short probation lets leaders return within the time of a test.
+        self.add_setting("limits", "shelf_probation_s = 2");
+        self.mount_shelves(seed, false);
+        self.start_demo();
+    }
+
+    /// Starts a stopped cluster with every shelf on its own mount. The shelf's path is a symbolic link, which a test may move.
+    pub(crate) fn link_mounts_and_start(&mut self, seed: u64) {
+        self.mount_shelves(seed, true);
+        self.start_demo();
     }
 
     fn mount_shelves(&mut self, seed: u64, are_linked: bool) {

@@ -56,7 +56,7 @@ impl Template {
         for node in cluster.nodes() {
             fs::remove_file(cluster.node_dir(node).join("log")).expect("the node has a log");
         }
-        let target = self.dir.join(CLUSTER_DIR);
+        let target = self.cluster_dir();
         // A test that was killed may have left a partial copy.
         if let Err(error) = fs::remove_dir_all(&target) {
             assert_eq!(error.kind(), ErrorKind::NotFound, "{}: {error}", target.display());
@@ -67,9 +67,8 @@ impl Template {
         fs::rename(partial, self.dir.join(RECOVERY_KEY_FILE)).expect("both paths are on the same disk");
     }
 
-    /// Copies the cluster's directory to a path that does not exist yet.
-    pub(super) fn copy_to(&self, target: &Path) {
-        copy_dir(&self.dir.join(CLUSTER_DIR), target);
+    pub(super) fn cluster_dir(&self) -> PathBuf {
+        self.dir.join(CLUSTER_DIR)
     }
 
     pub(super) fn recovery_key(&self) -> String {
@@ -77,7 +76,8 @@ impl Template {
     }
 }
 
-fn copy_dir(source: &Path, target: &Path) {
+/// Copies a directory to a path that does not exist yet.
+pub(super) fn copy_dir(source: &Path, target: &Path) {
     let mut copy = Command::new("cp");
     copy.args(["--archive", "--no-target-directory"]).args([source, target]);
     assert!(copy.status().is_ok_and(|status| status.success()), "{copy:?} fails");

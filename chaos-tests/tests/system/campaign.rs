@@ -44,7 +44,7 @@ fn i06_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
 fn careless_administrator_loses_no_acknowledged_mail() {
     if let Some(network) = PrivateNetwork::enter_or_skip() {
         let scenario = campaign::careless::Scenario::OneSite(campaign::NODES);
-        let outcome = campaign::careless::run(&network, scenario, SEED, 1, 0);
+        let outcome = campaign::careless::run(&network, scenario, SEED, 1, None);
         let (counts, commands) = outcome.unwrap_or_else(|violation| panic!("{violation}"));
         assert!(counts.smtp > 0 && commands.refused() > 0, "{counts}; {commands}");
     }

@@ -26,17 +26,16 @@ use self::disaster::Disaster;
 use self::disks::Disk;
 pub use self::scenario::{PrimaryLoss, Scenario};
 use super::limits::{
-    CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, OLD_ACCOUNTS, STANDBY_COMMAND_TIMEOUT, UP_MS_MAX,
+    CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, STANDBY_COMMAND_TIMEOUT, UP_MS_MAX,
 };
-use super::old_mail::OldMail;
-use super::{Counts, Violation, World, run_with_clients};
+use super::{Counts, FilledClusters, Violation, World, run_with_clients};
 use crate::command_counts::CommandCounts;
 use crate::process::client::retry_while_temporary;
 use crate::process::tool::is_fully_replicated;
 use crate::process::{Cluster, PrivateNetwork};
 
-/// Runs `rounds` rounds on a new cluster, and prints each fault, command and answer. Without a standby, old mail fills four fifths
-/// of shelves of `shelf_megabytes`, unless that is 0.
+/// Runs `rounds` rounds on a new cluster, and prints each fault, command and answer. Without a standby, the cluster comes from
+/// `filled`, if that is given.
 ///
 /// # Errors
 /// The first violation. The cluster's directory is then preserved, and the text names it.
@@ -48,19 +47,17 @@ pub fn run(
     scenario: Scenario,
     seed: u64,
     rounds: u32,
-    shelf_megabytes: u64,
+    filled: Option<&FilledClusters>,
 ) -> Result<(Counts, CommandCounts), Violation> {
-    let has_old_mail = shelf_megabytes > 0 && !scenario.has_standby();
-    let (mut cluster, mut old_mail) = (scenario.bootstrap(u32::from(has_old_mail) * OLD_ACCOUNTS), None);
-    if has_old_mail {
-        cluster = cluster.restart_on_linked_mounts(seed);
-        old_mail = Some(OldMail::store(
-            &cluster,
-            seed,
-            scenario.shape().accounts,
-            shelf_megabytes * 1_000_000,
-        ));
-    }
+    let (mut cluster, old_mail) = match filled.filter(|_| !scenario.has_standby()) {
+        Some(filled) => {
+            let (mut cluster, old_mail) = filled.copy(scenario.shape().nodes, scenario.sites());
+            cluster.link_mounts_and_start(seed);
+            old_mail.size_and_measure_shelves(&cluster);
+            (cluster, Some(old_mail))
+        }
+        None => (Cluster::bootstrap_at_sites(scenario.shape(), scenario.sites()), None),
+    };
     let disaster = match scenario {
         Scenario::Disaster(loss) => Some(Disaster::inject(&mut cluster, network, seed, loss)),
         _ => None,

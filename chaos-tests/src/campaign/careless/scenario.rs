@@ -2,7 +2,7 @@
 
 use crate::campaign::limits::{ACCOUNTS, CARELESS_GROUPS, DISASTER_ACCOUNTS, NODES, SINGLE_NODE_SHELVES};
 use crate::campaign::shape_of;
-use crate::process::{Cluster, Shape};
+use crate::process::Shape;
 
 /// The layout of a run, and whether it loses its primary site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,14 +63,11 @@ impl Scenario {
         }
     }
 
-    /// Starts a cluster, with `more_accounts` beyond those of the shape.
-    pub(super) fn bootstrap(self, more_accounts: u32) -> Cluster {
-        let mut shape = self.shape();
-        shape.accounts += more_accounts;
+    pub(super) fn sites(self) -> u16 {
         match self {
-            Self::OneSite(_) => Cluster::bootstrap(shape),
-            Self::Stretched => Cluster::bootstrap_at_sites(shape, 3),
-            Self::Standby | Self::Disaster(_) => Cluster::bootstrap_at_sites(shape, 2),
+            Self::OneSite(_) => 1,
+            Self::Stretched => 3,
+            Self::Standby | Self::Disaster(_) => 2,
         }
     }
 }
