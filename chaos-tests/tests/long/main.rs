@@ -11,6 +11,7 @@ mod local_copies;
 mod lying_links;
 mod manual_setup;
 mod migration;
+mod no_space;
 mod openings;
 mod quickstart;
 mod sending;
