@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
-use chaos_tests::fault_fs::{Call, TracedCall, may_mount};
+use chaos_tests::fault_fs::{Call, Fault, FileKind, Files, Loss, Mount, TracedCall, may_mount};
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::{Cluster, Shape, wait_until};
 use rand::rngs::StdRng;
@@ -43,8 +43,8 @@ fn packs(cluster: &Cluster, node: u16) -> Vec<PathBuf> {
     entries.into_iter().flatten().flatten().map(|it| it.path()).collect()
 }
 
-/// Stores the messages, and restarts a node with a fast disk for its shelf.
-fn fill_and_move(cluster: &mut Cluster, node: u16) {
+/// Stores the messages, stops a node, and gives its shelf a fast disk.
+fn fill_and_configure(cluster: &mut Cluster, node: u16) {
     let mut session = inbox(cluster, node);
     for uid in 1..=MESSAGES {
         let append = || session.append("INBOX", "", &message(uid), false);
@@ -61,6 +61,10 @@ fn fill_and_move(cluster: &mut Cluster, node: u16) {
     fs::write(cluster.file(), text).expect("it is written");
     cluster.add_setting("cluster", "search_index = false");
     fs::create_dir(cluster.dir().join("fast")).expect("it is created");
+}
+
+fn fill_and_move(cluster: &mut Cluster, node: u16) {
+    fill_and_configure(cluster, node);
     cluster.start_node(node);
     cluster.wait_until_up(node);
     cluster.wait_for_shelf(node, 1, &["healthy"]);
@@ -124,6 +128,37 @@ fn deliveries_and_envelopes_need_no_seek_of_the_slow_disk_and_a_body_needs_one()
     let count = u32::try_from(body_seeks.values().sum::<usize>()).expect("it is small");
     println!("{MESSAGES} bodies: {body_seeks:?}");
     assert!((MESSAGES / 2..=MESSAGES * 11 / 10).contains(&count), "{body_seeks:?}");
+}
+
+#[test]
+fn database_is_deleted_only_after_its_copy_is_verified_and_durable() {
+    if !may_mount() {
+        return;
+    }
+    let mut cluster = Cluster::start(shape(1));
+    fill_and_configure(&mut cluster, 1);
+    let (dir, original) = (cluster.dir().to_owned(), cluster.node_dir(1).join("shelf1/db"));
+    let fast_disk = Mount::new(&dir.join("behind-fast"), &dir.join("fast"), 1).expect("it is mounted");
+    fast_disk.inject(Fault::FlippedWrites {
+        files: Files::Of(FileKind::Sst),
+        one_in: 1,
+    });
+    cluster.start_node(1);
+    let shelf = cluster.wait_for_shelf(1, 1, &["link-down"]);
+    assert!(shelf["reason"].to_string().contains("differs from it"), "{shelf}");
+    cluster.kill(1);
+    assert!(original.is_dir());
+
+    fast_disk.heal();
+    cluster.start_node(1);
+    cluster.wait_for_shelf(1, 1, &["healthy", "suspect"]);
+    cluster.kill(1);
+    assert!(!original.exists());
+    fast_disk.lose_unsynced(Loss::Everything).expect("the power is cut");
+    cluster.start_node(1);
+    cluster.wait_for_shelf(1, 1, &["healthy", "suspect"]);
+    cluster.wait_until_up(1);
+    assert_reads_all(&mut inbox(&cluster, 1));
 }
 
 #[test]
