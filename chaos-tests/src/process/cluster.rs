@@ -68,6 +68,8 @@ pub struct Cluster {
     children: Vec<(u16, Child)>,
     /// The mounts by node and shelf, if the shelves are on mounts.
     mounts: BTreeMap<(u16, u16), Mount>,
+    /// The mounts that stand for new disks.
+    new_disks: Vec<Mount>,
 }
 
 impl Cluster {
@@ -211,6 +213,7 @@ impl Cluster {
             has_template_ports: false,
             children: Vec::new(),
             mounts: BTreeMap::new(),
+            new_disks: Vec::new(),
         }
     }
 
@@ -284,6 +287,19 @@ impl Cluster {
                 self.mounts.insert((node, shelf), mount);
             }
         }
+    }
+
+    /// Mounts an empty disk of the same size as that of a shelf, and returns its mount point. `None` if the shelves are not on mounts.
+    pub(crate) fn mount_new_disk(&mut self, node: u16, shelf: u16) -> Option<PathBuf> {
+        let (old, number) = (self.mounts.get(&(node, shelf))?, self.new_disks.len());
+        let old = nix::sys::statvfs::statvfs(old.mount_point()).expect("the old disk has a size");
+        let mount_point = self.dir.join(format!("mount-new{number}"));
+        fs::create_dir(&mount_point).expect("a directory can be made");
+        let storage_dir = self.dir.join(format!("behind-new{number}"));
+        let mount = Mount::new(&storage_dir, &mount_point, 0).expect("the file system can be mounted");
+        mount.set_capacity(old.blocks() * old.fragment_size());
+        self.new_disks.push(mount);
+        Some(mount_point)
     }
 
     /// Puts a line into a table of the cluster file, for nodes that start from now on.
@@ -726,6 +742,7 @@ impl Drop for Cluster {
         }
         // Unmount before their parent directory is removed.
         self.mounts.clear();
+        self.new_disks.clear();
     }
 }
 

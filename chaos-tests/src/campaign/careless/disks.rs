@@ -4,6 +4,7 @@
 
 use std::fmt;
 use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 
 use serde_json::Value;
@@ -51,13 +52,18 @@ impl Disk {
         report["state"] == "healthy" || report["state"] == "suspect"
     }
 
-    pub(super) fn unplug(self, cluster: &Cluster) {
+    pub(super) fn unplug(self, cluster: &mut Cluster) {
         fs::rename(self.mount_point(cluster), self.unplugged_dir(cluster)).expect("the shelf can be moved");
         // An open database would create its next files in the empty directory.
         wait_until(&format!("{self} has failed"), || {
             !cluster.is_running(self.node) || !self.is_in_use(cluster)
         });
-        fs::create_dir(self.mount_point(cluster)).expect("a directory can be made");
+        // A shelf that was on a disk of its own is replaced only on another one.
+        let created = match cluster.mount_new_disk(self.node, self.shelf) {
+            Some(new_disk) => symlink(new_disk, self.mount_point(cluster)),
+            None => fs::create_dir(self.mount_point(cluster)),
+        };
+        created.expect("the shelf's path is free");
     }
 
     /// Deletes the data of an unplugged disk.
@@ -72,7 +78,8 @@ impl Disk {
     }
 
     pub(super) fn plug_in(self, cluster: &Cluster) {
-        fs::remove_dir(self.mount_point(cluster)).expect("the mount point is empty");
+        assert!(!self.is_replaced(cluster), "{self} has a new shelf");
+        fs::remove_dir_all(self.mount_point(cluster)).expect("the directory or link can be removed");
         fs::rename(self.unplugged_dir(cluster), self.mount_point(cluster)).expect("the shelf can be moved");
     }
 }
