@@ -385,6 +385,7 @@ mod tests {
             failure_domains: Default::default(),
             sites: Vec::new(),
             standby: None,
+            failure_facts: Default::default(),
         }
     }
 

@@ -32,6 +32,7 @@ mod merge;
 mod migration;
 mod outbound;
 mod queue;
+mod repairs;
 mod restore;
 mod seats;
 mod sites;
@@ -64,6 +65,7 @@ pub use outbound::RouteFailure;
 pub use queue::{
     HeldRow, QueueAction, QueueChanged, QueueFilter, QueueReason, QueueRow, SuspectedAccount, UndeliverableMail,
 };
+pub use repairs::{PendingRepair, RepairStart};
 pub use restore::{
     BackupCheckInput, BackupCheckOutput, FormerMember, GetLabel, GetRestore, LeftOut, MissingBodyRow, RestoreReport,
     RestoreSpec, RestoredAccount, RestoredFolder, RestoredItems,
@@ -293,6 +295,15 @@ pub struct NodeReport {
     /// The replicas of this node that receive a copy of their group, or wait for space for it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub incoming_copies: Vec<IncomingCopy>,
+    /// The repairs that have not started. Only the leader of the system group reports them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pending_repairs: Vec<PendingRepair>,
+    /// The groups that refuse new mail for lack of space, as far as this node knows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub full_groups: Vec<u32>,
+    /// Those groups, and the groups without a majority of working voters, each with the number of its accounts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accounts_at_risk: Vec<(u32, u64)>,
     /// What DMARC and TLS reports say against the cluster. Only the node that reads them has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub report_problems: Vec<ReportProblem>,

@@ -25,8 +25,9 @@ use crate::output::{self, Cell, Rows, Tone};
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast status\n  holdfast status --brief\n  holdfast --dir DIR status --json\n\n\
-    Below the tables it says which losses would be survived now: without a break in service, for which every group needs a \
-    majority that runs, and without losing mail, for which every group needs a majority that is not destroyed. Notes say \
+    On a terminal, the first lines say whether mail works, which losses would be survived now, and what happens next. In a \
+    pipe, the losses follow the tables. A loss is survived without a break in service if every group keeps a \
+    majority that runs, and without losing mail if every group keeps a majority that is not destroyed. Notes say \
     the same for each site, rack and enclosure. The last lines list the problems, the worst first, each with what to do.\n\n\
     Exit status, suitable for monitoring: 0 no problems; 3 there are problems (a warning); 4 a group accepts no changes, \
     or no node serves clients (critical); 1 the query failed; 2 wrong usage"
@@ -170,11 +171,20 @@ fn verify_node_name(name: &str, address: &str, answer: Result<NodeReport, CallEr
 
 fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
     let problems = Vec::from_iter(status.problems.iter().map(problem_line));
-    let mut summary = survival_lines(status);
+    // Scripts read the lines in a pipe, so they keep their order there.
+    let begins_with_answers = !is_brief && output::is_terminal();
+    let (mut summary, mut copies) = (survival_lines(status), status.running_copies());
+    if begins_with_answers {
+        print_answers(status, &std::mem::take(&mut summary))?;
+        copies.clear();
+    }
     let notes = status.failure_domains.sentences().into_iter();
     summary.extend(notes.map(|sentence| format!("note: {}", output::escaped(&sentence))));
-    let copies = status.running_copies().into_iter();
-    summary.extend(copies.map(|sentence| format!("copying: {}", output::escaped(&sentence))));
+    summary.extend(
+        copies
+            .iter()
+            .map(|sentence| format!("copying: {}", output::escaped(sentence))),
+    );
     summary.extend(older_leaders_line(status));
     summary.extend(quarantine::line(status));
     summary.extend(standby_line(status));
@@ -194,6 +204,22 @@ fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
         print_tables(status).map(|()| [summary, problems])?
     };
     lines.iter().flatten().try_for_each(|line| output::line(line))
+}
+
+/// Says whether mail works, which further loss is survived, and what happens next.
+fn print_answers(status: &ClusterStatus, survival: &[String]) -> std::io::Result<()> {
+    let (tone, mail) = match status.mail_failures() {
+        failures if failures.is_empty() => (Tone::Good, vec![status.describe_working_mail()]),
+        failures => (Tone::Bad, failures),
+    };
+    for sentence in mail {
+        output::line(&tone.paint(&format!("mail: {}", output::escaped(&sentence))))?;
+    }
+    survival.iter().try_for_each(|line| output::line(line))?;
+    for sentence in status.next_steps() {
+        output::line(&format!("next: {}", output::escaped(&sentence)))?;
+    }
+    output::gap()
 }
 
 fn print_tables(status: &ClusterStatus) -> std::io::Result<()> {

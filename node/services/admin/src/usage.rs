@@ -6,7 +6,6 @@ use admin_api::{AccountRow, FindAccount, GetUsage, ListMailboxes, MailboxRow, Us
 use mail_model::{AccountId, GroupId};
 use mailstore::front::{Freshness, Usage};
 use mailstore::{Mailstore, Rejection, StoreError};
-use replication::FreeSpaceClass;
 
 use super::failure::ApiError;
 use super::queue::mail_group;
@@ -21,7 +20,7 @@ pub(super) async fn get(node: CallContext, call: GetUsage) -> Result<Vec<(u64, U
     groups::ensure_exists(&node, call.group).await?;
     let accounts = call.accounts.into_iter().map(AccountId).collect();
     let usage = read(&node.store, mail_group(call.group)?, accounts).await?;
-    let lacks_space = group_lacks_space(&node, GroupId(call.group));
+    let lacks_space = node.local.is_group_full(GroupId(call.group));
     let rows = usage.into_iter().map(|(account, Usage { quota, deleted })| {
         let row = UsageRow {
             used_bytes: quota.used_bytes,
@@ -34,20 +33,6 @@ pub(super) async fn get(node: CallContext, call: GetUsage) -> Result<Vec<(u64, U
         (account.0, row)
     });
     Ok(rows.collect())
-}
-
-/// Whether so many of the group's voters are on full shelves that the others are no majority, as far as this node knows.
-fn group_lacks_space(node: &CallContext, group: GroupId) -> bool {
-    let health = node.local.replicator.health();
-    let view = node.local.directory_view.borrow();
-    let (mut voters, mut full) = (0_usize, 0_usize);
-    for replica in view.groups.get(&group).into_iter().flatten() {
-        if replica.votes && !replica.retired {
-            voters += 1;
-            full += usize::from(health.free_space(replica.place) >= FreeSpaceClass::NoGrowth);
-        }
-    }
-    full > 0 && 2 * full >= voters
 }
 
 /// Like [`Mailstore::usage`], but follows the accounts that have moved out of `group` since the caller looked them up.

@@ -5,15 +5,16 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use cluster_config::admin::{
-    IncomingCopy, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfSpaceRow, SiteReport, VotingNodes,
+    IncomingCopy, MemberRow, NodeReport, PendingRepair, RepairStart, ReplicaRow, ShelfRow, ShelfSpaceRow, SiteReport,
+    VotingNodes,
 };
 use cluster_config::{BootstrapPlan, ClusterConfig};
 use cluster_directory::{Directory, Read, SecretName};
-use mail_model::{Level, NodeId, ShelfId, is_majority};
+use mail_model::{GroupId, Level, NodeId, ShelfId, is_majority};
 use node_base::events::{AllowedLevel, Journal};
 use node_base::names::Names;
 use node_base::replicator::NodeReplicator;
-use placement::{Stage, crowded_nodes_after_moves};
+use placement::{Outlook, Stage, crowded_nodes_after_moves};
 use replication::{ClockStatus, Health, ReplicaStatus};
 use shelf::SharedPool;
 use tokio::sync::watch;
@@ -22,7 +23,7 @@ use crate::keys::{OwnKey, WrappingKeys};
 use crate::machines::Machines;
 use crate::shelves::{ShelfHandle, Shelves};
 use crate::site_report;
-use crate::upkeep::DirectoryView;
+use crate::upkeep::{DirectoryView, is_group_full};
 
 /// Builds the status report of this node. The `node` crate provides the function, because only that crate knows all services.
 pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
@@ -80,6 +81,41 @@ impl NodeContext {
             bytes_left: snapshot.estimate.map(|estimate| estimate.bytes_left),
             seconds_left: snapshot.estimate.map(|estimate| estimate.time_left.as_secs()),
         }))
+    }
+
+    /// See [`NodeReport::pending_repairs`].
+    pub fn pending_repairs(&self) -> Vec<PendingRepair> {
+        let failure = self.directory_view.borrow().failure.clone();
+        Vec::from_iter(failure.outlooks.iter().map(|((shelf, outlook), groups)| PendingRepair {
+            shelf: self.names.qualified_shelf(*shelf),
+            groups: groups.iter().map(|group| group.0).collect(),
+            start: match outlook {
+                Outlook::After(delay) => RepairStart::After {
+                    seconds: delay.as_secs(),
+                },
+                Outlook::TooManyLosses => RepairStart::TooManyLosses,
+                Outlook::NoShelf => RepairStart::NoShelf,
+            },
+        }))
+    }
+
+    /// Whether a group refuses new mail for lack of space, as far as this node knows.
+    pub fn is_group_full(&self, group: GroupId) -> bool {
+        let health = self.replicator.health();
+        is_group_full(&self.directory_view.borrow().groups, group, &health)
+    }
+
+    /// See [`NodeReport::full_groups`].
+    pub fn full_groups(&self) -> Vec<u32> {
+        let (health, groups) = (self.replicator.health(), self.directory_view.borrow().groups.clone());
+        let full = groups.keys().filter(|group| is_group_full(&groups, **group, &health));
+        full.map(|group| group.0).collect()
+    }
+
+    /// See [`NodeReport::accounts_at_risk`].
+    pub fn accounts_at_risk(&self) -> Vec<(u32, u64)> {
+        let failure = self.directory_view.borrow().failure.clone();
+        Vec::from_iter(failure.accounts.iter().map(|(group, accounts)| (group.0, *accounts)))
     }
 
     /// See [`NodeReport::newer_replicas`].

@@ -150,6 +150,10 @@ pub const SHELF_CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
 // The allowed renewals must cover more than the ten-year lifetime of a node's certificate.
 /// Timeout for another node's status report.
 pub const NODE_REPORT_TIMEOUT: Duration = Duration::from_secs(3);
+/// How often a node at most updates its report of the accounts that a failure affects, and of the repairs that have not started.
+pub const FAILURE_REPORT_INTERVAL_MIN: Duration = Duration::from_secs(2);
+/// In a large cluster, the pause after such an update is this many times as long as the update.
+pub const FAILURE_REPORT_PAUSE_FACTOR: u32 = 20;
 /// How often the leader of the system group updates its warnings about space and classes.
 pub const CAPACITY_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// How often the sizes of shelves, groups and domains are measured. Each time reads one row or two of every account.
@@ -180,6 +184,7 @@ const _: () = assert!(2 * SECRET_SEAL_TIMEOUT.as_secs() < SECRET_LOSS_TIMEOUT.as
 pub const RECOVERY_POINTS_SAVE_INTERVAL: Duration = Duration::from_secs(5);
 
 mail_model::limits_table!("node":
+    FAILURE_REPORT_INTERVAL_MIN, FAILURE_REPORT_PAUSE_FACTOR,
     RECOVERY_POINTS_SAVE_INTERVAL,
     NEW_SHELVES_CACHE_BYTES, SLOW_CALL_THRESHOLD as "SLOW_AFTER", SLOW_CALLS_MAX, SLOW_CALLS_WINDOW as "SLOW_CALLS_FOR",
     UNFIT_CALL_THRESHOLD as "UNFIT_AFTER", STALLED_CALL_THRESHOLD as "STALLED_AFTER", SHELF_OPEN_TIMEOUT,

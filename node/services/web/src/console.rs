@@ -19,9 +19,12 @@ mod backup;
 mod calendars;
 mod cases;
 pub mod charts;
+mod deleted_items;
 mod diagnosis;
 pub mod domains;
+mod events;
 pub mod form;
+mod groups;
 mod holds;
 mod lists;
 mod menu;
@@ -35,6 +38,7 @@ mod roles;
 mod search;
 mod shared;
 mod space;
+mod spam_rules;
 mod teams;
 mod tokens;
 mod trace;
@@ -58,6 +62,7 @@ use self::form::Input;
 use self::view::Page;
 use self::visit::{Fault, Visit};
 use crate::branding::Branding;
+use crate::limits::CONSOLE_OVERVIEW_REFRESH_INTERVAL;
 use crate::visitor::Visitor;
 use crate::{ErrorPage, WebContext};
 
@@ -84,6 +89,7 @@ fn pages() -> Vec<(&'static str, Handler)> {
         ("/accounts/show", page(account::show)),
         ("/accounts/folders", page(accounts::folders)),
         ("/accounts/deleted", page(accounts::deleted)),
+        ("/accounts/deleted-items", page(deleted_items::show)),
         ("/shared", page(shared::list)),
         ("/teams", page(teams::list)),
         ("/teams/show", page(teams::show)),
@@ -99,8 +105,12 @@ fn pages() -> Vec<(&'static str, Handler)> {
         ("/reports", page(reports::show)),
         (outgoing_reports::PATH, page(outgoing_reports::show)),
         ("/trace", page(trace::show)),
+        ("/rules", page(spam_rules::list)),
         ("/nodes", page(nodes::list)),
         ("/nodes/shelf", page(nodes::shelf)),
+        ("/groups", page(groups::list)),
+        ("/groups/show", page(groups::show)),
+        ("/events", page(events::show)),
         ("/space", page(space::show)),
         ("/backup", page(backup::show)),
         ("/backup/restore", page(backup::progress)),
@@ -123,6 +133,7 @@ fn actions() -> Vec<&'static dyn AnyAction> {
         backup::ACTIONS,
         calendars::ACTIONS,
         cases::ACTIONS,
+        deleted_items::ACTIONS,
         domains::ACTIONS,
         holds::ACTIONS,
         lists::ACTIONS,
@@ -133,6 +144,7 @@ fn actions() -> Vec<&'static dyn AnyAction> {
         roles::ACTIONS,
         shared::ACTIONS,
         space::ACTIONS,
+        spam_rules::ACTIONS,
         teams::ACTIONS,
         tokens::ACTIONS,
     ]
@@ -184,10 +196,17 @@ pub fn routes(
 }
 
 async fn serve(console: Arc<Console>, handler: Handler, request: Request) -> Response {
-    let response = match Box::pin(begin(console, request)).await {
+    let uri = request.uri();
+    let is_live_overview = uri.path() == "/" && !uri.query().is_some_and(|query| query.contains("paused="));
+    let mut response = match Box::pin(begin(console, request)).await {
         Ok(visit) => handler(visit).await,
         Err(refusal) => Err::<Response, _>(refusal).into_response(),
     };
+    // An open overview must come back by itself after an outage.
+    if is_live_overview && response.status().is_server_error() {
+        let seconds = CONSOLE_OVERVIEW_REFRESH_INTERVAL.as_secs();
+        response.headers_mut().insert(header::REFRESH, seconds.into());
+    }
     let status = response.status().as_u16().to_string();
     metrics::counter!("holdfast_console_requests_total", "status" => status).increment(1);
     response

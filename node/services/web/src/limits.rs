@@ -159,6 +159,18 @@ pub const LIST_FILE_NAME_CHARS_MAX: usize = 120;
 pub const CONSOLE_ROWS_MAX: usize = 100;
 /// Records on a page of the audit log. The node looks up the accounts of each.
 pub const CONSOLE_AUDIT_ROWS_MAX: u32 = 30;
+/// Events on a page of the event log.
+pub const CONSOLE_EVENT_ROWS_MAX: u32 = 100;
+/// The page of a shelf or a group looks for its events among this many newest ones.
+pub const CONSOLE_SEARCHED_EVENTS_MAX: u32 = 500;
+/// Pages of the list of all accounts that one page of a group searches for its accounts.
+pub const CONSOLE_GROUP_SCAN_CALLS_MAX: usize = 40;
+/// Accounts in the list of the largest ones.
+pub const CONSOLE_LARGEST_ACCOUNTS_MAX: usize = 20;
+/// How often the browser reloads the overview.
+pub const CONSOLE_OVERVIEW_REFRESH_INTERVAL: Duration = Duration::from_secs(8);
+/// How often it reloads a page that shows the progress of a job.
+pub const CONSOLE_PROGRESS_REFRESH_INTERVAL: Duration = Duration::from_secs(2);
 /// Names in one cell of a table.
 pub const CONSOLE_NAMES_MAX: usize = 5;
 /// Longer small print in a cell is collapsed, such as the arguments of an import in the audit log.
@@ -228,5 +240,6 @@ mail_model::limits_table!("node: web":
     LIST_MAIL_FORM_BURST_MAX, LIST_MAIL_FORM_REFILL_PERIOD, LIST_OWNER_FORM_BYTES_MAX, LIST_MEMBERS_PER_FORM,
     LIST_NOTICE_ITEMS_MAX, LIST_FILE_NAME_CHARS_MAX, JMAP_REQUEST_BURST_MAX, JMAP_EVENT_SOURCE_TTL,
     PASSKEY_POLICY_TIMEOUT, CARDDAV_REQUEST_BURST_MAX, WEB_REQUEST_DELAY_MAX,
-    CONSOLE_HELD_ACCOUNTS_MAX,
+    CONSOLE_HELD_ACCOUNTS_MAX, CONSOLE_EVENT_ROWS_MAX, CONSOLE_SEARCHED_EVENTS_MAX, CONSOLE_GROUP_SCAN_CALLS_MAX,
+    CONSOLE_LARGEST_ACCOUNTS_MAX, CONSOLE_OVERVIEW_REFRESH_INTERVAL, CONSOLE_PROGRESS_REFRESH_INTERVAL,
 );

@@ -22,6 +22,9 @@ export function useLooks(): Check {
   afterEach(() => assert.equal(findings.length, 0, findings.splice(0).join('\n')));
   return async (page, name, onlyWidth) => {
     await page.waitForLoadState();
+    // A refresh would interrupt axe.
+    const pause = page.getByRole('link', { name: 'Pause updates' });
+    if (await pause.isVisible()) await page.goto(new URL((await pause.getAttribute('href')) ?? '', page.url()).href);
     for (const { width, colorScheme, hasAxe } of LOOKS) {
       if (width !== (onlyWidth ?? width) || !(hasAxe || process.env.SCREENSHOTS)) continue;
       const label = `${name}-${width}-${colorScheme}`;

@@ -28,7 +28,7 @@ const SOURCE = '../services/web/src';
 const LIST = 'demo-list@demo.test';
 /** The values for the forms to which no link leads while all is well. */
 const SAMPLE_QUERY =
-  '?q=e&address=user3@demo.test&other=ann@demo.test&node=n1&shelf=shelf1&name=staff&team=guests&who=staff&job=1';
+  '?q=e&address=user3@demo.test&other=ann@demo.test&node=n1&shelf=shelf1&name=staff&team=guests&who=staff&job=1&group=1&pattern=example.org';
 
 const relay = await Relay.start();
 relay.isDeferring = true;
@@ -112,6 +112,7 @@ describe('the pages', () => {
       ['removed', '/search?q=user5@demo.test', 'was removed'],
       ['traced', '/trace?q=demo.test', 'Mail in the delivery log'],
       ['month', '/?period=month', 'The last 30 days'],
+      ['largest', '/space?accounts=yes', 'Capacity'],
       ['checked', '/domains/show?domain=demo.test&check=yes', 'Is the DNS right?'],
       ['missing', '/accounts/show?address=nobody@demo.test', 'This cannot be shown'],
       ['no-page', '/nothing', 'There is no such page'],
@@ -120,7 +121,7 @@ describe('the pages', () => {
       await shows(page, text);
       await check(page, `state-${name}`);
     }
-    await open(page, consoleUrl(site));
+    await open(page, consoleUrl(site, '/?paused=yes'));
     await page.setViewportSize({ ...DESKTOP, width: PHONE_WIDTH });
     await press(page, 'Menu');
     await check(page, 'state-menu', PHONE_WIDTH);

@@ -25,6 +25,9 @@ import {
 const WITHOUT_SCRIPTS = { javaScriptEnabled: false };
 
 async function search(page: Page, text: string): Promise<void> {
+  await page.waitForLoadState();
+  // The overview refreshes itself, so it has a link in place of the field.
+  if (!(await page.getByRole('searchbox').isVisible())) await follow(page, 'Search');
   await page.getByRole('searchbox').fill(text);
   await page.getByRole('search').getByRole('button').click();
 }
@@ -82,7 +85,10 @@ describe('the console', () => {
     const shelf = join(site.cluster.directory, 'n2', 'shelf1');
     const page = await signIn(site, ADMINISTRATOR, WITHOUT_SCRIPTS);
     renameSync(shelf, join(site.cluster.directory, 'lost-disk'));
-    await reloadUntil(page, consoleUrl(site, '/nodes'), 'Unreachable');
+    // The open overview shows the failure without a reload.
+    await shows(page, 'Shelf n2/shelf1 is not in use');
+    await shows(page, 'All accounts can read and receive mail');
+    await shows(page, 'The missing replicas of n2/shelf1');
     // axe needs scripts.
     const observer = await signIn(site, ADMINISTRATOR);
     await check(observer, 'failed-shelf-overview');
@@ -92,7 +98,7 @@ describe('the console', () => {
     await follow(page, 'Overview');
     await follow(page, 'Examine the shelf');
     await follow(page, 'Replace shelf');
-    await page.getByLabel('Use the directory').check();
+    await page.getByLabel('Replace it even if').check();
     await press(page, 'Replace shelf');
     await shows(page, 'The shelf is replaced');
     await reloadUntil(page, consoleUrl(site), 'is on probation');

@@ -135,12 +135,7 @@ impl PlannerInput<'_> {
             [&uses, &any_fill_uses].map(|uses| PlacementView::new(self.sites, &groups, uses, self.capacity));
         let loads = Loads::of(&view);
         let (mut stuck, mut needed_bytes) = (BTreeSet::new(), BTreeMap::<ShelfId, u64>::new());
-        for row in groups.iter().flat_map(|(group, rows)| seats(rows, *group)) {
-            let reason = match self.shelves.get(&row.place.shelf) {
-                _ if row.retired => MoveReason::Lost,
-                Some(condition) if condition.is_unavailable => MoveReason::Away,
-                _ => continue,
-            };
+        for (row, reason) in self.missing_replicas(&groups) {
             let may_move = |to: &ShelfId| view.may_move(&row, *to, reason);
             if view.choose_target(&row, reason, &loads).filter(may_move).is_none()
                 && let Some(to) = any_fill_view
@@ -153,6 +148,16 @@ impl PlannerInput<'_> {
         }
         let lacking = |(shelf, bytes): (ShelfId, u64)| bytes.saturating_sub(view.room_on(shelf, &loads));
         (stuck, needed_bytes.into_iter().map(lacking).sum())
+    }
+
+    /// The replicas of `groups` that are lost or unreachable, and have no successor.
+    pub(crate) fn missing_replicas(&self, groups: &Groups) -> impl Iterator<Item = (Assignment, MoveReason)> {
+        let rows = groups.iter().flat_map(|(group, rows)| seats(rows, *group));
+        rows.filter_map(|row| match self.shelves.get(&row.place.shelf) {
+            _ if row.retired => Some((row, MoveReason::Lost)),
+            Some(condition) if condition.is_unavailable => Some((row, MoveReason::Away)),
+            _ => None,
+        })
     }
 
     /// How the planner will use each shelf, if nothing changes.

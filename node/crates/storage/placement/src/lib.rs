@@ -39,6 +39,7 @@ pub mod limits;
 mod measurement;
 mod neighbours;
 mod node_loss;
+mod outlook;
 mod pace;
 mod planner;
 mod rebalance;
@@ -62,6 +63,7 @@ pub use guard::{Evidence, Shortfall, may_give_up};
 pub use leaders::{archivers_of, leader_of};
 pub use measurement::ShelfSpace;
 pub use node_loss::NodeLoss;
+pub use outlook::{Outlook, Outlooks};
 pub use pace::{BalanceBlocker, Pace};
 pub use planner::{Decisions, Planner};
 pub use rebalance::{Rebalance, RebalanceCommand, RebalanceState};
@@ -74,6 +76,6 @@ pub use site::{NodeSite, Site, SiteRole, SiteRoles};
 pub use site_rule::{SeatKind, SiteRule};
 pub use situation::{Drain, PlannerInput, ShelfCondition};
 pub use succession::{
-    LocalStep, StoredReplica, group_plan, is_changing, is_complete_group, local_steps, may_retire, seats, vacancies,
-    wanted_members,
+    LocalStep, StoredReplica, group_plan, is_changing, is_complete_group, local_steps, may_retire, seat_holders, seats,
+    vacancies, wanted_members,
 };

@@ -113,7 +113,17 @@ impl Planner {
         self.last_full_at.extend(filling.map(|(shelf, _)| (*shelf, now)));
         self.last_full_at
             .retain(|_, full_at| now < *full_at + FULL_SHELF_COOLDOWN);
+        self.recently_full()
+    }
+
+    pub(crate) fn recently_full(&self) -> BTreeSet<ShelfId> {
         self.last_full_at.keys().copied().collect()
+    }
+
+    /// How much longer an unavailable shelf keeps its replicas.
+    pub(crate) fn time_until_replacement(&self, shelf: ShelfId, now: Duration) -> Duration {
+        let since = self.unavailable_since.get(&shelf).copied().unwrap_or(now);
+        (since + self.replace_after).saturating_sub(now)
     }
 
     /// The shelves that have been unavailable long enough for their replicas to move.
@@ -379,7 +389,7 @@ fn lost_within(groups: &Groups, window_ms: u64, wall_ms: u64) -> impl Iterator<I
 
 /// Whether so many shelves were lost recently that a mistake is more likely than real failures. Only active sites count. In a
 /// stretched cluster, all losses at one site are one failure, such as a power cut.
-fn has_too_many_losses(input: &PlannerInput<'_>, wall_ms: u64) -> bool {
+pub(crate) fn has_too_many_losses(input: &PlannerInput<'_>, wall_ms: u64) -> bool {
     let lost = lost_within(input.groups, LOSS_WINDOW_MS, wall_ms).filter(|row| row.stage == Stage::Member);
     let roles = ShelfRoles::new(input.sites);
     let lost = lost.filter(|row| roles.of(row) == SiteRole::Active);

@@ -153,7 +153,7 @@ impl Loads {
         self.0.get(&shelf).copied().unwrap_or_default()
     }
 
-    fn add(&mut self, capacity: &Capacity, shelf: ShelfId, group: GroupId, is_incoming: bool) {
+    pub(crate) fn add(&mut self, capacity: &Capacity, shelf: ShelfId, group: GroupId, is_incoming: bool) {
         let load = self.0.entry(shelf).or_default();
         load.total += capacity.replica_load(group);
         load.mail_bytes += capacity.group_bytes(group);

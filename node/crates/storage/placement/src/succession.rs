@@ -55,7 +55,7 @@ fn successors<'r>(rows: &'r [Assignment], predecessor: &Assignment) -> impl Iter
 }
 
 /// The members that no successor has replaced yet.
-pub(crate) fn seat_holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
+pub fn seat_holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
     let group_rows = rows
         .iter()
         .filter(move |row| row.group == group && row.stage == Stage::Member);

@@ -7,6 +7,7 @@
 //! - A replica runs only after it is durable on its shelf.
 //! - While the system group has no quorum, nothing changes. Groups continue with their current members.
 
+mod failure_report;
 mod groups;
 mod known_damage;
 mod last_repair;
@@ -39,6 +40,7 @@ use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout_at};
 
+pub use self::failure_report::{FailureReport, is_group_full};
 use self::known_damage::repair_known_damage;
 pub use self::last_repair::ensure_pieces_are_elsewhere;
 use self::levels::Levels;
@@ -100,6 +102,8 @@ pub struct DirectoryView {
     pub applied_index: u64,
     /// The epoch of the sites' roles in which the merge of a former primary site was completed.
     pub merged_epoch: Option<u64>,
+    /// What the node reports about a failure.
+    pub failure: Arc<FailureReport>,
 }
 
 impl DirectoryView {
@@ -256,9 +260,10 @@ impl Upkeep {
             .map(|(group, rows)| group_plan(rows, *group, levels.group_level(*group)));
         self.replicator.set_placement(plans.collect(), topology.given_up());
         let reachable_goal = topology.active_site().limit(topology.seats.goal, &groups);
-        let merged_epoch = view_tx.borrow().merged_epoch;
+        let previous = view_tx.borrow().clone();
         view_tx.send_replace(DirectoryView {
-            merged_epoch,
+            merged_epoch: previous.merged_epoch,
+            failure: previous.failure,
             reachable_goal,
             rows: rows.into(),
             groups: groups.into(),

@@ -36,6 +36,7 @@ impl Upkeep {
         seats.set_site_roles(&topology.site_roles);
         self.nearly_full
             .send_replace(planner.record_free_space(&input.shelves, now));
+        self.update_failure_report(planner, &input, now).await;
         if !self.replicator.leads(GroupId::SYSTEM) {
             return;
         }

@@ -260,7 +260,7 @@ static ERASE: Action<EraseAccount> = Action {
     outcome: |_, report| Outcome::Report(account_events::result(&report, "The mail is being erased"), None),
 };
 
-fn back_to_account(address: &str) -> Option<Button> {
+pub(super) fn back_to_account(address: &str) -> Option<Button> {
     Some(Button::new(
         "Back to the account",
         &url("/accounts/show", &[("address", address)]),

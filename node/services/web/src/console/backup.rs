@@ -12,7 +12,7 @@ use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk, done};
 use super::form::{Control, Field, Input};
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, abridged, counted, sentence, url};
 use super::visit::{Fault, Visit};
-use crate::limits::CONSOLE_ROWS_MAX;
+use crate::limits::{CONSOLE_PROGRESS_REFRESH_INTERVAL, CONSOLE_ROWS_MAX};
 
 pub(super) static ACTIONS: &[&dyn AnyAction] = &[&RUN, &SCHEDULE, &RESTORE, &STOP];
 
@@ -205,7 +205,7 @@ pub(super) async fn progress(visit: Visit) -> Shown {
     let report = visit.call_on(visit.input.text("node"), &call).await?;
     let mut page = Page::new("Restore");
     if !report.is_over {
-        page.is_refreshing = true;
+        page.refresh = Some(CONSOLE_PROGRESS_REFRESH_INTERVAL);
         let text = format!(
             "{} You can close this page. The page Backup leads back to it.",
             sentence(&report.doing)

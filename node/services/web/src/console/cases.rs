@@ -10,6 +10,7 @@ use super::action::{Action, AnyAction, Dialog, Extra, Outcome, Risk, Step, done}
 use super::form::{Field, Input};
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, url};
 use super::visit::{Fault, Visit};
+use crate::limits::CONSOLE_PROGRESS_REFRESH_INTERVAL;
 
 pub(super) static ACTIONS: &[&dyn AnyAction] = &[&ENABLE, &DISABLE, &OPEN, &APPROVE, &REJECT, &RETRY, &CLOSE];
 
@@ -125,7 +126,7 @@ pub(super) async fn show(visit: Visit) -> Shown {
         .buttons(buttons)
         .with(Section::plain().with(facts(&visit, &case)))
         .with(unread_section);
-    page.is_refreshing = case.state == CaseState::Searching;
+    page.refresh = (case.state == CaseState::Searching).then_some(CONSOLE_PROGRESS_REFRESH_INTERVAL);
     Ok(page)
 }
 

@@ -1,6 +1,8 @@
 //! Answers the two questions that a help desk gets most: "why can I not log in?" and "where is my mail?".
 
-use admin_api::{AccountItem, AccountRow, Call, ListDeleted, ListMailboxes, OutboundSettingsRow, Trace, UsageRow};
+use admin_api::{
+    AccountItem, AccountRow, Call, ListDeleted, ListDeletedEvents, ListMailboxes, OutboundSettingsRow, Trace, UsageRow,
+};
 use inspect::amounts;
 
 use super::account_actions::{
@@ -136,6 +138,12 @@ impl Case<'_> {
                 visit.link(&Trace::INFO, "Mail to them", "/trace", &[("to", self.address)]),
                 visit.link(&Trace::INFO, "Mail from them", "/trace", &[("from", self.address)]),
                 visit.link(&ListDeleted::INFO, "Deleted mail", "/accounts/deleted", &of_account),
+                visit.link(
+                    &ListDeletedEvents::INFO,
+                    "Deleted events and contacts",
+                    "/accounts/deleted-items",
+                    &of_account,
+                ),
                 visit.link(&ListMailboxes::INFO, "Folders", "/accounts/folders", &of_account),
             ]))
     }

@@ -2,8 +2,8 @@
 
 use admin_api::mailing_lists::ListLists;
 use admin_api::{
-    Call, CallInfo, FindQueued, GetBackup, GetNode, GetRecordedCapacity, ListDomains, ListIncomingReports, ListRoles,
-    ListTeams, Privileges, SearchAddresses, Trace,
+    Call, CallInfo, FindQueued, GetBackup, GetNode, GetRecordedCapacity, ListDomains, ListEvents, ListIncomingReports,
+    ListRoles, ListTeams, Privileges, SearchAddresses, Trace,
 };
 
 pub(super) struct Entry {
@@ -83,6 +83,12 @@ const GROUPS: &[(&str, &[Item])] = &[
                 "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0M12 7v5l4 2",
             ),
             (
+                "Spam rules",
+                "/rules",
+                Some(super::spam_rules::LISTING),
+                "M3 5h18l-7 8v6l-4 2v-8z",
+            ),
+            (
                 "Reports",
                 "/reports",
                 Some(ListIncomingReports::INFO),
@@ -99,6 +105,13 @@ const GROUPS: &[(&str, &[Item])] = &[
                 Some(GetNode::INFO),
                 "M3 4h18v6H3zM3 14h18v6H3zM7 7h1M7 17h1",
             ),
+            (
+                "Groups",
+                "/groups",
+                Some(GetNode::INFO),
+                "M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5",
+            ),
+            ("Events", "/events", Some(ListEvents::INFO), "M3 12h4l3-8 4 16 3-8h4"),
             (
                 "Capacity",
                 "/space",

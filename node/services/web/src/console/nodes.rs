@@ -7,11 +7,11 @@ use admin_api::{
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 
-use super::Shown;
 use super::action::{Action, AnyAction, Dialog, Extra, Risk, done};
 use super::form::{Field, Input};
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, counted, sentence};
 use super::visit::{Fault, Visit};
+use super::{Shown, events, groups};
 
 pub(super) static ACTIONS: &[&dyn AnyAction] = &[
     &DRAIN_NODE,
@@ -160,8 +160,10 @@ fn space(shelf: &ShelfRow) -> Cell {
 pub(super) async fn shelf(visit: Visit) -> Shown {
     let (node, name) = (visit.input.text("node"), visit.input.text("shelf"));
     let call = GetShelf { shelf: name.to_owned() };
-    let (report, drained) = tokio::try_join!(visit.call_on(node, &call), drained_shelves(&visit))?;
-    let switch = if drained.contains(&format!("{node}/{name}")) {
+    let (report, drained, status) =
+        tokio::try_join!(visit.call_on(node, &call), drained_shelves(&visit), status(&visit))?;
+    let path = format!("{node}/{name}");
+    let switch = if drained.contains(&path) {
         &UNDRAIN_SHELF
     } else {
         &DRAIN_SHELF
@@ -183,7 +185,13 @@ pub(super) async fn shelf(visit: Visit) -> Shown {
     ]);
     let evidence = (!report.evidence.is_empty())
         .then(|| Section::new("What was observed").with(Part::Code(report.evidence.join("\n"))));
-    Ok(Page::new(&format!("Shelf {node}/{name}"))
+    let own_groups = status
+        .groups
+        .iter()
+        .filter(|group| report.groups.contains(&group.group));
+    let own_groups = Section::new("Groups").with(groups::table(&status, own_groups, "It has no replicas."));
+    let history = events::history(&visit, "shelf", &path).await;
+    Ok(Page::new(&format!("Shelf {path}"))
         .buttons([
             visit.button(switch, &of_shelf),
             visit.button(&SCRUB, &of_shelf).filter(|_| is_in_use),
@@ -197,7 +205,9 @@ pub(super) async fn shelf(visit: Visit) -> Shown {
             visit.button(&REPLACE, &of_shelf).filter(|_| !is_in_use),
         ])
         .with(Section::new("State").with(facts))
-        .with(evidence))
+        .with(evidence)
+        .with(own_groups)
+        .with(history))
 }
 
 fn drain_node(input: &Input, drained: bool) -> DrainNode {

@@ -1,35 +1,81 @@
-//! The first page: the cluster's problems with their remedies, its main figures, and its history.
+//! The first page: whether mail works, the cluster's problems with their remedies, its main figures, and its history.
 
 use admin_api::{Call, FindQueued, GetInventory, GetNode, GetStatistics, SearchAddresses, StatisticsPeriod};
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, SiteStatus};
 use inspect::failure_domains::Layout;
 use inspect::problem::{Problem, ProblemKind};
+use node_base::clock::now_ms;
 
 use super::charts::Charts;
 use super::form::{Field, Form};
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, sentence, url};
 use super::visit::Visit;
 use super::{Shown, menu, nodes};
+use crate::limits::CONSOLE_OVERVIEW_REFRESH_INTERVAL;
 use crate::wording::capitalized;
 
 pub(super) async fn show(visit: Visit) -> Shown {
     if !visit.allows(&GetNode::INFO) {
         return Ok(start_page(&visit));
     }
-    let (status, history) = tokio::join!(nodes::status(&visit), history(&visit));
-    let inventory = visit.call(&GetInventory { is_fresh: false }).await?;
+    let (is_paused, period) = (visit.input.has("paused"), visit.input.text("period"));
+    let time = visit.format_time(now_ms(), "%-d %b, %H:%M:%S %Z");
+    let (subtitle, switch) = if is_paused {
+        let resume = Button::new("Resume updates", &url("/", &[("period", period)]));
+        (format!("As of {time}. Updates are paused."), resume)
+    } else {
+        let seconds = CONSOLE_OVERVIEW_REFRESH_INTERVAL.as_secs();
+        let pause = Button::new("Pause updates", &url("/", &[("period", period), ("paused", "yes")]));
+        (format!("As of {time}, and updated every {seconds} seconds."), pause)
+    };
+    let mut page = Page::new("Overview").subtitle(&subtitle).buttons([Some(switch)]);
+    page.refresh = (!is_paused).then_some(CONSOLE_OVERVIEW_REFRESH_INTERVAL);
+    let get_inventory = GetInventory { is_fresh: false };
+    let (status, inventory, history) = tokio::join!(nodes::status(&visit), visit.call(&get_inventory), history(&visit));
+    let inventory = inventory?;
     let status = status?.with_layout(&Layout::from_inventory(&inventory));
-    let survives = format!("At the moment, the cluster survives {}.", status.survives_now);
-    let all_well = Note::new(Tone::Good, "No problems", &survives);
-    let problems = Section::plain()
+    let problems = Section::new("Problems")
         .with_all(status.problems.iter().map(|problem| problem_note(&visit, problem)))
-        .with_all(status.problems.is_empty().then_some(all_well));
-    let figures = Section::plain().with(figures(&visit, &status));
+        .with_all(
+            status
+                .problems
+                .is_empty()
+                .then(|| Note::new(Tone::Good, "No problems", "")),
+        );
+    let shelf_count = inventory.nodes.iter().map(|node| node.shelves.len()).sum();
+    let figures = Section::plain().with(figures(&visit, &status, shelf_count));
     let losses = status.failure_domains.sentences().into_iter();
     let losses = Section::new("Failure domains").with_all(losses.map(|text| Part::Text(sentence(&text))));
-    let page = Page::new("Overview").with(problems).with(figures);
+    let page = page.with(answers(&status)).with(problems).with(figures);
     Ok(page.with(sites(&status)).with(losses).with(history))
+}
+
+/// Says whether mail works, which further loss is survived, and what happens next.
+fn answers(status: &ClusterStatus) -> Section {
+    let text = |sentences: &[String]| Vec::from_iter(sentences.iter().map(|text| sentence(text))).join(" ");
+    let has_failed_group = status.groups.iter().any(|group| status.failure_of(group).is_some());
+    let mail = match &status.mail_failures()[..] {
+        [] => Note::new(Tone::Good, "Mail works", &sentence(&status.describe_working_mail())),
+        failures => Note::new(Tone::Bad, "Mail does not work for everybody", &text(failures))
+            .buttons([has_failed_group.then(|| Button::new("Show the groups", "/groups"))]),
+    };
+    let (service, data) = (&status.survival.service, &status.survival.mail);
+    let mut survived = vec![format!("the cluster survives {service}")];
+    if service != data && data.without_majority.is_empty() {
+        survived.push(format!(
+            "if all that is down returns with its data, the stored mail survives {data}"
+        ));
+    }
+    let tone = match (status.all_groups_have_leader(), status.is_healthy()) {
+        (true, true) => Tone::Plain,
+        (true, false) => Tone::Warning,
+        (false, _) => Tone::Bad,
+    };
+    Section::plain()
+        .with(mail)
+        .with(Note::new(tone, "If more fails", &text(&survived)))
+        .with(Note::new(Tone::Plain, "What happens next", &text(&status.next_steps())))
 }
 
 fn sites(status: &ClusterStatus) -> Option<Section> {
@@ -107,7 +153,7 @@ pub fn with_cause_below<'a>(description: &'a str, advice: &str) -> (&'a str, Str
     }
 }
 
-fn figures(visit: &Visit, status: &ClusterStatus) -> Part {
+fn figures(visit: &Visit, status: &ClusterStatus, shelf_count: usize) -> Part {
     let share = |good: usize, all: usize, detail: &str| {
         let tone = if good == all { Tone::Plain } else { Tone::Bad };
         tone.cell(&format!("{good} of {all}"))
@@ -132,12 +178,12 @@ fn figures(visit: &Visit, status: &ClusterStatus) -> Part {
         None => Tone::Warning.cell("Off").detail("no destination is set"),
         Some(summary) => summary.complete_ms.map_or_else(
             || Tone::Warning.cell("Incomplete").detail("the first run has not ended"),
-            |time_ms| Cell::from(visit.format_time(time_ms, "%-d %b, %H:%M")).detail("last complete run"),
+            |time_ms| Cell::from(visit.format_time(time_ms, "%-d %b, %H:%M %Z")).detail("last complete run"),
         ),
     };
     Part::Tiles(vec![
         ("Nodes", share(nodes_up, status.nodes.len(), "are up")),
-        ("Shelves", share(in_use, shelves.len(), "of those nodes are in use")),
+        ("Shelves", share(in_use, shelf_count, "are in use")),
         ("Fullest shelf", space.leading_to("/space", &[])),
         ("Backup", backup.leading_to("/backup", &[])),
     ])
@@ -148,22 +194,20 @@ async fn history(visit: &Visit) -> Section {
     let (period, heading, format) = if is_month {
         (StatisticsPeriod::Month, "The last 30 days", "%-d %b")
     } else {
-        (StatisticsPeriod::Day, "The last 24 hours", "%a %H:%M")
+        (StatisticsPeriod::Day, "The last 24 hours", "%a %H:%M %Z")
     };
     let charts = match visit.call(&GetStatistics { period }).await {
         Ok(statistics) => Part::Charts(Charts::new(&statistics, |time_ms| visit.format_time(time_ms, format))),
         Err(fault) => fault.note(),
     };
-    let choice = |text, href, is_current| {
+    let paused = visit.input.text("paused");
+    let choice = |text, period, is_current| {
         Some(Button {
             is_current,
-            ..Button::new(text, href)
+            ..Button::new(text, &url("/", &[("period", period), ("paused", paused)]))
         })
     };
     Section::new(heading)
-        .buttons([
-            choice("Day", "/", !is_month),
-            choice("Month", "/?period=month", is_month),
-        ])
+        .buttons([choice("Day", "", !is_month), choice("Month", "month", is_month)])
         .with(charts)
 }

@@ -25,12 +25,15 @@ fn without_tag(text: &str) -> Option<String> {
 
 pub(super) async fn show(visit: Visit) -> Shown {
     let text = unwrap_brackets(visit.input.text("q"));
+    if text.is_empty() && is_open_to(visit.privileges()) {
+        let hint = "Type an address, the name of an account's owner, or a Message-ID into the field above.";
+        let mut page = Page::new("Search").with(Section::plain().with(Part::hint(hint)));
+        page.focuses_search = true;
+        return Ok(page);
+    }
     if !visit.allows(&SearchAddresses::INFO) {
         let queue = visit.link(&FindQueued::INFO, "", "/queue", &[("q", text)]);
         return Ok(Page::redirect(queue.ok_or_else(Fault::forbidden)?.href));
-    }
-    if text.is_empty() {
-        return Ok(Page::redirect("/accounts".to_owned()));
     }
     let search = |kind| SearchAddresses {
         kind,

@@ -1,23 +1,30 @@
 //! Capacity: how full the shelves are, how fast they fill, and the rebalance.
 
-use admin_api::{CapacityReport, ControlRebalance, GetPlan, GetRecordedCapacity, Pace, PlanReport, RebalanceState};
+use std::collections::BTreeSet;
+
+use admin_api::{
+    CapacityReport, ControlRebalance, GetCapacity, GetPlan, GetRecordedCapacity, Pace, Permission, PlanReport,
+    RebalanceState, Scope,
+};
 use inspect::amounts;
 use inspect::capacity::{describe_days, describe_growth, describe_loss, problem};
+use inspect::cluster_status::ClusterStatus;
 
-use super::Shown;
 use super::action::{Action, AnyAction, Dialog, Extra, Risk, done};
 use super::form::Field;
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, counted, sentence};
 use super::visit::Visit;
-use crate::limits::{CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_ROWS_MAX};
+use super::{Shown, nodes};
+use crate::limits::{CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_LARGEST_ACCOUNTS_MAX, CONSOLE_ROWS_MAX};
 use crate::wording::capitalized;
 
 pub(super) static ACTIONS: &[&dyn AnyAction] = &[&REBALANCE, &PAUSE, &RESUME, &STOP];
 
 pub(super) async fn show(visit: Visit) -> Shown {
-    let (recorded, plan) = tokio::try_join!(
+    let (recorded, plan, status) = tokio::try_join!(
         visit.call(&GetRecordedCapacity {}),
-        visit.call(&GetPlan { is_dry_run: false })
+        visit.call(&GetPlan { is_dry_run: false }),
+        nodes::status(&visit)
     )?;
     let page = Page::new("Capacity");
     let Some(recorded) = recorded else {
@@ -37,16 +44,54 @@ pub(super) async fn show(visit: Visit) -> Shown {
             &sentence(&problem.advice),
         )
     });
+    let largest = largest_accounts(&visit).await;
     Ok(page
         .subtitle(&format!("As measured on {}.", visit.time(recorded.measured_ms)))
         .with(Section::plain().with_all(warnings))
-        .with(shelves(report, &plan))
+        .with(shelves(report, &plan, &status))
+        .with(largest)
         .with(domains(report))
         .with(losses(report))
         .with(rebalance(&visit, &plan)))
 }
 
-fn shelves(report: &CapacityReport, plan: &PlanReport) -> Section {
+/// Measuring reads a row of every account, so the list is made only on request.
+async fn largest_accounts(visit: &Visit) -> Option<Section> {
+    if visit.privileges().scope(Permission::ViewAccounts) != Some(&Scope::Cluster) {
+        return None;
+    }
+    let section = Section::new("Largest accounts");
+    if !visit.input.has("accounts") {
+        let measure = Button::new("Measure the accounts", "/space?accounts=yes");
+        return Some(section.with(Part::buttons([Some(measure)])));
+    }
+    let call = GetCapacity {
+        accounts: CONSOLE_LARGEST_ACCOUNTS_MAX,
+    };
+    let report = match visit.call(&call).await {
+        Ok(report) => report,
+        Err(fault) => return Some(section.with(fault.note())),
+    };
+    let rows = report.accounts.iter().map(|row| {
+        vec![
+            Cell::address(&row.address, "/accounts/show"),
+            Cell::short(amounts::bytes(row.mail_bytes)),
+            Cell::short(row.group),
+        ]
+    });
+    let missing = (!report.unmeasured.is_empty()).then(|| {
+        let text = format!("These did not answer: {}.", amounts::abridged(&report.unmeasured));
+        Note::new(Tone::Warning, "Accounts may be missing", &text)
+    });
+    let table = Part::table(&["Account", "Size", "Group"], rows, "No account was measured.");
+    Some(section.with_all(missing).with(table))
+}
+
+fn shelves(report: &CapacityReport, plan: &PlanReport, status: &ClusterStatus) -> Section {
+    let in_use = BTreeSet::from_iter(status.nodes.iter().flat_map(|node| {
+        let shelves = node.shelves.iter().filter(|shelf| shelf.state.is_in_use());
+        shelves.map(|shelf| format!("{}/{}", node.name, shelf.name))
+    }));
     let rows = report.shelves.iter().map(|row| {
         let (node, shelf) = row.shelf.split_once('/').unwrap_or_default();
         let full = row
@@ -61,10 +106,16 @@ fn shelves(report: &CapacityReport, plan: &PlanReport) -> Section {
                 format!("{}, soon {}", share.replicas, share.planned)
             }
         });
+        let mut disk = Cell::space(row.space.used_bytes, Some(row.space.size_bytes));
+        if !in_use.contains(&row.shelf) {
+            disk = Tone::Bad
+                .cell("Not in use")
+                .detail(&format!("last measured: {}", disk.text));
+        }
         vec![
             Cell::link(&row.shelf, "/nodes/shelf", &[("node", node), ("shelf", shelf)])
                 .detail(row.class.as_deref().unwrap_or_default()),
-            Cell::space(row.space.used_bytes, Some(row.space.size_bytes)),
+            disk,
             Cell::short(amounts::bytes(row.space.mail_bytes)),
             Cell::from(describe_growth(row.space.growth_bytes)).detail(&full.unwrap_or_default()),
             replicas.into(),

@@ -1,10 +1,10 @@
 //! Searches the delivery logs of all nodes.
 
-use admin_api::{Call, Trace, TraceCluster, TraceFilter, TraceRow};
+use admin_api::{Call, LogStart, Trace, TraceCluster, TraceFilter, TraceRow};
 
 use super::Shown;
 use super::form::{Field, Form};
-use super::view::{Cell, Note, Page, Part, Section, Tone};
+use super::view::{Cell, Note, Page, Part, Section, Tone, abridged};
 use super::visit::{Fault, Visit};
 use crate::limits::CONSOLE_ROWS_MAX;
 
@@ -71,17 +71,12 @@ async fn results(visit: &Visit, text: &str, filter: TraceFilter) -> Section {
         Ok(trace) => trace,
         Err(fault) => return section.with(fault.note()),
     };
-    let begins_ms = trace.log_starts.iter().map(|start| start.time_ms).max();
     let incomplete = match (trace.records.len() > CONSOLE_ROWS_MAX, trace.partly_read.is_empty()) {
         (true, _) => Some(format!("These are the latest {CONSOLE_ROWS_MAX} results")),
         (false, false) => Some("The search has stopped before the oldest records".to_owned()),
         (false, true) => None,
     };
-    let since = begins_ms.map(|time_ms| format!(" since {}", visit.time(time_ms)));
-    let if_empty = format!(
-        "No such mail has reached the nodes that answered{}. If somebody has sent it, their server still has it, or has told them why not.",
-        since.unwrap_or_default()
-    );
+    let if_empty = describe_miss(visit, text, &trace.log_starts);
     let rows = trace
         .records
         .into_iter()
@@ -92,6 +87,23 @@ async fn results(visit: &Visit, text: &str, filter: TraceFilter) -> Section {
         .with_all(Section::unanswered(&trace.unanswered).parts)
         .with(Part::table(&["Time", "From", "To", "Result"], rows, &if_empty))
         .with_all(incomplete.map(|text| Note::new(Tone::Plain, &text, "Narrow the search to see others.")))
+}
+
+/// Says what was searched in vain, and what was not searched.
+fn describe_miss(visit: &Visit, text: &str, log_starts: &[LogStart]) -> String {
+    let mut miss = "The delivery logs of the nodes that answered have no such mail.".to_owned();
+    if !text.is_empty() {
+        miss.push_str(
+            " They have only addresses and Message-IDs, so subjects and the names of senders were not searched.",
+        );
+    }
+    let starts = log_starts
+        .iter()
+        .map(|start| format!("{} at {}", visit.time(start.time_ms), start.node));
+    match &Vec::from_iter(starts)[..] {
+        [] => miss,
+        starts => format!("{miss} They reach back to {}.", abridged(starts)),
+    }
 }
 
 fn row(visit: &Visit, record: TraceRow) -> Vec<Cell> {

@@ -1,5 +1,7 @@
 //! The parts that pages are made of. They hold plain text; `templates/console` turns them into HTML.
 
+use std::time::Duration;
+
 use admin_api::Unanswered;
 use axum::http::StatusCode;
 use inspect::amounts;
@@ -20,8 +22,10 @@ pub(super) struct Page {
     pub(super) search: String,
     /// Whether it is narrow, for one form or one message.
     pub(super) is_dialog: bool,
-    /// Whether the browser loads it again every few seconds.
-    pub(super) is_refreshing: bool,
+    /// Whether the cursor starts in the search field.
+    pub(super) focuses_search: bool,
+    /// The time after which the browser loads it again. That would empty the search field, so a link takes its place.
+    pub(super) refresh: Option<Duration>,
     /// The page to show instead.
     pub(super) redirect: Option<String>,
 }
@@ -37,7 +41,8 @@ impl Page {
             area: None,
             search: String::new(),
             is_dialog: false,
-            is_refreshing: false,
+            focuses_search: false,
+            refresh: None,
             redirect: None,
         }
     }

@@ -256,14 +256,14 @@ impl Visit {
         self.allows(call).then(|| Button::new(text, &url(path, values)))
     }
 
-    /// Formats a day and a time in the cluster's time zone.
+    /// Formats a day and a time in the cluster's time zone, and names that zone.
     pub(super) fn time(&self, time_ms: u64) -> String {
-        self.format_time(time_ms, "%-d %b %Y, %H:%M")
+        self.format_time(time_ms, "%-d %b %Y, %H:%M %Z")
     }
 
     /// A time to the second, for a table.
     pub(super) fn time_cell(&self, time_ms: u64) -> Cell {
-        Cell::short(self.format_time(time_ms, "%-d %b, %H:%M:%S"))
+        Cell::short(self.format_time(time_ms, "%-d %b, %H:%M:%S %Z"))
     }
 
     pub(super) fn format_time(&self, time_ms: u64, format: &str) -> String {
@@ -291,8 +291,8 @@ impl Visit {
             return Redirect::to(target).into_response();
         }
         let refresh = page
-            .is_refreshing
-            .then(|| (HeaderName::from_static("refresh"), "2".to_owned()));
+            .refresh
+            .map(|interval| (HeaderName::from_static("refresh"), interval.as_secs().to_string()));
         let cookie = self.notice.as_ref().map(|_| NOTICE_COOKIE.clear());
         let frame = Frame {
             branding: &self.console.branding,

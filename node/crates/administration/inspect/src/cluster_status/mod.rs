@@ -9,6 +9,7 @@
 //! - The standby's learners count neither as voters nor as missing replicas, and its nodes cannot make a primary node isolated.
 //! - The reports of a former primary site are ignored: its replicas have another history.
 
+mod answers;
 mod problems;
 mod repairs;
 mod site_problems;
@@ -24,6 +25,7 @@ use mail_model::{Votes, is_majority};
 use placement::{SiteRole, crowded_nodes};
 use serde::Serialize;
 
+pub use self::answers::{FailureFacts, GroupFailure};
 use self::sites::SiteView;
 pub use self::sites::{SiteRoleName, SiteStatus, StandbyStatus};
 use crate::failure_domains::{FailureDomains, Layout, Replica};
@@ -104,6 +106,9 @@ pub struct ClusterStatus {
     pub backup: BTreeSet<String>,
     /// The state of the backup; absent if only nodes of older releases answer.
     pub backup_summary: Option<BackupSummary>,
+    /// The basis of [`Self::mail_failures`] and [`Self::next_steps`].
+    #[serde(skip)]
+    pub failure_facts: FailureFacts,
 }
 
 /// A node with several voters of a group, while another node has none.
@@ -290,6 +295,7 @@ impl ClusterStatus {
             undeliverable,
             backup,
             backup_summary,
+            failure_facts: FailureFacts::from_reports(&Vec::from_iter(reports())),
         };
         status.problems.extend(problems::from_status(&status));
         status.problems.sort();
@@ -463,7 +469,8 @@ impl NodeStatus {
 impl GroupStatus {
     /// Whether the group runs on one or two voters until its other replicas have caught up, as after `group recover`. The system
     /// group is exempt: if there are more nodes than voters, each extra node has a permanent learner.
-    fn is_under_replicated(&self) -> bool {
+    #[must_use]
+    pub fn is_under_replicated(&self) -> bool {
         let voters = self.replicas.iter().filter(|replica| replica.votes.is_voter()).count();
         self.group != 0 && voters <= 2 && voters < self.own_replicas().count()
     }
@@ -665,6 +672,8 @@ fn group_status(
     }
 }
 
+#[cfg(test)]
+mod answer_tests;
 #[cfg(test)]
 mod site_tests;
 #[cfg(test)]

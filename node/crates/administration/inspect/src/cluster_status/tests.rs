@@ -8,7 +8,7 @@ use cluster_config::admin::{
 use super::*;
 
 /// Builds the report of a node with one replica of a three-member group. `leads` says whether that replica leads in `term`.
-fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) -> NodeReport {
+pub(super) fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) -> NodeReport {
     let member = |replica: u64, node: &str| MemberRow {
         replica,
         node: node.to_owned(),

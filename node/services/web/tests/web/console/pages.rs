@@ -33,6 +33,7 @@ async fn fill(site: &Site) -> Browser {
             "address=news@demo.test&description=TEXT&who-may-post=members&join=open&archive=off",
         ),
         ("add-list-members", "address=news@demo.test&members=ann@demo.test"),
+        ("add-spam-rule", "pattern=Subject: TEXT&effect=junk&comment=TEXT"),
         ("create-token", "name=payroll&audit=on"),
         ("add-hold", "name=Tax&reason=TEXT&teams=staff"),
         ("enable-cases", ""),
@@ -96,7 +97,7 @@ async fn every_link_that_an_administrator_sees_works() {
     assert!(
         unseen
             .iter()
-            .all(|path| ["/search", "/nodes/shelf", "/backup/restore"].contains(path)),
+            .all(|path| ["/nodes/shelf", "/backup/restore"].contains(path)),
         "{unseen:?}"
     );
 }
@@ -202,7 +203,8 @@ async fn search_finds_any_address_and_name_within_the_domains_of_the_role() {
         ("info", "/aliases/show?address=info@demo.test"),
         ("news@demo.test", "Who may post"),
         ("Gone@demo.test", "An account with this address was removed"),
-        ("<1@far.example>", "No such mail"),
+        ("<1@far.example>", "have no such mail"),
+        ("Invoice", "subjects and the names of senders were not searched"),
     ] {
         for browser in [&boss, &desk] {
             browser.get(&url("/search", &[("q", text)])).await.has(200, part);
