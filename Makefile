@@ -108,15 +108,17 @@ install:
 		chmod 755 $(DESTDIR)$(BINDIR)/$$program.new && \
 		mv -f $(DESTDIR)$(BINDIR)/$$program.new $(DESTDIR)$(BINDIR)/$$program || exit 1; \
 	done
-	sed -e 's|@BINDIR@|$(BINDIR)|' -e 's|@DOCDIR@|$(DOCDIR)|' node/packaging/holdfast-node@.service \
-		>$(DESTDIR)$(SYSTEMDDIR)/holdfast-node@.service
-	chmod 644 $(DESTDIR)$(SYSTEMDDIR)/holdfast-node@.service
+	for unit in holdfast-node@.service holdfast-smart.service holdfast-smart.timer; do \
+		sed -e 's|@BINDIR@|$(BINDIR)|' -e 's|@DATADIR@|$(DATADIR)|' -e 's|@DOCDIR@|$(DOCDIR)|' node/packaging/$$unit \
+			>$(DESTDIR)$(SYSTEMDDIR)/$$unit && \
+		chmod 644 $(DESTDIR)$(SYSTEMDDIR)/$$unit || exit 1; \
+	done
 	install -m 644 node/packaging/holdfast.sysusers.conf $(DESTDIR)$(SYSUSERSDIR)/holdfast.conf
 	install -m 644 node/packaging/holdfast.tmpfiles.conf $(DESTDIR)$(TMPFILESDIR)/holdfast.conf
 	install -d $(DESTDIR)$(DATADIR)/holdfast
 	install -m 644 node/packaging/holdfast.rules.yml node/packaging/holdfast-dashboard.json node/packaging/fail2ban-*.conf \
 		$(DESTDIR)$(DATADIR)/holdfast
-	install -m 755 $(addprefix node/packaging/,check_holdfast import-mail) $(DESTDIR)$(DATADIR)/holdfast
+	install -m 755 $(addprefix node/packaging/,check_holdfast import-mail read-smart) $(DESTDIR)$(DATADIR)/holdfast
 	node/packaging/install-webmail $(BUILT)/webmail $(DESTDIR)$(DATADIR)/holdfast/webmail
 	for page in LICENSE *.md docs/*.md docs/*/*.md; do \
 		install -D -m 644 $$page $(DESTDIR)$(DOCDIR)/$$page && \

@@ -20,6 +20,7 @@ mod capacity;
 mod certificates;
 mod config;
 mod deleted;
+mod disks;
 mod dkim;
 mod dns;
 mod encryption;
@@ -48,6 +49,7 @@ pub use capacity::{
 pub use certificates::{CertificateRow, CertificateState};
 pub use config::{ConfigState, LimitRow, NodeSettings, StartupCheck, StartupFindings};
 pub use deleted::RemainingCopiesRow;
+pub use disks::{DiskKind, DiskRow, DiskTransport, SmartRow};
 pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport};
 pub use dns::{FloatingConnection, ListFloatingConnections};
 pub use encryption::Encrypted;
@@ -388,6 +390,9 @@ pub struct ShelfRow {
     /// Whether the shelf is on encrypted disks.
     #[serde(default)]
     pub encrypted: Encrypted,
+    /// The disks below the shelf. For a shelf that is not in use, those that it had when it last was.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub disks: Vec<DiskRow>,
 }
 
 /// The state of a shelf.

@@ -234,6 +234,8 @@ pub struct Limits {
     pub purge_days: Option<u32>,
     /// The number of backup runs that together verify the whole archive.
     pub backup_verify_runs: Option<u32>,
+    /// Whether a node drains a shelf whose disk reports that it will fail.
+    pub drain_failing_disks: bool,
 }
 
 impl Limits {

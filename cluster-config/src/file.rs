@@ -342,6 +342,7 @@ pub(crate) struct LimitsTable {
     pub(crate) scrub_days: Option<Spanned<u32>>,
     pub(crate) purge_days: Option<Spanned<u32>>,
     pub(crate) backup_verify_runs: Option<Spanned<u32>>,
+    pub(crate) drain_failing_disks: Option<Spanned<bool>>,
     pub(crate) connections_max: Option<Spanned<u32>>,
     pub(crate) connections_per_client_max: Option<Spanned<u32>>,
     pub(crate) connections_per_client_per_second: Option<Spanned<u32>>,

@@ -674,6 +674,10 @@ fn limits(rows: &mut Rows, config: &ClusterConfig, file: &ClusterFile) {
             rows.add(format!("limits: {key}"), value.get_ref(), span(written), DEFAULT);
         }
     }
+    if let Some(value) = &table.drain_failing_disks {
+        let key = "limits: drain_failing_disks".to_owned();
+        rows.add(key, value.get_ref(), Some(value.span()), DEFAULT);
+    }
 }
 
 fn node(rows: &mut Rows, node: &NodeConfig, node_table: &NodeTable, has_ldap: bool) {

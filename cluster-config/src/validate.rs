@@ -549,6 +549,7 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
             table.backup_verify_runs.as_ref(),
             1..=BACKUP_VERIFY_RUNS_MAX,
         ),
+        drain_failing_disks: (table.drain_failing_disks.as_ref()).is_some_and(|value| *value.get_ref()),
         connections_max: report.number(
             "limits: connections_max",
             table.connections_max.as_ref(),

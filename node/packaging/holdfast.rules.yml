@@ -117,6 +117,14 @@ groups:
           summary: "Replicas cannot be on shelves of their class: `holdfast status` names the groups"
           description: "Add shelves, or rebalance: see docs/admin/capacity.md."
           runbook: "docs/admin/runbooks.md#class-unmet"
+      - alert: HoldfastDiskFailing
+        expr: max(holdfast_problems{kind="disk-failing"}) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A disk reports that it will fail: `holdfast status` names it"
+          description: "Drain its shelf, and replace the disk."
+          runbook: "docs/admin/runbooks.md#disk-failing"
       - alert: HoldfastShelfSlow
         expr: shelf_sync_seconds{quantile="0.99"} > 0.5
         for: 10m

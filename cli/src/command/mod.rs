@@ -53,6 +53,7 @@ mod queue;
 mod quickstart;
 mod read_list;
 mod rebalance;
+mod refused_logins;
 mod reports;
 mod role;
 mod room;

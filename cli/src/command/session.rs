@@ -1,5 +1,6 @@
 //! `holdfast session`: who is logged in, on all nodes.
 
+use std::net::IpAddr;
 use std::process::ExitCode;
 
 use admin_api::{EndSessions, EndWebSessions, ListSessions, SessionRow, SessionsEnded};
@@ -9,11 +10,11 @@ use cluster_config::NodeConfig;
 use futures::future::join_all;
 use serde::Serialize;
 
-use super::{Global, account, partial_results};
+use super::{Global, account, partial_results, refused_logins};
 use crate::admin_client::{AdminClient, CallError};
 use crate::output::{self, Cell, Rows};
 
-/// Show who is logged in, and end sessions
+/// Show who is logged in or was refused, and end sessions
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast session list\n  holdfast session end ann@example.org")]
 pub(super) enum Session {
@@ -38,6 +39,23 @@ pub(super) enum Session {
         #[arg(long, value_name = "NODE/NUMBER", value_parser = parse_session_id)]
         only: Option<(String, u64)>,
     },
+    /// List the clients whose logins to an account were refused, and whether they are blocked
+    #[command(after_help = "Examples:\n  holdfast session refused ann@example.org\n\n\
+        A node remembers wrong passwords for a day, or until it restarts or the password changes.\n\
+        It exits with status 3 if only some nodes answered.")]
+    Refused {
+        /// An address of the account
+        address: String,
+    },
+    /// Lift the block of a client that has sent too many wrong passwords for an account
+    #[command(after_help = "Examples:\n  holdfast session unblock ann@example.org 192.0.2.50\n\n\
+        It exits with status 3 if only some nodes could be reached.")]
+    Unblock {
+        /// An address of the account
+        address: String,
+        /// The IP address of the client, as session refused lists it
+        client: IpAddr,
+    },
 }
 
 fn parse_session_id(text: &str) -> Result<(String, u64), &'static str> {
@@ -59,6 +77,8 @@ pub(super) fn run(global: &Global, session: &Session) -> anyhow::Result<ExitCode
     match session {
         Session::List { address } => list(global, &client, address.as_deref()),
         Session::End { address, only } => end(global, &client, address, only.as_ref()),
+        Session::Refused { address } => refused_logins::list(global, &client, address),
+        Session::Unblock { address, client: ip } => refused_logins::unblock(global, &client, address, *ip),
     }
 }
 

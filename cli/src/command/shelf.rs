@@ -6,7 +6,7 @@ mod purge;
 use std::process::ExitCode;
 
 use admin_api::{
-    Call, Done, DrainReply, DrainShelf, GetNode, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf,
+    Call, DiskRow, Done, DrainReply, DrainShelf, GetNode, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf,
     ReplicaRow, ScrubShelf, ShelfReport, ShelfRow, ShelfState, TrustShelf,
 };
 use anyhow::{Context, anyhow};
@@ -384,6 +384,15 @@ fn replica_row(replica: &ReplicaRow) -> Vec<Cell> {
     ]
 }
 
+fn describe_disk(disk: &DiskRow) -> String {
+    let health = match (&disk.smart, disk.warnings()) {
+        (None, _) => "no SMART data".to_owned(),
+        (Some(_), []) => "SMART reports no problem".to_owned(),
+        (Some(_), warnings) => warnings.join(", and "),
+    };
+    format!("{}: {health}", output::escaped(&disk.to_string()))
+}
+
 fn explain(global: &Global, report: &ShelfReport) -> anyhow::Result<()> {
     if global.json {
         return output::json(report);
@@ -393,7 +402,9 @@ fn explain(global: &Global, report: &ShelfReport) -> anyhow::Result<()> {
     output::line(&format!("{} is {} since {since} UTC", name.text, state.painted()))?;
     output::line(&format!("  {}", report.means))?;
     let reasons = report.row.reason.iter().chain(&report.evidence);
+    let disks = Vec::from_iter(report.row.disks.iter().map(describe_disk));
     let parts = [
+        ("Disks", disks.iter().map(String::as_str).collect()),
         ("Why", reasons.map(String::as_str).collect::<Vec<_>>()),
         ("What happens next", vec![report.next.as_str()]),
         ("What to do", vec![report.advice.as_str()]),

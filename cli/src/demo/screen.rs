@@ -386,6 +386,7 @@ mod tests {
             is_filling_up: false,
             has_quarantine: false,
             encrypted: admin_api::Encrypted::Unknown,
+            disks: Vec::new(),
         });
         assert_eq!(unhealthy_shelves(&status), ["shelf n2/a is link-down it is empty"]);
     }

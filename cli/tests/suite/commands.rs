@@ -495,6 +495,7 @@ fn node_report() -> NodeReport {
             is_filling_up: false,
             has_quarantine: false,
             encrypted: admin_api::Encrypted::Unknown,
+            disks: Vec::new(),
         }],
         replicas: vec![ReplicaRow {
             replica: 1,

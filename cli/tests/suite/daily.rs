@@ -117,6 +117,28 @@ fn all_pages_of_sessions_are_listed_and_a_node_that_is_down_is_named() {
 }
 
 #[test]
+fn refused_logins_are_listed_and_unblocking_names_a_node_that_is_down() {
+    let site = site(|path| {
+        Some(match path {
+            FindAccount::PATH => account(1, 1),
+            admin_api::ListRefusedLogins::PATH => {
+                json!([{"client": "::1", "count": 31, "last_ms": 0, "is_blocked": true}])
+            }
+            _ => json!({}),
+        })
+    });
+    let (status, stdout, _) = run(&site, "session refused a@b.c");
+    assert_eq!(
+        (status, stdout.as_str()),
+        (3, "::1\tn1\t31\t1970-01-01 00:00:00\tyes\n")
+    );
+    assert_json_is_documented(&site, "session refused a@b.c", "`session refused`");
+    let (status, _, stderr) = run(&site, "session unblock a@b.c ::1");
+    assert!(status == 3 && stderr.contains("node n2"), "{status}: {stderr}");
+    assert_eq!(run(&site, "session unblock a@b.c somewhere").0, 2);
+}
+
+#[test]
 fn session_end_is_uncertain_if_a_node_does_not_answer() {
     let mut site = Site::new();
     site.mock_node(0, |path| match path {

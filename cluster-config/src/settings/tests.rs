@@ -81,6 +81,7 @@ fn every_documented_key_has_a_setting() {
                    [reports]\n[sieve]\neditheader = true\n[sieve.global]\na = 'keep;'\n\
                    [journal]\naddress = 'a@archive.example'\n[limits]\nsite_copy_mbit_per_second = 9\n\
                    cache_mib = 64\ncopy_share_percent = 9\nscrub_days = 9\npurge_days = 9\nbackup_verify_runs = 9\n\
+                   drain_failing_disks = true\n\
                    [ldap]\nbase = 'dc=example,dc=org'\n[push]\ncontact = 'mailto:a@example.org'\n[calendar_subscriptions]\n\
                    [ldap_source]\nkind = 'openldap'\nservers = ['ldaps://ldap.example.org']\nbind_dn = 'cn=mail'\n\
                    password_file = 'p'\npeople_base = 'o=a'\n";

@@ -313,6 +313,9 @@ pub async fn run(
     let admin = AdminApi::new(wiring.admin(&setup, &status, restores, meter, restart.clone()));
     background.push(status.workers.start(admin.eraser()));
     background.push(status.workers.start(admin.case_worker()));
+    if setup.config.limits.drain_failing_disks {
+        background.push(status.workers.start(admin.failing_disk_drainer()));
+    }
     let audit = status.audit.clone();
     background.push(status.workers.start(audit.clone()));
     let admission = Admission::new(AdmissionLimits::from_config(&setup.config));
@@ -405,6 +408,7 @@ async fn start_shelves(
         probation: Duration::from_secs(setup.config.limits.shelf_probation_s.into()),
         intervals: shelves::Intervals::from_limits(&setup.config.limits),
         copies: setup.state_file_copies()?,
+        state_dir: setup.node.state_dir.clone(),
     };
     let managed = Arc::new(Shelves::new(shelf_context));
     setup.shelves().into_iter().for_each(|shelf| managed.add(shelf));

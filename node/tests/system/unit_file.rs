@@ -1,4 +1,4 @@
-//! Lets `systemd-analyze` check the unit file.
+//! Lets `systemd-analyze` check the unit files.
 
 use std::fs;
 use std::path::Path;
@@ -17,10 +17,17 @@ fn systemd_accepts_the_unit_and_rates_it_sandboxed() {
     let bindir = node_binary.parent().expect("it is in a directory");
     let docs = dir.path().join("README.md");
     fs::write(&docs, "").expect("writes");
-    let text = include_str!("../../packaging/holdfast-node@.service")
-        .replace("@BINDIR@", &bindir.display().to_string())
-        .replace("@DOCDIR@", &dir.path().display().to_string());
-    fs::write(&path, text).expect("writes");
+    let packaging = Path::new(env!("CARGO_MANIFEST_DIR")).join("packaging");
+    let helpers = ["holdfast-smart.service", "holdfast-smart.timer"];
+    let units = helpers.map(|name| (name, dir.path().join(name)));
+    for (name, target) in units.iter().chain([&("holdfast-node@.service", path.clone())]) {
+        let text = fs::read_to_string(packaging.join(name)).expect("the unit file is there");
+        let text = text
+            .replace("@BINDIR@", &bindir.display().to_string())
+            .replace("@DATADIR@/holdfast", &packaging.display().to_string())
+            .replace("@DOCDIR@", &dir.path().display().to_string());
+        fs::write(target, text).expect("writes");
+    }
     let analyze = |arguments: &[&str]| {
         let mut analyze = Command::new("systemd-analyze");
         let output = analyze.args(arguments).arg(&path).output();
@@ -28,7 +35,8 @@ fn systemd_accepts_the_unit_and_rates_it_sandboxed() {
         let both = [output.stdout, output.stderr].concat();
         (output.status.success(), String::from_utf8_lossy(&both).into_owned())
     };
-    let (is_valid, report) = analyze(&["verify", "--man=no"]);
+    let [service, timer] = units.map(|(_, path)| path.display().to_string());
+    let (is_valid, report) = analyze(&["verify", "--man=no", &service, &timer]);
     let our_lines: Vec<&str> = report.lines().filter(|line| line.contains("holdfast")).collect();
     assert!(is_valid && our_lines.is_empty(), "{report}");
     let (_, report) = analyze(&["security", "--offline=yes", "--no-pager"]);

@@ -17,7 +17,8 @@ const REQUIRED_FILES: [&str; 5] = [
     "lib/tmpfiles.d/holdfast.conf",
 ];
 /// Directories whose entries are copied, too, if they have `holdfast` in their name.
-const SHARED_DIRS: [&str; 8] = [
+const SHARED_DIRS: [&str; 9] = [
+    "lib/systemd/system",
     "share",
     "share/doc",
     "share/man/man1",
@@ -87,6 +88,8 @@ impl Programs {
             let own_names = names.filter(|name| name.to_string_lossy().contains("holdfast"));
             files.extend(own_names.map(|name| dir.join(name)));
         }
+        files.sort();
+        files.dedup();
         files
     }
 }

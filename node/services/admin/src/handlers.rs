@@ -13,8 +13,9 @@ use crate::{
     dkim, dns, domain_limits, domains, drain, events, filter_test, grow, help_desk, holds, identities, import,
     incoming_reports, index, inventory, ldap_source, lists, mailing_lists, merge, messages, migrate, moved, outbound,
     outgoing_reports, passkeys, passwords, patterns, personal_data, persons, plan, policy, posix, promotion, purge,
-    queue, recovery, removed, resize, restore, roles, rooms, scripts, search, send_as, sessions, shares, shelves,
-    shrink, sites, special_use, statistics, team_members, teams, tokens, trace, transfer, upgrade, usage,
+    queue, recovery, refused_logins, removed, resize, restore, roles, rooms, scripts, search, send_as, sessions,
+    shares, shelves, shrink, sites, special_use, statistics, team_members, teams, tokens, trace, transfer, upgrade,
+    usage,
 };
 
 /// The handlers of all calls.
@@ -294,6 +295,8 @@ pub fn all() -> Handlers {
         .call(sessions::list)
         .call(sessions::end)
         .call(sessions::end_web)
+        .call(refused_logins::list)
+        .call(refused_logins::unblock)
         .call(queue::change)
         .call(queue::scheduled::change)
         .call(audit_calls::list)

@@ -60,6 +60,8 @@ pub const COMPARISON_TIMEOUT: Duration = Duration::from_secs(80);
 pub const NEW_SHELF_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the report on a failed shelf waits to learn whether the shelf may be replaced.
 pub const SHELF_ADVICE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The pause after the automatic drain of a shelf on a failing disk has failed or was refused.
+pub const FAILING_DISK_RETRY_DELAY: Duration = Duration::from_secs(600);
 /// Timeout for the check of whether a node could start again.
 pub const STARTUP_CHECK_TIMEOUT: Duration = Duration::from_secs(60);
 /// Passwords that an import hashes before it stores their accounts. An interrupted call loses the work on that many.
@@ -314,7 +316,7 @@ mail_model::limits_table!("node":
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     JOURNAL_REPORT_LATE_MS,
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
-    SHELF_ADVICE_TIMEOUT,
+    SHELF_ADVICE_TIMEOUT, FAILING_DISK_RETRY_DELAY,
     NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_HASHED_ROWS_MAX,
     ITEMS_READ_TIMEOUT, SHARE_END_BACKDATING_MS, EVENT_STEPS_TIMEOUT,
     MESSAGE_ACCOUNT_CONCURRENCY, MESSAGE_SEARCH_STEP, MESSAGE_ROWS_MAX, MESSAGE_SEARCH_STEPS_TIMEOUT,

@@ -24,6 +24,7 @@ use tokio_rustls::TlsAcceptor;
 use crate::caller::Caller;
 use crate::cases::CaseWorker;
 use crate::dispatch::Dispatcher;
+use crate::failing_disks::FailingDiskDrainer;
 use crate::failure::ApiError;
 use crate::registry::Reply;
 use crate::{AdminContext, account_items, from_nodes};
@@ -64,6 +65,11 @@ impl AdminApi {
     /// The worker that searches for cases.
     pub fn case_worker(&self) -> CaseWorker {
         CaseWorker::new(self.dispatcher.node.for_worker("cases"))
+    }
+
+    /// The worker that drains this node's shelves on failing disks.
+    pub fn failing_disk_drainer(&self) -> FailingDiskDrainer {
+        FailingDiskDrainer(self.dispatcher.clone())
     }
 
     /// Serves one port until the node stops.

@@ -276,6 +276,7 @@ fn node_context(node: &TestNode, config: &ClusterConfig, index: usize, credentia
         probation: Duration::ZERO,
         intervals: Intervals::from_limits(&config.limits),
         copies: Vec::new().into(),
+        state_dir: own.state_dir.clone(),
     });
     NodeContext {
         plan,

@@ -35,6 +35,7 @@ use super::password_source::PasswordSource;
 use super::pool::{Busy, HashPool};
 use super::post_login::PostLoginWrites;
 use super::proof::{Proof, Purpose, SentPassword, VerifiedProof};
+use super::refusals::{Refusals, RefusedClient};
 use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
 use super::scram_offer::ScramOffer;
 use super::shared_use::SharedLogin;
@@ -139,6 +140,7 @@ pub struct Authenticator {
 struct LoginState {
     successes: SuccessCache,
     throttle: Throttle,
+    refusals: Refusals,
     known_clients: KnownClients,
     attacked_accounts: BTreeMap<Address, IpAddr>,
 }
@@ -152,6 +154,7 @@ impl Authenticator {
         let state = LoginState {
             successes: SuccessCache::new().ok_or(CredentialError::NoRandomness)?,
             throttle: Throttle::default(),
+            refusals: Refusals::default(),
             known_clients: KnownClients::default(),
             attacked_accounts: BTreeMap::new(),
         };
@@ -436,6 +439,7 @@ impl Authenticator {
         // Held until the attempt ends, so that the next attempt in the queue sees this attempt's outcome.
         let _permits = permits.await.map_err(|_| LoginError::Busy)?;
         if self.state().throttle.is_blocked(&attempt, now()) {
+            self.state().refusals.record(&attempt, peer, now());
             return Err(LoginError::Stopped);
         }
         let trust = self.state().throttle.trust_level(&attempt, now());
@@ -445,6 +449,9 @@ impl Authenticator {
             self.verify_proof(local_record.as_ref(), proof, trust).await?
         };
         let outcome = self.decide(name, proof, local_record.as_ref(), verified, trust).await;
+        if matches!(outcome, Err(LoginError::Denied)) {
+            self.state().refusals.record(&attempt, peer, now());
+        }
         if matches!(outcome, Err(LoginError::Denied))
             && self.state().throttle.record_failure(&attempt, now())
             && let Some(record) = local_record
@@ -545,6 +552,23 @@ impl Authenticator {
         } else {
             (account_permit, Some(self.site_queues.acquire(site).await))
         }
+    }
+
+    /// The clients whose logins to an account this node has refused within a day, the latest first. Refusals before the
+    /// account's present `credential_version` do not count.
+    pub fn refused_clients(&self, account: AccountId, credential_version: u64) -> Vec<RefusedClient> {
+        let state = self.state();
+        (state.refusals).of(
+            LoginTarget::Account(account, credential_version),
+            &state.throttle,
+            now(),
+        )
+    }
+
+    /// Lets `client` try passwords on an account again.
+    pub fn unblock(&self, account: AccountId, credential_version: u64, client: IpAddr) {
+        let target = LoginTarget::Account(account, credential_version);
+        self.state().throttle.unblock(target, client);
     }
 
     /// Restores the clients that [`Self::serialize_known_clients`] returned in an earlier process.

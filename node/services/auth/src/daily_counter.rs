@@ -22,6 +22,10 @@ impl<K: Eq + Hash> DailyCounter<K> {
         self.0.get(key).map_or(0, |entry| count(entry, now))
     }
 
+    pub(super) fn remove(&mut self, key: &K) {
+        self.0.remove(key);
+    }
+
     /// Increments the count of `key`, and returns the new count.
     pub(super) fn add(&mut self, key: K, now: Instant) -> u32 {
         if self.0.len() >= DAILY_COUNTER_ENTRIES_MAX {

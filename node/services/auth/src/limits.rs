@@ -146,6 +146,10 @@ pub const WIDER_NETWORK_FACTOR: u32 = 3;
 pub const DAILY_COUNTER_WINDOW: Duration = Duration::from_secs(86_400);
 /// Maximum entries in each of a node's four daily counters: 30 MiB in all.
 pub const DAILY_COUNTER_ENTRIES_MAX: usize = 100_000;
+/// Most accounts whose refused logins a node remembers for the help desk. A full table evicts the older half.
+pub const REFUSED_ACCOUNTS_MAX: usize = 4_096;
+/// Most clients whose refused logins a node remembers for one account. The latest ones stay.
+pub const REFUSED_CLIENTS_MAX: usize = 8;
 
 /// Accounts that are checked concurrently for sessions to end.
 pub const ACCESS_CHECKS_MAX: usize = 16;
@@ -188,6 +192,7 @@ mail_model::limits_table!("node: auth":
     GUESSING_REPORT_INTERVAL as "GUESSING_TOLD_EVERY", GUESSES_MAX, SUSPECT_GUESSES_MAX, KNOWN_GUESSES_MAX,
     NETWORK_DAILY_FAILURES, ACCOUNT_DAILY_FAILURES, WIDER_NETWORK_FACTOR as "WIDER_FACTOR",
     DAILY_COUNTER_WINDOW as "TALLY_AGE", DAILY_COUNTER_ENTRIES_MAX as "TALLIES_MAX",
+    REFUSED_ACCOUNTS_MAX, REFUSED_CLIENTS_MAX,
     SCRAM_CLIENT_ITERATIONS_MAX as "SCRAM_ITERATIONS_ASKED_MAX", SCRAM_MESSAGE_BYTES_MAX, SCRAM_NONCE_BYTES,
     SCRAM_CHECK_INTERVAL as "SCRAM_LOOK_EVERY", SCRAM_STARTUP_CHECK_INTERVAL as "SCRAM_FIRST_LOOK_EVERY",
     APP_PASSWORD_GROUPS, POST_LOGIN_WRITES_MAX as "ERRANDS_AT_ONCE_MAX", TOKEN_CLOCK_SLACK_S,

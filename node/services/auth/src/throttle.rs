@@ -8,13 +8,14 @@
 //!
 //! Invariants
 //! - Only failures on the same account from the same network block an attempt. So an attacker locks out neither other users of
-//!   that network nor an owner on another network. A new password lifts the block.
+//!   that network nor an owner on another network. A new password or the help desk lifts the block.
 //! - Networks are counted at three sizes. A network over its own limit adds nothing more to the wider ones.
 //! - Failures at a website count only against the account, because all users of the website have its address.
 //! - The same wrong password counts once a day, so a phone with an old password is not treated as an attacker.
 
 use std::collections::HashMap;
 use std::hash::Hash;
+use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use mail_model::AccountId;
@@ -147,6 +148,13 @@ impl Throttle {
             || attempt.network_limits(NETWORK_DAILY_FAILURES).any(is_over);
         let limit = if is_suspect { SUSPECT_GUESSES_MAX } else { GUESSES_MAX };
         attempt.network_limits(limit).any(is_used_up)
+    }
+
+    /// Forgets the failures on `target` of the networks that contain `client`. Delays and all other blocks stay.
+    pub(super) fn unblock(&mut self, target: LoginTarget, client: IpAddr) {
+        for network in ClientNetwork::all_containing(client) {
+            self.pairs_today.remove(&(network, target));
+        }
     }
 
     /// Counts a wrong password. Returns true once a day for an account under attack. A success never resets failures: otherwise

@@ -80,6 +80,14 @@ pub const IDLE_DISK_CHECK_INTERVAL: Duration = Duration::from_secs(15);
 pub const SPACE_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Interval between checks of whether a shelf or the state directory is on encrypted disks.
 pub const ENCRYPTION_CHECK_INTERVAL: Duration = Duration::from_secs(60);
+/// Interval at which a node reads the identity, the latency and the SMART report of each shelf's disks.
+pub const DISK_CHECK_INTERVAL: Duration = Duration::from_secs(30);
+/// A disk has a warning for this long after the number of its bad sectors has grown.
+pub const BAD_SECTORS_WARNING_DURATION: Duration = Duration::from_secs(7 * 86_400);
+/// A disk has a warning once it has used this much of its rated endurance.
+pub const DISK_WEAR_WARNING_PERCENT: u64 = 90;
+/// Most characters of a disk's model, serial number or target.
+pub const DISK_TEXT_CHARS_MAX: usize = 256;
 /// A shelf is taken out of use after this many consecutive failed free space checks.
 pub const SPACE_CHECK_FAILURES_MAX: u32 = 2;
 /// A shelf that is damaged again within this time after its reinitialization is left to an administrator.
@@ -214,4 +222,5 @@ mail_model::limits_table!("node":
     PURGE_POSTPONEMENT_MAX, PURGE_LOG_TIMEOUT, PURGE_READER_TIMEOUT, PURGE_POLL_INTERVAL,
     SURVEY_CONCURRENCY, REFUSAL_NAMES_MAX,
     REQUESTED_PURGE_BYTES_PER_SECOND, SETTLED_GROUP_INTERVAL, ENCRYPTION_CHECK_INTERVAL,
+    DISK_CHECK_INTERVAL, BAD_SECTORS_WARNING_DURATION, DISK_WEAR_WARNING_PERCENT, DISK_TEXT_CHARS_MAX,
 );

@@ -19,8 +19,10 @@ mod backup;
 mod calendars;
 mod cases;
 pub mod charts;
+mod cluster_map;
 mod deleted_items;
 mod diagnosis;
+mod disks;
 pub mod domains;
 mod events;
 pub mod form;
@@ -32,7 +34,10 @@ mod nodes;
 mod outgoing_reports;
 pub mod overview;
 mod passkeys;
+mod placement;
+mod policy;
 mod queue;
+mod refused_logins;
 mod reports;
 mod roles;
 mod search;
@@ -101,6 +106,7 @@ fn pages() -> Vec<(&'static str, Handler)> {
         ("/lists/held", page(lists::held)),
         ("/domains", page(domains::list)),
         ("/domains/show", page(domains::show)),
+        ("/policy", page(policy::show)),
         ("/queue", page(queue::show)),
         ("/reports", page(reports::show)),
         (outgoing_reports::PATH, page(outgoing_reports::show)),
@@ -140,7 +146,10 @@ fn actions() -> Vec<&'static dyn AnyAction> {
         nodes::ACTIONS,
         outgoing_reports::ACTIONS,
         passkeys::ACTIONS,
+        placement::ACTIONS,
+        policy::ACTIONS,
         queue::ACTIONS,
+        refused_logins::ACTIONS,
         roles::ACTIONS,
         shared::ACTIONS,
         space::ACTIONS,

@@ -113,6 +113,7 @@ impl Careless<'_> {
             is_filling_up: false,
             has_quarantine: false,
             encrypted: Encrypted::No,
+            disks: Vec::new(),
         }
     }
 

@@ -119,7 +119,10 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `link-down`, `full` or `damaged`), `reason`, `free_bytes`, `total_bytes`, `used_percent`, `is_filling_up`, \
          `fast_disk_used_percent` (only if it has a fast disk), \
          `has_quarantine` (only if its directory damaged/ has files), \
-         `scrubbed_ms` (when all of it was last read from its disk), `encrypted` (`yes`, `no` or `unknown`).",
+         `scrubbed_ms` (when all of it was last read from its disk), `encrypted` (`yes`, `no` or `unknown`), and \
+         `disks` if they are known. A disk has `device`, `model`, `serial`, `kind` (`hdd`, `ssd` or `unknown`), \
+         `transport` (`local`, `iscsi`, `aoe`, `nfs` or `unknown`), `target`, `is_fast_disk`, `latency_us`, and \
+         `smart` (null without SMART data): `read_ms`, `bad_sectors`, `bad_sectors_grew_ms`, `wear_percent`, `warnings`.",
     ),
     (
         &["status"],
@@ -349,6 +352,10 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
         &["session list", "session end"],
         "Array of `node`, `number`, `account`, `address`, `protocol` (`imap`, `pop3`, `smtp`, `managesieve` or \
          `jmap`), `peer`, `since_ms`, and the other account that the person has `logged_in_as`; `end` says how many it `ended`.",
+    ),
+    (
+        &["session refused"],
+        "Array of `node`, `client`, the `count` of refused logins, `last_ms`, and whether the client `is_blocked`.",
     ),
     (
         &["policy show"],

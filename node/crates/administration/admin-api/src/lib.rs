@@ -59,6 +59,7 @@ mod posix;
 mod privileges;
 mod promotion;
 mod queue;
+mod refused_logins;
 mod removed;
 mod reply;
 mod restore;
@@ -201,6 +202,7 @@ pub use queue::{
     ChangeQueue, ChangeQueues, ChangeScheduled, FindQueued, FoundQueued, ListQueue, ListQueueGroups, ListScheduled,
     QueueGroups, QueuePage, QueueSum, SumBy, SumQueue,
 };
+pub use refused_logins::{ListRefusedLogins, RefusedLoginRow, UnblockLogins};
 pub use removed::{EraseAccount, FindRemoved, ListRemoved, PreviewRemove, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};
 pub use restore::{

@@ -42,6 +42,8 @@ pub enum ProblemKind {
     RouteFailing,
     /// A filter host returns no verdicts.
     FilterFailing,
+    /// A disk of a shelf in use reports that it will fail.
+    DiskFailing,
     /// A shelf is running out of space.
     ShelfFilling,
     /// The standby lags, or lacks groups.
@@ -94,7 +96,7 @@ pub enum ProblemKind {
 
 impl ProblemKind {
     /// All kinds.
-    pub const ALL: [Self; 34] = [
+    pub const ALL: [Self; 35] = [
         Self::NoLeader,
         Self::SitePromotion,
         Self::SiteWaiting,
@@ -105,6 +107,7 @@ impl ProblemKind {
         Self::AccountSuspected,
         Self::RouteFailing,
         Self::FilterFailing,
+        Self::DiskFailing,
         Self::ShelfFilling,
         Self::StandbyBehind,
         Self::SiteFormer,
@@ -155,6 +158,7 @@ impl ProblemKind {
             Self::AccountSuspected => ("account-suspected", "suspected"),
             Self::RouteFailing => ("route-failing", "sending"),
             Self::FilterFailing => ("filter-failing", "screening"),
+            Self::DiskFailing => ("disk-failing", "disk"),
             Self::ShelfFilling => ("shelf-filling", "space"),
             Self::StandbyBehind => ("standby-behind", "standby"),
             Self::SiteFormer => ("site-former", "merge"),

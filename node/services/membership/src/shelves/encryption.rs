@@ -7,17 +7,14 @@
 //! - Nothing in `/dev` is read, because the systemd unit hides it.
 
 use std::collections::BTreeSet;
-use std::ffi::OsStr;
-use std::fs::{self, File};
+use std::fs;
 use std::io;
-use std::os::fd::AsRawFd;
-use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use cluster_config::admin::Encrypted;
 use tokio::sync::watch;
 
-use super::mount_tables::{table_rows, unescape};
+use super::block_devices::{Mount, entries, mount_id};
 use crate::limits::ENCRYPTION_CHECK_INTERVAL;
 
 /// The types in cryptsetup's UUIDs, `CRYPT-TYPE-…`, that encrypt.
@@ -70,45 +67,9 @@ pub(super) fn of_all(watches: &[EncryptionWatch]) -> Encrypted {
     (worst_first.into_iter().find(|answer| answers.contains(answer))).unwrap_or_default()
 }
 
-/// Returns the id of the mount that contains `dir`. Unlike a path, it is right for symbolic links and for mounts that hide others.
-/// Unlike a device number, it is right for the subvolumes of btrfs. Blocks.
-fn mount_id(dir: &Path) -> Option<String> {
-    let file = File::open(dir).ok()?;
-    let info = fs::read_to_string(format!("/proc/self/fdinfo/{}", file.as_raw_fd())).ok()?;
-    let id = info.lines().find_map(|line| line.strip_prefix("mnt_id:"))?;
-    Some(id.trim().to_owned())
-}
-
 /// Judges the mount with this id. `root` contains `proc` and `sys`. Returns `None` if the mount's devices cannot be found.
 fn mount_encryption(root: &Path, id: &str) -> Option<Encrypted> {
-    let mounts = fs::read(root.join("proc/self/mountinfo")).ok()?;
-    let row = table_rows(&mounts).find(|row| row.first().copied() == Some(id.as_bytes()))?;
-    // proc_pid_mountinfo(5): the device number is the third field. The type and the source follow a dash.
-    let mut tail = row.iter().copied().skip_while(|field| *field != b"-").skip(1);
-    let (kind, source) = (tail.next()?, tail.next()?);
-    let devices = match kind {
-        b"btrfs" => btrfs_devices(root, &unescape(source))?,
-        // These may have several devices, of which the kernel names one.
-        b"bcachefs" | b"f2fs" => return None,
-        // A file system without a block device has a number that sysfs does not list.
-        _ => vec![root.join("sys/dev/block").join(OsStr::from_bytes(row.get(2).copied()?))],
-    };
-    Some(devices_encryption(devices))
-}
-
-/// Returns all devices of the btrfs file system that was mounted from `source`.
-fn btrfs_devices(root: &Path, source: &Path) -> Option<Vec<PathBuf>> {
-    let name = source.file_name()?;
-    let is_source = |device: &PathBuf| {
-        if source.starts_with("/dev/mapper") {
-            mapper_name(device).as_deref().map(OsStr::new) == Some(name)
-        } else {
-            device.file_name() == Some(name)
-        }
-    };
-    let file_systems = entries(&root.join("sys/fs/btrfs")).ok()?;
-    let mut device_lists = file_systems.iter().filter_map(|dir| entries(&dir.join("devices")).ok());
-    device_lists.find(|devices| devices.iter().any(is_source))
+    Some(devices_encryption(Mount::find(root, id)?.devices(root)?))
 }
 
 /// Judges the devices with these directories in sysfs, and all devices below them.
@@ -175,21 +136,9 @@ fn layer(device: &Path) -> io::Result<Layer> {
     })
 }
 
-/// Returns the name in `/dev/mapper` of the device with this directory in sysfs.
-pub(super) fn mapper_name(device: &Path) -> Option<String> {
-    let name = fs::read_to_string(device.join("dm/name")).ok()?;
-    Some(name.trim_end().to_owned())
-}
-
-/// Returns the paths of all entries of a directory.
-pub(super) fn entries(dir: &Path) -> io::Result<Vec<PathBuf>> {
-    fs::read_dir(dir)?
-        .map(|entry| entry.map(|entry| entry.path()))
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
+    use std::fs::File;
     use std::os::unix::fs::symlink;
 
     use cluster_config::admin::Encrypted::{No, Unknown, Yes};

@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::encryption::{entries, mapper_name};
+use super::block_devices::{entries, mapper_name};
 use super::mount::resolve_symlinks;
 use super::mount_tables::{is_mounted, table_rows, unescape};
 

@@ -8,8 +8,10 @@
 //! Must not know: where replicas ought to be, what administrators ask.
 
 mod access;
+mod block_devices;
 mod calls;
 mod condition;
+mod disks;
 mod encryption;
 mod fault_history;
 mod garbage;
@@ -27,6 +29,7 @@ mod set;
 mod space;
 mod supervisor;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -43,6 +46,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use self::condition::ShelfConditions;
+use self::disks::KnownDisks;
 pub use self::encryption::EncryptionWatch;
 use self::fault_history::FaultHistory;
 use self::health::{Health, State};
@@ -114,6 +118,8 @@ pub struct ShelfContext {
     pub intervals: Intervals,
     /// Small files that are copied to every shelf, by name.
     pub copies: StateFileCopies,
+    /// The node's state directory.
+    pub state_dir: PathBuf,
 }
 
 /// A handle to one shelf of this node.
@@ -127,6 +133,7 @@ pub struct ShelfHandle {
     status: watch::Receiver<ShelfSnapshot>,
     commands: mpsc::Sender<SupervisorCommand>,
     scrubs: Arc<ScrubState>,
+    disks: Arc<KnownDisks>,
     conditions: Arc<ShelfConditions>,
     /// Has a single permit, which the replacement in progress holds.
     replacement_permit: Semaphore,
@@ -141,6 +148,7 @@ fn spawn_supervisor(spec: ShelfSpec, context: &ShelfContext, conditions: &Arc<Sh
     let (command_tx, command_rx) = mpsc::channel(1);
     let (health, first_action) = Health::new(context.probation, Instant::now());
     let (name, scrubs) = (config.name.clone(), Arc::new(ScrubState::default()));
+    let disks = Arc::new(KnownDisks::load(&context.state_dir, id));
     let supervisor = ShelfSupervisor {
         id,
         name: format!("{}/{name}", context.node_name),
@@ -162,6 +170,7 @@ fn spawn_supervisor(spec: ShelfSpec, context: &ShelfContext, conditions: &Arc<Sh
         status: status_tx,
         commands: command_rx,
         scrubs: scrubs.clone(),
+        disks: disks.clone(),
     };
     tokio::spawn(supervisor.run(first_action));
     ShelfHandle {
@@ -173,6 +182,7 @@ fn spawn_supervisor(spec: ShelfSpec, context: &ShelfContext, conditions: &Arc<Sh
         replacement_permit: Semaphore::new(1),
         newer_groups: parking_lot::Mutex::default(),
         scrubs,
+        disks,
         conditions: conditions.clone(),
     }
 }
@@ -261,6 +271,11 @@ impl ShelfHandle {
     /// See [`ShelfHandle::set_drained`].
     pub fn is_drained(&self) -> bool {
         self.conditions.is_drained(self.id)
+    }
+
+    /// Whether the shelf is in use on a disk that reports that it will fail.
+    pub fn has_failing_disk(&self) -> bool {
+        self.is_in_use() && self.disks.has_current_warning()
     }
 
     /// Requests an immediate examination, if the shelf is not in use.
@@ -365,6 +380,7 @@ impl ShelfHandle {
             } else {
                 Encrypted::Unknown
             },
+            disks: self.disks.rows(),
         }
     }
 }

@@ -25,6 +25,7 @@ use tokio::time::{MissedTickBehavior, interval_at, timeout};
 
 use super::calls::{CallLatency, CallMonitor};
 use super::condition::ShelfConditions;
+use super::disks::KnownDisks;
 use super::encryption::EncryptionWatch;
 use super::fault_history::FaultHistory;
 use super::garbage::SharedCollector;
@@ -117,6 +118,7 @@ pub(super) struct ShelfSupervisor {
     pub(super) status: watch::Sender<ShelfSnapshot>,
     pub(super) commands: mpsc::Receiver<SupervisorCommand>,
     pub(super) scrubs: Arc<ScrubState>,
+    pub(super) disks: Arc<KnownDisks>,
 }
 
 impl ShelfSnapshot {
@@ -384,6 +386,7 @@ impl ShelfSupervisor {
     /// Starts the background tasks of a shelf in use. They end when the shelf is closed.
     fn start_background_tasks(&self, shelf: Shelf) -> PurgeHandle {
         tokio::spawn(access::run(shelf.clone()));
+        self.disks.watch(shelf.clone(), self.config.clone());
         let replicator = self.opener.replicator.clone();
         let collector = SharedCollector::new(&shelf, self.opener.watermarks);
         let purger = Purger::spawn(

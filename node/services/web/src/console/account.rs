@@ -8,9 +8,10 @@ use admin_api::{
 use super::account_actions::{ADD_ADDRESS, DISABLE, EDIT, ENABLE, FORWARD, LOCK, QUOTA, REMOVE_ADDRESS, VACATION};
 use super::account_events::{LEAVE, REMOVE, RENAME, SECURE};
 use super::diagnosis::Case;
+use super::refused_logins::RefusedLogins;
 use super::view::{Cell, Note, Page, Part, Section, Tone, counted, sentence, url};
 use super::visit::Visit;
-use super::{Shown, audit, backup, calendars, shared};
+use super::{Shown, audit, backup, calendars, placement, shared};
 use crate::limits::CONSOLE_ROWS_MAX;
 use crate::wording::capitalized;
 
@@ -71,12 +72,20 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
         }
         calendars::bookings(&visit, &address).await
     };
-    let (items, usage, outbound, shares, bookings) = tokio::join!(
+    let refused = async {
+        if account.details.is_shared {
+            return RefusedLogins::default();
+        }
+        RefusedLogins::fetch(&visit, &address).await
+    };
+    let (items, usage, outbound, shares, bookings, refused, account_move) = tokio::join!(
         visit.call(&calls.0),
         visit.call(&calls.1),
         visit.call(&calls.2),
         visit.call(&calls.3),
-        bookings
+        bookings,
+        refused,
+        placement::move_note(&visit, &address)
     );
     let (items, outbound, usage) = (
         items?,
@@ -109,13 +118,13 @@ pub(super) async fn show(mut visit: Visit) -> Shown {
             visit.button(&REMOVE, &of_account),
         ])
         .with(is_protected.then(protection))
-        .with(is_person.then(|| case.login()))
+        .with(is_person.then(|| case.login(&refused)))
         .with(Section {
             is_half: is_person,
             ..case.mail()
         })
         .with(details(&visit, &account, &address))
-        .with(mailbox(&visit, &account, &address, usage.as_ref()))
+        .with(mailbox(&visit, &account, &address, usage.as_ref()).with_all(account_move))
         .with(addresses(&visit, &account, &address))
         .with(super::passkeys::section(&visit, &address, &items.items))
         .with(bookings)
@@ -203,6 +212,7 @@ fn mailbox(visit: &Visit, account: &AccountRow, address: &str, usage: Option<&Us
         visit.button(&VACATION, &of_account),
         visit.button(&FORWARD, &of_account),
         visit.button(&backup::RESTORE, &of_account),
+        visit.button(&placement::MOVE, &of_account),
     ]))
 }
 

@@ -91,6 +91,8 @@ pub(super) enum Extra {
     Edit(for<'a> fn(&'a mut Visit) -> Step<'a, ()>),
     /// Shows what the change would do, before it is confirmed.
     Preview(for<'a> fn(&'a Visit) -> Step<'a, Vec<Part>>),
+    /// May refuse the change, right before its call.
+    Check(for<'a> fn(&'a Visit) -> Step<'a, ()>),
     /// Makes further calls after the first has succeeded.
     Finish(for<'a> fn(&'a Visit) -> Step<'a, ()>),
 }
@@ -129,7 +131,18 @@ impl<C: Call> AnyAction for Action<C> {
             let call = (self.call)(&visit.input)?;
             let reply = match C::INFO.place {
                 Place::NamedNode => visit.call_on(visit.input.text("node"), &call).await?,
-                Place::AnyNode | Place::EachNode => visit.call(&call).await?,
+                Place::AnyNode => visit.call(&call).await?,
+                Place::EachNode => {
+                    let mut nodes = visit.call_each(&call).await?;
+                    let left_out = nodes.unanswered.iter();
+                    let left_out =
+                        Vec::from_iter(left_out.map(|it| format!("not done at node {}: {}", it.node, it.error)));
+                    match nodes.replies.pop() {
+                        Some(node) if left_out.is_empty() => node.reply,
+                        Some(_) => return Ok(Outcome::with_warnings("It is done at the other nodes.", &left_out)),
+                        None => return Err(Fault::new(StatusCode::GATEWAY_TIMEOUT, &left_out.join("; "))),
+                    }
+                }
             };
             Ok((self.outcome)(&visit.input, reply))
         })
@@ -222,6 +235,12 @@ async fn advance(action: &'static dyn AnyAction, visit: &Visit) -> Result<Progre
 }
 
 async fn run(action: &'static dyn AnyAction, visit: Visit) -> Result<Outcome, Fault> {
+    // The call itself refuses somebody who may not make it, and records that.
+    if let Extra::Check(check) = action.extra()
+        && visit.allows(&action.info())
+    {
+        check(&visit).await?;
+    }
     let mut outcome = action.run(&visit).await?;
     if let Extra::Finish(finish) = action.extra()
         && let Err(fault) = finish(&visit).await
@@ -272,7 +291,7 @@ fn form_page(action: &dyn AnyAction, input: &Input, fault: Option<Fault>) -> Pag
     match action.extra() {
         Extra::Preview(_) => (form.submit, form.class) = ("Show what will change", "primary"),
         Extra::Edit(_) => form.submit = "Save",
-        Extra::None | Extra::Load(_) | Extra::Finish(_) => {}
+        Extra::None | Extra::Load(_) | Extra::Check(_) | Extra::Finish(_) => {}
     }
     let status = fault.as_ref().map_or(StatusCode::OK, |fault| fault.status);
     let section = Section::plain()

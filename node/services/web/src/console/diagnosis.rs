@@ -10,6 +10,7 @@ use super::account_actions::{
 };
 use super::account_events::SECURE;
 use super::action::AnyAction;
+use super::refused_logins::RefusedLogins;
 use super::view::{Note, Part, Section, Tone, counted, sentence};
 use super::visit::Visit;
 use crate::limits::CONSOLE_NEARLY_FULL_PERCENT;
@@ -36,9 +37,10 @@ impl Case<'_> {
         self.items.iter().filter(|item| item.kind == kind).collect()
     }
 
-    pub(super) fn login(&self) -> Section {
+    pub(super) fn login(&self, refused: &RefusedLogins) -> Section {
         let (visit, details) = (self.visit, &self.account.details);
-        let obstacles = self.login_obstacles();
+        let mut obstacles = self.login_obstacles();
+        obstacles.extend(refused.block());
         // A node that does not answer has an item, too.
         let is_signed_in = self
             .items("session")
@@ -65,6 +67,7 @@ impl Case<'_> {
             .with_all(obstacles)
             .with_all(all_well)
             .with_all(self.login_remarks())
+            .with_all(refused.parts(visit, self.address))
             .with(Part::buttons([reset, visit.button(&SIGN_OUT, &of_account)]))
     }
 

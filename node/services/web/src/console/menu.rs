@@ -2,8 +2,8 @@
 
 use admin_api::mailing_lists::ListLists;
 use admin_api::{
-    Call, CallInfo, FindQueued, GetBackup, GetNode, GetRecordedCapacity, ListDomains, ListEvents, ListIncomingReports,
-    ListRoles, ListTeams, Privileges, SearchAddresses, Trace,
+    Call, CallInfo, FindQueued, GetBackup, GetNode, GetPolicy, GetRecordedCapacity, ListDomains, ListEvents,
+    ListIncomingReports, ListRoles, ListTeams, Privileges, SearchAddresses, Trace,
 };
 
 pub(super) struct Entry {
@@ -64,6 +64,12 @@ const GROUPS: &[(&str, &[Item])] = &[
                 "/domains",
                 Some(ListDomains::INFO),
                 "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0h18M12 3c5 5 5 13 0 18c-5-5-5-13 0-18",
+            ),
+            (
+                "Policy",
+                "/policy",
+                Some(GetPolicy::INFO),
+                "M3 7h18M3 17h18M8 4v6M16 14v6",
             ),
         ],
     ),

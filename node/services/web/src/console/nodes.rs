@@ -1,8 +1,8 @@
-//! Nodes and shelves: their state, draining them, and replacing a shelf.
+//! Nodes and shelves: their state, draining them, restarting a node, and replacing a shelf.
 
 use admin_api::{
-    DrainNode, DrainShelf, Encrypted, GetNode, GetPlan, GetShelf, RecheckShelf, ReplaceShelf, ScrubShelf, ShareRow,
-    ShelfRow, ShelfState, TrustShelf,
+    DrainNode, DrainShelf, Encrypted, GetNode, GetPlan, GetShelf, RecheckShelf, ReplaceShelf, RestartNode, ScrubShelf,
+    ShareRow, ShelfRow, ShelfState, TrustShelf,
 };
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
@@ -11,11 +11,12 @@ use super::action::{Action, AnyAction, Dialog, Extra, Risk, done};
 use super::form::{Field, Input};
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, counted, sentence};
 use super::visit::{Fault, Visit};
-use super::{Shown, events, groups};
+use super::{Shown, disks, events, groups};
 
 pub(super) static ACTIONS: &[&dyn AnyAction] = &[
     &DRAIN_NODE,
     &UNDRAIN_NODE,
+    &RESTART,
     &DRAIN_SHELF,
     &UNDRAIN_SHELF,
     &REPLACE,
@@ -65,7 +66,9 @@ fn node_section(visit: &Visit, node: &NodeStatus, drained: &[String], shows_encr
         if is_drained { &UNDRAIN_NODE } else { &DRAIN_NODE },
         &[("node", &node.name)],
     );
-    let section = Section::new(&format!("Node {}", node.name)).buttons([switch]);
+    let restart = visit.button(&RESTART, &[("node", &node.name)]);
+    let section = Section::new(&format!("Node {}", node.name))
+        .buttons([restart.filter(|_| node.state != NodeState::Down), switch]);
     let reason = sentence(node.reason.as_deref().unwrap_or_default());
     let trouble = match node.state {
         NodeState::Down => {
@@ -124,7 +127,7 @@ fn node_section(visit: &Visit, node: &NodeStatus, drained: &[String], shows_encr
         .with(Part::table(&columns, rows, "It has no shelves."))
 }
 
-fn state(shelf: &ShelfRow) -> Cell {
+pub(super) fn state(shelf: &ShelfRow) -> Cell {
     let (tone, text) = match shelf.state {
         ShelfState::Healthy => (Tone::Good, "Healthy"),
         ShelfState::Starting => (Tone::Warning, "Starting"),
@@ -146,7 +149,7 @@ fn encrypted(shelf: &ShelfRow) -> Cell {
     })
 }
 
-fn space(shelf: &ShelfRow) -> Cell {
+pub(super) fn space(shelf: &ShelfRow) -> Cell {
     let Some((percent, free_bytes)) = shelf.used_percent.zip(shelf.free_bytes) else {
         return Cell::default();
     };
@@ -163,11 +166,9 @@ pub(super) async fn shelf(visit: Visit) -> Shown {
     let (report, drained, status) =
         tokio::try_join!(visit.call_on(node, &call), drained_shelves(&visit), status(&visit))?;
     let path = format!("{node}/{name}");
-    let switch = if drained.contains(&path) {
-        &UNDRAIN_SHELF
-    } else {
-        &DRAIN_SHELF
-    };
+    let is_drained = drained.contains(&path);
+    let switch = if is_drained { &UNDRAIN_SHELF } else { &DRAIN_SHELF };
+    let guide = disks::replacement_guide(&report, is_drained);
     let (of_shelf, is_in_use) = ([("node", node), ("shelf", name)], report.row.state.is_in_use());
     let facts = Part::facts(vec![
         ("State", state(&report.row)),
@@ -205,6 +206,8 @@ pub(super) async fn shelf(visit: Visit) -> Shown {
             visit.button(&REPLACE, &of_shelf).filter(|_| !is_in_use),
         ])
         .with(Section::new("State").with(facts))
+        .with(disks::section(&visit, &report.row))
+        .with(guide)
         .with(evidence)
         .with(own_groups)
         .with(history))
@@ -259,6 +262,43 @@ static UNDRAIN_NODE: Action<DrainNode> = Action {
     },
     extra: Extra::None,
     call: |input| Ok(drain_node(input, false)),
+    outcome: done,
+};
+
+/// The node itself checks only that it could start again.
+async fn ensure_safe_to_stop(visit: &Visit) -> Result<(), Fault> {
+    let (status, name) = (status(visit).await?, visit.input.text("node"));
+    if !status.nodes.iter().any(|node| node.name == name) {
+        Err(Fault::not_found("There is no such node."))
+    } else if status.can_stop_node(name) {
+        Ok(())
+    } else if status.is_healthy_for_restart(name) {
+        Err(Fault::invalid(
+            "Some groups have no majority without this node, so their accounts would have to wait.",
+        ))
+    } else {
+        Err(Fault::invalid(
+            "The cluster is not healthy. First fix the problems that the overview shows.",
+        ))
+    }
+}
+
+static RESTART: Action<RestartNode> = Action {
+    dialog: Dialog {
+        name: "restart-node",
+        button: "Restart node",
+        title: "Restart node {node}",
+        effect: "It starts again with the release and the cluster file that are installed on its machine. Its clients \
+                 have to connect again, and the other nodes serve them meanwhile. This is refused unless the cluster is \
+                 healthy.",
+        keys: &["node"],
+        fields: &[],
+        risk: Risk::Loss,
+        done: "Node {node} is restarting.",
+        back: "/",
+    },
+    extra: Extra::Check(|visit| Box::pin(ensure_safe_to_stop(visit))),
+    call: |_| Ok(RestartNode {}),
     outcome: done,
 };
 

@@ -1,6 +1,6 @@
 //! The first page: whether mail works, the cluster's problems with their remedies, its main figures, and its history.
 
-use admin_api::{Call, FindQueued, GetInventory, GetNode, GetStatistics, SearchAddresses, StatisticsPeriod};
+use admin_api::{Call, FindQueued, GetInventory, GetNode, GetStatistics, SearchAddresses, ShelfRow, StatisticsPeriod};
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, SiteStatus};
 use inspect::failure_domains::Layout;
@@ -8,10 +8,11 @@ use inspect::problem::{Problem, ProblemKind};
 use node_base::clock::now_ms;
 
 use super::charts::Charts;
+use super::cluster_map::ClusterMap;
 use super::form::{Field, Form};
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, sentence, url};
 use super::visit::Visit;
-use super::{Shown, menu, nodes};
+use super::{Shown, disks, menu, nodes};
 use crate::limits::CONSOLE_OVERVIEW_REFRESH_INTERVAL;
 use crate::wording::capitalized;
 
@@ -36,7 +37,12 @@ pub(super) async fn show(visit: Visit) -> Shown {
     let inventory = inventory?;
     let status = status?.with_layout(&Layout::from_inventory(&inventory));
     let problems = Section::new("Problems")
-        .with_all(status.problems.iter().map(|problem| problem_note(&visit, problem)))
+        .with_all(
+            status
+                .problems
+                .iter()
+                .map(|problem| problem_note(&visit, problem, &status)),
+        )
         .with_all(
             status
                 .problems
@@ -47,7 +53,8 @@ pub(super) async fn show(visit: Visit) -> Shown {
     let figures = Section::plain().with(figures(&visit, &status, shelf_count));
     let losses = status.failure_domains.sentences().into_iter();
     let losses = Section::new("Failure domains").with_all(losses.map(|text| Part::Text(sentence(&text))));
-    let page = page.with(answers(&status)).with(problems).with(figures);
+    let map = Section::new("The cluster").with(Part::ClusterMap(ClusterMap::new(&inventory, &status)));
+    let page = page.with(answers(&status)).with(problems).with(map).with(figures);
     Ok(page.with(sites(&status)).with(losses).with(history))
 }
 
@@ -112,11 +119,11 @@ fn start_page(visit: &Visit) -> Page {
         .with(Section::new("Go to").with(places))
 }
 
-fn problem_note(visit: &Visit, problem: &Problem) -> Note {
+fn problem_note(visit: &Visit, problem: &Problem, status: &ClusterStatus) -> Note {
     use ProblemKind::*;
     let subject = problem.subject.as_str();
     let remedy = match (problem.kind, subject.split_once('/')) {
-        (ShelfDown | ShelfRestricted, Some((node, shelf))) => Some(Button::new(
+        (ShelfDown | DiskFailing | ShelfRestricted, Some((node, shelf))) => Some(Button::new(
             "Examine the shelf",
             &url("/nodes/shelf", &[("node", node), ("shelf", shelf)]),
         )),
@@ -137,12 +144,27 @@ fn problem_note(visit: &Visit, problem: &Problem) -> Note {
     } else {
         Tone::Warning
     };
-    let (headline, text) = if matches!(problem.kind, SiteDown | NodeDown | ShelfDown) {
-        with_cause_below(&problem.description, &problem.advice)
-    } else {
-        (problem.description.as_str(), sentence(&problem.advice))
+    // The advice about shelves names commands of the tool. The page of the shelf has buttons for them.
+    let (headline, text) = match problem.kind {
+        SiteDown | NodeDown => with_cause_below(&problem.description, &problem.advice),
+        DiskFailing => with_cause_below(&problem.description, "Drain the shelf, and replace the disk"),
+        ShelfDown => {
+            let disk = find_shelf(status, subject).map(disks::identify);
+            let (_, text) = with_cause_below(&problem.description, &disk.unwrap_or_default());
+            // The rest is the tool's name of the state.
+            let headline = problem.description.split(": ").next().unwrap_or_default();
+            (headline, text)
+        }
+        _ => (problem.description.as_str(), sentence(&problem.advice)),
     };
     Note::new(tone, &capitalized(headline), &text).buttons([remedy])
+}
+
+/// `name` is `node/shelf`.
+fn find_shelf<'a>(status: &'a ClusterStatus, name: &str) -> Option<&'a ShelfRow> {
+    let (node, shelf) = name.split_once('/')?;
+    let node = status.nodes.iter().find(|it| it.name == node)?;
+    node.shelves.iter().find(|it| it.name == shelf)
 }
 
 /// Moves the cause, which ends the description in parentheses and can be long, from the headline to the text.

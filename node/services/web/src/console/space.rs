@@ -14,7 +14,7 @@ use super::action::{Action, AnyAction, Dialog, Extra, Risk, done};
 use super::form::Field;
 use super::view::{Button, Cell, Note, Page, Part, Section, Tone, counted, sentence};
 use super::visit::Visit;
-use super::{Shown, nodes};
+use super::{Shown, nodes, placement};
 use crate::limits::{CAPACITY_DOMAINS_SHOWN_MAX, CONSOLE_LARGEST_ACCOUNTS_MAX, CONSOLE_ROWS_MAX};
 use crate::wording::capitalized;
 
@@ -26,14 +26,15 @@ pub(super) async fn show(visit: Visit) -> Shown {
         visit.call(&GetPlan { is_dry_run: false }),
         nodes::status(&visit)
     )?;
-    let page = Page::new("Capacity");
+    let (page, classes) = (Page::new("Capacity"), placement::classes(&visit).await);
     let Some(recorded) = recorded else {
         let note = Note::new(
             Tone::Plain,
             "The space has not been measured yet",
             "The cluster does that within its first minutes.",
         );
-        return Ok(page.with(Section::plain().with(note)).with(rebalance(&visit, &plan)));
+        let page = page.with(Section::plain().with(note));
+        return Ok(page.with(classes).with(rebalance(&visit, &plan)));
     };
     let report = &recorded.report;
     let warnings = report.warnings.iter().map(problem);
@@ -52,6 +53,7 @@ pub(super) async fn show(visit: Visit) -> Shown {
         .with(largest)
         .with(domains(report))
         .with(losses(report))
+        .with(classes)
         .with(rebalance(&visit, &plan)))
 }
 

@@ -7,6 +7,7 @@ use axum::http::StatusCode;
 use inspect::amounts;
 
 use super::charts::Charts;
+use super::cluster_map::ClusterMap;
 use super::form::Form;
 use crate::limits::{CONSOLE_DETAIL_BYTES_MAX, CONSOLE_NAMES_MAX, CONSOLE_NEARLY_FULL_PERCENT};
 
@@ -161,6 +162,7 @@ pub(super) enum Part {
     Tiles(Vec<(&'static str, Cell)>),
     Table(Table),
     Charts(Charts),
+    ClusterMap(ClusterMap),
     Form(Form),
 }
 

@@ -110,8 +110,8 @@ pub(super) fn sign_in_url(next: &str) -> String {
 }
 
 fn unavailable() -> ErrorPage {
-    let text = "The console needs a majority of the nodes, and they do not answer. Run holdfast status, or holdfast sign-in for a \
-                link to a status page that works without them.";
+    let text = "The console needs the directory and the group that stores your own account, and one of them does not answer. \
+                Run holdfast status, or holdfast sign-in for a link to a status page that works without them.";
     ErrorPage::new(StatusCode::SERVICE_UNAVAILABLE, text).with_title("The console is unavailable")
 }
 

@@ -72,7 +72,7 @@ pub struct ClusterStatus {
     pub survives_now: String,
     /// `survives_now` as structured data, plus the failures that would not lose mail.
     pub survival: Survival,
-    /// What the loss of each site, rack and enclosure would do. Empty until [`Self::with_layout`] is called.
+    /// What the loss of each failure domain would do. Empty until [`Self::with_layout`] is called.
     pub failure_domains: FailureDomains,
     /// The sites, by name. Empty unless every node has one.
     pub sites: Vec<SiteStatus>,
@@ -309,7 +309,7 @@ impl ClusterStatus {
             let replicas = group.replicas.iter().map(ReplicaStatus::for_failure_domains);
             (group.group, Vec::from_iter(replicas))
         });
-        let failure_domains = FailureDomains::of(layout, &Vec::from_iter(groups));
+        let failure_domains = FailureDomains::of(&layout.with_shared_disks(&self.nodes), &Vec::from_iter(groups));
         self.failure_domains = failure_domains;
         self
     }
@@ -674,6 +674,8 @@ fn group_status(
 
 #[cfg(test)]
 mod answer_tests;
+#[cfg(test)]
+mod disk_tests;
 #[cfg(test)]
 mod site_tests;
 #[cfg(test)]

@@ -59,6 +59,7 @@ pub(super) fn from_status(status: &ClusterStatus) -> Vec<Problem> {
             problems.extend(node_problem(node, status));
         }
         problems.extend(node.shelves.iter().filter_map(|shelf| shelf_problem(&node.name, shelf)));
+        problems.extend(node.shelves.iter().filter_map(|shelf| failing_disks(&node.name, shelf)));
     }
     if !problems.iter().any(|problem| problem.kind <= Kind::ShelfDown) {
         problems.extend(missing_replicas(status));
@@ -166,6 +167,17 @@ fn shelf_problem(node: &str, shelf: &ShelfRow) -> Option<Problem> {
         _ => return None,
     };
     Some(Problem::new(kind, &name, &description, &advice))
+}
+
+fn failing_disks(node: &str, shelf: &ShelfRow) -> Option<Problem> {
+    let failing = shelf.disks.iter().filter(|disk| !disk.warnings().is_empty());
+    let findings = Vec::from_iter(failing.map(|disk| format!("{disk}: {}", disk.warnings().join(", and "))));
+    (shelf.state.is_in_use() && !findings.is_empty()).then(|| {
+        let name = format!("{node}/{}", shelf.name);
+        let description = format!("a disk of shelf {name} may fail soon ({})", findings.join("; "));
+        let advice = format!("run holdfast shelf drain {name}, and replace the disk");
+        Problem::new(Kind::DiskFailing, &name, &description, &advice)
+    })
 }
 
 fn missing_replicas(status: &ClusterStatus) -> Option<Problem> {

@@ -35,6 +35,7 @@ pub(super) fn report(node: &str, replica: u64, leads: bool, term: u64, applied_i
             is_filling_up: false,
             has_quarantine: false,
             encrypted: Encrypted::No,
+            disks: Vec::new(),
         }],
         replicas: vec![ReplicaRow {
             replica,
@@ -381,7 +382,7 @@ fn undeliverable_mail_is_counted_and_is_no_warning() {
 }
 
 /// Returns the status of three healthy nodes after `change` has edited their reports.
-fn status_after(change: impl FnOnce(&mut [NodeReport; 3])) -> ClusterStatus {
+pub(super) fn status_after(change: impl FnOnce(&mut [NodeReport; 3])) -> ClusterStatus {
     let mut reports = [1, 2, 3].map(|number| report(&format!("n{number}"), number, number == 1, 4, 9));
     change(&mut reports);
     ClusterStatus::from_reports(reports.map(|report| (report.node.clone(), Ok(report))).into(), 0)

@@ -1,4 +1,5 @@
-//! Computes what the loss of each site, rack, enclosure and fast disk would do, as a pure function of where the replicas are.
+//! Computes what the loss of each site, rack, enclosure, shared disk and storage server would do, as a pure function of where
+//! the replicas are.
 //!
 //! Invariants
 //! - A loss stops a group if the other running voters are no majority. In a membership change, both majorities count.
@@ -9,6 +10,7 @@
 //! - The result is a note. It is never a problem, and changes no exit status.
 
 mod sentences;
+mod shared_disks;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,6 +32,10 @@ pub enum DomainKind {
     /// The shelves of a node that have their databases on one disk.
     #[serde(rename = "fast-disk")]
     FastDisk,
+    /// The shelves of a node that are on one device.
+    Disk,
+    /// The shelves on one iSCSI target, AoE shelf or NFS server.
+    Target,
 }
 
 /// Shelves that fail together.
@@ -40,7 +46,7 @@ pub struct FailureDomain {
     /// The site of a rack or an enclosure, if the cluster has sites.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub site: Option<String>,
-    /// The name of the site, the label, or `NODE:PATH` for a fast disk.
+    /// The name of the site, the label or the target. For a disk, it is `NODE:PATH` or `NODE:DEVICE`.
     pub name: String,
 }
 
@@ -51,6 +57,8 @@ pub struct Layout {
     shelves: BTreeMap<String, BTreeMap<String, Vec<FailureDomain>>>,
     /// The sites with a node that is not storage-only.
     serving_sites: BTreeSet<String>,
+    /// The shelves of each disk and target that has several.
+    sharing_shelves: BTreeMap<FailureDomain, Vec<String>>,
 }
 
 impl Layout {
@@ -155,6 +163,9 @@ pub struct DomainLoss {
     pub loses_mail: Vec<u32>,
     /// The groups that would have no replica left.
     pub loses_all: Vec<u32>,
+    /// The shelves of a disk or a target, each as `node/shelf`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub shelves: Vec<String>,
     #[serde(skip)]
     is_only_serving_site: bool,
 }
@@ -216,6 +227,7 @@ impl FailureDomains {
                 stops: Vec::new(),
                 loses_mail: Vec::new(),
                 loses_all: Vec::new(),
+                shelves: layout.sharing_shelves.get(domain).cloned().unwrap_or_default(),
                 is_only_serving_site,
             });
         }

@@ -1,4 +1,4 @@
-//! Describes the effects of losing failure domains, in at most five sentences for each kind.
+//! Describes the effects of losing failure domains, in at most six sentences for each kind.
 
 use std::collections::BTreeMap;
 
@@ -30,9 +30,21 @@ impl FailureDomains {
                 by_effect.entry(loss.effect()).or_default().push(loss);
             }
             let noun = of_kind[0].domain.kind.noun();
+            let sharing = of_kind.iter().filter(|loss| !loss.shelves.is_empty());
+            let sets = Vec::from_iter(sharing.map(|loss| format!("({})", abridged(&loss.shelves))));
+            if !sets.is_empty() {
+                sentences.push(format!(
+                    "shelves share a {noun}, and fail together: {}",
+                    abridged(&sets)
+                ));
+            }
             for (effect, losses) in by_effect {
                 let names = Vec::from_iter(losses.iter().map(|loss| loss.domain.quoted_name()));
                 let subject = match names.len() {
+                    // The disks that are not shared are not among the losses.
+                    count if count > 1 && effect == Effect::Harmless && count == sets.len() => {
+                        format!("any one of these {noun}s")
+                    }
                     1 => format!("{noun} {}", names[0]),
                     count if count == of_kind.len() && effect == Effect::Harmless => format!("any one {noun}"),
                     _ => format!("one {noun} of {}", abridged(&names)),
@@ -120,6 +132,8 @@ impl DomainKind {
             Self::Rack => "rack",
             Self::Enclosure => "enclosure",
             Self::FastDisk => "fast disk",
+            Self::Disk => "disk",
+            Self::Target => "storage server",
         }
     }
 }

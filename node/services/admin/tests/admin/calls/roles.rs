@@ -88,8 +88,8 @@ fn help_desk_and_auditor_make_only_these_changes() {
         paths.join(" ")
     };
     let expected = "account/password/reset account/sign-out account/unlock account/vacation app-password/revoke \
-                    calendar/undelete calendar/unpublish contacts/undelete mailbox/undelete passkey/remove \
-                    session/end session/end-web";
+                    calendar/undelete calendar/unpublish contacts/undelete login/unblock mailbox/undelete \
+                    passkey/remove session/end session/end-web";
     assert_eq!(changes(Role::HelpDesk), expected);
     assert_eq!(changes(Role::Auditor), "");
 }

@@ -1,0 +1,105 @@
+//! Reads the reports of `smartctl --json`, which the unit `holdfast-smart` writes, and decides whether a disk gets a warning.
+
+use std::path::Path;
+use std::time::Duration;
+
+use cluster_config::admin::{DiskRow, SmartRow};
+use serde_json::Value;
+
+use super::sysfs::printable;
+use crate::limits::{BAD_SECTORS_WARNING_DURATION, DISK_WEAR_WARNING_PERCENT};
+
+/// Has a file for each disk, such as `sda.json`.
+pub(super) const REPORT_DIR: &str = "run/holdfast-smart";
+const HEALTH_WARNING: &str = "its SMART health check fails";
+const REALLOCATED_SECTORS: u64 = 5;
+/// The ATA attributes whose value is the percentage of endurance left. Makers use the same ids and names for other things too.
+const ENDURANCE_LEFT: [(u64, &str); 4] = [
+    (177, "Wear_Leveling_Count"),
+    (202, "Percent_Lifetime_Remain"),
+    (231, "SSD_Life_Left"),
+    (233, "Media_Wearout_Indicator"),
+];
+
+/// Adds the facts of the disk's report, if there is one. Blocks.
+pub(super) fn add_report(root: &Path, disk: &mut DiskRow) {
+    let Some(name) = disk.device.strip_prefix("/dev/") else {
+        return;
+    };
+    let file = std::fs::read(root.join(REPORT_DIR).join(format!("{name}.json"))).unwrap_or_default();
+    let report: Value = serde_json::from_slice(&file).unwrap_or_default();
+    let text = |key: &str| printable(report[key].as_str()?.as_bytes());
+    // The report may be about an earlier disk of this name.
+    if disk.serial.is_some() && disk.serial != text("serial_number") {
+        return;
+    }
+    disk.serial = text("serial_number");
+    // Sysfs cuts the model of a SATA disk after 16 characters.
+    disk.model = text("model_name").or(disk.model.take());
+    disk.smart = health(&report);
+}
+
+fn health(report: &Value) -> Option<SmartRow> {
+    let is_healthy = report["smart_status"]["passed"].as_bool()?;
+    let nvme = &report["nvme_smart_health_information_log"];
+    let reallocated = ata_attributes(report).find(|attribute| attribute["id"] == REALLOCATED_SECTORS);
+    // The raw number may have further counters in its upper bytes. The text begins with the first.
+    let reallocated = reallocated.and_then(|it| it["raw"]["string"].as_str()?.split(' ').next()?.parse().ok());
+    Some(SmartRow {
+        read_ms: report["local_time"]["time_t"].as_u64()?.saturating_mul(1_000),
+        bad_sectors: reallocated
+            .or(report["scsi_grown_defect_list"].as_u64())
+            .or(nvme["media_errors"].as_u64()),
+        bad_sectors_grew_ms: None,
+        wear_percent: (nvme["percentage_used"].as_u64())
+            .or(report["scsi_percentage_used_endurance_indicator"].as_u64())
+            .or_else(|| ata_wear_percent(report)),
+        warnings: Vec::from_iter((!is_healthy).then(|| HEALTH_WARNING.to_owned())),
+    })
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+fn ata_attributes(report: &Value) -> impl Iterator<Item = &Value> {
+    items(&report["ata_smart_attributes"]["table"])
+}
+
+fn ata_wear_percent(report: &Value) -> Option<u64> {
+    let mut statistics = items(&report["ata_device_statistics"]["pages"]).flat_map(|page| items(&page["table"]));
+    if let Some(row) = statistics.find(|row| row["name"] == "Percentage Used Endurance Indicator") {
+        return row["value"].as_u64();
+    }
+    // For a disk that it does not know, smartctl guesses the names.
+    let is_known = report["in_smartctl_database"] == true;
+    let is_endurance = |attribute: &&Value| {
+        (ENDURANCE_LEFT.iter()).any(|(id, name)| attribute["id"] == *id && attribute["name"] == *name)
+    };
+    let left = ata_attributes(report).find(is_endurance).filter(|_| is_known)?["value"].as_u64()?;
+    Some(100_u64.saturating_sub(left))
+}
+
+/// Adds the warnings about wear and growing damage to a report. Without a report, the earlier one of the same disk stays.
+pub(super) fn with_history(report: Option<SmartRow>, earlier: Option<&SmartRow>, now_ms: u64) -> Option<SmartRow> {
+    let mut row = report.or_else(|| earlier.cloned())?;
+    if let Some(earlier) = earlier {
+        let has_grown = (row.bad_sectors.zip(earlier.bad_sectors)).is_some_and(|(count, before)| count > before);
+        row.bad_sectors_grew_ms = has_grown.then_some(row.read_ms).or(earlier.bad_sectors_grew_ms);
+        row.bad_sectors = row.bad_sectors.or(earlier.bad_sectors);
+    }
+    row.warnings.retain(|warning| warning == HEALTH_WARNING);
+    let is_recent = |time_ms| Duration::from_millis(now_ms.saturating_sub(time_ms)) < BAD_SECTORS_WARNING_DURATION;
+    if let Some(count) = row
+        .bad_sectors
+        .filter(|_| row.bad_sectors_grew_ms.is_some_and(is_recent))
+    {
+        row.warnings
+            .push(format!("the number of its bad sectors has grown to {count}"));
+    }
+    if let Some(percent) = row.wear_percent.filter(|percent| *percent >= DISK_WEAR_WARNING_PERCENT) {
+        row.warnings
+            .push(format!("it has used {percent}% of its rated endurance"));
+    }
+    Some(row)
+}
