@@ -13,6 +13,7 @@ mod manual_setup;
 mod migration;
 mod no_space;
 mod openings;
+mod overview;
 mod quickstart;
 mod sending;
 mod sieve;

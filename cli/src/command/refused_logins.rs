@@ -3,7 +3,8 @@
 use std::net::IpAddr;
 use std::process::ExitCode;
 
-use admin_api::{Done, ListRefusedLogins, RefusedLoginRow, UnblockLogins};
+use admin_api::{ListRefusedLogins, RefusedLoginRow, UnblockLogins, Unblocked};
+use anyhow::ensure;
 use futures::future::join_all;
 use serde::Serialize;
 
@@ -62,12 +63,17 @@ pub(super) fn unblock(global: &Global, client: &AdminClient, address: &str, ip: 
         client: ip,
     };
     let calls = client.config().nodes.iter().map(|node| client.call(node, &call));
-    let (_, failure_status) = partial_results::replies(global.block_on(join_all(calls))?)?;
-    let nodes = if failure_status.is_some() {
-        "the nodes that answered"
+    let (replies, failure_status) = partial_results::replies(global.block_on(join_all(calls))?)?;
+    let was_blocked = replies.iter().any(|reply| reply.was_blocked);
+    ensure!(
+        was_blocked || failure_status.is_some(),
+        "no node blocks {ip} for {address}: holdfast session refused lists the blocked clients"
+    );
+    let text = if was_blocked {
+        format!("the block of {ip} for {address} is lifted")
     } else {
-        "all nodes"
+        format!("no node that answered blocks {ip} for {address}")
     };
-    global.report_done(&format!("{ip} may log in to {address} at {nodes}"), &Done {})?;
+    global.report_done(&text, &Unblocked { was_blocked })?;
     Ok(failure_status.unwrap_or(ExitCode::SUCCESS))
 }

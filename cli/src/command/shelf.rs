@@ -386,8 +386,10 @@ fn replica_row(replica: &ReplicaRow) -> Vec<Cell> {
 
 fn describe_disk(disk: &DiskRow) -> String {
     let health = match (&disk.smart, disk.warnings()) {
+        _ if disk.is_missing => "it has disappeared from the system".to_owned(),
         (None, _) => "no SMART data".to_owned(),
-        (Some(_), []) => "SMART reports no problem".to_owned(),
+        (Some(smart), []) if smart.is_outdated => format!("no SMART data since {} UTC", output::time(smart.read_ms)),
+        (Some(_), []) => "its last SMART report has no warning".to_owned(),
         (Some(_), warnings) => warnings.join(", and "),
     };
     format!("{}: {health}", output::escaped(&disk.to_string()))

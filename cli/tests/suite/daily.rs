@@ -124,7 +124,7 @@ fn refused_logins_are_listed_and_unblocking_names_a_node_that_is_down() {
             admin_api::ListRefusedLogins::PATH => {
                 json!([{"client": "::1", "count": 31, "last_ms": 0, "is_blocked": true}])
             }
-            _ => json!({}),
+            _ => json!({"was_blocked": true}),
         })
     });
     let (status, stdout, _) = run(&site, "session refused a@b.c");
@@ -132,7 +132,7 @@ fn refused_logins_are_listed_and_unblocking_names_a_node_that_is_down() {
         (status, stdout.as_str()),
         (3, "::1\tn1\t31\t1970-01-01 00:00:00\tyes\n")
     );
-    assert_json_is_documented(&site, "session refused a@b.c", "`session refused`");
+    assert_json_is_documented(&site, "session refused a@b.c", "`session refused`, `session unblock`");
     let (status, _, stderr) = run(&site, "session unblock a@b.c ::1");
     assert!(status == 3 && stderr.contains("node n2"), "{status}: {stderr}");
     assert_eq!(run(&site, "session unblock a@b.c somewhere").0, 2);

@@ -23,6 +23,8 @@ pub struct DiskRow {
     pub target: Option<String>,
     /// Whether it is the shelf's fast disk.
     pub is_fast_disk: bool,
+    /// Whether it has disappeared from the system while the shelf was in use.
+    pub is_missing: bool,
     /// The average time of its recent requests in microseconds, if it has served any.
     pub latency_us: Option<u64>,
     /// Its latest SMART report, if there is one.
@@ -73,6 +75,8 @@ pub struct SmartRow {
     pub bad_sectors_grew_ms: Option<u64>,
     /// How much of its rated endurance is used.
     pub wear_percent: Option<u64>,
+    /// Whether smartctl has not read the disk for hours.
+    pub is_outdated: bool,
     /// The signs that the disk will fail. Empty if there are none.
     pub warnings: Vec<String>,
 }
@@ -82,6 +86,12 @@ impl DiskRow {
     #[must_use]
     pub fn warnings(&self) -> &[String] {
         self.smart.as_ref().map_or(&[], |smart| &smart.warnings)
+    }
+
+    /// Whether it is one of several disks below one file system of its shelf, as in a RAID array. `disks` are those of the shelf.
+    #[must_use]
+    pub fn is_one_of_several(&self, disks: &[Self]) -> bool {
+        disks.iter().filter(|it| it.is_fast_disk == self.is_fast_disk).count() > 1
     }
 
     /// Text such as "HDD" or "SSD, iSCSI target NAME". Empty if nothing is known.

@@ -1,4 +1,5 @@
-//! The sessions of browsers. They are stored in the account's group, so every node accepts them (DESIGN D37).
+//! The sessions of browsers. They are stored in the account's group, so every node accepts them. Those of the console are
+//! stored in the directory from level 30 on, so that it works while a mail group is down (DESIGN D37).
 //!
 //! | state | begins with | opens | ends with |
 //! |---|---|---|---|
@@ -7,7 +8,8 @@
 //! | complete | the same | the account | sign-out, its lifetime, a later credential version, a lock |
 //!
 //! Invariants
-//! - A session is accepted only after ReadIndex, in the directory and in the group. So an end takes effect at once at every node.
+//! - A session is accepted only after ReadIndex, in the directory and in the group that stores it. So an end takes effect at once
+//!   at every node.
 //! - Each step gets a new cookie. A cookie that was known before the code, or before a new password, never opens the account.
 //!
 //! Must not know: HTTP.
@@ -17,11 +19,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use auth::{Authenticator, LoggedIn};
-use cluster_directory::{Account, Directory, Policy, Read, Unavailable};
-use mail_model::{AccountId, Secret};
+use cluster_directory::{Account, ChangeConsoleSessions, Directory, Policy, Read, Unavailable};
+use mail_model::{AccountId, Level, Secret};
+use mailstore::Mailstore;
 use mailstore::command::WebSessionChange;
 use mailstore::record::WebSession;
-use mailstore::{Mailstore, StoreError};
 use node_base::clock::now_ms;
 use tokio::time::timeout;
 
@@ -29,6 +31,9 @@ use crate::limits::{
     PENDING_WEB_SESSION_TTL, PERSISTENT_WEB_SESSION_TTL, RECENT_SIGN_IN_AGE, WEB_SESSION_TIMEOUT, WEB_SESSION_TTL,
     WEB_SESSION_USE_PRECISION,
 };
+
+/// Begins the secret in the cookie, and the id, of a session that the directory stores.
+const CONSOLE_PREFIX: &str = "console-";
 
 /// Starts, checks and ends the web sessions at one node.
 #[derive(Clone)]
@@ -61,7 +66,7 @@ pub struct SignIn {
 pub struct Session {
     /// The account's id and a secret, which only the browser keeps.
     pub cookie: Secret,
-    /// What the group stores.
+    /// What is stored.
     pub record: WebSession,
 }
 
@@ -87,10 +92,16 @@ impl Duty {
 }
 
 impl Session {
-    /// The name under which the group stores the session.
+    /// The name under which the session is stored.
     #[must_use]
     pub fn id(&self) -> String {
         id_of(self.cookie.expose())
+    }
+
+    /// See [`is_in_directory`].
+    #[must_use]
+    pub fn is_in_directory(&self) -> bool {
+        is_in_directory(self.cookie.expose())
     }
 
     /// The value that the session's forms carry. Another site cannot know it.
@@ -129,13 +140,30 @@ impl WebSessions {
     /// # Errors
     /// When the account's group does not answer, or cannot store sessions yet.
     pub async fn start(&self, user: &LoggedIn, sign_in: SignIn) -> Result<Session, Unavailable> {
+        self.store_new(user, Self::record(user, sign_in), false).await
+    }
+
+    /// Stores a session of the console. That opens other people's data, so nobody stays signed in to it. Cancel safe.
+    ///
+    /// # Errors
+    /// When the directory does not answer. Below level 30, as [`Self::start`].
+    pub async fn start_at_console(&self, user: &LoggedIn, sign_in: SignIn) -> Result<Session, Unavailable> {
+        let sign_in = SignIn {
+            is_persistent: false,
+            ..sign_in
+        };
+        let is_in_directory = self.directory.level(Read::Local).await? >= Level::ONE_ZERO;
+        self.store_new(user, Self::record(user, sign_in), is_in_directory).await
+    }
+
+    fn record(user: &LoggedIn, sign_in: SignIn) -> WebSession {
         let lifetime = match (sign_in.awaits_code, sign_in.is_persistent) {
             (true, _) => PENDING_WEB_SESSION_TTL,
             (false, false) => WEB_SESSION_TTL,
             (false, true) => PERSISTENT_WEB_SESSION_TTL,
         };
         let now_ms = now_ms();
-        let record = WebSession {
+        WebSession {
             credential_version: user.credential_version,
             awaits_code: sign_in.awaits_code,
             is_by_openid: sign_in.is_by_openid,
@@ -145,8 +173,7 @@ impl WebSessions {
             device: sign_in.device,
             client: sign_in.client.to_string(),
             authenticated_ms: sign_in.authenticated_ms,
-        };
-        self.store_new(user, record).await
+        }
     }
 
     /// Replaces a session whose owner has just raised the credential version to that of `user`. It lasts no longer for that.
@@ -158,12 +185,18 @@ impl WebSessions {
             credential_version: user.credential_version,
             ..session.record.clone()
         };
-        self.store_new(user, record).await
+        self.store_new(user, record, session.is_in_directory()).await
     }
 
-    async fn store_new(&self, user: &LoggedIn, record: WebSession) -> Result<Session, Unavailable> {
+    async fn store_new(
+        &self,
+        user: &LoggedIn,
+        record: WebSession,
+        is_in_directory: bool,
+    ) -> Result<Session, Unavailable> {
         let secret = blake3::Hash::from_bytes(rand::random());
-        let cookie = Secret::new(format!("{}.{secret}", user.account.0));
+        let prefix = if is_in_directory { CONSOLE_PREFIX } else { "" };
+        let cookie = Secret::new(format!("{}.{prefix}{secret}", user.account.0));
         let start = WebSessionChange::Start(id_of(cookie.expose()), record.clone());
         self.change(user, start).await?;
         Ok(Session { cookie, record })
@@ -178,8 +211,8 @@ impl WebSessions {
             return Err(unavailable("the account's group stores no web sessions yet"));
         }
         let mail = self.store.account(user.account, user.group);
-        let outcome = timeout(WEB_SESSION_TIMEOUT, mail.change_web_sessions(change)).await;
-        outcome.map_err(unavailable)?.map_err(unavailable)
+        let outcome = timeout(WEB_SESSION_TIMEOUT, Box::pin(apply(&self.directory, &mail, change))).await;
+        outcome.map_err(unavailable)?
     }
 
     /// The session of a cookie, with its owner and account; `None` if it is not valid. The caller has to check
@@ -220,8 +253,14 @@ impl WebSessions {
         let Some(account) = account.filter(|account| self.store.supports_web_sessions(account.group)) else {
             return Ok(None);
         };
-        let mail = self.store.account(id, account.group);
-        let record = mail.web_session(&id_of(cookie.expose())).await.map_err(unavailable)?;
+        let session_id = id_of(cookie.expose());
+        let record = if session_id.starts_with(CONSOLE_PREFIX) {
+            let mut sessions = self.directory.console_sessions(id).await?.into_iter();
+            sessions.find_map(|(other, session)| (other == session_id).then_some(session))
+        } else {
+            let mail = self.store.account(id, account.group);
+            mail.web_session(&session_id).await.map_err(unavailable)?
+        };
         let Some(record) = record.filter(|record| record.expires_ms > now_ms()) else {
             return Ok(None);
         };
@@ -237,20 +276,69 @@ impl WebSessions {
 /// The complete and valid sessions of an account with their ids, the most recently used first.
 ///
 /// # Errors
-/// See [`StoreError`].
-pub async fn list(mail: &mailstore::Account, credential_version: u64) -> Result<Vec<(String, WebSession)>, StoreError> {
-    let mut sessions = mail.web_sessions().await?;
-    sessions.retain(|(_, session)| {
-        !session.awaits_code && session.credential_version == credential_version && session.expires_ms > now_ms()
-    });
+/// When the directory or the account's group does not answer.
+pub async fn list(
+    directory: &Directory,
+    mail: &mailstore::Account,
+    credential_version: u64,
+) -> Result<Vec<(String, WebSession)>, Unavailable> {
+    let mut sessions = mail.web_sessions().await.map_err(unavailable)?;
+    sessions.extend(directory.console_sessions(mail.id()).await?);
+    sessions.retain(|(_, session)| is_complete_and_valid(session, credential_version));
     sessions.sort_by_key(|(_, session)| std::cmp::Reverse(session.used_ms));
     Ok(sessions)
 }
 
-/// The name under which a group stores the session of a cookie.
+/// Whether a stored session opens an account whose credentials have this version.
+#[must_use]
+pub fn is_complete_and_valid(session: &WebSession, credential_version: u64) -> bool {
+    !session.awaits_code && session.credential_version == credential_version && session.expires_ms > now_ms()
+}
+
+/// Makes a change where its sessions are stored.
+async fn apply(directory: &Directory, mail: &mailstore::Account, change: WebSessionChange) -> Result<(), Unavailable> {
+    match &change {
+        WebSessionChange::EndAll(kept) => end_at_console(directory, mail.id(), kept.clone()).await.map(drop)?,
+        WebSessionChange::Start(id, _) | WebSessionChange::Update(id, _) | WebSessionChange::End(id) => {
+            if id.starts_with(CONSOLE_PREFIX) {
+                let account = mail.id();
+                let outcome = directory.change(ChangeConsoleSessions { account, change }).await;
+                return outcome.map(drop).map_err(unavailable);
+            }
+        }
+    }
+    mail.change_web_sessions(change).await.map_err(unavailable)
+}
+
+/// Ends the console sessions of an account, except for `kept`. Returns those that were stored.
+///
+/// # Errors
+/// When the directory does not answer. The change may still take effect.
+pub async fn end_at_console(
+    directory: &Directory,
+    account: AccountId,
+    kept: Option<String>,
+) -> Result<Vec<(String, WebSession)>, Unavailable> {
+    let sessions = directory.console_sessions(account).await?;
+    if !sessions.is_empty() {
+        let change = WebSessionChange::EndAll(kept);
+        let outcome = directory.change(ChangeConsoleSessions { account, change }).await;
+        outcome.map_err(unavailable)?;
+    }
+    Ok(sessions)
+}
+
+/// Whether a cookie is that of a session that the directory stores, which it does only for the console.
+#[must_use]
+pub fn is_in_directory(cookie: &str) -> bool {
+    (cookie.split_once('.')).is_some_and(|(_, secret)| secret.starts_with(CONSOLE_PREFIX))
+}
+
+/// The name under which the session of a cookie is stored.
 #[must_use]
 pub fn id_of(cookie: &str) -> String {
-    derive("holdfast web session id", cookie).to_string()
+    let prefix = if is_in_directory(cookie) { CONSOLE_PREFIX } else { "" };
+    format!("{prefix}{}", derive("holdfast web session id", cookie))
 }
 
 fn derive(context: &str, cookie: &str) -> blake3::Hash {

@@ -1,6 +1,6 @@
 //! Lists the logins that this node has refused, and lifts its blocks.
 
-use admin_api::{Done, ListRefusedLogins, RefusedLoginRow, UnblockLogins};
+use admin_api::{ListRefusedLogins, RefusedLoginRow, UnblockLogins, Unblocked};
 use auth::RefusedClient;
 use node_base::clock::now_ms;
 
@@ -20,9 +20,9 @@ pub(super) async fn list(node: CallContext, call: ListRefusedLogins) -> Result<V
     Ok(clients.into_iter().map(row).collect())
 }
 
-pub(super) async fn unblock(node: CallContext, call: UnblockLogins) -> Result<Done, ApiError> {
+pub(super) async fn unblock(node: CallContext, call: UnblockLogins) -> Result<Unblocked, ApiError> {
     let (account, record) = find_person(&node, &call.address).await?;
-    node.auth.unblock(account, record.credential_version, call.client);
-    tracing::info!(%account, client = %call.client, "logins unblocked");
-    Ok(Done {})
+    let was_blocked = node.auth.unblock(account, record.credential_version, call.client);
+    tracing::info!(%account, client = %call.client, was_blocked, "logins unblocked");
+    Ok(Unblocked { was_blocked })
 }

@@ -1,5 +1,6 @@
 //! Lists and ends the sessions that are logged in at this node, and ends web sessions.
 
+use ::accounts::web_sessions;
 use admin_api::{EndSessions, EndWebSessions, ListSessions, Page, SessionRow, SessionsEnded};
 use auth::Access;
 use auth::limits::SESSIONS_LISTED_MAX;
@@ -49,10 +50,25 @@ pub(super) async fn end_web(node: CallContext, call: EndWebSessions) -> Result<S
         return Ok(SessionsEnded { ended: 0 });
     }
     let mail = node.store.account(account, record.group);
-    let ended = ::accounts::web_sessions::list(&mail, record.credential_version)
-        .await?
-        .len();
-    mail.change_web_sessions(WebSessionChange::EndAll(None)).await?;
+    let version = record.credential_version;
+    // First, because this also works while the account's group is down.
+    let at_console = web_sessions::end_at_console(&node.directory, account, None).await;
+    let mut at_console = at_console.map_err(ApiError::uncertain)?;
+    at_console.retain(|(_, session)| web_sessions::is_complete_and_valid(session, version));
+    let in_group = async {
+        let sessions = web_sessions::list(&node.directory, &mail, version).await?;
+        mail.change_web_sessions(WebSessionChange::EndAll(None)).await?;
+        Ok::<_, ApiError>(sessions.len())
+    };
+    let ended = match Box::pin(in_group).await {
+        Ok(count) => count + at_console.len(),
+        Err(error) if at_console.is_empty() => return Err(error),
+        Err(error) => {
+            return Err(ApiError::uncertain(format_args!(
+                "the sessions of the console are ended, but not the others: {error}"
+            )));
+        }
+    };
     tracing::info!(%account, ended, "web sessions ended");
     Ok(SessionsEnded { ended })
 }

@@ -25,6 +25,11 @@ pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport
     let snapshot = shelf.snapshot();
     let mut explanation = explain(&snapshot, Instant::now());
     let replicas = node.local.replicas_on(shelf.id);
+    let row = node.local.shelf_row(&shelf);
+    if shelf.is_in_use() && row.disks.iter().any(|disk| !disk.warnings().is_empty()) {
+        explanation.meaning = "It is in use, but a disk reports that it will fail.".to_owned();
+        explanation.advice = "Replace that disk: in its RAID array, or else after a drain of the shelf.".to_owned();
+    }
     if shelf.has_newer_replica() {
         explanation.advice =
             "Keep its disk, and run holdfast group merge: it has changes that a recovery has lost.".to_owned();
@@ -52,7 +57,7 @@ pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport
     let groups = rows.map(|row| row.group.0).collect();
     Ok(ShelfReport {
         node: node.local.name.clone(),
-        row: node.local.shelf_row(&shelf),
+        row,
         since_ms: snapshot.since_ms,
         means: explanation.meaning,
         next: explanation.next_step,

@@ -439,7 +439,7 @@ impl Authenticator {
         // Held until the attempt ends, so that the next attempt in the queue sees this attempt's outcome.
         let _permits = permits.await.map_err(|_| LoginError::Busy)?;
         if self.state().throttle.is_blocked(&attempt, now()) {
-            self.state().refusals.record(&attempt, peer, now());
+            self.record_refusal(&attempt, peer);
             return Err(LoginError::Stopped);
         }
         let trust = self.state().throttle.trust_level(&attempt, now());
@@ -450,7 +450,7 @@ impl Authenticator {
         };
         let outcome = self.decide(name, proof, local_record.as_ref(), verified, trust).await;
         if matches!(outcome, Err(LoginError::Denied)) {
-            self.state().refusals.record(&attempt, peer, now());
+            self.record_refusal(&attempt, peer);
         }
         if matches!(outcome, Err(LoginError::Denied))
             && self.state().throttle.record_failure(&attempt, now())
@@ -565,10 +565,23 @@ impl Authenticator {
         )
     }
 
-    /// Lets `client` try passwords on an account again.
-    pub fn unblock(&self, account: AccountId, credential_version: u64, client: IpAddr) {
-        let target = LoginTarget::Account(account, credential_version);
-        self.state().throttle.unblock(target, client);
+    /// Lets `client` try passwords on an account again. Returns whether it was blocked.
+    pub fn unblock(&self, account: AccountId, credential_version: u64, client: IpAddr) -> bool {
+        let (target, mut state) = (LoginTarget::Account(account, credential_version), self.state());
+        let attempt = state.refusals.last_attempt(target, client).unwrap_or_else(|| Attempt {
+            networks: ClientNetwork::all_containing(client),
+            target,
+            guess: 0,
+            guess_in_period: None,
+            is_known: state.known_clients.contains(account, client, today()),
+            is_website: false,
+        });
+        state.throttle.unblock(&attempt, now())
+    }
+
+    fn record_refusal(&self, attempt: &Attempt, peer: IpAddr) {
+        let state = &mut *self.state();
+        state.refusals.record(attempt, peer, &state.throttle, now());
     }
 
     /// Restores the clients that [`Self::serialize_known_clients`] returned in an earlier process.

@@ -148,7 +148,7 @@ pub const DAILY_COUNTER_WINDOW: Duration = Duration::from_secs(86_400);
 pub const DAILY_COUNTER_ENTRIES_MAX: usize = 100_000;
 /// Most accounts whose refused logins a node remembers for the help desk. A full table evicts the older half.
 pub const REFUSED_ACCOUNTS_MAX: usize = 4_096;
-/// Most clients whose refused logins a node remembers for one account. The latest ones stay.
+/// Most clients whose refused logins a node remembers for one account. Blocked ones stay longest.
 pub const REFUSED_CLIENTS_MAX: usize = 8;
 
 /// Accounts that are checked concurrently for sessions to end.

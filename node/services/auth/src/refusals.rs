@@ -43,7 +43,7 @@ impl Refusal {
 pub(super) struct Refusals(HashMap<LoginTarget, Vec<Refusal>>);
 
 impl Refusals {
-    pub(super) fn record(&mut self, attempt: &Attempt, client: IpAddr, now: Instant) {
+    pub(super) fn record(&mut self, attempt: &Attempt, client: IpAddr, throttle: &Throttle, now: Instant) {
         if matches!(attempt.target, LoginTarget::Unknown(_)) {
             return;
         }
@@ -57,7 +57,12 @@ impl Refusals {
         refusals.retain(|refusal| refusal.age(now) < DAILY_COUNTER_WINDOW);
         let earlier = refusals.iter().position(|refusal| refusal.client == client);
         let count = earlier.map_or(0, |index| refusals.remove(index).count);
-        refusals.truncate(REFUSED_CLIENTS_MAX - 1);
+        if refusals.len() >= REFUSED_CLIENTS_MAX {
+            let unblocked = refusals
+                .iter()
+                .rposition(|it| !throttle.is_blocked(&it.last_attempt, now));
+            refusals.remove(unblocked.unwrap_or(REFUSED_CLIENTS_MAX - 1));
+        }
         let latest = Refusal {
             client,
             count: count.saturating_add(1),
@@ -65,6 +70,11 @@ impl Refusals {
             last_attempt: *attempt,
         };
         refusals.insert(0, latest);
+    }
+
+    pub(super) fn last_attempt(&self, target: LoginTarget, client: IpAddr) -> Option<Attempt> {
+        let refusal = self.0.get(&target)?.iter().find(|refusal| refusal.client == client)?;
+        Some(refusal.last_attempt)
     }
 
     pub(super) fn of(&self, target: LoginTarget, throttle: &Throttle, now: Instant) -> Vec<RefusedClient> {
@@ -107,7 +117,7 @@ mod tests {
         for (client, first_guess) in [(attacker, 0), (owner, 100)] {
             for guess in first_guess..first_guess + u64::from(GUESSES_MAX) {
                 throttle.record_failure(&attempt(ANN, client, guess), now);
-                refusals.record(&attempt(ANN, client, guess), client, now);
+                refusals.record(&attempt(ANN, client, guess), client, &throttle, now);
             }
         }
         let shown = |throttle: &Throttle, now| {
@@ -116,9 +126,15 @@ mod tests {
         };
         let expected = |is_blocked| [(owner, GUESSES_MAX, is_blocked), (attacker, GUESSES_MAX, true)];
         assert_eq!(shown(&throttle, now), expected(true));
-        throttle.unblock(ANN, owner);
+        assert!(throttle.unblock(&attempt(ANN, owner, 0), now));
+        assert!(!throttle.unblock(&attempt(ANN, owner, 0), now));
         assert_eq!(shown(&throttle, now), expected(false));
         assert!(shown(&throttle, now + DAILY_COUNTER_WINDOW).is_empty());
+        for number in 0..2 * REFUSED_CLIENTS_MAX as u8 {
+            let other = IpAddr::from([10, number, 0, 1]);
+            refusals.record(&attempt(ANN, other, 0), other, &throttle, now);
+        }
+        assert!(refusals.last_attempt(ANN, attacker).is_some(), "a blocked client stays");
     }
 
     #[test]
@@ -126,7 +142,12 @@ mod tests {
         let (mut refusals, start) = (Refusals::default(), Instant::now());
         let mut record = |target, number: u64| {
             let client = IpAddr::from([10, 0, 0, (number % 256) as u8]);
-            refusals.record(&attempt(target, client, 0), client, start + Duration::from_secs(number));
+            refusals.record(
+                &attempt(target, client, 0),
+                client,
+                &Throttle::default(),
+                start + Duration::from_secs(number),
+            );
         };
         let end = 2 * REFUSED_ACCOUNTS_MAX as u64;
         for number in 0..end {

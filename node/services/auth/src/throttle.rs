@@ -15,7 +15,6 @@
 
 use std::collections::HashMap;
 use std::hash::Hash;
-use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use mail_model::AccountId;
@@ -150,11 +149,16 @@ impl Throttle {
         attempt.network_limits(limit).any(is_used_up)
     }
 
-    /// Forgets the failures on `target` of the networks that contain `client`. Delays and all other blocks stay.
-    pub(super) fn unblock(&mut self, target: LoginTarget, client: IpAddr) {
-        for network in ClientNetwork::all_containing(client) {
-            self.pairs_today.remove(&(network, target));
+    /// Forgets the failures of the client's networks on the target, from the narrowest on, until the attempt is no longer
+    /// blocked. Returns whether it was. Delays stay.
+    pub(super) fn unblock(&mut self, attempt: &Attempt, now: Instant) -> bool {
+        let was_blocked = self.is_blocked(attempt, now);
+        for network in attempt.networks {
+            if self.is_blocked(attempt, now) {
+                self.pairs_today.remove(&(network, attempt.target));
+            }
         }
+        was_blocked
     }
 
     /// Counts a wrong password. Returns true once a day for an account under attack. A success never resets failures: otherwise

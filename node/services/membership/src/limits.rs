@@ -82,6 +82,8 @@ pub const SPACE_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 pub const ENCRYPTION_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Interval at which a node reads the identity, the latency and the SMART report of each shelf's disks.
 pub const DISK_CHECK_INTERVAL: Duration = Duration::from_secs(30);
+/// A SMART report counts as outdated after this time. The timer writes one every half hour.
+pub const SMART_REPORT_AGE_MAX: Duration = Duration::from_secs(2 * 3_600);
 /// A disk has a warning for this long after the number of its bad sectors has grown.
 pub const BAD_SECTORS_WARNING_DURATION: Duration = Duration::from_secs(7 * 86_400);
 /// A disk has a warning once it has used this much of its rated endurance.
@@ -223,4 +225,5 @@ mail_model::limits_table!("node":
     SURVEY_CONCURRENCY, REFUSAL_NAMES_MAX,
     REQUESTED_PURGE_BYTES_PER_SECOND, SETTLED_GROUP_INTERVAL, ENCRYPTION_CHECK_INTERVAL,
     DISK_CHECK_INTERVAL, BAD_SECTORS_WARNING_DURATION, DISK_WEAR_WARNING_PERCENT, DISK_TEXT_CHARS_MAX,
+    SMART_REPORT_AGE_MAX,
 );

@@ -30,6 +30,7 @@ mod groups;
 mod holds;
 mod lists;
 mod menu;
+mod message_removal;
 mod nodes;
 mod outgoing_reports;
 pub mod overview;
@@ -143,6 +144,7 @@ fn actions() -> Vec<&'static dyn AnyAction> {
         domains::ACTIONS,
         holds::ACTIONS,
         lists::ACTIONS,
+        message_removal::ACTIONS,
         nodes::ACTIONS,
         outgoing_reports::ACTIONS,
         passkeys::ACTIONS,

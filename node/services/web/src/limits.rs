@@ -169,6 +169,8 @@ pub const CONSOLE_GROUP_SCAN_CALLS_MAX: usize = 40;
 pub const CONSOLE_LARGEST_ACCOUNTS_MAX: usize = 20;
 /// Clients in the list of refused logins on the page of an account.
 pub const CONSOLE_REFUSED_CLIENTS_MAX: usize = 10;
+/// Messages that the console removes from the accounts at once.
+pub const CONSOLE_REMOVED_MESSAGES_MAX: usize = 100_000;
 /// How often the browser reloads the overview.
 pub const CONSOLE_OVERVIEW_REFRESH_INTERVAL: Duration = Duration::from_secs(8);
 /// How often it reloads a page that shows the progress of a job.
@@ -243,6 +245,6 @@ mail_model::limits_table!("node: web":
     LIST_NOTICE_ITEMS_MAX, LIST_FILE_NAME_CHARS_MAX, JMAP_REQUEST_BURST_MAX, JMAP_EVENT_SOURCE_TTL,
     PASSKEY_POLICY_TIMEOUT, CARDDAV_REQUEST_BURST_MAX, WEB_REQUEST_DELAY_MAX,
     CONSOLE_HELD_ACCOUNTS_MAX, CONSOLE_EVENT_ROWS_MAX, CONSOLE_SEARCHED_EVENTS_MAX, CONSOLE_GROUP_SCAN_CALLS_MAX,
-    CONSOLE_REFUSED_CLIENTS_MAX,
+    CONSOLE_REFUSED_CLIENTS_MAX, CONSOLE_REMOVED_MESSAGES_MAX,
     CONSOLE_LARGEST_ACCOUNTS_MAX, CONSOLE_OVERVIEW_REFRESH_INTERVAL, CONSOLE_PROGRESS_REFRESH_INTERVAL,
 );

@@ -39,7 +39,7 @@ function declaredPaths(): string[] {
     [...readFileSync(join(SOURCE, file), 'utf8').matchAll(pattern)].map((match) => match[1] ?? '');
   const files = readdirSync(join(SOURCE, 'console')).filter((name) => name.endsWith('.rs'));
   const pages = find('console.rs', /\("([^"]+)", page\(/g);
-  const forms = files.flatMap((name) => find(join('console', name), /dialog: Dialog \{\s+name: "([^"]+)"/g));
+  const forms = files.flatMap((name) => find(join('console', name), /Dialog \{\s+name: "([^"]+)"/g));
   assert.ok(pages.includes('/audit') && forms.includes('unlock'));
   return [...pages, ...forms.map((name) => `/do/${name}`)];
 }

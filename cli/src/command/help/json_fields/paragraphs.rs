@@ -121,8 +121,9 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `has_quarantine` (only if its directory damaged/ has files), \
          `scrubbed_ms` (when all of it was last read from its disk), `encrypted` (`yes`, `no` or `unknown`), and \
          `disks` if they are known. A disk has `device`, `model`, `serial`, `kind` (`hdd`, `ssd` or `unknown`), \
-         `transport` (`local`, `iscsi`, `aoe`, `nfs` or `unknown`), `target`, `is_fast_disk`, `latency_us`, and \
-         `smart` (null without SMART data): `read_ms`, `bad_sectors`, `bad_sectors_grew_ms`, `wear_percent`, `warnings`.",
+         `transport` (`local`, `iscsi`, `aoe`, `nfs` or `unknown`), `target`, `is_fast_disk`, `is_missing`, `latency_us`, and \
+         `smart` (null without SMART data): `read_ms`, `is_outdated`, `bad_sectors`, `bad_sectors_grew_ms`, \
+         `wear_percent`, `warnings`.",
     ),
     (
         &["status"],
@@ -354,8 +355,9 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
          `jmap`), `peer`, `since_ms`, and the other account that the person has `logged_in_as`; `end` says how many it `ended`.",
     ),
     (
-        &["session refused"],
-        "Array of `node`, `client`, the `count` of refused logins, `last_ms`, and whether the client `is_blocked`.",
+        &["session refused", "session unblock"],
+        "Array of `node`, `client`, the `count` of refused logins, `last_ms`, and whether the client `is_blocked`; \
+         `unblock` says whether it `was_blocked`.",
     ),
     (
         &["policy show"],
@@ -531,7 +533,8 @@ pub(super) const PARAGRAPHS: &[(&[&str], &str)] = &[
     ),
     (
         &["status", "config check"],
-        "Each of the `failure_domains` has `kind` (`site`, `rack`, `enclosure` or `fast-disk`), `name`, its `site`, whether it \
+        "Each of the `failure_domains` has `kind` (`site`, `rack`, `enclosure`, `fast-disk`, or a shared `disk` or `target` \
+         with its `shelves`), `name`, its `site`, whether it \
          `may_be_lost`, and the groups that its loss `stops`, for which it `loses_mail`, and for which it `loses_all` \
          replicas. `config check` assumes the placement at bootstrap, and lists none once the cluster has changed.",
     ),

@@ -191,6 +191,7 @@ pub(super) const LOGS: &[(&str, &str)] = &[
     ("level-30/directory-recovery-forks", "9c6f0d44caf1b696"),
     ("level-30/directory-import-step", "b090606bcca517e0"),
     ("level-30/directory-second-fork", "e19f2ff3bae3787b"),
+    ("level-30/directory-console-sessions", "65b03ab408cf3ae9"),
 ];
 
 /// Logs that a later level applies differently, each with the last level at which it is valid.

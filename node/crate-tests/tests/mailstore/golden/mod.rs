@@ -74,6 +74,7 @@ mod level_29_reports;
 mod level_29_sites;
 mod level_3;
 mod level_30_cases;
+mod level_30_console;
 mod level_30_recovery;
 mod level_30_sites;
 mod level_30_submissions;
@@ -310,6 +311,7 @@ fn every_script_has_its_log() {
         level_29_reports::SCRIPTS,
         level_29_sites::SCRIPTS,
         level_30_cases::SCRIPTS,
+        level_30_console::SCRIPTS,
         level_30_recovery::SCRIPTS,
         level_30_sites::SCRIPTS,
         level_30_submissions::SCRIPTS,

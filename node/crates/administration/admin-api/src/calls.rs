@@ -503,7 +503,7 @@ calls! {
     read ListSessions, "session/list" -> Page<SessionRow>, needs ViewAccounts, on [account_id(account)], at each;
     change EndSessions, "session/end" -> SessionsEnded, needs Support, on [account_id(account)], at each, retry safe;
     read ListRefusedLogins, "login/refused" -> Vec<RefusedLoginRow>, needs ViewAccounts, on [account(address)], at each;
-    change UnblockLogins, "login/unblock" -> Done, needs Support, on [account(address)], at each, retry safe;
+    change UnblockLogins, "login/unblock" -> Unblocked, needs Support, on [account(address)], at each, retry safe;
     change EndWebSessions, "session/end-web" -> SessionsEnded,
         needs Support, on [account(address)], level SIGN_IN, retry safe;
 

@@ -202,7 +202,7 @@ pub use queue::{
     ChangeQueue, ChangeQueues, ChangeScheduled, FindQueued, FoundQueued, ListQueue, ListQueueGroups, ListScheduled,
     QueueGroups, QueuePage, QueueSum, SumBy, SumQueue,
 };
-pub use refused_logins::{ListRefusedLogins, RefusedLoginRow, UnblockLogins};
+pub use refused_logins::{ListRefusedLogins, RefusedLoginRow, UnblockLogins, Unblocked};
 pub use removed::{EraseAccount, FindRemoved, ListRemoved, PreviewRemove, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};
 pub use restore::{

@@ -33,3 +33,10 @@ pub struct UnblockLogins {
     /// The client's address.
     pub client: IpAddr,
 }
+
+/// The reply to [`UnblockLogins`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Unblocked {
+    /// Whether the client was blocked.
+    pub was_blocked: bool,
+}

@@ -28,6 +28,7 @@ mod rights;
 mod sasl;
 mod script_name;
 mod typed_address;
+mod web_session;
 
 pub use acl::{AclEntry, AclGrantee, AclIdentifier, AclScope, FolderGrants, ImportedRights, NamedGrant};
 pub use address::{Address, Domain, InvalidAddress};
@@ -61,3 +62,4 @@ pub use rights::{Grantee, InvalidRights, Rights, SendRight};
 pub use sasl::{LoginExchange, LoginStep, PlainCredentials, SaslError, Secret, login_text, read_plain};
 pub use script_name::{InvalidScriptName, ScriptName};
 pub use typed_address::TypedAddress;
+pub use web_session::{WebSession, WebSessionChange};

@@ -14,6 +14,7 @@ mod batches;
 mod capacity;
 mod cases;
 mod codec;
+mod console_sessions;
 mod holder;
 mod holds;
 mod lookups;

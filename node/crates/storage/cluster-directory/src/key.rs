@@ -75,6 +75,9 @@ pub(super) const OPENID_BINDINGS: &[u8] = &[0xA5];
 /// The recovery addresses of accounts. From level 25 on.
 /// Key: account. Value: `AccountRecovery`.
 const ACCOUNT_RECOVERIES: &[u8] = &[0xD8];
+/// The sessions of an account at the console. From level 30 on.
+/// Key: account. Value: a list of ids, each with its `WebSession`.
+pub(super) const CONSOLE_SESSIONS: &[u8] = &[0xFD];
 /// The new address of somebody who has left. The row is deleted when the old address gets a new owner. From level 12
 /// on.
 /// Key: old address.
@@ -487,6 +490,10 @@ pub(super) fn send_as_state(id: AccountId) -> Vec<u8> {
 
 pub(super) fn person(id: AccountId) -> Vec<u8> {
     [PERSONS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn console_sessions(id: AccountId) -> Vec<u8> {
+    [CONSOLE_SESSIONS, &id.0.to_be_bytes()].concat()
 }
 
 pub(super) fn account_recovery(id: AccountId) -> Vec<u8> {

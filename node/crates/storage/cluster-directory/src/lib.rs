@@ -69,7 +69,7 @@ pub use command::{
 pub use command::{BalanceByBytes, RecordUsage, ReportTraffic, SetClass};
 pub use command::{BindOpenidSubject, ResetOpenidSubjects};
 pub use command::{CaseReport, CaseStep, ChangeCases};
-pub use command::{ChangeAccountRecovery, RecoveryStep};
+pub use command::{ChangeAccountRecovery, ChangeConsoleSessions, RecoveryStep};
 pub use command::{ChangePasskeys, NewPasskey, PasskeyStep};
 pub use command::{ChangeReports, IncomingReport, ReportContent, SuppressReports};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};

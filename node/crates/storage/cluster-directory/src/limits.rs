@@ -9,6 +9,13 @@ use replication::limits::PAYLOAD_BYTES_MAX;
 /// Maximum addresses of one account. Real accounts have a handful; the account's record is read at every login.
 pub const ACCOUNT_ADDRESSES_MAX: usize = 100;
 
+/// Sessions of one account at the console, and again as many that await their code. A further sign-in ends the one that was
+/// used least recently.
+pub const CONSOLE_SESSIONS_MAX: usize = 10;
+
+/// Bytes of the id of a console session, of its device and of its IP address.
+pub const CONSOLE_SESSION_TEXT_BYTES_MAX: usize = 100;
+
 /// Credentials of one account: one password in two schemes, plus old hashes.
 pub const CREDENTIALS_MAX: usize = 16;
 
@@ -483,4 +490,5 @@ mail_model::limits_table!("mailstore: directory":
     RECOVERY_CODES_MAX, WRONG_CODES_FREE, WRONG_CODE_WAIT_MS_MIN, WRONG_CODE_WAIT_MS_MAX, SOURCE_DN_BYTES_MAX,
     SYNC_REPORT_BYTES_MAX, PERSONAL_RULES_UP_TO, PREVIOUS_PASSWORD_GRACE_MS,
     CASES_MAX, CASE_BYTES_MAX, CASE_ERROR_CHARS_MAX, CASE_STEP_ACCOUNTS, CASE_STEP_IDS,
+    CONSOLE_SESSIONS_MAX, CONSOLE_SESSION_TEXT_BYTES_MAX,
 );

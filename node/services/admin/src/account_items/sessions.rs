@@ -83,7 +83,7 @@ async fn browser_sessions(node: &CallContext, person: &Person) -> Result<Vec<Ite
     if !node.store.supports_web_sessions(account.group) || !account.allows_sessions(now_ms()) {
         return Ok(Vec::new());
     }
-    let sessions = web_sessions::list(&person.mail(node), account.credential_version).await?;
+    let sessions = web_sessions::list(&node.directory, &person.mail(node), account.credential_version).await?;
     let item = |(_, session): (String, WebSession)| {
         let (since, used) = (time(session.created_ms), time(session.used_ms));
         let (device, client) = (session.device, session.client);

@@ -43,6 +43,8 @@ struct Page {
     picker: Option<Picker>,
     branding: Arc<Branding>,
     webmail_url: Option<String>,
+    /// The part of the service page that has the settings for phones and mail clients.
+    setup_url: Option<String>,
     is_webmail: bool,
     is_console: bool,
     /// The only part to show, in a frame of webmail.
@@ -321,6 +323,7 @@ impl Owner {
             picker: token.clone().map(|token| Picker::for_session(language, token)),
             branding: self.state.branding.clone(),
             webmail_url: self.state.webmail_url.clone(),
+            setup_url: context.origin.as_ref().map(|origin| format!("{origin}/#set-up")),
             is_webmail: self.state.is_webmail,
             is_console: self.state.is_console,
             tab: self.state.tab,

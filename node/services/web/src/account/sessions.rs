@@ -21,7 +21,8 @@ impl Owner {
     /// Returns `None` without a session, or if the account's group does not answer.
     pub(super) async fn session_rows(&self) -> Option<Vec<SessionRow>> {
         let current = self.session.as_ref()?.id();
-        let sessions = web_sessions::list(&self.mail_account(), self.user.credential_version).await;
+        let directory = &self.state.context.directory;
+        let sessions = web_sessions::list(directory, &self.mail_account(), self.user.credential_version).await;
         let rows = sessions.ok()?.into_iter().map(|(id, session)| SessionRow {
             is_current: id == current,
             id,

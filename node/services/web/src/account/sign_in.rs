@@ -222,12 +222,11 @@ impl AccountPageState {
 
     /// Stores a session in place of the one that the browser has had.
     async fn start_session(&self, user: &LoggedIn, sign_in: SignIn, visitor: &Visitor) -> Result<Session, Unavailable> {
-        // The console opens other people's data, so nobody stays signed in to it.
-        let sign_in = SignIn {
-            is_persistent: sign_in.is_persistent && !self.is_console,
-            ..sign_in
+        let session = if self.is_console {
+            self.sessions.start_at_console(user, sign_in).await?
+        } else {
+            self.sessions.start(user, sign_in).await?
         };
-        let session = self.sessions.start(user, sign_in).await?;
         if let Some(cookie) = SESSION_COOKIE.get(&visitor.headers) {
             let previous = WebSessionChange::End(accounts::web_sessions::id_of(cookie));
             // The browser forgets that cookie, so a failure only leaves a row in the list of sessions.

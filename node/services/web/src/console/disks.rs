@@ -1,17 +1,23 @@
 //! The disks of a shelf: which they are, their health, and the steps to replace one.
 
-use admin_api::{DiskRow, ShelfReport, ShelfRow};
+use admin_api::{DiskRow, ShelfReport, ShelfRow, ShelfState};
+use inspect::cluster_status::ClusterStatus;
+use inspect::problem::ProblemKind;
 
 use super::view::{Cell, Note, Part, Section, Tone, sentence};
 use super::visit::Visit;
 
-/// Names the disks in a sentence, for somebody who has to find them. Empty if they are unknown.
-pub(super) fn identify(shelf: &ShelfRow) -> String {
-    let names = Vec::from_iter(shelf.disks.iter().map(DiskRow::to_string)).join("; ");
-    match shelf.disks.len() {
-        0 => String::new(),
-        1 => format!("Its disk is {names}."),
-        _ => format!("Its disks are {names}."),
+/// Names the disk to look for: those that are missing or have a warning, or else all of a shelf. Empty if they are unknown.
+pub(super) fn identify(disks: &[DiskRow]) -> String {
+    let is_suspect = |disk: &DiskRow| disk.is_missing || !disk.warnings().is_empty();
+    let has_suspect = disks.iter().any(is_suspect);
+    let name = |disk: &DiskRow| format!("{disk}{}", if disk.is_fast_disk { " (the fast disk)" } else { "" });
+    let names = Vec::from_iter(disks.iter().filter(|disk| !has_suspect || is_suspect(disk)).map(name));
+    match (&names[..], has_suspect) {
+        ([], _) => String::new(),
+        ([name], _) => format!("The disk is {name}."),
+        (_, true) => format!("The disks are {}.", names.join("; ")),
+        (_, false) => format!("The disk is one of these: {}.", names.join("; ")),
     }
 }
 
@@ -29,11 +35,11 @@ pub(super) fn section(visit: &Visit, shelf: &ShelfRow) -> Section {
             Cell::from(disk.model.as_deref().unwrap_or("unknown")).detail(&disk.describe_kind()),
             disk.serial.as_deref().unwrap_or("unknown").into(),
             Cell::short(latency.map_or_else(String::new, |us| format!("{:.1} ms", us as f64 / 1_000.0))),
-            health(visit, disk),
+            health(visit, disk, is_in_use),
         ]
     });
     let columns = ["Device", "Model", "Serial number", "Latency", "Health"];
-    let unknown = "The system does not show which disks are below this file system, as with ZFS.";
+    let unknown = "The disks of this shelf are not known.";
     let outdated = "These are the disks that the shelf had when it was last in use. Another disk may have the device name by \
                     now, so go by the serial number.";
     let no_smart = "SMART data needs smartmontools and the timer holdfast-smart on the node's machine. Virtual disks and \
@@ -44,7 +50,10 @@ pub(super) fn section(visit: &Visit, shelf: &ShelfRow) -> Section {
         .with_all((shelf.disks.iter().any(|disk| disk.smart.is_none())).then(|| Part::hint(no_smart)))
 }
 
-fn health(visit: &Visit, disk: &DiskRow) -> Cell {
+fn health(visit: &Visit, disk: &DiskRow, is_in_use: bool) -> Cell {
+    if disk.is_missing {
+        return Tone::Bad.cell("Missing").detail("It has disappeared from the system.");
+    }
     let Some(smart) = &disk.smart else {
         return "No SMART data".into();
     };
@@ -53,7 +62,14 @@ fn health(visit: &Visit, disk: &DiskRow) -> Cell {
         let sectors = smart.bad_sectors.map(|count| format!("Bad sectors: {count}."));
         let wear = smart.wear_percent.map(|percent| format!("Wear: {percent}%."));
         let facts = Vec::from_iter(sectors.into_iter().chain(wear).chain([read]));
-        Tone::Good.cell("Good").detail(&facts.join(" "))
+        let state = if !is_in_use {
+            Cell::from("It gave no warning")
+        } else if smart.is_outdated {
+            Tone::Warning.cell("Outdated")
+        } else {
+            Tone::Good.cell("Good")
+        };
+        state.detail(&facts.join(" "))
     } else {
         let warnings = sentence(&smart.warnings.join(", and "));
         Tone::Bad.cell("May fail soon").detail(&format!("{warnings} {read}"))
@@ -61,46 +77,59 @@ fn health(visit: &Visit, disk: &DiskRow) -> Cell {
 }
 
 /// The steps to replace a disk that has failed or may fail. `None` for a shelf that needs none.
-pub(super) fn replacement_guide(report: &ShelfReport, is_drained: bool) -> Option<Section> {
-    let shelf = &report.row;
+pub(super) fn replacement_guide(report: &ShelfReport, is_drained: bool, status: &ClusterStatus) -> Option<Section> {
+    let (shelf, section) = (&report.row, Section::new("How to replace its disk"));
     let is_in_use = shelf.state.is_in_use();
-    let is_away = !is_in_use && !matches!(shelf.state.as_str(), "starting" | "full");
+    let is_away = !is_in_use && !matches!(shelf.state, ShelfState::Starting | ShelfState::Full);
     if !(is_away || is_in_use && (is_drained || has_warning(shelf))) {
         return None;
     }
-    let first = match (is_in_use, is_drained, report.groups.len()) {
-        (false, ..) => (
+    let has_newer_replica = status.problems.iter().any(|it| it.kind == ProblemKind::NewerReplica);
+    let stopped = &status.survival.service.without_majority;
+    if has_newer_replica || report.groups.iter().any(|group| stopped.contains(group)) {
+        let text =
+            "It may have mail that no other shelf has. Keep it, and first fix the problems that the overview shows.";
+        return Some(section.with(Note::new(Tone::Warning, "Do not replace it yet", text)));
+    }
+    let mut failing = shelf.disks.iter().filter(|disk| !disk.warnings().is_empty());
+    let is_in_array = is_in_use && !is_drained && failing.all(|disk| disk.is_one_of_several(&shelf.disks));
+    let array = "If it is a member of a RAID array, replace it there, and leave the shelf in use. Otherwise follow these steps.";
+    let (title, text) = match (is_in_use, is_drained) {
+        (false, _) => (
             "Rule out a cable or a mount",
-            "If the disk is back, choose Check again. Its replicas then catch up, and nothing has to be replaced."
-                .to_owned(),
+            "If the disk is back, choose Check again. Its replicas then catch up, and nothing has to be replaced.",
         ),
-        (true, false, _) => (
+        (true, false) => (
             "Drain the shelf",
-            "Choose Drain shelf, so that its replicas are copied to other shelves while the disk still works."
-                .to_owned(),
+            "Choose Drain shelf, so that its replicas are copied while the disk still works. Skip this step if no other shelf \
+             can take them, but only while all other shelves are healthy.",
         ),
-        (true, true, 0) => ("Drain the shelf", "This is done: no replica is left on it.".to_owned()),
-        (true, true, count) => (
+        (true, true) => (
             "Wait for the drain",
-            format!("The number of replicas that are left on it is {count}."),
+            "The state above says when the shelf is empty, and its disk may be taken out.",
         ),
     };
     let find = format!(
         "It is at node {}. {} Unmount it with umount -l, and keep it until the cluster is healthy.",
         report.node,
-        identify(shelf)
+        identify(&shelf.disks)
     );
-    let mount = "Format it, and mount it at the shelf's directory. The user holdfast must own that directory.";
-    let replace =
-        "The node makes a new shelf, and copies the mail from the other replicas. The overview says when that ends.";
     let steps = [
-        first,
-        ("Take the old disk out", find),
-        ("Put the new disk in", mount.to_owned()),
-        ("Choose Replace shelf", replace.to_owned()),
+        (title, text),
+        ("Take the old disk out", &find),
+        (
+            "Put the new disk in",
+            "Format it, and mount it where the old one was. The user holdfast must own that directory.",
+        ),
+        (
+            "Choose Replace shelf",
+            "The node makes a new shelf, and copies the mail from the other replicas. The overview says when that ends.",
+        ),
     ];
-    let notes = (1..)
-        .zip(steps)
-        .map(|(number, (title, text))| Note::new(Tone::Plain, &format!("{number}. {title}"), &text));
-    Some(Section::new("How to replace its disk").with_all(notes))
+    let step = |(number, (title, text))| Note::new(Tone::Plain, &format!("{number}. {title}"), text);
+    Some(
+        section
+            .with_all(is_in_array.then(|| Part::hint(array)))
+            .with_all((1..).zip(steps).map(step)),
+    )
 }

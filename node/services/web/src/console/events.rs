@@ -69,7 +69,7 @@ fn table(visit: &Visit, events: &[EventRow], if_empty: &str) -> Part {
     let row = |event: &EventRow| {
         vec![
             visit.time_cell(event.time_ms).detail(&format!("at {}", event.node)),
-            Cell::from(capitalized(&event.text)).detail(&event.evidence.join("; ")),
+            Cell::wide(capitalized(&event.text)).detail(&event.evidence.join("; ")),
             Cell::short(&event.kind),
         ]
     };

@@ -149,8 +149,17 @@ fn encrypted(shelf: &ShelfRow) -> Cell {
     })
 }
 
+/// Whether the measured space is that of the shelf's disk. The directory of a failed shelf may be a bare mount point.
+pub(super) fn has_own_space(shelf: &ShelfRow) -> bool {
+    shelf.state.is_in_use() || shelf.state == ShelfState::Full
+}
+
 pub(super) fn space(shelf: &ShelfRow) -> Cell {
-    let Some((percent, free_bytes)) = shelf.used_percent.zip(shelf.free_bytes) else {
+    let Some((percent, free_bytes)) = shelf
+        .used_percent
+        .zip(shelf.free_bytes)
+        .filter(|_| has_own_space(shelf))
+    else {
         return Cell::default();
     };
     let tone = if shelf.is_filling_up { Tone::Warning } else { Tone::Good };
@@ -168,7 +177,7 @@ pub(super) async fn shelf(visit: Visit) -> Shown {
     let path = format!("{node}/{name}");
     let is_drained = drained.contains(&path);
     let switch = if is_drained { &UNDRAIN_SHELF } else { &DRAIN_SHELF };
-    let guide = disks::replacement_guide(&report, is_drained);
+    let guide = disks::replacement_guide(&report, is_drained, &status);
     let (of_shelf, is_in_use) = ([("node", node), ("shelf", name)], report.row.state.is_in_use());
     let facts = Part::facts(vec![
         ("State", state(&report.row)),
@@ -289,8 +298,8 @@ static RESTART: Action<RestartNode> = Action {
         button: "Restart node",
         title: "Restart node {node}",
         effect: "It starts again with the release and the cluster file that are installed on its machine. Its clients \
-                 have to connect again, and the other nodes serve them meanwhile. This is refused unless the cluster is \
-                 healthy.",
+                 have to connect again. If this node serves the console, reload the page after a minute. The restart is \
+                 refused unless the cluster is healthy.",
         keys: &["node"],
         fields: &[],
         risk: Risk::Loss,

@@ -68,7 +68,17 @@ fn answers(status: &ClusterStatus) -> Section {
             .buttons([has_failed_group.then(|| Button::new("Show the groups", "/groups"))]),
     };
     let (service, data) = (&status.survival.service, &status.survival.mail);
-    let mut survived = vec![format!("the cluster survives {service}")];
+    let needed = [("node", &service.nodes_not), ("shelf", &service.shelves_not)].into_iter();
+    let needed = needed.filter(|(_, names)| !names.is_empty());
+    let needed = Vec::from_iter(needed.map(|(noun, names)| format!("{noun} {}", amounts::abridged(names))));
+    let mut survived = vec![if needed.is_empty() || !service.without_majority.is_empty() {
+        format!("the cluster survives {service}")
+    } else {
+        format!(
+            "the service would not survive the loss of any of these: {}",
+            needed.join("; ")
+        )
+    }];
     if service != data && data.without_majority.is_empty() {
         survived.push(format!(
             "if all that is down returns with its data, the stored mail survives {data}"
@@ -147,13 +157,19 @@ fn problem_note(visit: &Visit, problem: &Problem, status: &ClusterStatus) -> Not
     // The advice about shelves names commands of the tool. The page of the shelf has buttons for them.
     let (headline, text) = match problem.kind {
         SiteDown | NodeDown => with_cause_below(&problem.description, &problem.advice),
-        DiskFailing => with_cause_below(&problem.description, "Drain the shelf, and replace the disk"),
+        DiskFailing => with_cause_below(&problem.description, "The page of the shelf says how to replace it"),
+        ShelfRestricted => with_cause_below(&problem.description, ""),
         ShelfDown => {
-            let disk = find_shelf(status, subject).map(disks::identify);
-            let (_, text) = with_cause_below(&problem.description, &disk.unwrap_or_default());
-            // The rest is the tool's name of the state.
+            let describe = |shelf: &ShelfRow| {
+                format!(
+                    "Its state is {}. {}",
+                    nodes::state(shelf).text,
+                    disks::identify(&shelf.disks)
+                )
+            };
+            // The rest is the tool's name of the state, and the error that the page of the shelf has.
             let headline = problem.description.split(": ").next().unwrap_or_default();
-            (headline, text)
+            (headline, find_shelf(status, subject).map(describe).unwrap_or_default())
         }
         _ => (problem.description.as_str(), sentence(&problem.advice)),
     };
@@ -187,7 +203,7 @@ fn figures(visit: &Visit, status: &ClusterStatus, shelf_count: usize) -> Part {
     let in_use = shelves.iter().filter(|shelf| shelf.state.is_in_use()).count();
     let fullest = shelves
         .iter()
-        .filter(|shelf| shelf.used_percent.is_some())
+        .filter(|shelf| shelf.used_percent.is_some() && nodes::has_own_space(shelf))
         .max_by_key(|shelf| shelf.used_percent);
     let space = fullest.map_or_else(
         || Cell::from("unknown"),

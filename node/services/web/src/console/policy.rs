@@ -25,8 +25,8 @@ const SECOND_FACTOR_RULE: Field = Field::choice(
 pub(super) async fn show(visit: Visit) -> Shown {
     let policy = visit.call(&GetPolicy {}).await?;
     let after = |days: Option<u32>| match days {
-        None | Some(0) => "never".to_owned(),
-        Some(days) => format!("after {}", counted(days, "day")),
+        None | Some(0) => "stays".to_owned(),
+        Some(days) => format!("is deleted after {}", counted(days, "day")),
     };
     let row = |name: &str, value: String, action: &dyn AnyAction| {
         vec![name.into(), value.into(), Cell::buttons([visit.button(action, &[])])]
@@ -36,7 +36,7 @@ pub(super) async fn show(visit: Visit) -> Shown {
         .map_or_else(|| "no limit".to_owned(), amounts::bytes);
     let rule = SECOND_FACTOR_RULE.display(rule_name(policy.second_factor));
     let retention = format!(
-        "Deleted mail can be brought back for {}. Mail in Junk is deleted {}, and mail in Trash {}.",
+        "Deleted mail can be brought back for {}. Mail in Junk {}, and mail in Trash {}.",
         counted(policy.undelete_days.unwrap_or(0), "day"),
         after(policy.junk_days),
         after(policy.trash_days)

@@ -67,7 +67,7 @@ impl RefusedLogins {
                 Cell::buttons([unblock.filter(|_| row.is_blocked)]),
             ]
         });
-        let if_empty = "No wrong password was sent within a day, or since the password was set.";
+        let if_empty = "The nodes remember no login with a wrong password.";
         let mut parts = vec![Part::table(&["From", "Refused logins", ""], rows, if_empty)];
         parts.extend((self.gap.as_ref()).map(|gap| Part::hint(&format!("Refused logins may be missing here. {gap}"))));
         parts
@@ -79,7 +79,8 @@ static UNBLOCK: Action<UnblockLogins> = Action {
         name: "unblock",
         button: "Lift block",
         title: "Lift the block of {client} for {address}",
-        effect: "Whoever has that address may try passwords for this account again. Make sure that it is the owner's.",
+        effect: "Whoever has that address may try passwords for this account again. If its whole network is blocked, \
+                 that applies to the network. Make sure that the address is the owner's.",
         keys: &["address", "client"],
         fields: &[],
         risk: Risk::Access,

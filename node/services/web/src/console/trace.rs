@@ -34,6 +34,7 @@ pub(super) async fn show(visit: Visit) -> Shown {
     };
     let page = Page::new("Trace")
         .subtitle("What has become of a message, from the delivery logs of all nodes.")
+        .buttons([visit.button(&super::message_removal::REMOVE, &[])])
         .with(Section::plain().with(form));
     if !FIELDS.iter().any(|field| visit.input.has(field.name)) {
         let text = "Fill in at least one field. Each search is recorded in the audit log.";

@@ -355,6 +355,14 @@ impl Cell {
         }
     }
 
+    /// A sentence, which may take most of its row.
+    pub(super) fn wide(text: String) -> Self {
+        Self {
+            class: "wide",
+            ..Self::from(text)
+        }
+    }
+
     /// Used space, with a bar if there is a limit.
     pub(super) fn space(used_bytes: u64, limit_bytes: Option<u64>) -> Self {
         let used = amounts::bytes(used_bytes);

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use accounts::web_sessions::Duty;
+use accounts::web_sessions::{Duty, is_in_directory};
 use admin::{Caller, Identity};
 use admin_api::{Call, CallInfo, Failure, FailureCode, FailureKind, NodeReplies, Privileges};
 use askama::Template;
@@ -12,7 +12,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use cluster_directory::Read;
 use futures::future::BoxFuture;
-use mail_model::Secret;
+use mail_model::{Level, Secret};
 
 use super::action::AnyAction;
 use super::form::{Control, Input};
@@ -110,8 +110,8 @@ pub(super) fn sign_in_url(next: &str) -> String {
 }
 
 fn unavailable() -> ErrorPage {
-    let text = "The console needs the directory and the group that stores your own account, and one of them does not answer. \
-                Run holdfast status, or holdfast sign-in for a link to a status page that works without them.";
+    let text = "The group that stores your session does not answer. That is the directory, or below level 30 the group of your \
+                account. Run holdfast status, or holdfast sign-in for a link to a status page that needs no group.";
     ErrorPage::new(StatusCode::SERVICE_UNAVAILABLE, text).with_title("The console is unavailable")
 }
 
@@ -131,6 +131,13 @@ impl Visit {
             .sessions
             .resume(Secret::new(cookie.to_owned()), visitor.client)
             .await;
+        // A session from before level 30 needs a mail group, and a new one does not.
+        if resumed.is_err() && !is_in_directory(cookie) {
+            let level = console.sessions.directory.level(Read::Local).await;
+            if level.is_ok_and(|level| level >= Level::ONE_ZERO) {
+                return Err(sign_in().into());
+            }
+        }
         let (session, user, account) = resumed.map_err(|_| unavailable())?.ok_or_else(sign_in)?;
         // The console's own sign-in makes no session that outlasts the browser, so this cookie is from another host name.
         if session.cookie_lifetime().is_some() {

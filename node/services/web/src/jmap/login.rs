@@ -68,7 +68,8 @@ impl Service {
     /// The owner of a complete web session, and that session.
     pub(super) async fn resume(&self, cookie: Secret, client: IpAddr) -> Result<(LoggedIn, Session)> {
         let resumed = self.web_sessions.resume(cookie, client).await.map_err(Denial::from)?;
-        let resumed = resumed.filter(|(session, ..)| !session.record.awaits_code);
+        // A push subscription ends with its session, which the account's group therefore has to know.
+        let resumed = resumed.filter(|(session, ..)| !session.record.awaits_code && !session.is_in_directory());
         let (session, user, account) = resumed.ok_or_else(|| Refusal::new(401, "sign in on the account page"))?;
         let policy = self.web.directory.policy(Read::Local).await.map_err(Denial::from)?;
         match Duty::of(&account, &policy).filter(|_| !session.record.is_by_openid) {

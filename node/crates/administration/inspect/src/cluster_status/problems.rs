@@ -170,12 +170,20 @@ fn shelf_problem(node: &str, shelf: &ShelfRow) -> Option<Problem> {
 }
 
 fn failing_disks(node: &str, shelf: &ShelfRow) -> Option<Problem> {
-    let failing = shelf.disks.iter().filter(|disk| !disk.warnings().is_empty());
-    let findings = Vec::from_iter(failing.map(|disk| format!("{disk}: {}", disk.warnings().join(", and "))));
+    let failing = Vec::from_iter(shelf.disks.iter().filter(|disk| !disk.warnings().is_empty()));
+    let findings = Vec::from_iter(
+        failing
+            .iter()
+            .map(|disk| format!("{disk}: {}", disk.warnings().join(", and "))),
+    );
     (shelf.state.is_in_use() && !findings.is_empty()).then(|| {
         let name = format!("{node}/{}", shelf.name);
         let description = format!("a disk of shelf {name} may fail soon ({})", findings.join("; "));
-        let advice = format!("run holdfast shelf drain {name}, and replace the disk");
+        let advice = if failing.iter().all(|disk| disk.is_one_of_several(&shelf.disks)) {
+            format!("replace it in its array, or run holdfast shelf drain {name} if that has no redundancy")
+        } else {
+            format!("run holdfast shelf drain {name}, and replace the disk")
+        };
         Problem::new(Kind::DiskFailing, &name, &description, &advice)
     })
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::DiskRow;
+use cluster_config::admin::{DiskRow, DiskTransport};
 
 use super::{DomainKind, FailureDomain, Layout};
 use crate::cluster_status::NodeStatus;
@@ -17,7 +17,9 @@ impl Layout {
                 let site = self
                     .labelled(&node.name, &shelf.name, DomainKind::Site)
                     .map(|site| site.name.clone());
-                for disk in &shelf.disks {
+                // An array may survive the loss of a member. The paths to one target all have its name.
+                let is_vital = |disk: &&DiskRow| disk.target.is_some() || !disk.is_one_of_several(&shelf.disks);
+                for disk in shelf.disks.iter().filter(is_vital) {
                     let shelves = users.entry(domain_of(disk, &node.name, site.clone())).or_default();
                     shelves.insert((&node.name, &shelf.name));
                 }
@@ -52,7 +54,8 @@ fn domain_of(disk: &DiskRow, node: &str, site: Option<String>) -> FailureDomain 
     match &disk.target {
         Some(target) => FailureDomain {
             kind: DomainKind::Target,
-            site,
+            // The number of an AoE shelf is unique only in its network.
+            site: site.filter(|_| disk.transport == DiskTransport::Aoe),
             name: target.clone(),
         },
         None => FailureDomain {

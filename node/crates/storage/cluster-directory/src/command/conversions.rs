@@ -77,6 +77,7 @@ into_command!(
     SetNodeSite,
     SetSiteRoles,
     RecordRecovery,
+    ChangeConsoleSessions,
     RecordSiteMerge,
     SetSecret,
     AdvanceOrder,

@@ -99,6 +99,7 @@ impl DirectoryCommand {
             Self::UpdateAccount(command) => command.apply(txn, applied),
             Self::RecordLogins(command) => command.apply(txn, applied),
             Self::SetMoved(command) => command.apply(txn),
+            Self::ChangeConsoleSessions(command) => command.apply(txn, applied),
             Self::RecordRecovery(command) => command.apply(txn),
             Self::RecordSiteMerge(command) => command.apply(txn, applied),
             Self::ChangeAccountMove(command) => command.apply(txn, applied),

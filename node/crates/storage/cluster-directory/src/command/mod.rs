@@ -26,6 +26,7 @@ mod change_accounts;
 mod change_seats;
 mod checks;
 mod classes;
+mod console_sessions;
 mod conversions;
 mod disable_account;
 mod dispatch;
@@ -115,6 +116,7 @@ pub use cases::{CaseReport, CaseStep, ChangeCases};
 pub use change_accounts::{AccountStep, ChangeAccounts};
 pub use change_seats::ChangeSeats;
 pub use classes::SetClass;
+pub use console_sessions::ChangeConsoleSessions;
 pub use disable_account::DisableAccount;
 pub use dkim::{AdvanceDkim, DkimStep, RotateDkim};
 pub use drain_shelf::DrainShelf;
@@ -430,6 +432,8 @@ pub enum DirectoryCommand {
     RecordSiteMerge(#[n(0)] RecordSiteMerge),
     #[n(890)]
     RecordRecovery(#[n(0)] RecordRecovery),
+    #[n(980)]
+    ChangeConsoleSessions(#[n(0)] ChangeConsoleSessions),
 }
 
 impl DirectoryCommand {
@@ -522,7 +526,7 @@ impl DirectoryCommand {
             {
                 Level::FORWARDING
             }
-            Self::RecordRecovery(_) => Level::ONE_ZERO,
+            Self::RecordRecovery(_) | Self::ChangeConsoleSessions(_) => Level::ONE_ZERO,
             Self::RecordSiteMerge(_) => Level::SITES,
             Self::ChangeAccountMove(_) => Level::ACCOUNT_MOVES,
             Self::SetOldServer(SetOldServer { server: Some(server) }) if server.sieve_port.is_some() => {

@@ -79,6 +79,7 @@ impl RebootstrapCluster {
             (orders.order, orders.steps) = (None, orders.steps + 1);
             rows::write(txn, key::ORDERS.to_vec(), &orders);
         }
+        clear_table(txn, key::CONSOLE_SESSIONS)?;
         restart_retention(txn, applied)?;
         super::audit::record_gap(txn, applied, "backup/restore-cluster")?;
         crate::posix::skip_lost_numbers(txn)?;
@@ -115,7 +116,7 @@ impl RebootstrapCluster {
     }
 }
 
-fn clear_table(txn: &mut StateTxn<'_>, table: &[u8]) -> Result<(), ShelfError> {
+pub(super) fn clear_table(txn: &mut StateTxn<'_>, table: &[u8]) -> Result<(), ShelfError> {
     let mut keys = Vec::new();
     txn.scan(&KeyRange::prefix(table), &mut |key, _| {
         keys.push(key.to_vec());

@@ -51,6 +51,7 @@ impl RecoverFromReplica {
         if self.promotes && applied.level >= Level::SITES {
             super::machines::promote(txn, applied, self.replica)?;
         }
+        super::rebootstrap::clear_table(txn, key::CONSOLE_SESSIONS)?;
         restart_retention(txn, applied)?;
         super::audit::record_gap(txn, applied, "group/recover")?;
         crate::posix::skip_lost_numbers(txn)?;

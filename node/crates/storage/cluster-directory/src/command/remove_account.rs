@@ -46,6 +46,7 @@ impl RemoveAccount {
         super::roles::delete_roles(txn, &RoleHolder::Account(self.account))?;
         super::persons::delete_ssh_keys(txn, self.account)?;
         super::account_recovery::delete_row(txn, self.account)?;
+        super::console_sessions::delete_row(txn, self.account)?;
         transfer::delete_transfer(txn, self.account, &record);
         shares::delete_given(txn, self.account)?;
         shares::delete_received(txn, Grantee::Account(self.account))?;

@@ -127,6 +127,7 @@ impl ConvertAccount {
         suspicion::delete_rows(txn, account)?;
         super::roles::delete_roles(txn, &RoleHolder::Account(account))?;
         super::account_recovery::delete_row(txn, account)?;
+        super::console_sessions::delete_row(txn, account)?;
         shares::delete_received(txn, Grantee::Account(account))?;
         access::emit_access_event(txn, account);
         Ok(ChangeReply::Done)

@@ -395,6 +395,9 @@ pub(super) enum Request {
     /// From level 29 on. Lists the entries after a target.
     #[n(945)]
     ReportSuppressions(#[n(0)] Option<String>),
+    /// From level 30 on.
+    #[n(980)]
+    ConsoleSessions(#[n(0)] AccountId),
 }
 
 /// A reply, with one variant per kind of query.
@@ -587,6 +590,8 @@ pub(super) enum Reply {
     ReportRows(#[n(0)] Page<record::ReportRow>),
     #[n(945)]
     ReportSuppressions(#[n(0)] Page<record::ReportSuppression>),
+    #[n(980)]
+    ConsoleSessions(#[n(0)] Vec<(String, mail_model::WebSession)>),
 }
 
 /// Answers an encoded request with an encoded reply.
@@ -669,6 +674,9 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::ReportRows(domain, day, after) => Reply::ReportRows(report_rows(view, domain, *day, after.as_ref())?),
         Request::AccountRecovery(id) => {
             Reply::AccountRecovery(rows::read(view, &key::account_recovery(*id))?.unwrap_or_default())
+        }
+        Request::ConsoleSessions(id) => {
+            Reply::ConsoleSessions(rows::read(view, &key::console_sessions(*id))?.unwrap_or_default())
         }
         Request::AuditHead => Reply::AuditHead(rows::audit_head(view)?),
         Request::AuditRecords(account, before) => Reply::AuditRecords(audit::records(view, *account, *before)?),

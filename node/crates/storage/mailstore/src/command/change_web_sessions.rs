@@ -4,6 +4,7 @@
 //! - A session that has ended never comes back: an update needs the stored session.
 //! - A session that awaits its code displaces no complete one. So a stolen password signs nobody out.
 
+pub use mail_model::WebSessionChange;
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 
@@ -24,23 +25,6 @@ pub struct ChangeWebSessions {
     /// The change.
     #[n(1)]
     pub change: WebSessionChange,
-}
-
-/// One change. Sessions are named by their ids.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum WebSessionChange {
-    /// Adds a session. It removes those that are no longer valid, and the least recently used one if there are too many.
-    #[n(0)]
-    Start(#[n(0)] String, #[n(1)] WebSession),
-    /// Replaces a session, if it still exists.
-    #[n(1)]
-    Update(#[n(0)] String, #[n(1)] WebSession),
-    /// Removes a session, if it exists.
-    #[n(2)]
-    End(#[n(0)] String),
-    /// Removes all sessions, except for this one if it is given.
-    #[n(3)]
-    EndAll(#[n(0)] Option<String>),
 }
 
 impl GroupCommand for ChangeWebSessions {
@@ -82,8 +66,7 @@ impl GroupCommand for ChangeWebSessions {
 }
 
 fn put(account: &mut AccountTxn<'_, '_, '_>, id: &str, session: &WebSession) -> Result<(), Rejection> {
-    let texts = [id, &session.device, &session.client];
-    if texts.iter().any(|text| text.len() > WEB_SESSION_TEXT_BYTES_MAX) {
+    if session.longest_text(id) > WEB_SESSION_TEXT_BYTES_MAX {
         return Err(Rejection::Malformed);
     }
     account.set_object(ObjectKind::WebSession, id, Some(&ObjectValue(codec::encode(session))));
@@ -91,22 +74,11 @@ fn put(account: &mut AccountTxn<'_, '_, '_>, id: &str, session: &WebSession) -> 
 }
 
 /// The ids of the sessions that are removed when `new` starts.
-pub fn displaced_by(new: &WebSession, mut others: Vec<(String, WebSession)>, now_ms: u64) -> Vec<String> {
-    let mut room = if new.awaits_code {
-        PENDING_WEB_SESSIONS_MAX - 1
+pub fn displaced_by(new: &WebSession, others: Vec<(String, WebSession)>, now_ms: u64) -> Vec<String> {
+    let limit = if new.awaits_code {
+        PENDING_WEB_SESSIONS_MAX
     } else {
-        WEB_SESSIONS_MAX - 1
+        WEB_SESSIONS_MAX
     };
-    let mut displaced = Vec::new();
-    others.sort_by_key(|(_, session)| std::cmp::Reverse(session.used_ms));
-    for (id, session) in others {
-        let is_same_kind = session.awaits_code == new.awaits_code;
-        let is_invalid = session.expires_ms <= now_ms || session.credential_version < new.credential_version;
-        if is_invalid || is_same_kind && room == 0 {
-            displaced.push(id);
-        } else if is_same_kind {
-            room -= 1;
-        }
-    }
-    displaced
+    new.displaces(others, limit, now_ms)
 }

@@ -44,7 +44,6 @@ mod submission;
 mod tombstone;
 mod undeliverable;
 mod upload;
-mod web_session;
 
 pub use account::AccountRow;
 pub use account_move::{Arrival, MoveCursor, MoveRow, MoveState};
@@ -71,6 +70,7 @@ pub use list::{
     RESTORED_RECORDS, RESTORING_RECORD, ROLE_CHECK_RECORD, ROLES_ORIGIN_RECORD, RolesOrigin, SETTINGS_RECORD,
     TaskQueue,
 };
+pub use mail_model::WebSession;
 pub use mailbox::{KeywordsRow, MailboxRow};
 pub use maildrop::MaildropRow;
 pub(crate) use message::HOT_ROW_BYTES_MAX;
@@ -108,4 +108,3 @@ pub use submission::{
 pub use tombstone::{RetainedMessage, TombstoneRow};
 pub use undeliverable::{Undeliverable, UndeliverableRecipient};
 pub use upload::{UploadPieceRow, UploadRow};
-pub use web_session::WebSession;

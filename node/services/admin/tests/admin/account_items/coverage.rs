@@ -82,6 +82,7 @@ const DIRECTORY_TABLES: &[(&str, Coverage)] = &[
         ),
     ),
     ("OPENID_BINDINGS", Kind("openid_subject")),
+    ("CONSOLE_SESSIONS", Kind("session")),
     ("ACCOUNT_RECOVERIES", Kind("recovery_address")),
     ("SUSPICIONS UNCHECKED_RECIPIENTS", Kind("suspicion")),
     (

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - The disks are read only while the shelf is open. Otherwise its directory may be a bare mount point on another disk.
-//! - The shelf's directories are opened once, so a hung disk blocks nothing later.
+//! - A hung disk blocks only this watch. The disks that are known stay readable.
 //! - A disk that stops answering keeps its identity and its last SMART report.
 //! - The file is a cache. A node that cannot read it starts without it.
 
@@ -25,6 +25,7 @@ use tokio::time::sleep;
 
 use self::sysfs::{FoundDisk, IoTotals};
 use super::block_devices::mount_id;
+use super::scrub::run_blocking;
 use crate::limits::DISK_CHECK_INTERVAL;
 
 /// The disks that a shelf has, or had when it was last open.
@@ -52,9 +53,10 @@ impl KnownDisks {
         lock(&self.rows).clone()
     }
 
-    /// Whether a disk has a warning. The warning of a disk that was just replaced does not count.
+    /// Whether a disk has a warning. That of a disk that was just replaced does not count, nor that of one member of an array.
     pub(super) fn has_current_warning(&self) -> bool {
-        self.is_current.load(Ordering::Acquire) && lock(&self.rows).iter().any(|disk| !disk.warnings().is_empty())
+        let (is_current, rows) = (self.is_current.load(Ordering::Acquire), self.rows());
+        is_current && (rows.iter()).any(|disk| !disk.warnings().is_empty() && !disk.is_one_of_several(&rows))
     }
 
     /// Reads the disks of a shelf that has just been opened, and again until it is closed or fails.
@@ -66,7 +68,9 @@ impl KnownDisks {
                 DiskReader::new(Path::new("/"), config.dirs().map(mount_id).collect()).read(Vec::new())
             });
             while let Ok((reader, rows)) = reading.await {
-                if shelf.failure().is_some() {
+                // This fails for a shelf that is closed, or whose directory is no longer the shelf's.
+                let open_shelf = shelf.clone();
+                if run_blocking(&shelf, move || open_shelf.check_access()).await.is_err() {
                     return;
                 }
                 let known = disks.clone();
@@ -116,6 +120,7 @@ struct DiskReader {
     mounts: Vec<Option<String>>,
     /// The counters of each device at the last reading.
     totals: BTreeMap<String, IoTotals>,
+    opened_ms: u64,
 }
 
 impl DiskReader {
@@ -124,23 +129,32 @@ impl DiskReader {
             root: root.to_owned(),
             mounts,
             totals: BTreeMap::new(),
+            opened_ms: now_ms(),
         }
     }
 
-    /// Returns the disks. Where the kernel shows none any more, those of `previous` stay. Blocks.
+    /// Returns the disks. Those of `previous` that the kernel no longer shows stay, marked as missing. Blocks.
     fn read(mut self, previous: Vec<DiskRow>) -> (Self, Vec<DiskRow>) {
         let (mut rows, earlier_totals) = (Vec::new(), std::mem::take(&mut self.totals));
         for (index, mount) in self.mounts.iter().enumerate() {
             let is_fast_disk = index > 0;
             let found = Vec::from_iter(mount.iter().flat_map(|id| sysfs::disks_of_mount(&self.root, id)));
-            if found.is_empty() {
-                rows.extend(previous.iter().filter(|row| row.is_fast_disk == is_fast_disk).cloned());
+            let known = Vec::from_iter(previous.iter().filter(|row| row.is_fast_disk == is_fast_disk));
+            let is_known = |disk: &FoundDisk| known.iter().any(|row| row.device == disk.row.device);
+            // A new member of an array has replaced those that are missing.
+            if found.iter().all(is_known) {
+                let is_found = |row: &DiskRow| found.iter().any(|disk| disk.row.device == row.device);
+                rows.extend(known.iter().filter(|row| !is_found(row)).map(|row| DiskRow {
+                    is_missing: true,
+                    latency_us: None,
+                    ..DiskRow::clone(row)
+                }));
             }
             for FoundDisk { mut row, totals } in found {
                 let earlier = earlier_totals.get(&row.device).copied().unwrap_or_default();
                 row.latency_us = totals.latency_us_since(earlier);
                 row.is_fast_disk = is_fast_disk;
-                smart::add_report(&self.root, &mut row);
+                smart::add_report(&self.root, &mut row, self.opened_ms);
                 self.totals.insert(row.device.clone(), totals);
                 rows.push(row);
             }

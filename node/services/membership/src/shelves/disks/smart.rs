@@ -3,45 +3,54 @@
 use std::path::Path;
 use std::time::Duration;
 
-use cluster_config::admin::{DiskRow, SmartRow};
+use cluster_config::admin::{DiskRow, DiskTransport, SmartRow};
 use serde_json::Value;
 
 use super::sysfs::printable;
-use crate::limits::{BAD_SECTORS_WARNING_DURATION, DISK_WEAR_WARNING_PERCENT};
+use crate::limits::{BAD_SECTORS_WARNING_DURATION, DISK_WEAR_WARNING_PERCENT, SMART_REPORT_AGE_MAX};
 
 /// Has a file for each disk, such as `sda.json`.
 pub(super) const REPORT_DIR: &str = "run/holdfast-smart";
 const HEALTH_WARNING: &str = "its SMART health check fails";
+/// The id of an ATA attribute.
 const REALLOCATED_SECTORS: u64 = 5;
+/// This warning fails the health check too, but it passes when the disk cools down.
+const NVME_ONLY_TOO_HOT: u64 = 0x02;
 /// The ATA attributes whose value is the percentage of endurance left. Makers use the same ids and names for other things too.
-const ENDURANCE_LEFT: [(u64, &str); 4] = [
+const ENDURANCE_LEFT: [(u64, &str); 3] = [
     (177, "Wear_Leveling_Count"),
     (202, "Percent_Lifetime_Remain"),
-    (231, "SSD_Life_Left"),
     (233, "Media_Wearout_Indicator"),
 ];
 
-/// Adds the facts of the disk's report, if there is one. Blocks.
-pub(super) fn add_report(root: &Path, disk: &mut DiskRow) {
-    let Some(name) = disk.device.strip_prefix("/dev/") else {
+/// Adds the facts of the disk's report, if there is one. `opened_ms` is when the shelf was opened. Blocks.
+pub(super) fn add_report(root: &Path, disk: &mut DiskRow, opened_ms: u64) {
+    // A storage server answers that its units are healthy, whatever its disks say.
+    let is_local = disk.transport == DiskTransport::Local;
+    let Some(name) = disk.device.strip_prefix("/dev/").filter(|_| is_local) else {
         return;
     };
     let file = std::fs::read(root.join(REPORT_DIR).join(format!("{name}.json"))).unwrap_or_default();
     let report: Value = serde_json::from_slice(&file).unwrap_or_default();
     let text = |key: &str| printable(report[key].as_str()?.as_bytes());
     // The report may be about an earlier disk of this name.
-    if disk.serial.is_some() && disk.serial != text("serial_number") {
+    let health = health(&report);
+    let is_own = match &disk.serial {
+        Some(_) => disk.serial == text("serial_number"),
+        None => health.as_ref().is_some_and(|health| health.read_ms >= opened_ms),
+    };
+    if !is_own {
         return;
     }
     disk.serial = text("serial_number");
     // Sysfs cuts the model of a SATA disk after 16 characters.
     disk.model = text("model_name").or(disk.model.take());
-    disk.smart = health(&report);
+    disk.smart = health;
 }
 
 fn health(report: &Value) -> Option<SmartRow> {
-    let is_healthy = report["smart_status"]["passed"].as_bool()?;
     let nvme = &report["nvme_smart_health_information_log"];
+    let is_healthy = report["smart_status"]["passed"].as_bool()? || nvme["critical_warning"] == NVME_ONLY_TOO_HOT;
     let reallocated = ata_attributes(report).find(|attribute| attribute["id"] == REALLOCATED_SECTORS);
     // The raw number may have further counters in its upper bytes. The text begins with the first.
     let reallocated = reallocated.and_then(|it| it["raw"]["string"].as_str()?.split(' ').next()?.parse().ok());
@@ -51,6 +60,7 @@ fn health(report: &Value) -> Option<SmartRow> {
             .or(report["scsi_grown_defect_list"].as_u64())
             .or(nvme["media_errors"].as_u64()),
         bad_sectors_grew_ms: None,
+        is_outdated: false,
         wear_percent: (nvme["percentage_used"].as_u64())
             .or(report["scsi_percentage_used_endurance_indicator"].as_u64())
             .or_else(|| ata_wear_percent(report)),
@@ -89,7 +99,9 @@ pub(super) fn with_history(report: Option<SmartRow>, earlier: Option<&SmartRow>,
         row.bad_sectors = row.bad_sectors.or(earlier.bad_sectors);
     }
     row.warnings.retain(|warning| warning == HEALTH_WARNING);
-    let is_recent = |time_ms| Duration::from_millis(now_ms.saturating_sub(time_ms)) < BAD_SECTORS_WARNING_DURATION;
+    let age = |time_ms| Duration::from_millis(now_ms.saturating_sub(time_ms));
+    row.is_outdated = age(row.read_ms) > SMART_REPORT_AGE_MAX;
+    let is_recent = |time_ms| age(time_ms) < BAD_SECTORS_WARNING_DURATION;
     if let Some(count) = row
         .bad_sectors
         .filter(|_| row.bad_sectors_grew_ms.is_some_and(is_recent))

@@ -187,6 +187,24 @@ fn dead_disk_is_remembered_also_after_a_restart() {
 }
 
 #[test]
+fn member_of_an_array_is_missing_until_it_is_replaced_and_drains_nothing() {
+    let machine = Machine::new();
+    machine.stack("md0", "md/level", &["sda", "nvme0n1"]);
+    machine.report("sda", "ZA1", json!({"smart_status": {"passed": false}}));
+    let known = machine.known();
+    let (reader, rows) = machine.reader("md0", "ext4", "/dev/md0").read(Vec::new());
+    known.update(rows);
+    assert!(!known.has_current_warning());
+    fs::remove_file(machine.path("sys/devices/md0/slaves/sda")).unwrap();
+    let (reader, rows) = reader.read(known.rows());
+    let states = |rows: &[DiskRow]| Vec::from_iter(rows.iter().map(|row| format!("{} {}", row.device, row.is_missing)));
+    assert_eq!(states(&rows), ["/dev/sda true", "/dev/nvme0n1 false"]);
+    machine.device("pci/block/sdb", &[("device/model", "new")]);
+    machine.stack("md0", "md/level", &["sdb"]);
+    assert_eq!(states(&reader.read(rows).1), ["/dev/nvme0n1 false", "/dev/sdb false"]);
+}
+
+#[test]
 fn latency_is_that_of_the_requests_since_the_last_reading() {
     let machine = Machine::new();
     let mut reader = machine.reader("sda", "ext4", "/dev/sda");
@@ -215,6 +233,12 @@ fn sata_sas_and_nvme_reports_give_their_facts() {
         (ata(&[(177, "Wear_Leveling_Count", 97, "41")]), None, Some(3), vec![]),
         (ata(&[(230, "Media_Wearout_Indicator", 1, "0")]), None, None, vec![]),
         (unknown_ssd, None, None, vec![]),
+        (
+            json!({"smart_status": {"passed": false}, "nvme_smart_health_information_log": {"critical_warning": 2}}),
+            None,
+            None,
+            vec![],
+        ),
         (
             json!({"smart_status": passed, "ata_device_statistics": statistics}),
             None,
@@ -280,7 +304,7 @@ fn growing_damage_is_a_warning_for_a_week_or_until_the_disk_is_replaced() {
     assert_eq!(health.warnings, warnings);
     let later_ms = now_ms() + BAD_SECTORS_WARNING_DURATION.as_secs() * 1_000;
     let later = smart::with_history(None, Some(&health), later_ms).unwrap();
-    assert!(later.warnings.is_empty());
+    assert!(later.warnings.is_empty() && later.is_outdated && !health.is_outdated);
 
     let known = machine.known();
     assert!(!known.has_current_warning(), "the disk may have been replaced");

@@ -8,8 +8,10 @@ mod diagnosis;
 mod domains;
 mod form;
 mod forms;
+mod message_removal;
 mod overview;
 mod pages;
+mod sessions;
 
 use accounts::web_sessions::{SignIn, WebSessions};
 use admin::testing::AdminNode;
@@ -120,7 +122,7 @@ impl Site {
             directory: directory.clone(),
             store: services.store.clone(),
         };
-        let session = Box::pin(sessions.start(&user, sign_in)).await.unwrap();
+        let session = Box::pin(sessions.start_at_console(&user, sign_in)).await.unwrap();
         Browser {
             routes: self.routes.clone(),
             cookie: format!("__Host-session={}", session.cookie.expose()),
