@@ -1,5 +1,7 @@
 //! A shelf fails, and the other shelf of its node lacks the space for its replicas. The waits for measurements take minutes.
 
+use std::time::{Duration, Instant};
+
 use chaos_tests::fault_fs::{Fault, LinkError, may_mount};
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::{Cluster, Shape, wait_for, wait_until};
@@ -16,6 +18,8 @@ const USERS: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
 /// About 64 MB on the disk for each user.
 const MESSAGES: u64 = 40;
 const LINES: usize = 50_000;
+/// Long enough for the measurement that follows a failure within a minute.
+const REPLACE_AFTER: Duration = Duration::from_secs(80);
 
 fn append(cluster: &Cluster, user: &str, message: &str) {
     let append =
@@ -37,7 +41,7 @@ fn status_reports_the_lacking_space_and_the_rebuild_starts_when_it_is_added() {
         return;
     }
     let mut cluster = Cluster::prepare(SHAPE);
-    cluster.add_setting("limits", "replace_after_s = 3");
+    cluster.add_setting("limits", &format!("replace_after_s = {}", REPLACE_AFTER.as_secs()));
     cluster.mount_and_start(1);
     cluster.wait_until_fully_replicated();
     let mut rng = StdRng::seed_from_u64(1);
@@ -57,10 +61,12 @@ fn status_reports_the_lacking_space_and_the_rebuild_starts_when_it_is_added() {
     other.set_capacity(capacity);
 
     failed.inject(Fault::LinkCut(LinkError::Io));
+    let overdue_at = Instant::now() + REPLACE_AFTER + Duration::from_secs(20);
     println!(
         "{}",
         wait_for("status reports the lack of space", || lack_of_space(&cluster))
     );
+    std::thread::sleep(overdue_at.saturating_duration_since(Instant::now()));
     for user in USERS {
         append(&cluster, user, "Subject: meanwhile\r\n\r\nx\r\n");
     }

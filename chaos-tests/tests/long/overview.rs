@@ -73,10 +73,12 @@ fn experience(cluster: &Cluster) -> (usize, String) {
         )
     });
     let failed = Vec::from_iter(outcomes.into_iter().filter(|outcome| *outcome != (true, true)));
+    // The demo's mailing list is an account of that group too.
+    let count = failed.len() + 1;
     let words = match failed.first() {
         None => ALL_WORK.to_owned(),
-        Some((true, _)) => format!("{} accounts in group 1 cannot receive mail", failed.len()),
-        Some((false, _)) => format!("{} accounts in group 1 cannot read or receive mail", failed.len()),
+        Some((true, _)) => format!("{count} accounts in group 1 cannot receive mail"),
+        Some((false, _)) => format!("{count} accounts in group 1 cannot read or receive mail"),
     };
     (failed.len(), words)
 }

@@ -143,10 +143,8 @@ fn database_is_deleted_only_after_its_copy_is_verified_and_durable() {
         files: Files::Of(FileKind::Sst),
         one_in: 1,
     });
-    cluster.start_node(1);
-    let shelf = cluster.wait_for_shelf(1, 1, &["link-down"]);
-    assert!(shelf["reason"].to_string().contains("differs from it"), "{shelf}");
-    cluster.kill(1);
+    let output = cluster.run_failing_node(1, &cluster.file());
+    assert!(output.contains("differs from it"), "{output}");
     assert!(original.is_dir());
 
     fast_disk.heal();

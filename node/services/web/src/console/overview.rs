@@ -71,7 +71,10 @@ fn answers(status: &ClusterStatus) -> Section {
     let needed = [("node", &service.nodes_not), ("shelf", &service.shelves_not)].into_iter();
     let needed = needed.filter(|(_, names)| !names.is_empty());
     let needed = Vec::from_iter(needed.map(|(noun, names)| format!("{noun} {}", amounts::abridged(names))));
-    let mut survived = vec![if needed.is_empty() || !service.without_majority.is_empty() {
+    let mut survived = vec![if !service.without_majority.is_empty() {
+        let groups = amounts::abridged(&Vec::from_iter(service.without_majority.iter().map(u32::to_string)));
+        format!("the service has not survived the present failure in these groups: {groups}")
+    } else if needed.is_empty() {
         format!("the cluster survives {service}")
     } else {
         format!(

@@ -84,7 +84,7 @@ static UNBLOCK: Action<UnblockLogins> = Action {
         keys: &["address", "client"],
         fields: &[],
         risk: Risk::Access,
-        done: "The block is lifted.",
+        done: "No node blocks {client} for this account now.",
         back: ACCOUNT_PAGE,
     },
     extra: Extra::None,

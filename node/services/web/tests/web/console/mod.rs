@@ -122,7 +122,12 @@ impl Site {
             directory: directory.clone(),
             store: services.store.clone(),
         };
-        let session = Box::pin(sessions.start_at_console(&user, sign_in)).await.unwrap();
+        // Only another host name lets somebody stay signed in.
+        let session = if sign_in.is_persistent {
+            Box::pin(sessions.start(&user, sign_in)).await.unwrap()
+        } else {
+            Box::pin(sessions.start_at_console(&user, sign_in)).await.unwrap()
+        };
         Browser {
             routes: self.routes.clone(),
             cookie: format!("__Host-session={}", session.cookie.expose()),
