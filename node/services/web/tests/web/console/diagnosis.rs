@@ -1,8 +1,6 @@
 //! What the page of an account says about its login.
 
 use auth::LoginError;
-use auth::limits::GUESSES_MAX;
-use cluster_directory::SetCredentials;
 use cluster_directory::limits::WRONG_CODES_FREE;
 use cluster_directory::{CodeAttempt, PolicyChange, SecondFactorRule, SetPolicy, SetSecondFactor, TotpKey, TryCode};
 use mail_model::Secret;
@@ -64,35 +62,27 @@ async fn page_names_a_second_factor_that_is_required_or_blocked() {
     boss.get(PAGE).await.has(200, "The next code is checked in");
 }
 
-#[tokio::test(start_paused = true)]
-async fn help_desk_sees_a_blocked_client_and_lifts_its_block() {
-    let site = Site::new().await;
-    let ann = site.admin.account("ann@demo.test").await;
-    let services = &site.admin.node.services;
-    let credentials = auth::testing::cheap_credentials("pencil");
-    let command = SetCredentials {
-        account: ann,
-        credentials,
-    };
-    services.directory.change(command).await.unwrap();
+/// Reaching a block takes minutes of delays, so the tests of `auth` cover that.
+#[tokio::test]
+async fn help_desk_sees_refused_logins_and_the_nodes_that_did_not_answer() {
+    let site = Site::of(AdminNode::with_other_nodes().await, false);
+    site.admin.account("ann@demo.test").await;
     let desk = site.person("desk@demo.test", Role::HelpDesk, Scope::Cluster).await;
-    let log_in = async |password: String| {
-        let password = Secret::new(password);
-        Box::pin(services.auth.log_in("ann@demo.test", &password, CLIENT)).await
-    };
-    for number in 0..GUESSES_MAX {
-        assert_eq!(log_in(format!("guess {number}")).await, Err(LoginError::Denied));
+    desk.get(PAGE).await.has(200, "The nodes remember no login");
+    let other = &site.admin.second.as_ref().unwrap().services;
+    for (services, password) in [(&site.admin.node.services, "one"), (other, "two")] {
+        let password = Secret::new(password.to_owned());
+        let outcome = Box::pin(services.auth.log_in("ann@demo.test", &password, CLIENT)).await;
+        assert_eq!(outcome, Err(LoginError::Denied));
     }
-    assert_eq!(log_in("pencil".to_owned()).await, Err(LoginError::Stopped));
     let seen = desk.get(PAGE).await;
-    seen.has(200, &format!("Logins from {CLIENT} are blocked"));
-    seen.has(200, "Lift block");
-    assert!(!seen.text.contains("Nothing prevents a login"), "{seen}");
+    seen.has(200, &format!("<bdi>{CLIENT}</bdi>"));
+    seen.has(200, "<bdi>2</bdi></span><small><bdi>last on");
+    seen.has(200, "These nodes did not answer: n3.");
+    assert!(!seen.text.contains("Lift block"), "{seen}");
 
     let fields = format!("address=ann@demo.test&client={CLIENT}");
-    assert_eq!(desk.post("unblock", &fields).await.status, 200);
-    desk.get(PAGE).await.has(200, "Nothing prevents a login");
-    assert!(log_in("pencil".to_owned()).await.is_ok());
+    desk.post("unblock", &fields).await.has(200, "Not done at node n3");
 }
 
 #[tokio::test]
