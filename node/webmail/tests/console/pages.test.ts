@@ -28,7 +28,7 @@ const SOURCE = '../services/web/src';
 const LIST = 'demo-list@demo.test';
 /** The values for the forms to which no link leads while all is well. */
 const SAMPLE_QUERY =
-  '?q=e&address=user3@demo.test&other=ann@demo.test&node=n1&shelf=shelf1&name=staff&team=guests&who=staff&job=1&group=1&pattern=example.org';
+  '?q=e&address=user3@demo.test&other=ann@demo.test&node=n1&shelf=shelf1&name=staff&team=guests&who=staff&job=1&group=1&pattern=example.org&client=192.0.2.1';
 
 const relay = await Relay.start();
 relay.isDeferring = true;
@@ -61,6 +61,9 @@ describe('the pages', () => {
       'account remove user5@demo.test',
       'alias add info@demo.test user1@demo.test user2@demo.test',
       'shared add office@demo.test --member user4@demo.test',
+      'hold add staff --reason Audit --account user2@demo.test',
+      'case enable',
+      'case open staff --reason Inquiry --auditor user2@demo.test --account user4@demo.test --word minutes',
     ]) {
       await site.cluster.run(...command.split(' '));
     }
