@@ -175,6 +175,7 @@ three_machines_are_set_up_with_the_real_package_sshd_and_rspamd() {
     quickstart_exits_with 0 "$THREE_MACHINES --antivirus"
     cat log
     echo "quickstart took $((SECONDS - start)) s"
+    on n3 'dpkg-query --search /usr/bin/holdfast-node'
     expect relayed 'Subject: Holdfast test message'
 
     # Quickstart has waited for Rspamd, which refuses the standard test pattern for spam.

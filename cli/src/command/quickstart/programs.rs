@@ -1,12 +1,16 @@
-//! Finds Holdfast's installed files on this machine, and copies them to the same paths on another.
+//! Installs Holdfast on other machines as it is installed on this one: as the Debian package, or as files at the same paths.
 
-use std::fs;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, ensure};
 
+use super::Target;
 use crate::machine::Machine;
+
+/// Where another machine keeps the package until it is installed. Only root can write there.
+const REMOTE_PACKAGE: &str = "/var/cache/holdfast-quickstart.deb";
 
 /// The files that a node needs, relative to the prefix of `make install`.
 const REQUIRED_FILES: [&str; 5] = [
@@ -54,10 +58,24 @@ impl Programs {
         self.prefix.join("bin/holdfast-node").display().to_string()
     }
 
-    /// Copies the files to a remote machine. On any machine, creates the user and the directories.
-    pub(super) fn install(&self, machine: &Machine) -> anyhow::Result<()> {
+    /// Builds the Debian package in `dir`, if this installation belongs to it. Returns its path.
+    pub(super) fn repack(&self, dir: &Path) -> anyhow::Result<Option<PathBuf>> {
+        let package = dir.join("holdfast.deb");
+        let arguments = [&self.node_program(), &package.display().to_string()];
+        Machine::Local
+            .run(include_str!("scripts/repack.sh"), &arguments.map(String::as_str))
+            .context("failed to build the Debian package from its installed files")?;
+        Ok(package.is_file().then_some(package))
+    }
+
+    /// Installs the package on a remote machine that has apt, and copies the files to any other remote machine. On any machine,
+    /// creates the user and the directories.
+    pub(super) fn install(&self, Target { machine, facts, .. }: &Target, package: Option<&Path>) -> anyhow::Result<()> {
         if matches!(machine, Machine::Remote(_)) {
-            self.copy_to(machine)?;
+            match package.filter(|_| facts.programs.contains("apt-get")) {
+                Some(package) => install_package(machine, package)?,
+                None => self.copy_to(machine)?,
+            }
         }
         machine.run(include_str!("scripts/register.sh"), &[&self.node_program()])?;
         Ok(())
@@ -92,4 +110,15 @@ impl Programs {
         files.dedup();
         files
     }
+}
+
+fn install_package(machine: &Machine, package: &Path) -> anyhow::Result<()> {
+    let file = File::open(package).with_context(|| format!("open {}", package.display()))?;
+    machine.run_with_input(r#"umask 022; cat >"$1""#, &[REMOTE_PACKAGE], file.into())?;
+    // dpkg needs no package server. If a dependency is missing, or another installation has the lock, apt-get takes over.
+    let dpkg = machine.run(r#"dpkg --install "$1" >/dev/null 2>&1"#, &[REMOTE_PACKAGE]);
+    if dpkg.is_err() {
+        machine.run(include_str!("scripts/packages.sh"), &[REMOTE_PACKAGE])?;
+    }
+    machine.run(r#"rm "$1""#, &[REMOTE_PACKAGE]).map(drop)
 }

@@ -17,6 +17,7 @@ use crate::admin_client::AdminClient;
 use crate::command::init::print_recovery_key;
 use crate::command::{self, Cli, Global, SYSTEM_FILE, note};
 use crate::exit::NEEDS_ATTENTION;
+use crate::machine::Machine;
 use crate::output;
 
 const FILTER_PACKAGES: [&str; 3] = ["rspamd", "redis-server", "unbound"];
@@ -119,8 +120,13 @@ impl Setup<'_> {
     }
 
     fn install_programs(&mut self) -> anyhow::Result<()> {
-        let programs = &self.inputs.programs;
-        self.on_new(|target| programs.install(&target.machine))
+        let (programs, dir) = (&self.inputs.programs, tempfile::tempdir()?);
+        let needs_copy = |target: &Target| matches!(target.machine, Machine::Remote(_)) && !target.facts.has_node();
+        let mut package = None;
+        if self.site.targets.iter().any(needs_copy) {
+            package = programs.repack(dir.path())?;
+        }
+        self.on_new(|target| programs.install(target, package.as_deref()))
     }
 
     fn install_filter(&mut self) -> anyhow::Result<()> {
