@@ -300,6 +300,13 @@ chaos.build = build-all
 chaos.root = yes
 chaos.run = $(CHAOS) campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) --nodes $(NODES) $(addprefix --harm ,$(HARM)) $(ARGS)
 
+SCENARIOS += soak
+soak.help = serve all protocols on full shelves, with faults, backups and a careless administrator, and check that nothing leaks
+soak.defaults = SEED=1 MINUTES=120
+soak.build = deps-test build-all
+soak.root = yes
+soak.run = $(CHAOS) soak --seed $(SEED) --minutes $(MINUTES)
+
 SCENARIOS += openings
 openings.help = open a shelf on /dev/fuse under each single fault of a read, a write, a listing or a file
 openings.defaults = SEED=1
@@ -512,6 +519,20 @@ define quickstart-test.run
 $(CHAOS) quickstart
 /usr/bin/python3 -B $(SCRIPTS)/containers.py $(HOLDFAST_PROGRAMS)
 endef
+
+SCENARIOS += package-test
+package-test.help = install the package with quickstart on three fresh machines of each Debian release in SUITES, under real systemd
+package-test.defaults = SUITES=bookworm,trixie
+package-test.build = build
+package-test.packages = nspawn
+package-test.root = yes
+package-test.run = python3 -B $(SCRIPTS)/debian_package.py $(HOLDFAST_PROGRAMS) $(SUITES)
+
+SCENARIOS += cargo-install-test
+cargo-install-test.help = install the last commit with cargo install --git, as the README does, and run a cluster with these programs
+cargo-install-test.build = packages
+cargo-install-test.root = yes
+cargo-install-test.run = python3 -B $(SCRIPTS)/cargo_install.py $(CARGO_TARGET_DIR)/cargo-install
 
 SCENARIOS += proxies
 proxies.help = run a cluster behind nginx and HAProxy as the manual configures them, and its outgoing HTTPS through Tinyproxy

@@ -4,6 +4,7 @@
 use std::fmt::Display;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use chaos_tests::campaign::{self, FaultKind, FilledClusters};
 use chaos_tests::command_counts::CommandCounts;
@@ -79,6 +80,16 @@ enum Command {
         /// Instead, let a careless administrator give commands during one or two faults, at one site, at three, and with a standby
         #[arg(long, conflicts_with = "harms")]
         careless: bool,
+    },
+    /// Serve all protocols for hours on full shelves, with faults, backups and a careless administrator, and watch for leaks
+    #[command(after_help = "Example: chaos soak --minutes 120")]
+    Soak {
+        /// Seed for the fault schedule and the messages
+        #[arg(long, default_value_t = 1)]
+        seed: u64,
+        /// Begin new faults for this long. The use of resources is checked from 60 minutes on
+        #[arg(long, default_value_t = campaign::SOAK_MINUTES, value_parser = clap::value_parser!(u64).range(1..=100_000))]
+        minutes: u64,
     },
     /// Check every IMAP response against a model, with concurrent clients at different nodes and injected faults
     #[command(after_help = "Example: chaos imap-model --runs 10000")]
@@ -250,6 +261,11 @@ fn main() -> ExitCode {
             real,
             raft_every,
         } => imap_model(seed, runs, jmap, real, raft_every),
+        Command::Soak { seed, minutes } => {
+            let filled = FilledClusters::new(campaign::SHELF_MEGABYTES).expect("the shelves have a size");
+            let duration = Duration::from_secs(60 * minutes);
+            report_outcome(campaign::soak::run(&PrivateNetwork::enter(), filled, seed, duration))
+        }
         Command::Outages { harm, times } => outages(harm, times),
         Command::Sending { harms, times } => sending(&harms, times),
         Command::Balance => {

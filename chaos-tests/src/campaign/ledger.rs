@@ -49,12 +49,14 @@ pub enum Arrival {
     Appended,
 }
 
-/// An operation that is applied to a message at most once.
+/// An operation that is applied to a message at most once. Only `RemoveArchived` can follow another one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operation {
     /// To the archive.
     Move,
     Remove,
+    /// After an acknowledged move.
+    RemoveArchived,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -180,7 +182,10 @@ impl Ledger {
     /// account's lock.
     pub fn claim(&self, account: u32, number: u32, operation: Operation) -> bool {
         self.update_message(account, number, |state| {
-            let is_free = state.progress == Progress::Untouched;
+            let is_free = match operation {
+                Operation::Move | Operation::Remove => state.progress == Progress::Untouched,
+                Operation::RemoveArchived => state.progress == Progress::Done(Operation::Move),
+            };
             if is_free {
                 state.progress = Progress::Begun(operation);
             }
@@ -343,7 +348,8 @@ impl MessageState {
             (Progress::Untouched, false) | (Progress::Begun(Operation::Remove), _) => &[INBOX, NOWHERE],
             (Progress::Begun(Operation::Move), _) => &[INBOX, ARCHIVE],
             (Progress::Done(Operation::Move), _) => &[ARCHIVE],
-            (Progress::Done(Operation::Remove), _) => &[NOWHERE],
+            (Progress::Begun(Operation::RemoveArchived), _) => &[ARCHIVE, NOWHERE],
+            (Progress::Done(Operation::Remove | Operation::RemoveArchived), _) => &[NOWHERE],
         }
     }
 
@@ -358,9 +364,13 @@ impl MessageState {
     fn flag_mismatch(&self, number: u32, flags: &[String]) -> Option<String> {
         let has = |flag: &str| flags.iter().any(|each| each == flag);
         let answered = self.arrival == Arrival::Appended && is_answered(number);
+        let may_be_deleted = matches!(
+            self.progress,
+            Progress::Begun(Operation::Remove | Operation::RemoveArchived)
+        );
         let is_wrong = self.flagged.is_some_and(|is_set| is_set != has("\\Flagged"))
             || has("\\Answered") != answered
-            || (has("\\Deleted") && self.progress != Progress::Begun(Operation::Remove));
+            || (has("\\Deleted") && !may_be_deleted);
         is_wrong.then(|| {
             format!(
                 "flags {flags:?}, \\Flagged should be {:?}, \\Answered {answered}",

@@ -52,6 +52,25 @@ pub(super) const SINGLE_NODE_SHELVES: u16 = 3;
 /// Further accounts, which get mail just before the primary site is lost.
 pub(super) const DISASTER_ACCOUNTS: u32 = 2 * CARELESS_GROUPS;
 
+/// The soak test's minutes by default.
+pub const SOAK_MINUTES: u64 = 120;
+/// A shorter soak test does not judge the use of resources, because its caches are still filling.
+pub(super) const SOAK_JUDGED_DURATION_MIN: Duration = Duration::from_secs(60 * 60);
+/// A small cache, which is full early in the run.
+pub(super) const SOAK_CACHE_MIB: u32 = 32;
+/// The time between two rounds that may lose a shelf. After two losses within ten minutes, the planner would wait.
+pub(super) const SOAK_LOSS_INTERVAL: Duration = Duration::from_secs(10 * 60);
+/// One of this many such rounds corrupts a shelf. The others have the careless administrator.
+pub(super) const SOAK_LOSSES_PER_ROT: u32 = 3;
+/// Timeout for replacing the replicas that such a round has lost. It includes the planner's wait.
+pub(super) const SOAK_REBUILD_TIMEOUT: Duration = Duration::from_secs(15 * 60);
+/// The samples in the quiet period of a cycle.
+pub(super) const SOAK_SAMPLES_PER_CYCLE: u32 = 9;
+/// The time before each sample.
+pub(super) const SOAK_SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
+/// The newest messages that stay in each folder during the soak test.
+pub(super) const SOAK_FOLDER_MESSAGES: usize = 60;
+
 /// Sending clients for each protocol.
 pub(super) const SENDERS: u64 = 2;
 /// Clients that work on messages over IMAP.

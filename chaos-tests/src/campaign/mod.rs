@@ -22,6 +22,7 @@ mod mutator;
 mod old_mail;
 mod rounds;
 mod sender;
+pub mod soak;
 mod verify;
 mod witness;
 #[doc(hidden)]
@@ -36,7 +37,7 @@ use std::time::{Duration, Instant};
 pub use self::fault_kind::FaultKind;
 pub use self::filled_clusters::FilledClusters;
 use self::limits::{ACCOUNTS, GROUPS, PACE_MS_MAX, SHELVES, SHORT_CAMPAIGN_PACE_MS_MAX};
-pub use self::limits::{NODES, SHELF_MEGABYTES};
+pub use self::limits::{NODES, SHELF_MEGABYTES, SOAK_MINUTES};
 pub(crate) use self::rounds::Load;
 use self::rounds::Rounds;
 pub use self::world::Counts;

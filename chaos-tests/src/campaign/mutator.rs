@@ -5,8 +5,10 @@ use std::thread::{Scope, ScopedJoinHandle};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 
-use super::ledger::{Folder, Operation};
-use super::limits::{DELETIONS_MAX, IMAP_MUTATORS, NEWEST_MESSAGES_WINDOW, OPERATIONS_PER_SESSION};
+use super::ledger::{Folder, Operation, SeenMessage};
+use super::limits::{
+    DELETIONS_MAX, IMAP_MUTATORS, NEWEST_MESSAGES_WINDOW, OPERATIONS_PER_SESSION, SOAK_FOLDER_MESSAGES,
+};
 use super::message;
 use super::verify;
 use super::world::{Client, NodeSession, SessionError, World};
@@ -23,6 +25,12 @@ pub(super) fn start<'scope>(
     let mut handles: Vec<_> = (1..=IMAP_MUTATORS).map(client).map(start).collect();
     handles.push(scope.spawn(move || run_client_loop(world, "POP3", &mut pop3_client, delete)));
     handles
+}
+
+/// Starts a client that expunges the oldest messages, so that the amount of mail stays the same.
+pub(super) fn start_trimming<'scope>(scope: &'scope Scope<'scope, '_>, world: &'scope World) {
+    let mut client = Client::new(!world.seed);
+    scope.spawn(move || run_client_loop(world, "IMAP", &mut client, trim_folders));
 }
 
 /// The work of one session at one node, on one account.
@@ -76,7 +84,7 @@ fn mutate_messages(
         let (uid, number) = (seen.uid, seen.number);
         match client.rng.random_range(0..5) {
             0 => archive(world, &mut session, account, uid, number)?,
-            1 => expunge(world, &mut session, account, uid, number)?,
+            1 => expunge(world, &mut session, account, seen, Operation::Remove)?,
             _ => flag(world, &mut session, account, uid, number)?,
         }
         client.reset_wait();
@@ -107,13 +115,40 @@ fn archive(world: &World, session: &mut Imap, account: u32, uid: u32, number: u3
     Ok(())
 }
 
-fn expunge(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), SessionError> {
-    if world.ledger.claim(account, number, Operation::Remove) {
-        session.expunge(uid)?;
-        world.ledger.record_done(account, number);
+fn expunge(
+    world: &World,
+    session: &mut Imap,
+    account: u32,
+    seen: &SeenMessage,
+    operation: Operation,
+) -> Result<(), SessionError> {
+    if world.ledger.claim(account, seen.number, operation) {
+        session.expunge(seen.uid)?;
+        world.ledger.record_done(account, seen.number);
         world.count(|counts| counts.expunged += 1);
     }
     Ok(())
+}
+
+/// Expunges all but the newest messages of each folder of an account.
+fn trim_folders(
+    world: &World,
+    node_session: NodeSession,
+    account: u32,
+    client: &mut Client,
+) -> Result<(), SessionError> {
+    let mut session = node_session.imap(world, account)?;
+    for (folder, operation) in [
+        (Folder::Inbox, Operation::Remove),
+        (Folder::Archive, Operation::RemoveArchived),
+    ] {
+        let found = verify::select_and_fetch(world, &mut session, account, folder, message::MESSAGE_ID_SECTION, 1)?;
+        for (seen, _) in &found[..found.len().saturating_sub(SOAK_FOLDER_MESSAGES)] {
+            expunge(world, &mut session, account, seen, operation)?;
+            client.reset_wait();
+        }
+    }
+    Ok(session.log_out()?)
 }
 
 /// Deletes some of the newest messages of an account.

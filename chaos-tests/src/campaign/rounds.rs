@@ -42,6 +42,8 @@ pub(super) struct Rounds<'r> {
     old_mail: Option<&'r mut OldMail>,
     load: Load,
     rng: StdRng,
+    /// A node whose process no fault ends.
+    spared_node: Option<u16>,
     witnesses: Vec<Witness>,
     /// The longest pause in the current round.
     longest_pause: Duration,
@@ -58,6 +60,7 @@ impl<'r> Rounds<'r> {
     ) -> Self {
         Self {
             rng: StdRng::seed_from_u64(world.seed),
+            spared_node: None,
             witnesses: Vec::new(),
             longest_pause: Duration::ZERO,
             world,
@@ -67,6 +70,12 @@ impl<'r> Rounds<'r> {
             old_mail,
             load,
         }
+    }
+
+    /// Takes the schedule from another seed, and keeps the process of one node running.
+    pub(super) fn for_soak(mut self, seed: u64, spared_node: u16) -> Self {
+        (self.rng, self.spared_node) = (StdRng::seed_from_u64(seed), Some(spared_node));
+        self
     }
 
     /// Runs `rounds` rounds, each with one of `faults`. Every fault is used once before any repeats. Prints a line at the start of
@@ -120,7 +129,10 @@ impl<'r> Rounds<'r> {
     }
 
     fn inject_fault(&mut self, fault: FaultKind, hits_all_nodes: bool) -> Result<(), Violation> {
-        let nodes: Vec<u16> = self.cluster.nodes().collect();
+        let mut nodes: Vec<u16> = self.cluster.nodes().collect();
+        if matches!(fault, FaultKind::Kill | FaultKind::PowerCut | FaultKind::Rot) {
+            nodes.retain(|node| Some(*node) != self.spared_node);
+        }
         let victims = if hits_all_nodes {
             nodes
         } else {

@@ -70,6 +70,8 @@ pub struct Cluster {
     mounts: BTreeMap<(u16, u16), Mount>,
     /// The mounts that stand for new disks.
     new_disks: Vec<Mount>,
+    /// The mounts that no shelf has any more. A node may still have files open on them.
+    old_disks: Vec<Mount>,
 }
 
 impl Cluster {
@@ -214,6 +216,7 @@ impl Cluster {
             children: Vec::new(),
             mounts: BTreeMap::new(),
             new_disks: Vec::new(),
+            old_disks: Vec::new(),
         }
     }
 
@@ -291,7 +294,10 @@ impl Cluster {
 
     /// Mounts an empty disk of the same size as that of a shelf, and returns its mount point. `None` if the shelves are not on mounts.
     pub(crate) fn mount_new_disk(&mut self, node: u16, shelf: u16) -> Option<PathBuf> {
-        let (old, number) = (self.mounts.get(&(node, shelf))?, self.new_disks.len());
+        let (old, number) = (
+            self.mounts.get(&(node, shelf))?,
+            self.new_disks.len() + self.old_disks.len(),
+        );
         let old = nix::sys::statvfs::statvfs(old.mount_point()).expect("the old disk has a size");
         let mount_point = self.dir.join(format!("mount-new{number}"));
         fs::create_dir(&mount_point).expect("a directory can be made");
@@ -300,6 +306,20 @@ impl Cluster {
         mount.set_capacity(old.blocks() * old.fragment_size());
         self.new_disks.push(mount);
         Some(mount_point)
+    }
+
+    /// Makes each new disk that has stayed in the place of a shelf the mount of that shelf.
+    pub(crate) fn adopt_new_disks(&mut self) {
+        for new_disk in std::mem::take(&mut self.new_disks) {
+            let is_its_place = |(node, shelf): &(u16, u16)| {
+                let target = fs::read_link(self.node_dir(*node).join(format!("shelf{shelf}")));
+                target.is_ok_and(|target| target == new_disk.mount_point())
+            };
+            match self.mounts.keys().copied().find(is_its_place) {
+                Some(place) => self.old_disks.extend(self.mounts.insert(place, new_disk)),
+                None => self.old_disks.push(new_disk),
+            }
+        }
     }
 
     /// Puts a line into a table of the cluster file, for nodes that start from now on.
@@ -743,6 +763,7 @@ impl Drop for Cluster {
         // Unmount before their parent directory is removed.
         self.mounts.clear();
         self.new_disks.clear();
+        self.old_disks.clear();
     }
 }
 

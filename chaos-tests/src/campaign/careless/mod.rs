@@ -26,7 +26,7 @@ use self::disaster::Disaster;
 use self::disks::Disk;
 pub use self::scenario::{PrimaryLoss, Scenario};
 use super::limits::{
-    CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, STANDBY_COMMAND_TIMEOUT, UP_MS_MAX,
+    CARELESS_COMMANDS_MAX, CARELESS_COMMANDS_TIMEOUT, CARELESS_GROUPS, NODES, STANDBY_COMMAND_TIMEOUT, UP_MS_MAX,
 };
 use super::{Counts, FilledClusters, Violation, World, run_with_clients};
 use crate::command_counts::CommandCounts;
@@ -64,19 +64,7 @@ pub fn run(
     };
     let mut commands = CommandCounts::default();
     let counts = run_with_clients(&mut cluster, seed, true, |world, cluster| {
-        let mut campaign = Campaign {
-            world,
-            scenario,
-            nodes: cluster.nodes().collect(),
-            cluster,
-            network,
-            commands: &mut commands,
-            rng: StdRng::seed_from_u64(seed),
-            started_at: Instant::now(),
-            unplugged: BTreeSet::new(),
-            destroyed: None,
-            nodes_with_new_disks: BTreeSet::new(),
-        };
+        let mut campaign = Campaign::new(world, scenario, cluster, network, &mut commands, seed);
         if let Some(disaster) = &disaster {
             return campaign.run_disaster(disaster);
         }
@@ -89,6 +77,28 @@ pub fn run(
         (old_mail.iter()).try_for_each(|old_mail| old_mail.verify(campaign.cluster, &campaign.nodes, false))
     })?;
     Ok((counts, commands))
+}
+
+/// Runs one round on the cluster of a [soak test](super::soak). That cluster has to last, so the administrator leaves out the commands
+/// that take a shelf, a node or a replica away for good.
+pub(super) fn run_soak_round(
+    world: &World,
+    cluster: &mut Cluster,
+    network: &PrivateNetwork,
+    commands: &mut CommandCounts,
+    seed: u64,
+    spared_node: u16,
+) -> Result<(), Violation> {
+    let mut campaign = Campaign::new(world, Scenario::OneSite(NODES), cluster, network, commands, seed);
+    campaign.spared_node = Some(spared_node);
+    campaign.omitted_commands = &[
+        "shelf remove",
+        "node remove",
+        "node refuse",
+        "node restart",
+        "group resize",
+    ];
+    campaign.run_round(1)
 }
 
 fn has_leader(group: &Value) -> bool {
@@ -109,9 +119,38 @@ struct Campaign<'a> {
     unplugged: BTreeSet<Disk>,
     destroyed: Option<Disk>,
     nodes_with_new_disks: BTreeSet<u16>,
+    /// A node that is never killed.
+    spared_node: Option<u16>,
+    /// The administrator gives no command that begins with one of these.
+    omitted_commands: &'static [&'static str],
 }
 
-impl Campaign<'_> {
+impl<'a> Campaign<'a> {
+    fn new(
+        world: &'a World,
+        scenario: Scenario,
+        cluster: &'a mut Cluster,
+        network: &'a PrivateNetwork,
+        commands: &'a mut CommandCounts,
+        seed: u64,
+    ) -> Self {
+        Self {
+            world,
+            scenario,
+            nodes: cluster.nodes().collect(),
+            cluster,
+            network,
+            commands,
+            rng: StdRng::seed_from_u64(seed),
+            started_at: Instant::now(),
+            unplugged: BTreeSet::new(),
+            destroyed: None,
+            nodes_with_new_disks: BTreeSet::new(),
+            spared_node: None,
+            omitted_commands: &[],
+        }
+    }
+
     fn run_round(&mut self, round: u32) -> Result<(), Violation> {
         self.world.begin_round(round);
         self.world.reduce_load();
@@ -123,6 +162,7 @@ impl Campaign<'_> {
         self.end_faults();
         self.wait_for_nodes();
         self.wait_until_healed()?;
+        self.cluster.adopt_new_disks();
         self.end_round()
     }
 
@@ -178,7 +218,7 @@ impl Campaign<'_> {
 
     fn inject_fault(&mut self, disk: Disk, round: u32) {
         match self.rng.random_range(0..7) {
-            0 if self.cluster.is_running(disk.node) => {
+            0 if self.cluster.is_running(disk.node) && Some(disk.node) != self.spared_node => {
                 self.log(&format!("n{} is killed", disk.node));
                 self.world.mark_down(disk.node);
                 self.cluster.kill(disk.node);
@@ -265,6 +305,9 @@ impl Campaign<'_> {
 
     /// Runs and counts a careless command. Returns its output.
     fn issue(&mut self, command: &str) -> String {
+        if self.omitted_commands.iter().any(|start| command.starts_with(start)) {
+            return String::new();
+        }
         let (is_success, answer) = self.tool(command);
         // `node refuse` ends with 3 if another node has not confirmed it.
         let is_accepted = is_success || answer.contains("is refused; it also had");

@@ -19,6 +19,7 @@ mod outage_report;
 mod page_blocks;
 mod ports;
 mod programs;
+mod soak_usage;
 mod stale_mounts;
 mod status;
 mod trace_lines;
