@@ -13,7 +13,7 @@ import tempfile
 from recording.letters import LETTERS
 from rig.demo import ANN, BOB, CID, EVE, PASSWORD
 from rig.mail import expunge, ok
-from rig.wait import patiently
+from rig.wait import patiently, until
 from rig.web import post_account_form
 
 # Ann has many folders, Bob reads over POP3, Cid gets mail by other names, Eve has no room left. On the last day the
@@ -83,6 +83,11 @@ def first(demo):
         for number in range(33):
             text = f"Subject: note {number}\r\n\r\nOf {('comets', 'quasars', 'pulsars')[number % 3]}.\r\n"
             ok(server.append("Archive", None, None, text.encode()))
+    if demo.knows("filter train"):
+        # From release 1.0.0 on, a megabyte of new bodies moves into a pack. The smaller mail of the later days stays in the databases.
+        with imap(demo, 1, DORA) as server:
+            append(server, "Sent", "five pieces", "()", None)
+        until("each replica has a pack", lambda: len(list(demo.directory.glob("n*/shelf*/packs/*/*.pack"))) >= 3)
 
 
 def second(demo):

@@ -109,4 +109,6 @@ LETTERS = {
     "noise": letter("noise", "") + bytes(random.Random(1).choices(BYTES, k=3_000)) + b"\r\n",
     # Three pieces of 256 KiB.
     "large": letter("twelve thousand lines", "".join(f"{number // 1_000}: {'and on ' * 8}\n" for number in range(12_000))),
+    # No piece can be compressed, but the pieces are equal, so that the recording stays small.
+    "five pieces": letter("five pieces", "") + (bytes(random.Random(2).choices(BYTES, k=262_142)) + b"\r\n") * 5,
 }

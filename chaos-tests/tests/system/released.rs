@@ -240,17 +240,21 @@ fn assert_offices_usable(cluster: &Cluster, offices: &str) {
     assert_success(&python.output().expect("python3 runs"));
 }
 
+/// The entries of a directory, or nothing if it is none.
+fn list(dir: PathBuf) -> impl Iterator<Item = PathBuf> {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    entries.map(|entry| entry.path())
+}
+
+/// The entries of the directory with this name on all shelves.
+fn list_on_shelves(cluster: &Cluster, name: &str) -> Vec<PathBuf> {
+    let shelves = cluster.nodes().flat_map(|node| list(cluster.node_dir(node)));
+    shelves.flat_map(|shelf| list(shelf.join(name))).collect()
+}
+
 /// The files in which the databases of all shelves have bodies.
 fn blob_files(cluster: &Cluster) -> BTreeSet<PathBuf> {
-    let list = |dir: PathBuf| {
-        fs::read_dir(dir)
-            .into_iter()
-            .flatten()
-            .flatten()
-            .map(|entry| entry.path())
-    };
-    let shelves = cluster.nodes().flat_map(|node| list(cluster.node_dir(node)));
-    let files = shelves.flat_map(|shelf| list(shelf.join("db")));
+    let files = list_on_shelves(cluster, "db").into_iter();
     files
         .filter(|path| path.extension().is_some_and(|end| end == "blob"))
         .collect()
@@ -263,6 +267,8 @@ fn assert_archive_usable(archive: &Path) {
     let recorded = Recorded::read(Path::new(&name.replace(".tar.zst", ".txt")));
     let accounts = recorded.accounts();
     let mut cluster = Cluster::unpack(archive);
+    let has_packs = list_on_shelves(&cluster, "packs").into_iter().flat_map(list).count() > 0;
+    assert_eq!(has_packs, recorded.level >= Some(Level::ONE_ZERO.0));
     renew_certificates(&cluster, &recorded.recovery_key);
     // Some aliases lead to other sites.
     let relay = Receiver::start().expect("a port is free");
@@ -285,11 +291,13 @@ fn assert_archive_usable(archive: &Path) {
     // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
     assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
     let old_files = blob_files(&cluster);
-    assert!(!old_files.is_empty());
     raise_level(&cluster);
-    wait_until("the bodies have moved into packs", || {
-        blob_files(&cluster).is_disjoint(&old_files)
-    });
+    if !has_packs {
+        assert!(!old_files.is_empty());
+        wait_until("the bodies have moved into packs", || {
+            blob_files(&cluster).is_disjoint(&old_files)
+        });
+    }
     // Accounts were enabled and restored.
     assert_tool_output(&cluster, &recorded, &["queue", "account"]);
     assert_mail_intact(&cluster, &accounts, &recorded.facts);
@@ -335,4 +343,5 @@ archive_tests! {
     data_of_0_11_0_is_intact_and_usable: "c425f3e",
     data_of_0_22_0_is_intact_and_usable: "ed454933",
     data_of_0_30_0_is_intact_and_usable: "382c68c1",
+    data_of_1_0_0_is_intact_and_usable: "1.0.0",
 }

@@ -38,7 +38,16 @@ fn the_backup_of_each_release_decrypts_and_replays_as_it_did() {
 
 #[test]
 fn backup_of_0_30_0_restores_calendars_shares_roles_passkeys_and_held_mail() {
-    let packed = released_dir().join("backups/0.30.0.tar.zst");
+    assert_offices_are_restored("0.30.0");
+}
+
+#[test]
+fn backup_of_1_0_0_restores_calendars_shares_roles_passkeys_and_held_mail() {
+    assert_offices_are_restored("1.0.0");
+}
+
+fn assert_offices_are_restored(release: &str) {
+    let packed = released_dir().join(format!("backups/{release}.tar.zst"));
     process::run_python_scenario("check_recording.py", &["backup", packed.to_str().expect("UTF-8")]);
 }
 

@@ -161,7 +161,7 @@ const LEVELS: &[LevelInfo] = &[
         summary: "several sites, holds, DMARC and TLS reports, and passkeys",
     },
     LevelInfo {
-        release: "1.0.0-alpha.8",
+        release: "1.0.0",
         summary: "more protection for the last copy of data, and more ways to recover from it",
     },
 ];
