@@ -110,7 +110,7 @@ def leaves(case):
 DECISIONS = [
     ("forwarded sender", {"sender"}, lambda case: leaves(case) and not is_own(case)),
     ("long lines", {"text", "fields", "long lines"}, lambda case: case.message.startswith("long")),
-    ("Bcc of strangers", {"fields"}, lambda case: case.message == "Bcc" and case.way_in in STRANGERS),
+    ("Bcc in outside mail", {"fields"}, lambda case: case.message == "Bcc" and case.way_in in STRANGERS),
     ("Content-Length", {"fields"}, lambda case: case.message == "Content-Length"),
     ("address without a domain", {"fields"}, lambda case: case.message == "address without domain" and case.way_in in OURS),
     (
@@ -118,7 +118,7 @@ DECISIONS = [
         {"fields"},
         lambda case: case.message in ("no header", "no Date, Message-ID") and case.way_in == "relay_from" and not is_own(case),
     ),
-    ("header line that is no field", {"fields", "text"}, lambda case: case.message == "stray line in header"),
+    ("malformed header line", {"fields", "text"}, lambda case: case.message == "stray line in header"),
     (
         "undeclared 8-bit text",
         {"8-bit"},
