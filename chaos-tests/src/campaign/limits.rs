@@ -62,8 +62,6 @@ pub(super) const SOAK_CACHE_MIB: u32 = 32;
 pub(super) const SOAK_LOSS_INTERVAL: Duration = Duration::from_secs(10 * 60);
 /// One of this many such rounds corrupts a shelf. The others have the careless administrator.
 pub(super) const SOAK_LOSSES_PER_ROT: u32 = 3;
-/// Timeout for replacing the replicas that such a round has lost. It includes the planner's wait.
-pub(super) const SOAK_REBUILD_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 /// The samples in the quiet period of a cycle.
 pub(super) const SOAK_SAMPLES_PER_CYCLE: u32 = 9;
 /// The time before each sample.

@@ -4,6 +4,9 @@ use std::time::Duration;
 
 /// Timeout for waiting for a cluster state. It allows for a machine that is busy with other tests.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
+/// Timeout for replacing lost replicas. Full shelves take minutes on a busy machine, and after several losses the planner first waits
+/// for ten minutes.
+pub const REBUILD_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 /// How long mail may stay queued after its groups were unreachable. Queued mail is retried at least every five minutes.
 pub const QUEUE_DRAIN_TIMEOUT: Duration = Duration::from_secs(420);
 /// Consecutive polls that must find the queue empty. The queried replica may not know of recently queued mail yet.

@@ -8,9 +8,10 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
+use super::backoff::Backoff;
 use super::client::retry_while_temporary;
 use super::cluster::Cluster;
-use super::limits::{EMPTY_QUEUE_POLLS, QUEUE_DRAIN_TIMEOUT, SLOW_POLL_INTERVAL};
+use super::limits::{EMPTY_QUEUE_POLLS, QUEUE_DRAIN_TIMEOUT, REBUILD_TIMEOUT, SLOW_POLL_INTERVAL};
 use super::programs::Programs;
 use super::wait::wait_for;
 
@@ -60,15 +61,20 @@ impl Cluster {
     /// # Panics
     /// On a timeout.
     pub fn wait_until_fully_replicated(&self) {
-        let nodes = self.nodes().count();
-        wait_for("every group has all its replicas", || {
+        let (nodes, deadline) = (self.nodes().count(), Instant::now() + REBUILD_TIMEOUT);
+        let mut backoff = Backoff::new();
+        loop {
             let (status, _) = self.status();
-            status["groups"]
-                .as_array()?
-                .iter()
-                .all(|group| is_fully_replicated(group, nodes))
-                .then_some(())
-        });
+            let groups = status["groups"].as_array();
+            if groups.is_some_and(|groups| groups.iter().all(|group| is_fully_replicated(group, nodes))) {
+                return;
+            }
+            assert!(
+                Instant::now() < deadline,
+                "timed out waiting until every group has all its replicas: {status}"
+            );
+            backoff.sleep();
+        }
     }
 
     /// Waits until every running replica has applied all acknowledged changes.

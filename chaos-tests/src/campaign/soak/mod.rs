@@ -22,15 +22,13 @@ use std::time::{Duration, Instant};
 use self::other_protocols::OtherProtocols;
 use self::usage::{Sample, Usage};
 use super::limits::{
-    NODES, SHORT_CAMPAIGN_PACE_MS_MAX, SOAK_CACHE_MIB, SOAK_LOSS_INTERVAL, SOAK_LOSSES_PER_ROT, SOAK_REBUILD_TIMEOUT,
-    SOAK_SAMPLE_INTERVAL, SOAK_SAMPLES_PER_CYCLE,
+    NODES, SHORT_CAMPAIGN_PACE_MS_MAX, SOAK_CACHE_MIB, SOAK_LOSS_INTERVAL, SOAK_LOSSES_PER_ROT, SOAK_SAMPLE_INTERVAL,
+    SOAK_SAMPLES_PER_CYCLE,
 };
 use super::old_mail::OldMail;
 use super::rounds::Rounds;
 use super::{FaultKind, FilledClusters, Load, Violation, World, careless, mutator, run_with_clients};
 use crate::command_counts::CommandCounts;
-use crate::process::limits::SLOW_POLL_INTERVAL;
-use crate::process::tool::is_fully_replicated;
 use crate::process::{Cluster, PrivateNetwork};
 
 /// The node whose memory, files and threads are judged.
@@ -183,22 +181,8 @@ impl Soak<'_> {
             careless::run_soak_round(self.world, self.cluster, self.network, commands, seed, MEASURED_NODE)?;
         }
         self.last_loss_at = Some(Instant::now());
-        self.wait_until_rebuilt()
-    }
-
-    fn wait_until_rebuilt(&self) -> Result<(), Violation> {
-        let deadline = Instant::now() + SOAK_REBUILD_TIMEOUT;
-        loop {
-            let (status, _) = self.cluster.status();
-            let groups = status["groups"].as_array().expect("a list");
-            if groups.iter().all(|group| is_fully_replicated(group, NODES.into())) {
-                return Ok(());
-            }
-            if Instant::now() > deadline {
-                return Err(Violation(format!("the lost replicas were not rebuilt: {status}")));
-            }
-            thread::sleep(4 * SLOW_POLL_INTERVAL);
-        }
+        self.cluster.wait_until_fully_replicated();
+        Ok(())
     }
 
     /// Lets the clients work without faults, and takes samples.
