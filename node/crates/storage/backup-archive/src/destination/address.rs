@@ -122,8 +122,7 @@ fn split_login(text: &str) -> Option<(&str, &str)> {
 
 impl SshAddress {
     fn from_url(after_scheme: &str) -> Result<Self, InvalidAddress> {
-        let (authority, path) = after_scheme.split_at(after_scheme.find('/').ok_or(InvalidAddress(ACCEPTED_FORMS))?);
-        let dir = if path.starts_with("/~/") { &path[1..] } else { path };
+        let (authority, dir) = after_scheme.split_at(after_scheme.find('/').ok_or(InvalidAddress(ACCEPTED_FORMS))?);
         let Some((login, port)) = split_login(authority) else {
             return Self::new(authority, None, dir);
         };
@@ -146,7 +145,8 @@ impl SshAddress {
             user.is_none_or(is_safe_name) && (ip.is_some() || is_safe_name(host)),
             "user and host may contain only letters, digits, '.', '-' and '_', and must not begin with '.' or '-'",
         )?;
-        let dir = dir.strip_prefix("~/").map_or(dir, |dir| dir.trim_start_matches('/'));
+        let in_home = dir.strip_prefix("~/").or_else(|| dir.strip_prefix("/~/"));
+        let dir = in_home.map_or(dir, |dir| dir.trim_start_matches('/'));
         let dir = dir.trim_end_matches('/');
         require(
             !dir.is_empty() && !dir.starts_with('~'),
@@ -247,6 +247,7 @@ mod tests {
             ("/mnt//my backup/", "/mnt/my backup"),
             ("ann@Vault.example:mail", "ssh://ann@vault.example/~/mail"),
             ("ann@vault:~/mail/", "ssh://ann@vault/~/mail"),
+            ("ann@vault:/~/mail", "ssh://ann@vault/~/mail"),
             ("vault:/srv/a b;$(c)", "ssh://vault/srv/a b;$(c)"),
             ("ann@[2001:db8::1]:/srv", "ssh://ann@[2001:db8::1]/srv"),
             ("SSH://ann@[::1]:2222/srv/a:b", "ssh://ann@[::1]:2222/srv/a:b"),
