@@ -20,9 +20,11 @@ pub(crate) fn normalize(text: &str) -> Result<String, ValueError> {
         Some(domain) => Domain::new(domain)
             .map(|domain| format!("@{domain}"))
             .map_err(|_| invalid()),
-        None => TypedAddress::parse(text)
-            .map(|typed| typed.address.quoted())
-            .map_err(|_| invalid()),
+        None => {
+            let address = TypedAddress::parse(text).ok().map(|typed| typed.address.quoted());
+            // An address such as `<^a@example.org>` would be read back as a regular expression.
+            address.filter(|address| !address.starts_with('^')).ok_or_else(invalid)
+        }
     }
 }
 

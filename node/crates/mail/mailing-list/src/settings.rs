@@ -311,6 +311,7 @@ mod tests {
             ("owners", "ann", None),
             ("banned", "@Spam.example\n^a{1,2}@", Some("@spam.example\n^a{1,2}@")),
             ("banned", "^(", None),
+            ("banned", "<^a@example.org>", None),
             ("subject-prefix", "a\r\nBcc: b", None),
             ("footer", "one\r\ntwo\r\n", Some("one\ntwo")),
             ("reply-to", "elsewhere", None),
