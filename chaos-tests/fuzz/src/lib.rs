@@ -1,8 +1,11 @@
 //! The fuzz targets, one module each. They are a library, so that every build of the tests compiles them without libFuzzer.
 #![allow(unreachable_pub, reason = "some targets include source files of other crates")]
 
+mod archive;
+mod arguments;
 mod bounce;
 mod calendar;
+mod cluster_file;
 mod dav;
 mod forwarded;
 mod frames;
@@ -24,7 +27,10 @@ mod pop3;
 mod proxy_header;
 mod records;
 mod report_uri;
+mod senders;
+mod service_text;
 mod sheet;
+mod short_text;
 mod sieve;
 mod smtp;
 mod smtp_client;
@@ -37,8 +43,11 @@ use mime::{limits, own_text};
 /// Returns the target with this name. A target panics if its input shows a fault.
 pub const fn target(name: &str) -> Option<fn(&[u8])> {
     Some(match name.as_bytes() {
+        b"archive" => archive::run,
+        b"arguments" => arguments::run,
         b"bounce" => bounce::run,
         b"calendar" => calendar::run,
+        b"cluster_file" => cluster_file::run,
         b"dav" => dav::run,
         b"forwarded" => forwarded::run,
         b"frames" => frames::run,
@@ -60,7 +69,10 @@ pub const fn target(name: &str) -> Option<fn(&[u8])> {
         b"proxy_header" => proxy_header::run,
         b"records" => records::run,
         b"report_uri" => report_uri::run,
+        b"senders" => senders::run,
+        b"service_text" => service_text::run,
         b"sheet" => sheet::run,
+        b"short_text" => short_text::run,
         b"sieve" => sieve::run,
         b"smtp" => smtp::run,
         b"smtp_client" => smtp_client::run,

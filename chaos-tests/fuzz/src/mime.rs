@@ -84,6 +84,24 @@ pub(crate) fn run(message: &[u8]) {
     );
     let text = request::RequestText::read(&list, &subject, message);
     let _ = (text.is_administrivia(), text.command(&list));
+    check_post_header(&list, message);
+    let _ = mail_transfer::StoredDigest::of(message);
     let _ = mail_message::authors(&[b"From:", message].concat());
     let _ = (fold(&decode_text(message)), unfold(message), SentDate::parse(message));
+}
+
+/// Reads and rewrites the header as a mailing list does.
+fn check_post_header(list: &mail_model::Address, message: &[u8]) {
+    let header = mailing_list::PostHeader::read(message);
+    assert!(
+        ![header.subject(), header.author_name()]
+            .concat()
+            .contains(char::is_control)
+    );
+    let _ = (header.addressees(), header.message_id(), header.ancestors());
+    let _ = (header.is_personal(), header.has_been_at(list), header.delivered_to());
+    let _ = header.has_signature_expiring_before(u64::MAX);
+    let raw = &message[..mailing_list::header_len(message).unwrap_or(message.len())];
+    let _ = mailing_list::header_for_converted_copy(list, raw);
+    let _ = mailing_list::header_for_forwarded_copy(list, raw, localization::Language::English);
 }

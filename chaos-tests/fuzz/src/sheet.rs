@@ -1,8 +1,11 @@
-//! Fuzzes the readers of CSV, TSV, LDIF, member files, SSH keys, fstab, crypttab and mountinfo. Checks for no panic, that rows
-//! come in the order of their lines, that a key survives being stored, and that a path survives being escaped.
+//! Fuzzes the readers of CSV, TSV, LDIF and its persons, contact and member files, SSH keys, fstab, crypttab and mountinfo. Checks
+//! for no panic, that rows come in the order of their lines, that a key survives being stored, and that a path survives being
+//! escaped.
 
 use std::os::unix::ffi::OsStrExt;
 
+use user_files::contacts::{self, ReadOptions};
+use user_files::ldap_person::{self, LoginState, Names, PosixAccount};
 use user_files::sheet::{Sheet, decode, unescape_formula};
 use user_files::{ldif, members, ssh_key};
 
@@ -32,12 +35,28 @@ fn check_mount_tables(input: &[u8]) {
 
 pub(crate) fn run(input: &[u8]) {
     check_mount_tables(input);
+    let options = ReadOptions {
+        memory_bytes_max: Some(64 << 20),
+        ..ReadOptions::default()
+    };
+    if let Ok(file) = contacts::read(input, options) {
+        assert!(file.entries.is_sorted_by_key(|entry| entry.line));
+    }
     let Ok(text) = decode(input, None) else { return };
     for key in ssh_key::parse_all(&text).into_iter().flatten() {
         assert_eq!(ssh_key::PublicKey::parse(&key.line).as_ref(), Ok(&key));
     }
     let records = ldif::parse(&text).unwrap_or_default();
     assert!(records.is_sorted_by(|one, next| one.line < next.line));
+    for record in &records {
+        let _ = (
+            Names::read(record),
+            LoginState::read(record),
+            PosixAccount::read(record),
+        );
+        let _ = (ldap_person::guid(record), ldap_person::ssh_keys(record));
+        let _ = ldap_person::addresses(record, &["mail", "proxyAddresses"]);
+    }
     let entries = members::parse("", &text).unwrap_or_default();
     assert!(entries.is_sorted_by(|one, next| one.0 < next.0));
     for member in entries.iter().filter_map(|(_, entry)| entry.as_ref().ok()) {

@@ -4,6 +4,9 @@
 use mail_model::{Domain, Host, Mailbox, MessageDsn, RecipientDsn, ReversePath, Secret};
 use smtp_wire::client::{Client, Config, Envelope, Failure, Login, Outcome, Step, Tls};
 
+// A file that `service_text` includes looks for its limits here.
+pub(crate) use crate::service_text::limits;
+
 pub(crate) fn run(input: &[u8]) {
     let [kind, bytes @ ..] = input else { return };
     let tls = [Tls::Never, Tls::IfOffered, Tls::Required, Tls::Active][usize::from(kind % 4)];
