@@ -126,9 +126,9 @@ def install(machines: list[Machine], package: Path) -> None:
     first, *others = machines
     run("cp", package, first.root / "root")
     first.run("cd; apt-get install -y ./holdfast.deb; rm holdfast.deb")
-    key = first.run("ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519; cat /root/.ssh/id_ed25519.pub")
+    key = first.run("ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519; cat ~/.ssh/id_ed25519.pub")
     for machine in others:
-        machine.run("mkdir -p -m 700 /root/.ssh; cat >/root/.ssh/authorized_keys", key)
+        machine.run("mkdir -p -m 700 ~/.ssh; cat >~/.ssh/authorized_keys", key)
         first.run(f"ssh -o StrictHostKeyChecking=accept-new root@{machine.name}.example.org true")
     hosts = " ".join(f"{machine.name}.example.org" for machine in machines)
     first.run(f"holdfast quickstart {ANN} {hosts} --no-acme --no-filter --password-stdin --yes", f"{PASSWORD}\n")

@@ -5,14 +5,14 @@
 umask 022
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
-mkdir -p "$stage/root/DEBIAN"
+mkdir -p "$stage/package/DEBIAN"
 # A minimal system leaves out manual pages and documentation.
 dpkg-query --listfiles holdfast | while read -r path; do
     case $path in /usr*) [ ! -e "$path" ] || echo "${path#/}" ;; esac
 done >"$stage/files"
 tar -C / --no-recursion --files-from "$stage/files" -cf "$stage/files.tar"
-tar -C "$stage/root" -xpf "$stage/files.tar"
-cd "$stage/root" || exit
+tar -C "$stage/package" -xpf "$stage/files.tar"
+cd "$stage/package" || exit
 dpkg-query --status holdfast | grep -v '^Status:' >DEBIAN/control
 for name in $(dpkg-query --control-list holdfast); do
     dpkg-query --control-show holdfast "$name" >"DEBIAN/$name"
