@@ -113,6 +113,12 @@ impl Programs {
 }
 
 fn install_package(machine: &Machine, package: &Path) -> anyhow::Result<()> {
+    ensure!(
+        machine
+            .run("[ ! -e /usr/local/bin/holdfast-node ] || echo found", &[])?
+            .is_empty(),
+        "the programs and the unit of Holdfast below /usr/local would hide those of the package: remove them"
+    );
     let file = File::open(package).with_context(|| format!("open {}", package.display()))?;
     machine.run_with_input(r#"umask 022; cat >"$1""#, &[REMOTE_PACKAGE], file.into())?;
     // dpkg needs no package server. If a dependency is missing, or another installation has the lock, apt-get takes over.

@@ -1,4 +1,4 @@
-# Arguments: Debian packages. Installs those that are missing.
+# Arguments: Debian packages, by name or as files. Installs those that are missing.
 missing=
 for package; do
     [ "$(dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing="$missing $package"
@@ -13,6 +13,7 @@ install_missing() {
     dpkg --force-confold --configure --pending || true
     # The timeout does not apply to the lock of the package lists.
     $apt update || { sleep 30 && $apt update; } || return
-    $apt install $missing
+    # dpkg may have unpacked a package whose dependencies are missing.
+    $apt --fix-broken --no-remove install $missing
 }
 install_missing >$log 2>&1 || { cat $log >&2; exit 1; }

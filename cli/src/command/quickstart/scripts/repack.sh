@@ -12,8 +12,9 @@ dpkg-query --listfiles holdfast | while read -r path; do
 done >"$stage/files"
 tar -C / --no-recursion --files-from "$stage/files" -cf "$stage/files.tar"
 tar -C "$stage/package" -xpf "$stage/files.tar"
+rm "$stage/files.tar"
 cd "$stage/package" || exit
-dpkg-query --status holdfast | grep -v '^Status:' >DEBIAN/control
+dpkg-query --status holdfast | grep -Ev '^(Status|Config-Version|Triggers-[A-Za-z]+):' >DEBIAN/control
 for name in $(dpkg-query --control-list holdfast); do
     dpkg-query --control-show holdfast "$name" >"DEBIAN/$name"
     chmod 755 "DEBIAN/$name"
