@@ -5,7 +5,7 @@ use std::thread::{Scope, ScopedJoinHandle};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 
-use super::ledger::{Folder, Operation, SeenMessage};
+use super::ledger::{Folder, Operation};
 use super::limits::{
     DELETIONS_MAX, IMAP_MUTATORS, NEWEST_MESSAGES_WINDOW, OPERATIONS_PER_SESSION, SOAK_FOLDER_MESSAGES,
 };
@@ -84,7 +84,7 @@ fn mutate_messages(
         let (uid, number) = (seen.uid, seen.number);
         match client.rng.random_range(0..5) {
             0 => archive(world, &mut session, account, uid, number)?,
-            1 => expunge(world, &mut session, account, seen, Operation::Remove)?,
+            1 => expunge(world, &mut session, account, uid, number)?,
             _ => flag(world, &mut session, account, uid, number)?,
         }
         client.reset_wait();
@@ -115,16 +115,10 @@ fn archive(world: &World, session: &mut Imap, account: u32, uid: u32, number: u3
     Ok(())
 }
 
-fn expunge(
-    world: &World,
-    session: &mut Imap,
-    account: u32,
-    seen: &SeenMessage,
-    operation: Operation,
-) -> Result<(), SessionError> {
-    if world.ledger.claim(account, seen.number, operation) {
-        session.expunge(seen.uid)?;
-        world.ledger.record_done(account, seen.number);
+fn expunge(world: &World, session: &mut Imap, account: u32, uid: u32, number: u32) -> Result<(), SessionError> {
+    if world.ledger.claim(account, number, Operation::Remove) {
+        session.expunge(uid)?;
+        world.ledger.record_done(account, number);
         world.count(|counts| counts.expunged += 1);
     }
     Ok(())
@@ -143,10 +137,20 @@ fn trim_folders(
         (Folder::Archive, Operation::RemoveArchived),
     ] {
         let found = verify::select_and_fetch(world, &mut session, account, folder, message::MESSAGE_ID_SECTION, 1)?;
-        for (seen, _) in &found[..found.len().saturating_sub(SOAK_FOLDER_MESSAGES)] {
-            expunge(world, &mut session, account, seen, operation)?;
-            client.reset_wait();
+        let oldest = found.iter().rev().skip(SOAK_FOLDER_MESSAGES).map(|(seen, _)| seen);
+        let claimed = Vec::from_iter(oldest.filter(|seen| world.ledger.claim(account, seen.number, operation)));
+        if claimed.is_empty() {
+            continue;
         }
+        // One command for each message would not keep up with the senders.
+        let uids = Vec::from_iter(claimed.iter().map(|seen| seen.uid.to_string())).join(",");
+        session.untagged(&format!("UID STORE {uids} +FLAGS.SILENT (\\Deleted)"))?;
+        session.untagged(&format!("UID EXPUNGE {uids}"))?;
+        for seen in claimed {
+            world.ledger.record_done(account, seen.number);
+            world.count(|counts| counts.expunged += 1);
+        }
+        client.reset_wait();
     }
     Ok(session.log_out()?)
 }
