@@ -199,7 +199,7 @@ def main(programs: str, suites: str) -> None:
         package = Path(directory) / "holdfast.deb"
         make = ["make", "-s", "-C", REPOSITORY, "deb", f"BUILT={programs}", f"DEB={package}"]
         run("env", "DPKG_DEB_COMPRESSOR_TYPE=none", *make)
-        # This needs the network, which `workplace` leaves for good.
+        # This needs the network, which `workplace` leaves permanently.
         bases = [Path(directory) / suite for suite in suites.split(",")]
         for base in bases:
             run("mmdebstrap", "--variant=apt", f"--include={BASE_PACKAGES}", base.name, base)

@@ -80,7 +80,7 @@ pub fn run(
 }
 
 /// Runs one round on the cluster of a [soak test](super::soak). That cluster has to last, so the administrator leaves out the commands
-/// that take a shelf, a node or a replica away for good.
+/// that take a shelf, a node or a replica away permanently.
 pub(super) fn run_soak_round(
     world: &World,
     cluster: &mut Cluster,
