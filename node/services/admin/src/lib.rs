@@ -91,6 +91,7 @@ mod persons;
 mod plan;
 mod policy;
 mod posix;
+mod privileged_mail;
 mod privileges;
 mod promotion;
 mod purge;
