@@ -11,7 +11,7 @@ use admin_api::{
 };
 use anyhow::{anyhow, bail, ensure};
 use futures::{StreamExt, stream};
-use mail_transfer::{DAILY_LIMIT, MISSING_RIGHTS};
+use mail_transfer::{ACTIVE_SCRIPT, DAILY_LIMIT, MISSING_RIGHTS};
 use serde::Serialize;
 
 use super::status::fetch_migrations;
@@ -251,15 +251,26 @@ async fn take_step(
     })
 }
 
-/// Compares a finished account again if the switch has left something behind, because that record ends with the migration.
+/// Compares a finished account again. The finish takes an absent message for deleted by its owner if the numbers allow that, and
+/// so overlooks one that the old server had hidden. The record of what the switch has left behind ends with the migration too.
 async fn still_missing(client: &AdminClient, address: &str, row: MigrationRow, quota: QuotaCheck) -> Vec<String> {
-    let had_excess = quota.take_excess(&mut row.notes.clone()).is_some();
-    if !had_excess && !has_left_behind(&row) {
-        return Vec::new();
-    }
+    let was_complete = quota.take_excess(&mut row.notes.clone()).is_none() && !has_left_behind(&row);
+    let quota = if was_complete { QuotaCheck::IGNORED } else { quota };
     let client = &super::verify::client_for_comparisons(client).await;
-    let compared = super::verify::compare(client, address, row.login, quota, &AtomicU64::new(0)).await;
-    compared.map_or(row.notes, |verification| verification.missing)
+    match super::verify::compare(client, address, row.login, quota, &AtomicU64::new(0)).await {
+        Ok(mut verification) => {
+            // The owner may have turned the script off since the switch.
+            let is_missing = |line: &String| !(was_complete && line.starts_with(ACTIVE_SCRIPT));
+            verification.missing.retain(is_missing);
+            verification.missing
+        }
+        Err(error) => {
+            let failure =
+                format!("unknown, because the last comparison failed ({error:#}); run holdfast migrate verify");
+            let left_behind = row.notes.into_iter().filter(|_| !was_complete);
+            [failure].into_iter().chain(left_behind).collect()
+        }
+    }
 }
 
 /// Only chooses the words for a step that is done, so a failed call is no error.

@@ -14,6 +14,8 @@ pub(in crate::command) struct QuotaCheck {
 }
 
 impl QuotaCheck {
+    pub(in crate::command) const IGNORED: Self = Self { ignore_quota: true };
+
     /// Removes the note on such a difference, and returns it as a line on what is missing.
     pub(in crate::command) fn take_excess(self, notes: &mut Vec<String>) -> Option<String> {
         if self.ignore_quota {

@@ -6,19 +6,15 @@ use mail_transfer::limits::REPORT_LINES_MAX;
 use mail_transfer::protocol::Folder;
 use mail_transfer::source::LiveSource;
 use mail_transfer::{
-    AbsentMessage, Comparison, Error, FetchedScripts, FolderMap, Progress, ScriptStore, Verifier, is_sudden_loss,
+    ACTIVE_SCRIPT, Comparison, Error, FetchedScripts, FolderMap, Progress, ScriptStore, Verifier, is_sudden_loss,
 };
 
-use crate::cursors::{Cursors, has_gone_back};
 use crate::endpoint::LocalEndpoint;
 use crate::old_server::temporary;
 use crate::rights::migrate_rights;
 use crate::vanished::{expect_copied_folders, note_on_backups};
 
 /// `copy` is the record of a migration. Also returns why the old server seems to hide mail, if so: late mail may be hidden with it.
-///
-/// Undelete may no longer have what the owner has deleted since the switch. But the record counts the messages that the account was
-/// seen to have. If the old server has no more than those below its cursors, the absent ones among them count as deleted.
 pub(crate) async fn compare_with_old_server(
     verifier: &mut Verifier,
     source: &mut dyn LiveSource,
@@ -27,7 +23,7 @@ pub(crate) async fn compare_with_old_server(
     progress: &Progress,
 ) -> Result<(Comparison, Option<String>), Error> {
     let state = verifier.read_until_stable(source, progress).await?;
-    let mut comparison = verifier.compare(endpoint, &FolderMap::default(), true).await?;
+    let comparison = verifier.compare(endpoint, &FolderMap::default(), true).await?;
     let shown = comparison.messages;
     let Some(copy) = copy else {
         let is_copy = |folder: &Folder| folder.migration.is_some() && folder.messages > 0;
@@ -42,12 +38,6 @@ pub(crate) async fn compare_with_old_server(
         });
         return Ok((comparison, cause));
     };
-    let cursors = Cursors::from_record(copy);
-    let is_intact = !has_gone_back(endpoint, copy).await? && comparison.damaged == 0;
-    let is_unread = |message: &&AbsentMessage| !message.is_in_view && !cursors.has_passed(message);
-    if is_intact && shown - comparison.absent.iter().filter(is_unread).count() as u64 <= copy.messages {
-        comparison.count_as_deleted(|message| cursors.has_passed(message));
-    }
     // The old server may go on emptying Trash and Junk.
     let lost = copy.messages.saturating_sub(shown);
     let is_hidden = lost > shown && (shown == 0 || is_sudden_loss(lost, copy.messages));
@@ -81,7 +71,7 @@ pub(crate) async fn verify(
         Ok(FetchedScripts::Found(scripts)) => match scripts.active_script() {
             Some((name, script)) => {
                 let reason = why_inactive(endpoint, script, is_served_here).await?;
-                reason.map(|reason| format!("the active Sieve script {name:?} {reason}"))
+                reason.map(|reason| format!("{ACTIVE_SCRIPT} {name:?} {reason}"))
             }
             None => None,
         },

@@ -55,6 +55,6 @@ pub use notice::{InactiveReason, InactiveScript};
 pub use progress::Progress;
 pub use report::{FolderReport, Report};
 pub use rights::{Findings, MISSING_RIGHTS, read_rights, rights_outcome};
-pub use scripts::{FetchedScripts, ImportedScripts, ScriptNames, ScriptStore, Scripts, import_scripts};
+pub use scripts::{ACTIVE_SCRIPT, FetchedScripts, ImportedScripts, ScriptNames, ScriptStore, Scripts, import_scripts};
 pub use server::{Credentials, Server, ServerSettings, TlsStream};
 pub use verify::{AbsentMessage, Comparison, QUOTA_EXCESS, Verifier};

@@ -11,6 +11,9 @@ use crate::notice::{InactiveReason, InactiveScript};
 use crate::report::Report;
 use crate::source::Problem;
 
+/// How a comparison's line on a script that does not run here begins. The tool recognizes it by this text.
+pub const ACTIVE_SCRIPT: &str = "the active Sieve script";
+
 /// The scripts of one person.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scripts {

@@ -1,15 +1,16 @@
 //! Fetches the mail that reaches the old server after the switch, and ends the migration.
 //!
 //! Invariant: the migration ends only after a comparison has found every message of the old server, apart from as many as the
-//! administrator has accepted as missing at the switch.
+//! administrator has accepted as missing at the switch, and those that the owner seems to have deleted. The tool names both kinds
+//! afterwards.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_directory::{CopyResult, TransferReport};
 use mail_model::{MailboxName, Uid, UidValidity};
 use mail_transfer::{
-    CopyOptions, Error, FolderMap, MISSING_RIGHTS, Mirror, Progress, Report, Sameness, Verifier, name_folders,
-    read_view_ends,
+    AbsentMessage, CopyOptions, Error, FolderMap, MISSING_RIGHTS, Mirror, Progress, Report, Sameness, Verifier,
+    name_folders, read_view_ends,
 };
 
 use super::Job;
@@ -60,6 +61,14 @@ impl Job<'_> {
             let (mut comparison, hidden) = comparing.await?;
             if let Some(cause) = hidden {
                 return Err(missing(cause));
+            }
+            // Undelete may no longer have what the owner has deleted since the switch, and that must not come back. The record
+            // counts the messages that the account has had. If the old server has no more below its cursors, none of them is new.
+            let is_intact = !has_gone_back(self.endpoint, &copy).await? && comparison.damaged == 0;
+            let is_unread = |message: &&AbsentMessage| !message.is_in_view && !cursors.has_passed(message);
+            let unread = comparison.absent.iter().filter(is_unread).count() as u64;
+            if is_intact && comparison.messages - unread <= copy.messages {
+                comparison.count_as_deleted(|message| cursors.has_passed(message));
             }
             if comparison.absent.is_empty() || round == FINISH_ROUNDS_MAX {
                 match comparison

@@ -288,12 +288,29 @@ async fn finish_brings_back_nothing_that_the_owner_has_deleted_even_without_unde
     let verified = verified.unwrap();
     assert_eq!(
         (verified.messages, verified.deleted, verified.missing_count),
-        (21, 20, 1)
+        (21, 0, 21)
     );
     // More arrives while the finish compares.
     migration.server.before_status = Some(("INBOX", 3, |server| server.add("INBOX", "later")));
     migration.request(TransferRequest::Finish).await.unwrap();
     assert_eq!(migration.counts().await, pairs(&[(2, "INBOX")]));
+}
+
+#[tokio::test]
+async fn verify_names_a_hidden_message_although_the_old_server_has_deleted_another() {
+    let mut migration = Migration::start().await;
+    migration.server.add("INBOX", "hidden");
+    let hidden = std::mem::take(&mut migration.server.folder("INBOX").messages);
+    migration.request(TransferRequest::Switch).await.unwrap();
+    migration.server.folder("INBOX").messages = hidden;
+    migration.server.folder("Work").messages.remove(0);
+    let (transfer, progress) = (migration.transfer().await, Progress::default());
+    let verified = verify(&mut migration.server, &migration.target, transfer.as_ref(), &progress).await;
+    let missing = verified.unwrap().missing;
+    assert!(
+        matches!(&missing[..], [line] if line.starts_with("INBOX: ")),
+        "{missing:?}"
+    );
 }
 
 #[tokio::test]
