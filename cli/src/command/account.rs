@@ -231,7 +231,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             quota,
             password,
             settings,
-        } => add(global, &client, address, *quota, password, settings),
+        } => return add(global, &client, address, *quota, password, settings),
         Account::Import(command) => return import::run(global, &client, command),
         Account::Export(command) => return export::run(global, &client, command),
         Account::Set { selection, settings } => return settings::set(global, &client, selection, settings),
@@ -317,7 +317,7 @@ fn add(
     quota: Option<Size>,
     password: &PasswordSource,
     settings: &SettingsArgs,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<ExitCode> {
     // Check the domain before prompting for the password.
     global.block_on(domain::check_new_address(client, address))??;
     size::warn_if_no_unit(quota);
@@ -330,12 +330,15 @@ fn add(
     let created = global.block_on(client.call_any(&call))??;
     settings::change(global, client, address, settings.to_settings())
         .with_context(|| format!("{address} was added, but its other options need holdfast account set"))?;
-    super::posix::note_used_up_range(global, client);
     note_warnings(&created.warnings);
     let text = format!("{address} is account {} in group {}", created.account, created.group);
     let (what, done) = (address, "added");
     let changed = Changed { what, done };
-    global.report_done(&text, &CreatedAccount { changed, made: created })
+    global.report_done(&text, &CreatedAccount { changed, made: created })?;
+    Ok(match settings.to_settings().posix.uid_number {
+        Some(_) => ExitCode::SUCCESS,
+        None => super::posix::status_after_adding(global, client),
+    })
 }
 
 fn set_quota(

@@ -429,7 +429,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Dkim(dkim) => dkim::run(global, dkim),
         Command::Reports(reports) => reports::run(global, reports),
         Command::Alias(alias) => alias::run(global, alias).map(|()| ExitCode::SUCCESS),
-        Command::Team(team) => team::run(global, team).map(|()| ExitCode::SUCCESS),
+        Command::Team(team) => team::run(global, team),
         Command::Shared(command) => shared::run(global, command),
         Command::Room(command) => room::run(global, command).map(|()| ExitCode::SUCCESS),
         Command::MailingList(command) => self::mailing_list::run(global, command),

@@ -134,9 +134,10 @@ fn set(global: &Global, client: &AdminClient, settings: &Settings) -> anyhow::Re
 }
 
 /// Says if the person or team that was just added may lack a number. An older cluster has no range.
-pub(super) fn note_used_up_range(global: &Global, client: &AdminClient) {
-    if let Ok(Ok(Some(row))) = global.block_on(client.call_if_known(&GetPosixSettings {})) {
-        let _ = status(&row);
+pub(super) fn status_after_adding(global: &Global, client: &AdminClient) -> ExitCode {
+    match global.block_on(client.call_if_known(&GetPosixSettings {})) {
+        Ok(Ok(Some(row))) => status(&row),
+        _ => ExitCode::SUCCESS,
     }
 }
 

@@ -1,6 +1,7 @@
 //! `holdfast team`: named sets of people, for the access rules of websites and as mail addresses.
 
 use std::collections::HashMap;
+use std::process::ExitCode;
 
 use admin_api::{
     AccountRow, AddTeam, AddTeamMembers, ChangeTeam, ListTeams, NamedMembers, PosixNumber, RemoveTeam,
@@ -101,11 +102,14 @@ struct Shown<'a> {
     gid_number: Option<u32>,
 }
 
-pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
+pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<ExitCode> {
     let client = global.client()?;
+    let mut status = ExitCode::SUCCESS;
     let (what, done) = match command {
-        Team::List => return list(global, &client, &global.block_on(fetch_teams(&client))??),
-        Team::Show { name } => return show(global, &client, find(&global.block_on(fetch_teams(&client))??, name)?),
+        Team::List => return list(global, &client, &global.block_on(fetch_teams(&client))??).map(|()| status),
+        Team::Show { name } => {
+            return show(global, &client, find(&global.block_on(fetch_teams(&client))??, name)?).map(|()| status);
+        }
         Team::Add(settings) => {
             let call = AddTeam {
                 name: settings.name.clone(),
@@ -114,7 +118,9 @@ pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
                 gid_number: settings.gid_number(global, &client)?,
             };
             global.block_on(client.call_any(&call))??;
-            posix::note_used_up_range(global, &client);
+            if call.gid_number.is_none() {
+                status = posix::status_after_adding(global, &client);
+            }
             (&settings.name, "added")
         }
         Team::Set(settings) => {
@@ -152,7 +158,8 @@ pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
         }
     };
     let text = format!("team {} is {done}", output::escaped(what));
-    global.report_done(&text, &Changed { what, done })
+    global.report_done(&text, &Changed { what, done })?;
+    Ok(status)
 }
 
 impl Settings {

@@ -21,6 +21,7 @@ fn cluster(level: u32) -> Site {
             "upgrade" => json!({"allowed": {"level": level}, "nodes": [], "groups": []}),
             "posix" => json!({"range": [2000, 2000], "lowest_number": 1000, "home_base": "/home", "shell": ""}),
             "posix/assign" => json!({"assigned": 1, "skipped": ["bob@a.org: used up"]}),
+            "team/add" => json!({}),
             "account/find" => ann,
             "account/list" => json!({"rows": [ann], "more": false}),
             "account/import/check" => json!([{"Ok": plan}]),
@@ -42,6 +43,14 @@ fn json_is_documented_and_missing_numbers_need_attention() {
         let (status, stdout, stderr) = run(&site, &format!("{command}{arguments} --json"));
         assert_eq!(status, expected, "{command}: {stderr}");
         assert_documented(command, &serde_json::from_str::<Value>(&stdout).unwrap());
+    }
+}
+
+#[test]
+fn team_that_gets_no_number_needs_attention() {
+    for (line, expected) in [("team add lab", 3), ("team add lab --gid-number 3000", 0)] {
+        let (status, _, stderr) = run(&cluster(24), line);
+        assert_eq!(status, expected, "{line}: {stderr}");
     }
 }
 

@@ -92,6 +92,7 @@ pub(super) async fn fetch(
             note(
                 "scheduled mail is left out until the cluster is upgraded; holdfast account lock keeps it from leaving",
             );
+            mail.failure_status = Some(NEEDS_ATTENTION.into());
         }
         Some(error) => {
             note(&format!("the scheduled mail of some groups is left out: {error}"));

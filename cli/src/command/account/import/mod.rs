@@ -190,15 +190,16 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
         }
     };
     (report.teams_created, report.teams_updated) = (teams.created, teams.updated);
-    if report.created + report.teams_created > 0 {
-        crate::command::posix::note_used_up_range(global, client);
-    }
+    let status = match report.created + report.teams_created {
+        0 => ExitCode::SUCCESS,
+        _ => crate::command::posix::status_after_adding(global, client),
+    };
     report.errors.extend(teams.errors);
     print_report(global, &report)?;
     print_unusable_passwords(global, &report.unusable_passwords);
     if report.errors.is_empty() {
         return Ok(if report.unusable_passwords.is_empty() {
-            ExitCode::SUCCESS
+            status
         } else {
             NEEDS_ATTENTION.into()
         });
