@@ -151,7 +151,7 @@ install:
 
 # Directories are left out, so that unpacking changes none that is there.
 tarball:
-	stage=$$(mktemp -d) && trap 'rm -rf "$$stage"' EXIT && \
+	umask 022 && stage=$$(mktemp -d) && trap 'rm -rf "$$stage"' EXIT && \
 	$(MAKE) --no-print-directory install DESTDIR="$$stage" && \
 	(cd "$$stage" && find . ! -type d -print0) | \
 	tar -C "$$stage" --null --files-from=- --owner=root:0 --group=root:0 -czf $(TARBALL)

@@ -31,7 +31,7 @@ SERVICE = "mail.example.org"
 ANN = "ann@example.org"
 PASSWORD = "seven-otters-swim-upstream"
 # What Debian's installer puts on a server with SSH, as far as it matters here.
-BASE_PACKAGES = "systemd,systemd-sysv,dbus,openssh-server,openssh-client,iproute2,tzdata"
+BASE_PACKAGES = "systemd,systemd-sysv,dbus,openssh-server,openssh-client,iproute2,ca-certificates,tzdata"
 
 # Runs a command in a new control group below the current one, and removes that afterwards. Each systemd needs a group
 # of its own, and that of Debian 13 needs version 2 of the hierarchy, which the host may have mounted elsewhere.

@@ -123,8 +123,12 @@ fn install_package(machine: &Machine, package: &Path) -> anyhow::Result<()> {
     machine.run_with_input(r#"umask 022; cat >"$1""#, &[REMOTE_PACKAGE], file.into())?;
     // dpkg needs no package server. If a dependency is missing, or another installation has the lock, apt-get takes over.
     let dpkg = machine.run(r#"dpkg --install "$1" >/dev/null 2>&1"#, &[REMOTE_PACKAGE]);
-    if dpkg.is_err() {
-        machine.run(include_str!("scripts/packages.sh"), &[REMOTE_PACKAGE])?;
+    if dpkg.is_err()
+        && let Err(error) = machine.run(include_str!("scripts/packages.sh"), &[REMOTE_PACKAGE])
+    {
+        // apt refuses all work while a package is unpacked without its dependencies. This machine has no node yet.
+        let _ = machine.run("dpkg --remove holdfast", &[]);
+        return Err(error);
     }
     machine.run(r#"rm "$1""#, &[REMOTE_PACKAGE]).map(drop)
 }
