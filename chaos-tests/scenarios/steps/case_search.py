@@ -85,7 +85,7 @@ def run(programs: Path, work: Path, seed: int) -> str:
 
         site.tool("case close tender")
         site.recover()
-        until("the auditor has lost the copies", lambda: not list_copies(site, victim))
+        assert not list_copies(site, victim), "a restarted node shows the copies of a closed case"
     return (
         f"A case over {ACCOUNTS} accounts copies each of {expected.total()} hits once, "
         f"although its node is killed after {before['searched']} accounts"
