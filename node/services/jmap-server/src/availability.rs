@@ -12,8 +12,8 @@ use crate::calendars::is_too_long;
 use crate::call::Call;
 use crate::capability::EXTENSIONS;
 use crate::error::{Failure, Result};
+use crate::ids::parse_principal_id;
 use crate::principal;
-use crate::share_with::parse_principal_id;
 
 pub(crate) async fn get(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
     let id: Option<String> = arguments.optional("id")?;

@@ -25,6 +25,7 @@ mod email;
 mod error;
 mod identity;
 mod identity_targets;
+mod ids;
 pub mod limits;
 mod list_query;
 mod listed_accounts;
@@ -69,6 +70,7 @@ use tokio::sync::Semaphore;
 
 pub use self::blob::{Download, Upload};
 pub use self::concurrency::{Activity, Permit};
+use self::ids::{account_id, parse_account_id};
 pub use self::methods::method_names;
 pub use self::push::{EventSource, PushOptions};
 pub use self::push_subscription::{PushService, PushWorker};
@@ -126,16 +128,6 @@ impl User {
     pub fn account_id(&self) -> String {
         account_id(self.account)
     }
-}
-
-fn account_id(account: AccountId) -> String {
-    format!("A{:x}", account.0)
-}
-
-/// The inverse of [`account_id`].
-fn parse_account_id(text: &str) -> Option<AccountId> {
-    let account = AccountId(u64::from_str_radix(text.strip_prefix('A')?, 16).ok()?);
-    (account_id(account) == text).then_some(account)
 }
 
 impl Jmap {

@@ -21,11 +21,12 @@ use crate::call::Call;
 use crate::capability::CALENDARS;
 use crate::changes::{ChangesArguments, no_changes};
 use crate::error::{Failure, Result};
+use crate::ids::{parse_principal_id, principal_id};
 use crate::limits::{JMAP_PRINCIPAL_TEXT_BYTES_MAX, JMAP_PRINCIPALS_PER_YIELD, JMAP_SHARED_ACCOUNT_TIMEOUT};
 use crate::list_query::any_id;
 use crate::listed_accounts::{ListedAccount, Refresh};
 use crate::set_call::refuse_all;
-use crate::share_with::{grantees, parse_principal_id, principal_id};
+use crate::share_with::grantees;
 use crate::{account_id, state};
 
 const PROPERTIES: [&str; 8] = [

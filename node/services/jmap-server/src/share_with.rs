@@ -1,4 +1,4 @@
-//! The properties `shareWith` and `myRights` (RFC 9670 4), and the ids of principals.
+//! The properties `shareWith` and `myRights` (RFC 9670 4).
 //!
 //! Invariant: a change of `shareWith` touches only the rights that it names. So it keeps the letters that an IMAP client has set
 //! and that JMAP cannot show, unless it ends the last right that JMAP shows.
@@ -16,31 +16,12 @@ use serde_json::{Value, json};
 
 use crate::call::Call;
 use crate::error::{Refused, Result, set_error};
-use crate::{account_id, parse_account_id};
+use crate::ids::{parse_principal_id, principal_id};
 
 pub(crate) const SHARE_WITH: &str = "shareWith";
-const EVERYONE: &str = "everyone";
 
 /// The grants of the collections that the user may administer.
 pub(crate) type AllGrants = BTreeMap<Collection, Vec<Grant>>;
-
-pub(crate) fn principal_id(grantee: Grantee) -> String {
-    match grantee {
-        Grantee::Account(account) => account_id(account),
-        Grantee::Team(uuid) => format!("T{:032x}", u128::from_be_bytes(uuid)),
-        Grantee::Everyone => EVERYONE.to_owned(),
-    }
-}
-
-/// The inverse of [`principal_id`].
-pub(crate) fn parse_principal_id(id: &str) -> Option<Grantee> {
-    let grantee = match id.strip_prefix('T') {
-        Some(digits) => Grantee::Team(u128::from_str_radix(digits, 16).ok()?.to_be_bytes()),
-        None if id == EVERYONE => Grantee::Everyone,
-        None => Grantee::Account(parse_account_id(id)?),
-    };
-    (principal_id(grantee) == id).then_some(grantee)
-}
 
 /// The Boolean properties of a rights object, each with the rights that it stands for. One without rights is always false.
 pub(crate) struct RightNames(&'static [(&'static str, Rights)]);

@@ -5,6 +5,7 @@ pub(crate) mod all_groups;
 mod change;
 pub mod held;
 pub mod of_account;
+mod page_end;
 mod rows;
 pub mod scan;
 pub mod scheduled;

@@ -6,12 +6,10 @@ use delivery::queue_row;
 use mail_model::GroupId;
 use mailstore::front::QueuedDelivery;
 use mailstore::record::OutboundRowId;
-use mailstore::{DeliveryId, Mailstore, StoreError};
+use mailstore::{Mailstore, StoreError};
 
+use super::page_end::QueuePageEnd;
 use super::rows::RowBuilder;
-
-/// The prefix of a cursor into the undeliverable mail.
-const UNDELIVERABLE: &str = "undeliverable";
 
 /// A paged scan of a group's queued mail.
 pub struct Scan<'s> {
@@ -88,33 +86,21 @@ impl<'s> Scan<'s> {
 
     /// Returns the cursor after a page, for [`Self::resume_from`].
     pub fn cursor(&self) -> String {
-        let encode = |name: &OutboundRowId| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
-        match &self.position {
-            Cursor::Local(read, _) => read.to_string(),
-            Cursor::Outbound(None) => usize::MAX.to_string(),
-            Cursor::Outbound(Some(name)) => encode(name),
-            Cursor::Undeliverable(None) => UNDELIVERABLE.to_owned(),
-            Cursor::Undeliverable(Some(name)) => format!("{UNDELIVERABLE} {}", encode(name)),
-        }
+        let end = match self.position {
+            Cursor::Local(read, _) => QueuePageEnd::Local(read),
+            Cursor::Outbound(None) => QueuePageEnd::Local(usize::MAX),
+            Cursor::Outbound(Some(row)) => QueuePageEnd::Outbound(row),
+            Cursor::Undeliverable(row) => QueuePageEnd::Undeliverable(row),
+        };
+        end.to_string()
     }
 
     /// Resumes at a cursor. Returns `None` if `cursor` is invalid.
     pub(super) fn resume_from(&mut self, cursor: &str) -> Option<()> {
-        let name = |queued_ms: &str, delivery, number: &str| {
-            Some(OutboundRowId {
-                queued_ms: queued_ms.parse().ok()?,
-                delivery: DeliveryId(u128::from_str_radix(delivery, 16).ok()?.to_be_bytes()),
-                number: number.parse().ok()?,
-            })
-        };
-        match cursor.split(' ').collect::<Vec<_>>()[..] {
-            [UNDELIVERABLE] => self.position = Cursor::Undeliverable(None),
-            [UNDELIVERABLE, ms, delivery, number] => {
-                self.position = Cursor::Undeliverable(Some(name(ms, delivery, number)?))
-            }
-            [read] => self.already_read = read.parse().ok()?,
-            [ms, delivery, number] => self.position = Cursor::Outbound(Some(name(ms, delivery, number)?)),
-            _ => return None,
+        match QueuePageEnd::parse(cursor)? {
+            QueuePageEnd::Local(read) => self.already_read = read,
+            QueuePageEnd::Outbound(row) => self.position = Cursor::Outbound(Some(row)),
+            QueuePageEnd::Undeliverable(row) => self.position = Cursor::Undeliverable(row),
         }
         Some(())
     }

@@ -21,6 +21,7 @@ use tokio::time::{Instant, timeout};
 
 use super::change::{record, skip};
 use super::mail_group;
+use super::page_end::{parse_scheduled_cursor, scheduled_cursor};
 use super::rows::RowBuilder;
 use crate::failure::ApiError;
 use crate::limits::{QUEUE_ROWS_MAX, SCHEDULED_MAIL_HOLD_TIMEOUT};
@@ -34,7 +35,9 @@ pub(crate) async fn list(node: CallContext, call: ListScheduled) -> Result<Queue
 /// One page of the scheduled messages of one group.
 pub async fn page(context: &DeliveryContext, call: &ListScheduled) -> Result<QueuePage, ApiError> {
     let queue = queue_of(context, call.group)?;
-    let parse = |cursor: &str| parse_cursor(cursor).ok_or_else(|| ApiError::refused("no page of this list ends there"));
+    let parse = |cursor: &str| {
+        parse_scheduled_cursor(cursor).ok_or_else(|| ApiError::refused("no page of this list ends there"))
+    };
     let mut after = call.after.as_deref().map(parse).transpose()?;
     let (mut page, mut row_builder) = (QueuePage::default(), RowBuilder::new(&context.directory, queue.group()));
     loop {
@@ -46,18 +49,13 @@ pub async fn page(context: &DeliveryContext, call: &ListScheduled) -> Result<Que
             let mut rows = row_builder.build_scheduled_rows(account, id, &submission).await;
             rows.retain(|row| call.filter.selects(row));
             if !rows.is_empty() && page.rows.len() >= QUEUE_ROWS_MAX {
-                (page.more, page.next) = (true, after.map(|(account, id)| format!("{} {id}", account.0)));
+                (page.more, page.next) = (true, after.map(scheduled_cursor));
                 return Ok(page);
             }
             page.rows.append(&mut rows);
             after = Some((account, id));
         }
     }
-}
-
-fn parse_cursor(cursor: &str) -> Option<(AccountId, SubmissionId)> {
-    let (account, id) = cursor.split_once(' ')?;
-    Some((AccountId(account.parse().ok()?), SubmissionId::parse(id)?))
 }
 
 /// Checks the level of the group, which needs no quorum.

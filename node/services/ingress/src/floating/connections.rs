@@ -24,7 +24,7 @@ pub fn connections(addresses: &[IpAddr]) -> io::Result<Vec<FloatingConnection>> 
 
 /// Parses a line of an established connection. A line has a number, the local endpoint, the remote endpoint, the state, and
 /// further fields.
-fn parse_established(line: &str) -> Option<FloatingConnection> {
+pub(super) fn parse_established(line: &str) -> Option<FloatingConnection> {
     let mut fields = line.split_ascii_whitespace().skip(1);
     let (server, client) = (parse_endpoint(fields.next()?)?, parse_endpoint(fields.next()?)?);
     (fields.next()? == ESTABLISHED).then_some(FloatingConnection { server, client })

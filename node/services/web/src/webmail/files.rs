@@ -121,7 +121,7 @@ impl Files {
 }
 
 /// `None` unless `name` consists of plain words between single dots and slashes, so that no request leads out of the directory.
-fn media_type(name: &str) -> Option<&'static str> {
+pub(super) fn media_type(name: &str) -> Option<&'static str> {
     let is_plain_byte = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_';
     let is_plain = |word: &str| !word.is_empty() && word.bytes().all(is_plain_byte);
     let (stem, extension) = name.rsplit_once('.')?;
@@ -142,7 +142,7 @@ fn media_type(name: &str) -> Option<&'static str> {
 }
 
 /// RFC 9110 12.5.3, without the wildcard.
-fn accepts(accepted: &str, coding: &str) -> bool {
+pub(super) fn accepts(accepted: &str, coding: &str) -> bool {
     accepted.split(',').any(|item| {
         let (name, weight) = item.split_once(';').unwrap_or((item, ""));
         let weight = weight.trim().strip_prefix("q=").and_then(|text| text.parse().ok());
