@@ -7,6 +7,8 @@ mod bounce;
 mod calendar;
 mod cluster_file;
 mod dav;
+mod disks;
+mod filter_reply;
 mod forwarded;
 mod frames;
 mod imap;
@@ -37,8 +39,22 @@ mod smtp_client;
 mod spf;
 mod vcard;
 
-// The files that `mime` includes look for these at the root of the crate.
-use mime::{limits, own_text};
+// The included source files look for these at the root of the crate.
+use screening::{Action, Content, Ground};
+
+use self::disks as shelves;
+use self::filter_reply::Envelope;
+use self::mime::own_text;
+use self::service_text::failure;
+
+mod limits {
+    pub(crate) use auth::limits::PASSKEY_CHALLENGE_TTL;
+    pub(crate) use screening::limits::{FILTER_QUOTE_CHARS_MAX, FILTER_RECIPIENTS_MAX, FILTER_RESPONSE_BYTES_MAX};
+
+    pub(crate) use crate::disks::limits::*;
+    pub(crate) use crate::mime::limits::*;
+    pub(crate) use crate::service_text::limits::{JMAP_CARD_TERMS_MAX, LIST_QUOTE_LINES_MAX};
+}
 
 /// Returns the target with this name. A target panics if its input shows a fault.
 pub const fn target(name: &str) -> Option<fn(&[u8])> {
@@ -49,6 +65,8 @@ pub const fn target(name: &str) -> Option<fn(&[u8])> {
         b"calendar" => calendar::run,
         b"cluster_file" => cluster_file::run,
         b"dav" => dav::run,
+        b"disks" => disks::run,
+        b"filter_reply" => filter_reply::run,
         b"forwarded" => forwarded::run,
         b"frames" => frames::run,
         b"imap" => imap::run,

@@ -1,6 +1,7 @@
-//! Fuzzes the readers of CSV, TSV, LDIF and its persons, contact and member files, SSH keys, fstab, crypttab and mountinfo. Checks
-//! for no panic, that rows come in the order of their lines, that a key survives being stored, and that a path survives being
-//! escaped.
+//! Fuzzes the readers of CSV, TSV, LDIF and its persons, the files of the account import, lists of people, contact and
+//! member files, SSH keys, fstab, crypttab and mountinfo. Checks for no panic, that rows come in the order of their
+//! lines, that no two imported accounts share an address, that a key and a generated password survive being stored, and
+//! that a path survives being escaped.
 
 use std::os::unix::ffi::OsStrExt;
 
@@ -43,6 +44,7 @@ pub(crate) fn run(input: &[u8]) {
         assert!(file.entries.is_sorted_by_key(|entry| entry.line));
     }
     let Ok(text) = decode(input, None) else { return };
+    cli::command::fuzzing::read_as_every_format(&text);
     for key in ssh_key::parse_all(&text).into_iter().flatten() {
         assert_eq!(ssh_key::PublicKey::parse(&key.line).as_ref(), Ok(&key));
     }

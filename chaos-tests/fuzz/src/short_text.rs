@@ -1,18 +1,20 @@
-//! Fuzzes the parsers of one short text: addresses, patterns, networks, backup destinations, keys, dates, DNS names, URLs, SASL
-//! responses, and the settings and tokens of a list. Checks for no panic, that a value survives being written, and that no text
-//! passes for a signed token.
+//! Fuzzes the parsers of one short text: addresses, patterns, networks, backup destinations, keys, ids, dates, DNS
+//! names, URLs, SASL responses, and the settings and tokens of a list. Checks for no panic, that a value survives being
+//! written, that an object id has one spelling, and that no text passes for a signed token.
 
 use std::fmt::{Debug, Display};
 use std::str::FromStr;
 
+use admin_api::matches_pattern;
+use auth::second_factor;
 use backup_archive::{BackupKey, destination};
 use cli::bootstrap::RecoveryKey;
 use cluster_config::{CalendarLink, Network, SourceServer, new_address};
 use dns_client::{name_to_string, parse_name};
 use localization::Language;
 use mail_model::{
-    Address, ItemTag, ListAddress, LoginExchange, Rights, SASL_TEXT_BYTES_MAX, TypedAddress, original_address,
-    read_plain, typed_address,
+    AccountId, Address, ClusterId, EmailId, ItemTag, ListAddress, LoginExchange, MailboxObjectId, Rights,
+    SASL_TEXT_BYTES_MAX, TypedAddress, original_address, read_plain, typed_address,
 };
 use mail_session::sasl::bearer::Bearer;
 use mail_session::sasl::gs2;
@@ -44,6 +46,11 @@ pub(crate) fn run(input: &[u8]) {
     if let Some(name) = parse_name(text) {
         assert_eq!(parse_name(&name_to_string(&name)), Some(name));
     }
+    if let Some(key) = second_factor::parse_key(text) {
+        assert_eq!(second_factor::parse_key(&second_factor::format_key(&key)), Some(key));
+    }
+    check_ids(text);
+    check_account_pattern(text);
     check_addresses(text);
     check_http(text);
     check_sasl(input, text);
@@ -54,6 +61,26 @@ fn check_round_trip<T: FromStr + Display + Debug + PartialEq>(text: &str) {
     if let Ok(value) = text.parse::<T>() {
         assert_eq!(value.to_string().parse::<T>().ok(), Some(value));
     }
+}
+
+/// One id stands for each family that a macro defines.
+fn check_ids(text: &str) {
+    check_round_trip::<ClusterId>(text);
+    assert!(EmailId::parse(text).is_none_or(|id| id.to_string() == text));
+    if let Some(mailbox) = MailboxObjectId::parse(AccountId(1), text) {
+        assert_eq!(MailboxObjectId(AccountId(1), mailbox).to_string(), text);
+        assert_eq!(MailboxObjectId::parse(AccountId(2), text), None);
+    }
+}
+
+fn check_account_pattern(pattern: &str) {
+    let lower_case = pattern.to_lowercase();
+    for filling in ["", "a@a"] {
+        assert!(matches_pattern(pattern, &lower_case.replace('*', filling)));
+    }
+    // Each character but the star needs one of its own in the address.
+    let mut too_short = lower_case.replace('*', "");
+    assert!(too_short.pop().is_none() || !matches_pattern(pattern, &too_short));
 }
 
 fn check_addresses(text: &str) {

@@ -7,7 +7,7 @@ mod columns;
 mod export;
 mod group_move;
 mod identity;
-mod import;
+pub(super) mod import;
 mod items;
 mod leave;
 mod openid;

@@ -29,6 +29,8 @@ mod expiry;
 mod export;
 mod filter;
 mod filter_train;
+#[cfg(feature = "fuzzing")]
+pub mod fuzzing;
 mod group;
 pub mod help;
 mod hold;

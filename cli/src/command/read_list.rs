@@ -38,7 +38,7 @@ pub(super) fn run(list: &ReadList) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn normalize_lines(text: &str, passwords: usize) -> anyhow::Result<Vec<String>> {
+pub(super) fn normalize_lines(text: &str, passwords: usize) -> anyhow::Result<Vec<String>> {
     let (mut lines, mut errors) = (Vec::new(), String::new());
     let numbered = text.lines().map(trimmed).zip(1..);
     for (line, number) in numbered.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')) {

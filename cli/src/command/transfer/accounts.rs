@@ -119,7 +119,7 @@ pub(in crate::command) fn ensure_distinct(
     Ok(())
 }
 
-fn parse_list(list: &str) -> anyhow::Result<Vec<Person>> {
+pub(in crate::command) fn parse_list(list: &str) -> anyhow::Result<Vec<Person>> {
     let mut people: Vec<Person> = Vec::new();
     for (line, number) in list
         .lines()

@@ -92,7 +92,7 @@ impl ServerOptions {
 }
 
 /// An error never quotes the URL, which may contain a password.
-fn parse_url(url: &str) -> anyhow::Result<(Option<&str>, &str, u16)> {
+pub(in crate::command) fn parse_url(url: &str) -> anyhow::Result<(Option<&str>, &str, u16)> {
     let Some((_, rest)) = url
         .split_once("://")
         .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("imaps"))

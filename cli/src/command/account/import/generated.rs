@@ -61,7 +61,7 @@ pub(super) fn assign_passwords<'r>(
 }
 
 /// Returns the password of each address, or `None` if the text has anything else than generated passwords.
-fn parse(text: &str) -> Option<HashMap<String, String>> {
+pub(super) fn parse(text: &str) -> Option<HashMap<String, String>> {
     let entry = |record: csv::Result<csv::StringRecord>| {
         let record = record.ok()?;
         let (address, password) = (record.get(0)?, record.get(1)?);

@@ -11,6 +11,8 @@ mod batches;
 mod comparison;
 mod directory_values;
 mod entries;
+#[cfg(feature = "fuzzing")]
+pub(in crate::command) mod fuzzing;
 mod generated;
 mod headings;
 mod layout;
