@@ -247,6 +247,7 @@ fn older_node_lists_its_queue_without_scheduled_mail_and_its_trace_is_filtered_h
     let (status, _, stderr) = run(&site, "queue list --from a@b.c");
     assert!(status == 0 && stderr.contains("scheduled mail is left out"), "{stderr}");
     assert_eq!(run(&site, "queue list --scheduled").0, 1);
+    assert_eq!(run(&site, "queue hold --from a@b.c").0, 3);
     let (status, stdout, _) = run(&site, "trace --from ann@ --to bob@ --until 1h");
     assert!(
         status == 0 && stdout.lines().count() == 1 && stdout.contains("wanted"),

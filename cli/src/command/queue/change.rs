@@ -50,7 +50,8 @@ pub(super) fn run(
     rows.extend(later.rows.into_iter().filter(|_| scope != Scope::Queued));
     answers.extend(global.block_on(change_queues(client, groups, action, filter, redirect))?);
     let (replies, failure_status) = partial_results::replies(answers)?;
-    let failure_status = failure_status.or(later.failure_status);
+    let left_out_status = (later.needs_upgrade && changes_scheduled).then(|| NEEDS_ATTENTION.into());
+    let failure_status = failure_status.or(later.failure_status).or(left_out_status);
     let mut totals = QueueChanged::default();
     replies.into_iter().for_each(|reply| totals.add(reply));
     let is_unchanged = failure_status.is_none() && totals == QueueChanged::default();

@@ -59,6 +59,8 @@ pub(super) struct ScheduledMail {
     pub(super) is_truncated: bool,
     /// Set if the mail could not be read, and the command covers it.
     pub(super) failure_status: Option<ExitCode>,
+    /// Whether the command covers scheduled mail, but the cluster is too old to list it.
+    pub(super) needs_upgrade: bool,
 }
 
 /// Without `all`, fetches only one page per group. A group that fails does not hide the mail of the others.
@@ -92,7 +94,7 @@ pub(super) async fn fetch(
             note(
                 "scheduled mail is left out until the cluster is upgraded; holdfast account lock keeps it from leaving",
             );
-            mail.failure_status = Some(NEEDS_ATTENTION.into());
+            mail.needs_upgrade = true;
         }
         Some(error) => {
             note(&format!("the scheduled mail of some groups is left out: {error}"));

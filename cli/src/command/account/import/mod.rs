@@ -192,16 +192,14 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
         }
     };
     (report.teams_created, report.teams_updated) = (teams.created, teams.updated);
-    let status = match report.created + report.teams_created {
-        0 => ExitCode::SUCCESS,
-        _ => crate::command::posix::status_after_adding(global, client),
-    };
+    let has_added = report.created + report.teams_created > 0;
+    let status = has_added.then(|| crate::command::posix::status_after_adding(global, client));
     report.errors.extend(teams.errors);
     print_report(global, &report)?;
     print_unusable_passwords(global, &report.unusable_passwords);
     if report.errors.is_empty() {
         return Ok(if report.unusable_passwords.is_empty() {
-            status
+            status.filter(|_| !import.dry_run).unwrap_or(ExitCode::SUCCESS)
         } else {
             NEEDS_ATTENTION.into()
         });
