@@ -5,6 +5,7 @@ use super::wire::caldav::{
     CalendarData, CalendarQuery, CalendarSetting, Component, FreeBusyAnswer, FreeBusyQuery, ScheduleTag,
     schedule_response,
 };
+use super::wire::limits::DAV_XML_NAME_BYTES_MAX;
 use super::wire::{
     CardFilter, Element, EntityTags, IfList, LineParts, Multiget, Multistatus, Name, PrincipalSearch, PropertyUpdate,
     Propstats, Selection, SyncCollection, UserType, decode_segment, encode_segment, path_segments,
@@ -87,6 +88,12 @@ fn check_queries(root: &Element) {
 
 /// A response can name any element of a request, and gives its text back.
 fn check_echo(element: &Element) {
+    let is_illegal = |it| matches!(it, '\0'..' ' | '\u{fffe}' | '\u{ffff}') && !matches!(it, '\t' | '\n' | '\r');
+    let namespace = element.name().namespace.replace(is_illegal, "\u{fffd}");
+    // The replacement character is longer. The response is valid then too, but our own parser would refuse it.
+    if namespace.len() > DAV_XML_NAME_BYTES_MAX {
+        return;
+    }
     let (mut properties, mut multistatus) = (Propstats::default(), Multistatus::default());
     properties.with_status(200).text(element.name(), &element.text);
     multistatus.properties("/", properties);
@@ -95,11 +102,7 @@ fn check_echo(element: &Element) {
     let echo = &path
         .fold(&response, |it, name| it.child(Name::dav(name)).unwrap())
         .children[0];
-    let is_illegal = |it| matches!(it, '\0'..' ' | '\u{fffe}' | '\u{ffff}') && !matches!(it, '\t' | '\n' | '\r');
     assert_eq!(echo.name().local, element.name().local);
-    assert_eq!(
-        echo.name().namespace,
-        element.name().namespace.replace(is_illegal, "\u{fffd}")
-    );
+    assert_eq!(echo.name().namespace, namespace);
     assert_eq!(echo.text, element.text.replace(is_illegal, "\u{fffd}"));
 }
