@@ -291,6 +291,29 @@ async fn a_new_replica_does_not_fill_its_shelf_up() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn new_replica_answers_no_query_until_it_has_joined() {
+    let rig = Rig::new(REPLICAS).await;
+    let (written, home) = (rig.write(3).await[2], &rig.homes[2]);
+    let read = async || {
+        let query = home.replicator.query(GROUP, Token(0), Bytes::new(), WAIT_TIMEOUT);
+        query.await.expect("a replica answers").token
+    };
+    home.replicator.stop_replica(ReplicaId(3)).await;
+    home.start_replica(ReplicaId(4)).await;
+    assert!(read().await >= Token(written.0), "the empty replica has answered");
+    home.replicator.stop_replica(ReplicaId(4)).await;
+
+    rig.replace_replica(ReplicaId(3), ReplicaId(5)).await;
+    let joined = rig.propose(3).await;
+    eventually(|| home.replicator.applied(GROUP) >= Some(Token(joined.0))).await;
+    for other in &rig.homes[..2] {
+        other.replicator.stop().await;
+    }
+    assert!(read().await >= Token(joined.0));
+    home.replicator.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn membership_change_is_done_only_once_committed() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;

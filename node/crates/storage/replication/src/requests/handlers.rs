@@ -97,6 +97,9 @@ impl<C: GroupTypes> Requests<C> {
         if !replica.wait_applied(at_least, timeout).await {
             return refused(format!("the replica here has not applied entry {} yet", at_least.0));
         }
+        if !self.has_joined(replica).await {
+            return refused("the replica here is still being built");
+        }
         match query_replica(replica, request).await {
             Ok((token, reply)) => rpc::write_reply(&ReplyRow::Answer { index: token.0 }, &reply),
             Err(error) => refused(error),

@@ -1,5 +1,9 @@
 //! Reads of a group's state, served by a local replica, by a voter at the same site, or else by the leader.
+//!
+//! Invariant: a new replica answers no query before it has applied the entry that added it. Until then it is empty, or passes through
+//! the group's past, and its node would see accounts vanish and old settings return.
 
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -77,6 +81,9 @@ impl<C: GroupTypes> Requests<C> {
         remaining: Duration,
     ) -> Option<QueryReply> {
         for replica in self.replicas.most_applied_first(group) {
+            if !self.has_joined(&replica).await {
+                continue;
+            }
             if !replica
                 .wait_applied(at_least, remaining.min(Duration::from_millis(LOCAL_WAIT_MS)))
                 .await
@@ -91,6 +98,25 @@ impl<C: GroupTypes> Requests<C> {
             }
         }
         None
+    }
+
+    /// Whether a local replica has applied the entry that added it. A planned voter either has, or is a first member of its group.
+    pub(super) async fn has_joined(&self, replica: &Replica<C>) -> bool {
+        if replica.has_joined().load(Ordering::Relaxed) {
+            return true;
+        }
+        let (id, planned) = (replica.id(), self.replicas.plans.members(replica.group()));
+        let mut has_joined = planned
+            .iter()
+            .any(|(member, _, votes)| *member == id && votes.is_voter());
+        if !has_joined {
+            let (machine, shelf) = (replica.machine().clone(), replica.machine().store().shelf());
+            let read = self.with_local_timeout(replica.place(), shelf.run_io(move || machine.membership()));
+            let applied = Box::pin(read).await.and_then(Result::ok);
+            has_joined = applied.is_some_and(|applied| applied.nodes().any(|(member, _)| *member == id));
+        }
+        replica.has_joined().fetch_or(has_joined, Ordering::Relaxed);
+        has_joined
     }
 
     /// A healthy voter on another node of this site, if this node has no replica and the leader seems to be at another site.

@@ -147,6 +147,8 @@ pub(crate) struct Replica<C: GroupTypes> {
     last_leader_contact: Mutex<Option<InstantOf<C>>>,
     /// Whether an election timeout may make this replica a candidate.
     may_campaign: AtomicBool,
+    /// See [`Self::has_joined`].
+    has_joined: AtomicBool,
     commit_tracker: Mutex<CommitTracker>,
     quiescence: Mutex<Quiescence>,
     proofs: Mutex<Proofs>,
@@ -182,6 +184,7 @@ impl<C: GroupTypes> Replica<C> {
             running_comparison: Mutex::default(),
             last_leader_contact: Mutex::default(),
             may_campaign: AtomicBool::new(true),
+            has_joined: AtomicBool::new(false),
             commit_tracker: Mutex::default(),
             quiescence: Mutex::default(),
             proofs: Mutex::default(),
@@ -202,6 +205,11 @@ impl<C: GroupTypes> Replica<C> {
 
     pub(crate) fn machine(&self) -> &Machine {
         &self.machine
+    }
+
+    /// Set once the replica is known to have applied the entry that added it to its group.
+    pub(crate) fn has_joined(&self) -> &AtomicBool {
+        &self.has_joined
     }
 
     /// The running comparison of the group's members, if this replica has started one as leader.
