@@ -39,42 +39,33 @@ impl<'a> AliasMembers<'a> {
     }
 
     /// The accounts that these targets lead to, through aliases and teams.
-    pub(crate) async fn of_targets(&mut self, targets: Vec<Target>) -> Result<BTreeSet<AccountId>, Unavailable> {
-        let reached = self.reached_from(targets).await?;
-        let accounts = reached.into_iter().filter_map(|target| match target {
-            Target::Account(id) => Some(id),
-            _ => None,
-        });
-        Ok(accounts.collect())
-    }
-
-    /// These targets, and the addresses, teams and accounts that they lead to.
-    pub(crate) async fn reached_from(&mut self, mut pending: Vec<Target>) -> Result<BTreeSet<Target>, Unavailable> {
-        let mut visited = BTreeSet::new();
+    pub(crate) async fn of_targets(&mut self, mut pending: Vec<Target>) -> Result<BTreeSet<AccountId>, Unavailable> {
+        let (mut accounts, mut visited) = (BTreeSet::new(), BTreeSet::new());
         while let Some(target) = pending.pop() {
             if !visited.insert(target.clone()) {
                 continue;
             }
             match target {
-                Target::Account(_) => {}
+                Target::Account(id) => {
+                    accounts.insert(id);
+                }
                 // The domain of a remote target may have become local since.
                 Target::Address(address)
                 | Target::Remote(address)
                 | Target::RemoteCased(address, _)
                 | Target::Shared(address) => {
-                    let owner = self.directory.account_of(&address, Read::Local).await?;
-                    pending.extend(owner.map(Target::Account));
+                    accounts.extend(self.directory.account_of(&address, Read::Local).await?);
                     pending.extend(self.targets_of(&address).await?.unwrap_or_default());
                 }
                 Target::Team(name) => {
                     if let Some(summary) = self.directory.team(&name, Read::Local).await? {
-                        pending.extend(summary.team.members.accounts.into_iter().map(Target::Account));
+                        accounts.extend(summary.team.members.accounts);
                         pending.extend(summary.team.members.teams.into_iter().map(Target::Team));
                     }
                 }
             }
         }
-        Ok(visited)
+        Ok(accounts)
     }
 
     /// The targets of an alias, which may be written with a domain alias.

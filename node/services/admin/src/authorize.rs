@@ -3,7 +3,7 @@
 //! Invariants
 //! - Nobody changes, or reads the private data of, an account or a team that has a privilege which they lack. The auditor of a
 //!   case counts as having the permission for cases.
-//! - Nor do they change what gets that account's forwarded mail, or log in to an account that reads its folders or may send as it.
+//! - Nor do they change what gets that account's forwarded mail, or log in to an account that may send as it.
 //! - Nor do they take it out of an alias or a catch-all, or add to an alias of that account whose mail they could not get anyway.
 //! - An account or a domain outside the caller's domains gets the answer of a missing one. That answer repeats only the request.
 //! - The check of a certificate needs no quorum, and never fails for a subject.
@@ -16,14 +16,13 @@ use cluster_directory::{Directory, Read, Rejection, RoleAssignment, RoleHolder, 
 use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, Domain, Grantee};
 use node_base::clock::now_ms;
-use tokio::sync::OnceCell;
 
 use crate::alias_members::AliasMembers;
 use crate::cases::secrecy::HiddenCases;
 use crate::checked::Checked;
 use crate::failure::{ApiError, address, domain, new_address, typed_address};
 use crate::view::{View, addresses_of};
-use crate::{CallContext, cases, privileged_mail, privileges, teams};
+use crate::{CallContext, cases, privileges, teams};
 
 /// Checks the call for `node.caller`, and sets the privileges, the view and the resolved subjects of `node`. After a refusal, the
 /// subjects are those that were resolved until then.
@@ -47,7 +46,6 @@ pub fn authorize<'a>(
             return Ok(());
         }
         let mut check = Check {
-            node,
             directory: &node.directory,
             view: &node.view,
             privileges: info.kind.is_audited().then_some(&*node.privileges),
@@ -56,7 +54,6 @@ pub fn authorize<'a>(
             recipients: Vec::new(),
             members: AliasMembers::new(&node.directory),
             prefetched: BTreeMap::new(),
-            privileged_recipients: OnceCell::new(),
         };
         Box::pin(check.prefetch(subjects)).await;
         let outcome = if node.caller.is_certificate() {
@@ -115,7 +112,6 @@ fn permitted_scope(privileges: &Privileges, info: &CallInfo, subjects: &Subjects
 }
 
 struct Check<'a> {
-    node: &'a CallContext,
     directory: &'a Directory,
     view: &'a View,
     /// The caller's privileges, if they must cover those of the subjects.
@@ -128,8 +124,6 @@ struct Check<'a> {
     members: AliasMembers<'a>,
     /// The owner and the holder of addresses that were read together.
     prefetched: BTreeMap<Address, (Option<AccountId>, Option<AccountId>)>,
-    /// See [`privileged_mail::recipients`]. Read when first needed.
-    privileged_recipients: OnceCell<BTreeSet<Target>>,
 }
 
 impl Check<'_> {
@@ -189,8 +183,8 @@ impl Check<'_> {
         Ok(())
     }
 
-    /// Refuses an account that opens another account, or sends as an address, that the caller could not touch. What is shared
-    /// with everyone does not count.
+    /// Refuses an account that opens another whole account, or sends as an address, that the caller could not touch. What is
+    /// shared with everyone, and single folders, do not count.
     async fn access_to_others(&self, id: AccountId) -> Result<(), ApiError> {
         let mut is_allowed = self.covers_shares_of(Grantee::Account(id)).await?;
         for right in self.directory.send_as_state(id, Read::Local).await?.rights {
@@ -207,26 +201,15 @@ impl Check<'_> {
         ))
     }
 
-    /// Whether the caller could touch each account that `grantee` opens as a whole, and has the privileges of each owner of a mail
-    /// folder that `grantee` opens.
+    /// Whether the caller could touch each account that `grantee` opens as a whole.
     async fn covers_shares_of(&self, grantee: Grantee) -> Result<bool, ApiError> {
         let (mut is_covered, mut owners) = (true, Vec::new());
         for summary in self.directory.received_shares(grantee, Read::Local).await? {
             let share = &summary.share;
-            if summary.grantee == Grantee::Everyone || share.is_expired(now_ms()) {
-                continue;
-            }
-            let covers_owner = self.is_covered(RoleHolder::Account(summary.owner)).await?;
-            if !share.is_only_for_grants() {
-                is_covered &= covers_owner && self.view.has_account(self.directory, summary.owner).await?;
+            if summary.grantee != Grantee::Everyone && !share.is_only_for_grants() && !share.is_expired(now_ms()) {
+                is_covered &= self.view.has_account(self.directory, summary.owner).await?;
+                is_covered &= self.is_covered(RoleHolder::Account(summary.owner)).await?;
                 owners.push(Target::Account(summary.owner));
-            } else if !covers_owner {
-                is_covered &= !Box::pin(privileged_mail::shares_folder(
-                    self.node,
-                    summary.owner,
-                    summary.grantee,
-                ))
-                .await?;
             }
         }
         Ok(is_covered && self.covers_forwarders_to(&owners).await?)
@@ -260,15 +243,13 @@ impl Check<'_> {
 
     /// Whether the caller has the privileges of everybody whose mail is forwarded to one of `targets`.
     async fn covers_forwarders_to(&self, targets: &[Target]) -> Result<bool, ApiError> {
-        let Some(ours) = self.privileges.filter(|_| !targets.is_empty()) else {
-            return Ok(true);
-        };
-        if !covers(ours, &self.directory.roles_forwarding_to(targets, Read::Local).await?) {
-            return Ok(false);
+        match self.privileges {
+            Some(ours) => Ok(covers(
+                ours,
+                &self.directory.roles_forwarding_to(targets, Read::Local).await?,
+            )),
+            None => Ok(true),
         }
-        let read = || Box::pin(privileged_mail::recipients(self.node, ours));
-        let recipients = self.privileged_recipients.get_or_try_init(read).await?;
-        Ok(!targets.iter().any(|target| recipients.contains(target)))
     }
 
     async fn subject(&mut self, subject: &Subject) -> Result<(), ApiError> {

@@ -91,7 +91,6 @@ mod persons;
 mod plan;
 mod policy;
 mod posix;
-mod privileged_mail;
 mod privileges;
 mod promotion;
 mod purge;

@@ -161,27 +161,6 @@ pub async fn stored_targets(
     list: &ScriptList,
 ) -> Result<BTreeSet<Target>, StoreError> {
     let names = Vec::from_iter(list.scripts.iter().map(|(name, _)| name.clone()));
-    targets_from(filters, account, list, names).await
-}
-
-/// The targets of the forwarding and of the scripts that run.
-///
-/// # Errors
-/// See [`StoreError`].
-pub async fn running_targets(
-    filters: &Filters,
-    account: &Account,
-    list: &ScriptList,
-) -> Result<BTreeSet<Target>, StoreError> {
-    targets_from(filters, account, list, reachable::entry_points(filters, list)).await
-}
-
-async fn targets_from(
-    filters: &Filters,
-    account: &Account,
-    list: &ScriptList,
-    names: Vec<String>,
-) -> Result<BTreeSet<Target>, StoreError> {
     let mut targets = targets_of(&reachable::read(filters, account, list, names, None).await?);
     targets.extend(forwarding_of(list)?);
     Ok(targets)

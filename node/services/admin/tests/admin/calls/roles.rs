@@ -11,8 +11,6 @@ use admin_api::FailureCode::{Forbidden, NotFound};
 use admin_api::{
     CALLS, Call, CallKind, FailureCode, ListAccounts, Permission, Privileges, ResetPassword, Role, Scope, SetQuota,
 };
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use cluster_directory::Read;
 use mail_model::Address;
 use mail_transfer::protocol::{PATH as TRANSFER_PATH, Request, encode_request};
@@ -300,59 +298,6 @@ async fn nobody_gets_the_mail_that_is_forwarded_from_an_administrator() {
         (OK, "account/forward", forward("cy@a.org", "admin@a.org")),
     ];
     admin.expect(&caller, &calls).await;
-}
-
-#[tokio::test]
-async fn nobody_gets_the_mail_that_a_filter_of_an_administrator_redirects() {
-    let (admin, caller) = two_domains().await;
-    for address in ["boss@b.org", "cy@a.org", "dee@a.org"] {
-        admin.account(address).await;
-    }
-    let redirect = |to: &str, activate: bool| {
-        let script = STANDARD.encode(format!("redirect \"{to}\";"));
-        let request = json!({"account": "boss@b.org", "name": to, "script_base64": script, "activate": activate});
-        ("sieve/put", request)
-    };
-    let alias = |target: &str| json!({"address": "office@a.org", "targets": [target]});
-    let calls = [
-        new_team("it"),
-        ("team/member/add", members("it", &["boss@b.org"], &[])),
-        assign(json!({"team": "it"}), "administrator"),
-        ("alias/add", alias("ann@a.org")),
-        redirect("Office@a.org", true),
-        redirect("dee@a.org", false),
-    ];
-    admin.set_up(&calls).await;
-    let reset = |expected, address| (expected, "account/password/reset", on(address));
-    let calls = [
-        reset(FORBIDDEN, "ann@a.org"),
-        (FORBIDDEN, "alias/add", alias("admin@a.org")),
-        reset(OK, "cy@a.org"),
-        reset(OK, "dee@a.org"),
-    ];
-    admin.expect(&caller, &calls).await;
-    admin.set_up(&[redirect("cy+boss@alias.org", true)]).await;
-    let calls = [reset(OK, "ann@a.org"), reset(FORBIDDEN, "cy@a.org")];
-    admin.expect(&caller, &calls).await;
-}
-
-#[tokio::test]
-async fn nobody_takes_over_an_account_that_reads_a_folder_of_an_administrator() {
-    let (admin, caller) = two_domains().await;
-    admin
-        .person("boss@b.org", &[(Role::Administrator, Scope::Cluster)])
-        .await;
-    let inbox_of = |owner: &str| {
-        let (grantee, collection) = (json!({"account": "ann@a.org"}), json!({"folder": "INBOX"}));
-        json!({"address": owner, "grantee": grantee, "collection": collection})
-    };
-    let reset = |expected| [(expected, "account/password/reset", on("ann@a.org"))];
-    admin.set_up(&[("shared/grant", inbox_of("bob@b.org"))]).await;
-    admin.expect(&caller, &reset(OK)).await;
-    admin.set_up(&[("shared/grant", inbox_of("boss@b.org"))]).await;
-    admin.expect(&caller, &reset(FORBIDDEN)).await;
-    admin.set_up(&[("shared/revoke", inbox_of("boss@b.org"))]).await;
-    admin.expect(&caller, &reset(OK)).await;
 }
 
 #[tokio::test]
