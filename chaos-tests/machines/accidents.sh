@@ -169,7 +169,7 @@ mail_cannot_leave() {
     reported 'that password is wrong' '535'
 }
 
-# Takes the directory with the programs of a release that has no list of problems.
+# Takes the directory with the programs of an older release.
 upgrade_with_problems() {
     on n1 'make -s -C /source tarball BUILT=/built TARBALL=/run/machines/new.tar.gz' >/dev/null
     on_all "tar -C / -xzf /run/machines/new.tar.gz; cp $1/holdfast $1/holdfast-node /usr/local/bin
@@ -191,11 +191,13 @@ upgrade_with_problems() {
     on_all "chown -R holdfast: /var/lib/holdfast
         runuser -u holdfast -- holdfast-node --config $FILE --node \$(hostname) --init-shelves >/dev/null 2>&1
         systemctl start holdfast-node@\$(hostname)"
-    eventually exits_with 0 holdfast status
+    # Some older releases already report the differing cluster files.
+    serves() { exits_with 0 holdfast status || { exits_with 3 holdfast status && expect log 'different settings'; }; }
+    eventually serves
     on n1 'holdfast domain add example.org; holdfast account add ann@example.org --password-stdin' <<<"$PASSWORD" >/dev/null
     send zoe@example.net
     fill n2 shelf1 87
-    exits_with 0 holdfast status
+    serves
 
     on_all 'tar -C / -xzf /run/machines/new.tar.gz'
     exits_with 0 holdfast node restart --all

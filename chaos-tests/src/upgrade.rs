@@ -1,5 +1,6 @@
 //! Tests a rolling upgrade under delivery load: from an older release to the one under test, back, and forward again. The cluster
-//! is then raised to the highest level, and the older release must refuse the data that it can no longer read.
+//! is then raised to the highest level, and the older release must refuse the data that it can no longer read. Its tool
+//! must still work.
 //!
 //! An older release is a directory with both of its binaries. [`simulate_older`] simulates one with the binaries under test. A
 //! release that predates levels cannot run alongside a later one, so in that case all nodes stop and start together.
@@ -146,6 +147,9 @@ impl Upgrade<'_> {
         self.world.restore_load();
         let level = self.cluster.finish_upgrade();
         self.print_progress(&format!("level {level} is in force"));
+        if self.older_max_level.is_some() {
+            self.use_older_tool();
+        }
         if self.older_max_level < Some(level) {
             self.try_older(LAST_NODE);
         }
@@ -155,6 +159,25 @@ impl Upgrade<'_> {
 
     fn print_progress(&self, message: &str) {
         println!("{:3} s  {message}", self.started.elapsed().as_secs());
+    }
+
+    /// Reads and changes the upgraded cluster with the tool of the older release.
+    fn use_older_tool(&self) {
+        for line in [
+            "status",
+            "domain add older.test",
+            "domain list",
+            "account list",
+            "shelf list",
+            "events",
+        ] {
+            let mut tool = self.cluster.tool_command_of(self.older);
+            let output = tool.args(line.split(' ')).output().expect("the tool runs");
+            // A node that has just restarted may still need attention.
+            let needs_attention = line == "status" && output.status.code() == Some(3);
+            assert!(output.status.success() || needs_attention, "{line}: {output:?}");
+        }
+        self.print_progress("the older tool works");
     }
 
     /// Installs a release that supports levels up to `max_level`, and restarts the nodes one by one. The cluster's level does not

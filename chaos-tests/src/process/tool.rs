@@ -293,7 +293,12 @@ impl Cluster {
     }
 
     pub(super) fn tool_command(&self) -> Command {
-        let mut command = Command::new(&Programs::under_test().tool);
+        self.tool_command_of(Programs::under_test())
+    }
+
+    /// The tool of any release, set up for this cluster.
+    pub(crate) fn tool_command_of(&self, release: &Programs) -> Command {
+        let mut command = Command::new(&release.tool);
         command.arg("--dir").arg(&self.dir);
         command
     }
