@@ -227,13 +227,22 @@ class Run:
             for thread in threads:
                 thread.join()
 
+    def describe_difference(self) -> str:
+        """Names the messages of which the old server has more copies than the account."""
+        with self.session(old_server.IMAP) as session:
+            there = {folder: messages_in(session, folder) for folder in folders_of(session)}
+        counts = collections.Counter(name for messages in there.values() for name in messages.values())
+        extra = counts - self.contents()
+        return f"extra copies: {dict(extra)}; deleted by the owner: {self.deleted}; on the old server: {there}"
+
     def check(self) -> None:
         """The slow sender's message may still be in a queue."""
         ledger = self.stored | self.accepted
         with contextlib.suppress(AssertionError):
             until("all accepted mail has arrived", lambda: not self.lacking(ledger))
         assert not (lacking := self.lacking(ledger)), f"run {self.seed}: {lacking} never arrived"
-        self.site.must("migrate", "verify", self.address)
+        status, text = self.site.tool("migrate", "verify", self.address)
+        assert status == 0, f"run {self.seed}: {text}{self.describe_difference()}"
         assert self.site.must("sieve", "get", self.address, "main") == SCRIPT
         self.site.counts["messages"] += len(ledger)
         self.site.counts["messages that are here twice"] += sum(count > 1 for count in self.contents().values())
