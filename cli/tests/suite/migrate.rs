@@ -41,6 +41,8 @@ fn finish_needs_attention_unless_a_later_comparison_finds_all_mail() {
             status == expected && stderr.contains(text),
             "{missing:?}: {status} {stderr}"
         );
+        let (status, stdout, _) = run(&site, "migrate finish u1@a.org");
+        assert!(status == 0 && stdout.contains("nothing was compared"), "{stdout}");
     }
 }
 

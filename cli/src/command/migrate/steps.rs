@@ -228,6 +228,10 @@ async fn take_step(
             )
         }
         (_, Some(_)) => bail!("still migrates: {error}"),
+        (MigrationStep::Finish, _) if before.is_none() => {
+            "is not migrating, so nothing was compared; holdfast migrate verify compares it with the old server"
+                .to_owned()
+        }
         _ if before.is_none() => "is not migrating".to_owned(),
         _ if lacks_password && !is_shared(client, address).await => {
             "no longer migrates; it has no password here, and holdfast account passwd sets one".to_owned()
