@@ -28,6 +28,7 @@ mod pickle;
 mod pop3;
 mod proxy_header;
 mod records;
+mod remote_reply;
 mod report_uri;
 mod senders;
 mod service_text;
@@ -45,6 +46,7 @@ use screening::{Action, Content, Ground};
 use self::disks as shelves;
 use self::filter_reply::Envelope;
 use self::mime::own_text;
+use self::remote_reply::text;
 use self::service_text::failure;
 
 mod limits {
@@ -53,6 +55,7 @@ mod limits {
 
     pub(crate) use crate::disks::limits::*;
     pub(crate) use crate::mime::limits::*;
+    pub(crate) use crate::remote_reply::limits::*;
     pub(crate) use crate::service_text::limits::{JMAP_CARD_TERMS_MAX, LIST_QUOTE_LINES_MAX};
 }
 
@@ -86,6 +89,7 @@ pub const fn target(name: &str) -> Option<fn(&[u8])> {
         b"pop3" => pop3::run,
         b"proxy_header" => proxy_header::run,
         b"records" => records::run,
+        b"remote_reply" => remote_reply::run,
         b"report_uri" => report_uri::run,
         b"senders" => senders::run,
         b"service_text" => service_text::run,

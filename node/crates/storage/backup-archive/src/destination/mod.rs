@@ -21,6 +21,10 @@ use futures::future::BoxFuture;
 pub use self::address::{Address, InvalidAddress, S3Address, SshAddress};
 pub use self::credential::Credential;
 pub use self::dir::Dir;
+#[cfg(feature = "fuzzing")]
+pub use self::s3::fuzz_version_listing;
+#[cfg(feature = "fuzzing")]
+pub use self::ssh::fuzzing::fuzz_ssh_frames;
 pub use self::ssh::serve;
 use crate::limits::{DESTINATION_ERROR_BYTES_MAX, DESTINATION_FILE_NAME_BYTES_MAX, FOLDER_FILES_MAX};
 

@@ -30,6 +30,8 @@ use tokio::time::timeout;
 
 use self::transport::{Transport, is_unsupported};
 pub(super) use self::versions::Versions;
+#[cfg(feature = "fuzzing")]
+pub use self::versions::fuzz_version_listing;
 use super::address::is_safe_name;
 use super::{
     Credential, Destination, DestinationError, DestinationErrorKind, FileMetadata, Listing, Operation, S3Address,

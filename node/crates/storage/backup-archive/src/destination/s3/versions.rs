@@ -126,6 +126,23 @@ impl Folder {
     }
 }
 
+/// Reads `page` as a listing of the versions below `f/`, for the fuzz target.
+///
+/// # Panics
+/// Panics if a file is outside the folder, or if its original is not the oldest version since its deletion.
+#[cfg(feature = "fuzzing")]
+pub fn fuzz_version_listing(page: &str, since_ms: u64) {
+    _ = is_whole_document(page);
+    let mut folder = Folder::default();
+    _ = folder.add_page(page, "f/", since_ms);
+    for (name, history) in &folder.files {
+        assert!(!name.is_empty() && !name.contains('/') && history.deleted_ms < since_ms);
+        let times = history.versions.iter().map(|(_, file)| file.written_ms);
+        let oldest = times.filter(|time| *time >= history.deleted_ms).min();
+        assert_eq!(history.original().map(|(_, file)| file.written_ms), oldest);
+    }
+}
+
 impl Versions {
     pub(in crate::destination) fn new(bucket: S3, since_ms: u64) -> Self {
         Self {

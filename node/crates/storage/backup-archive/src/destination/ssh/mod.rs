@@ -3,6 +3,8 @@
 //! once.
 
 mod connection;
+#[cfg(feature = "fuzzing")]
+pub(super) mod fuzzing;
 mod program;
 mod serve;
 pub(super) mod wire;
