@@ -219,6 +219,9 @@ class Run:
             # A program on the old server writes to the user.
             self.old.deliver(self.address, message(name := self.new_name()))
             self.stored.add(name)
+            if self.seed % RUNS_PER_CLUSTER == 1:
+                self.site.is_healed.wait()
+                self.duplicate_on_old_server()
             time.sleep(self.chance.uniform(0, 1))
             self.insist("finish")
         finally:
@@ -227,13 +230,21 @@ class Run:
             for thread in threads:
                 thread.join()
 
-    def describe_difference(self) -> str:
-        """Names the messages of which the old server has more copies than the account."""
+    def duplicate_on_old_server(self) -> None:
+        """Makes a second copy of a message in its folder, as a MOVE can if Dovecot is killed."""
+        with self.session(old_server.IMAP) as session:
+            ok(session.uid("COPY", min(messages_in(session, "INBOX"), key=int), "INBOX"))
+
+    def verify(self) -> None:
+        """A second copy that appears after the switch is not fetched, and `verify` names it. It must name nothing else."""
+        status, text = self.site.tool("migrate", "verify", self.address)
+        named = re.findall(r"missing: (.+): the message with UID (\d+),", text)
+        assert status == (3 if named else 0) and f"missing: {len(named)}\n" in text, f"run {self.seed}: {text}"
         with self.session(old_server.IMAP) as session:
             there = {folder: messages_in(session, folder) for folder in folders_of(session)}
-        counts = collections.Counter(name for messages in there.values() for name in messages.values())
-        extra = counts - self.contents()
-        return f"extra copies: {dict(extra)}; deleted by the owner: {self.deleted}; on the old server: {there}"
+        copies = collections.Counter(name for messages in there.values() for name in messages.values())
+        assert all(copies[there[folder][uid]] > 1 for folder, uid in named), f"run {self.seed}: {text}{there}"
+        self.site.counts["second copies that were left on the old server"] += len(named)
 
     def check(self) -> None:
         """The slow sender's message may still be in a queue."""
@@ -241,8 +252,7 @@ class Run:
         with contextlib.suppress(AssertionError):
             until("all accepted mail has arrived", lambda: not self.lacking(ledger))
         assert not (lacking := self.lacking(ledger)), f"run {self.seed}: {lacking} never arrived"
-        status, text = self.site.tool("migrate", "verify", self.address)
-        assert status == 0, f"run {self.seed}: {text}{self.describe_difference()}"
+        self.verify()
         assert self.site.must("sieve", "get", self.address, "main") == SCRIPT
         self.site.counts["messages"] += len(ledger)
         self.site.counts["messages that are here twice"] += sum(count > 1 for count in self.contents().values())
