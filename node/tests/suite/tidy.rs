@@ -236,7 +236,8 @@ const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     // Only for a trait of `object_store`. The macro makes type checks very slow, so our own traits return `BoxFuture`.
     ("async-trait", &["backup-archive"]),
     ("mail-parser", &["mail-message"]),
-    ("ldap3", &["directory-sync"]),
+    // The fuzz targets include the decoder of entries.
+    ("ldap3", &["directory-sync", "fuzz-targets"]),
     ("calcard", &["calendar", "jscontact"]),
     ("ammonia", &["mail-html"]),
     ("fluent-bundle", &["localization"]),
