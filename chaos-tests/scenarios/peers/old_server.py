@@ -169,6 +169,14 @@ class OldServer:
                 with contextlib.suppress(ConnectionError):
                     self.talk()
 
+            def read_data(self):
+                lines = []
+                while (line := self.rfile.readline()) != b".\r\n":
+                    if not line:
+                        raise ConnectionError("the connection has ended within a message")
+                    lines.append(line)
+                return b"".join(lines)
+
             def talk(self):
                 recipients = []
                 self.wfile.write(b"220 old\r\n")
@@ -184,7 +192,7 @@ class OldServer:
                         recipients.append(path)
                     elif verb == b"DATA":
                         self.wfile.write(b"354 go on\r\n")
-                        message = b"".join(itertools.takewhile(lambda line: line != b".\r\n", self.rfile))
+                        message = self.read_data()
                         for recipient in recipients:
                             old.deliver(recipient, message)
                     self.wfile.write(b"250 ok\r\n")
