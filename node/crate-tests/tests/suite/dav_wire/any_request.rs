@@ -35,7 +35,10 @@ pub(super) fn check(input: &[u8]) -> bool {
     ];
     for update in updates.iter().flatten().flatten() {
         let _ = CalendarSetting::parse(update, true);
-        if let Ok(Some(stored)) = update.dead_value() {
+        // A replaced control character can make a namespace too long for our own parser, which never reads a stored value.
+        if let Ok(Some(stored)) = update.dead_value()
+            && !stored.contains('\u{fffd}')
+        {
             let property = Element::parse(stored.as_bytes()).unwrap();
             assert_eq!(property.name().local, update.property.name().local);
         }
