@@ -61,6 +61,14 @@ impl Cluster {
     /// # Panics
     /// On a timeout.
     pub fn wait_until_fully_replicated(&self) {
+        self.wait_until_fully_replicated_with(|| {});
+    }
+
+    /// As [`Self::wait_until_fully_replicated`], but calls `add_space` whenever status says that a replica lacks space.
+    ///
+    /// # Panics
+    /// On a timeout.
+    pub fn wait_until_fully_replicated_with(&self, add_space: impl Fn()) {
         let (nodes, deadline) = (self.nodes().count(), Instant::now() + REBUILD_TIMEOUT);
         let mut backoff = Backoff::new();
         loop {
@@ -68,6 +76,9 @@ impl Cluster {
             let groups = status["groups"].as_array();
             if groups.is_some_and(|groups| groups.iter().all(|group| is_fully_replicated(group, nodes))) {
                 return;
+            }
+            if reports_lack_of_space(&status) {
+                add_space();
             }
             assert!(
                 Instant::now() < deadline,
@@ -302,6 +313,13 @@ impl Cluster {
         command.arg("--dir").arg(&self.dir);
         command
     }
+}
+
+/// Whether status says that a replica cannot be rebuilt, or that its copy has paused, for lack of space.
+#[must_use]
+pub fn reports_lack_of_space(status: &Value) -> bool {
+    let problems = status["problems"].to_string();
+    problems.contains("cannot be rebuilt: the shelves lack space for about") || problems.contains(" lacks about ")
 }
 
 /// Judges a group in the status of a cluster of this many nodes.

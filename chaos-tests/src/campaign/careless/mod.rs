@@ -31,7 +31,7 @@ use super::limits::{
 use super::{Counts, FilledClusters, Violation, World, run_with_clients};
 use crate::command_counts::CommandCounts;
 use crate::process::client::retry_while_temporary;
-use crate::process::tool::is_fully_replicated;
+use crate::process::tool::{is_fully_replicated, reports_lack_of_space};
 use crate::process::{Cluster, PrivateNetwork};
 
 /// Runs `rounds` rounds on a new cluster, and prints each fault, command and answer. Without a standby, the cluster comes from
@@ -378,10 +378,9 @@ impl<'a> Campaign<'a> {
             "every group has all its replicas, or status says how much space that lacks",
             |this| {
                 let (status, _) = this.cluster.status();
-                let problems = status["problems"].to_string();
-                if problems.contains("cannot be rebuilt: the shelves lack space for about") {
-                    // A removed shelf has no substitute.
-                    this.log(&format!("status reports {problems}"));
+                if reports_lack_of_space(&status) {
+                    // A removed shelf has no substitute, and a drain can start a copy that turns out not to fit.
+                    this.log(&format!("status reports {}", status["problems"]));
                     this.world.allow_missing_replicas();
                     return true;
                 }

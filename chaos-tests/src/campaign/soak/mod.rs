@@ -182,7 +182,8 @@ impl Soak<'_> {
             careless::run_soak_round(self.world, self.cluster, self.network, commands, seed, MEASURED_NODE)?;
         }
         self.last_loss_at = Some(Instant::now());
-        self.cluster.wait_until_fully_replicated();
+        let enlarge_shelves = || drop(self.old_mail.size_shelves(self.cluster));
+        self.cluster.wait_until_fully_replicated_with(enlarge_shelves);
         Ok(())
     }
 
