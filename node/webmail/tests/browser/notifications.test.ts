@@ -212,6 +212,7 @@ describe('notifications by push', () => {
     await verified(page, '/2');
     await site.account(2).deliver(message({ Subject: 'Once' }));
     await waitUntil('it is pushed', () => service.messages.some(({ text }) => text.includes('StateChange')));
+    await expectShown(worker, 'Ann Lee: Once');
     await site.account(2).deliver(message({ Subject: 'Twice' }));
     await expectShown(worker, 'Ann Lee: Once', '2 new messages: Ann Lee – Twice\nAnn Lee – Once');
 
