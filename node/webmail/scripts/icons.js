@@ -1,7 +1,7 @@
 // Draws the PNG icons of the installed app from `src/icon.svg`, which has a rounded square and a stroke of straight lines.
 import { Buffer } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { deflateSync, gzipSync } from 'node:zlib';
+import { crc32, deflateSync } from 'node:zlib';
 
 /** A system cuts a maskable icon to any shape, and keeps only a circle of this share of its width. */
 const MASKABLE_SCALE = 0.8;
@@ -84,9 +84,7 @@ function png(size, rows) {
   const number = (value) => Buffer.from([value >>> 24, value >>> 16, value >>> 8, value]);
   const chunk = (type, data) => {
     const content = Buffer.concat([Buffer.from(type), data]);
-    // Node.js 18 has no CRC-32, but the trailer of gzip begins with it.
-    const checksum = gzipSync(content).subarray(-8).readUInt32LE();
-    return Buffer.concat([number(data.length), content, number(checksum)]);
+    return Buffer.concat([number(data.length), content, number(crc32(content))]);
   };
   // Eight bits for each of red, green, blue and alpha.
   const header = Buffer.concat([number(size), number(size), Buffer.from([8, 6, 0, 0, 0])]);

@@ -1,4 +1,4 @@
-// Compiles TypeScript files and runs them: `npm test -- FILE...`, by default the unit tests. Node.js 18 reads no TypeScript.
+// Compiles TypeScript files and runs them: `npm test -- FILE...`, by default the unit tests. Node.js itself reads no JSX.
 // `WEBMAIL_TEST_NAME` selects tests by a regular expression.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -8,6 +8,8 @@ import { build } from 'esbuild';
 const unitTests = () => readdirSync('tests/unit').map((name) => join('tests/unit', name));
 const files = process.argv.length > 2 ? process.argv.slice(2) : unitTests();
 
+// A test that needs a browser's storage brings its own.
+const flags = ['--enable-source-maps', '--test-reporter=spec', '--no-experimental-webstorage'];
 const only = process.env.WEBMAIL_TEST_NAME ? [`--test-name-pattern=${process.env.WEBMAIL_TEST_NAME}`] : [];
 
 // Within node_modules, so that the compiled files find their packages.
@@ -20,9 +22,7 @@ try {
     const options = { bundle: true, packages: 'external', platform: 'node', format: 'esm', sourcemap: 'inline' };
     const inject = ['tests/support/english.ts'];
     await build({ ...options, entryPoints: [file], inject, outfile, loader: { '.css': 'empty' } });
-    const { status } = spawnSync(process.execPath, ['--enable-source-maps', '--test-reporter=spec', ...only, outfile], {
-      stdio: 'inherit',
-    });
+    const { status } = spawnSync(process.execPath, [...flags, ...only, outfile], { stdio: 'inherit' });
     if (status !== 0) failed.push(file);
   }
 } finally {

@@ -1,10 +1,9 @@
 // What the user may do with conversations of a list. In their own account, everything.
 import type { Mailbox, MailboxRight, Role } from '../jmap/types';
-import type { Row } from '../store/email-reads';
 import type { ListState } from './list-state';
 
 /** The right in the list's folder. In a search, that in the folders of every hit. */
-export function may(state: ListState, right: MailboxRight, rows: Row[] = state.targets): boolean {
+export function may(state: ListState, right: MailboxRight, rows = state.targets): boolean {
   const { account, source } = state;
   if (source.mailboxId) return account.may(right, { mailboxIds: { [source.mailboxId]: true } });
   return rows.every(({ emailId }) => account.may(right, account.emails.get(emailId) ?? { mailboxIds: {} }));
@@ -17,7 +16,7 @@ export function openTarget({ account }: ListState, role: Role): Mailbox | undefi
 }
 
 /** Without such a folder, deleted mail goes to the user's own Trash, and the others are not offered. */
-export function mayMoveTo(state: ListState, role: Role, rows: Row[] = state.targets): boolean {
+export function mayMoveTo(state: ListState, role: Role, rows = state.targets): boolean {
   const hasTarget = state.account.isOwn || role === 'trash' || openTarget(state, role) !== undefined;
   return hasTarget && may(state, 'mayRemoveItems', rows);
 }

@@ -8,7 +8,7 @@ import { frameSource, SANDBOX } from './frame';
 const SPARE_DELAY_MS = 150;
 
 /** Any other way of moving a frame loads it again. Not every browser has this one. */
-type Mover = HTMLElement & { moveBefore?: (node: Node, before: null) => void };
+const canMove = () => 'moveBefore' in document.body;
 
 let spare: { frame: HTMLIFrameElement; isLoaded: boolean } | undefined;
 let isDue = false;
@@ -23,7 +23,7 @@ function newFrame(isRemote: boolean): HTMLIFrameElement {
 
 /** Loads the spare frame soon, unless there is one. */
 export function prepareFrame(): void {
-  if (spare || isDue || !(document.body as Mover).moveBefore) return;
+  if (spare || isDue || !canMove()) return;
   isDue = true;
   setTimeout(() => {
     const created = (spare = { frame: newFrame(false), isLoaded: false as boolean });
@@ -35,13 +35,17 @@ export function prepareFrame(): void {
 }
 
 /** Puts an empty frame into `box`. `onLoad` is called whenever it has a new document, which may be at once. */
-export function addFrame(box: Mover, isRemote: boolean, onLoad: (frame: HTMLIFrameElement) => void): HTMLIFrameElement {
+export function addFrame(
+  box: HTMLElement,
+  isRemote: boolean,
+  onLoad: (frame: HTMLIFrameElement) => void,
+): HTMLIFrameElement {
   const loaded = !isRemote && spare?.isLoaded && box.isConnected ? spare.frame : undefined;
   const frame = loaded ?? newFrame(isRemote);
   frame.addEventListener('load', () => onLoad(frame));
   if (loaded) {
     spare = undefined;
-    box.moveBefore?.(frame, null);
+    box.moveBefore(frame, null);
     frame.hidden = false;
     onLoad(frame);
   } else box.append(frame);

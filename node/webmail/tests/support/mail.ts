@@ -54,7 +54,7 @@ export class Account {
     const exchange = async (command?: string) => {
       if (command !== undefined) socket.write(`${command}\r\n`, 'latin1');
       let line = '';
-      while (!/^\d{3} /.test(line)) line = ((await lines.next()).value as string | undefined) ?? '421 closed';
+      while (!/^\d{3} /.test(line)) line = (await lines.next()).value ?? '421 closed';
       assert.match(line, /^[23]/);
     };
     await exchange();
