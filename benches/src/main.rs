@@ -65,6 +65,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
+// A dependency only for its feature, as Cargo.toml explains.
+use list_server as _;
 
 /// Benchmarks Holdfast on this machine
 #[derive(Parser)]

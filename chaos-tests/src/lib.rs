@@ -26,3 +26,6 @@ pub mod sending;
 pub mod sim;
 pub mod trace;
 pub mod upgrade;
+
+// A dependency only for its feature, as Cargo.toml explains.
+use mailman as _;

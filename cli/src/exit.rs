@@ -23,7 +23,6 @@ pub(crate) const SERVICE_DOWN: u8 = 4;
 pub(crate) const UNCERTAIN: u8 = 5;
 
 /// The exit status for an error.
-#[must_use]
 pub fn from_error(error: &anyhow::Error) -> ExitCode {
     if is_uncertain(error) {
         UNCERTAIN.into()

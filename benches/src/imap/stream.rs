@@ -31,7 +31,8 @@ impl Tls {
         roots
             .add(trusted)
             .with_context(|| format!("trust {}", certificate.display()))?;
-        let mut config = ClientConfig::builder()
+        let mut config = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+            .with_safe_default_protocol_versions()?
             .with_root_certificates(roots)
             .with_no_client_auth();
         config.resumption = Resumption::disabled();

@@ -13,9 +13,9 @@ use std::thread;
 use std::time::{Instant, SystemTime};
 
 use fuser::{
-    BsdFileFlags, FileHandle, Filesystem, INodeNo, LockOwner, OpenAccMode, OpenFlags, RenameFlags, ReplyAttr,
-    ReplyCreate, ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request,
-    TimeOrNow, WriteFlags,
+    FallocateFlags, FileHandle, Filesystem, INodeNo, LockOwner, Mode, OpenAccMode, OpenFlags, Owner, RenameFlags,
+    ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite,
+    Request, SecurityContext, SetAttr, TimeOrNow, WriteFlags,
 };
 use nix::errno::Errno;
 use parking_lot::{Condvar, Mutex, MutexGuard};
@@ -230,18 +230,9 @@ impl Filesystem for Server {
         &self,
         request: &Request,
         number: INodeNo,
-        mode: Option<u32>,
-        _uid: Option<u32>,
-        _gid: Option<u32>,
-        len: Option<u64>,
-        accessed: Option<TimeOrNow>,
-        modified: Option<TimeOrNow>,
-        _changed: Option<SystemTime>,
+        changes: SetAttr,
         _handle: Option<FileHandle>,
-        _created: Option<SystemTime>,
-        _metadata_changed: Option<SystemTime>,
-        _backed_up: Option<SystemTime>,
-        _flags: Option<BsdFileFlags>,
+        _kill_suid_gid: bool,
         reply: ReplyAttr,
     ) {
         let time = |time| match time {
@@ -249,10 +240,10 @@ impl Filesystem for Server {
             TimeOrNow::Now => SystemTime::now(),
         };
         let settings = AttributeChanges {
-            mode,
-            len,
-            accessed: accessed.map(time),
-            modified: modified.map(time),
+            mode: changes.mode.map(|mode| mode.bits().into()),
+            len: changes.size,
+            accessed: changes.atime.map(time),
+            modified: changes.mtime.map(time),
         };
         let call_info = self.call_on_inode(Call::SetAttributes, number);
         self.run(request, call_info, reply, move |shared, _| {
@@ -260,10 +251,20 @@ impl Filesystem for Server {
         });
     }
 
-    fn mkdir(&self, request: &Request, parent: INodeNo, name: &OsStr, mode: u32, umask: u32, reply: ReplyEntry) {
+    fn mkdir(
+        &self,
+        request: &Request,
+        parent: INodeNo,
+        name: &OsStr,
+        mode: Mode,
+        umask: Mode,
+        _owner: Owner,
+        _security_contexts: &[SecurityContext<'_>],
+        reply: ReplyEntry,
+    ) {
         let (call_info, path) = self.call_on_name(Call::Create, parent, name);
         self.run(request, call_info, reply, move |shared, _| {
-            shared.disk().make_directory(&path?, mode & !umask)
+            shared.disk().make_directory(&path?, (mode - umask).bits().into())
         });
     }
 
@@ -287,6 +288,7 @@ impl Filesystem for Server {
         new_parent: INodeNo,
         new_name: &OsStr,
         flags: RenameFlags,
+        _owner: Option<Owner>,
         reply: ReplyEmpty,
     ) {
         let (call_info, from) = self.call_on_name(Call::Rename, parent, name);
@@ -308,7 +310,16 @@ impl Filesystem for Server {
         });
     }
 
-    fn symlink(&self, request: &Request, parent: INodeNo, name: &OsStr, target: &Path, reply: ReplyEntry) {
+    fn symlink(
+        &self,
+        request: &Request,
+        parent: INodeNo,
+        name: &OsStr,
+        target: &Path,
+        _owner: Owner,
+        _security_contexts: &[SecurityContext<'_>],
+        reply: ReplyEntry,
+    ) {
         let (mut call_info, path) = self.call_on_name(Call::Create, parent, name);
         call_info.link = Some(Links::Symbolic);
         let target = target.to_owned();
@@ -324,7 +335,7 @@ impl Filesystem for Server {
         });
     }
 
-    fn open(&self, request: &Request, number: INodeNo, flags: OpenFlags, reply: ReplyOpen) {
+    fn open(&self, request: &Request, number: INodeNo, flags: OpenFlags, _kill_suid_gid: bool, reply: ReplyOpen) {
         let for_writing = flags.acc_mode() != OpenAccMode::O_RDONLY;
         let call = if for_writing { Call::OpenForWriting } else { Call::Open };
         let call_info = self.call_on_inode(call, number);
@@ -338,15 +349,18 @@ impl Filesystem for Server {
         request: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        umask: u32,
-        flags: i32,
+        mode: Mode,
+        umask: Mode,
+        flags: OpenFlags,
+        _kill_suid_gid: bool,
+        _owner: Owner,
+        _security_contexts: &[SecurityContext<'_>],
         reply: ReplyCreate,
     ) {
         let (call_info, path) = self.call_on_name(Call::Create, parent, name);
-        let is_exclusive = nix::fcntl::OFlag::from_bits_retain(flags).contains(nix::fcntl::OFlag::O_EXCL);
+        let is_exclusive = nix::fcntl::OFlag::from_bits_retain(flags.0).contains(nix::fcntl::OFlag::O_EXCL);
         self.run(request, call_info, reply, move |shared, _| {
-            shared.disk().create(path?, mode & !umask, is_exclusive)
+            shared.disk().create(path?, (mode - umask).bits().into(), is_exclusive)
         });
     }
 
@@ -514,12 +528,12 @@ impl Filesystem for Server {
         handle: FileHandle,
         offset: u64,
         len: u64,
-        mode: i32,
+        mode: FallocateFlags,
         reply: ReplyEmpty,
     ) {
         let call_info = self.call_on_handle(Call::Allocate, handle);
         self.run(request, call_info, reply, move |shared, _| {
-            shared.disk().allocate(handle.0, offset, len, mode)
+            shared.disk().allocate(handle.0, offset, len, mode.bits())
         });
     }
 }

@@ -159,7 +159,7 @@ impl Run {
         dir: &Path,
     ) -> RunningProgram {
         let (name, started) = (program.0, Instant::now());
-        let hung = Some(running).filter(|_| matches!(fault, FilterFault::Hung));
+        let hung = matches!(fault, FilterFault::Hung).then_some(running);
         hung.iter()
             .for_each(|running| running.signal(Signal::SIGSTOP).expect("the filter is running"));
         let impostor = matches!(fault, FilterFault::Raving).then(|| program.impostor());

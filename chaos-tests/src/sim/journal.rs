@@ -111,11 +111,15 @@ impl Journal {
     fn rewritten(self, list: &[u8], is_next: bool) -> Vec<u8> {
         match (self.item_bytes(list) > ITEM_BYTES, is_next) {
             (false, true) => list
-                .chunks_exact(ITEM_BYTES)
-                .flat_map(|item| [&[DEFAULT_ITEM_TAG], item].concat())
+                .as_chunks::<ITEM_BYTES>()
+                .0
+                .iter()
+                .flat_map(|item| [&[DEFAULT_ITEM_TAG], &item[..]].concat())
                 .collect(),
             (true, false) => list
-                .chunks_exact(ITEM_BYTES + 1)
+                .as_chunks::<{ ITEM_BYTES + 1 }>()
+                .0
+                .iter()
                 .flat_map(|item| &item[1..])
                 .copied()
                 .collect(),

@@ -339,7 +339,6 @@ const SINGLE_VERSION: &[&str] = &[
     "aws-lc-sys",
     "bytes",
     "librocksdb-sys",
-    "mail-parser",
     "minicbor",
     "openraft",
     "quinn",

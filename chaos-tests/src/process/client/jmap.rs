@@ -65,7 +65,10 @@ impl JmapServer {
         let (certificate, mut roots) = (CertificateDer::from_pem_file(trust_anchor), RootCertStore::empty());
         let added = roots.add(certificate.expect("the file has a certificate"));
         added.expect("the certificate is valid");
-        let config = ClientConfig::builder().with_root_certificates(roots);
+        let config = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .expect("the provider supports the default versions")
+            .with_root_certificates(roots);
         Self {
             tls: Some(Arc::new(config.with_no_client_auth()).into()),
             ..Self::plain(address)

@@ -249,7 +249,9 @@ impl Fixture {
     /// Connects over IMAPS, trusting only certificates from `pebble`, and reads the greeting.
     fn connect(&self, node: u16, name: &'static str) -> std::io::Result<Session> {
         let roots = tls::roots(&self.pebble.issuer()).expect("it was fetched");
-        let config = ClientConfig::builder()
+        let config = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
             .with_root_certificates(roots)
             .with_no_client_auth();
         let connection = ClientConnection::new(Arc::new(config), name.try_into().expect("a name"));

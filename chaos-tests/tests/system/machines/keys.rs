@@ -283,7 +283,10 @@ impl MailClient {
         let authority = CertificateDer::from_pem_file(cluster.node_dir(1).join(tls::AUTHORITY_FILE));
         roots.add(authority.expect("it can be read")).expect("it is a CA");
         let attempt = || {
-            let config = ClientConfig::builder().with_root_certificates(roots.clone());
+            let config = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+                .with_safe_default_protocol_versions()
+                .unwrap()
+                .with_root_certificates(roots.clone());
             let client = Self(Arc::new(config.with_no_client_auth()));
             (!client.resumes(cluster, first) && client.resumes(cluster, second))
                 .then_some(client)

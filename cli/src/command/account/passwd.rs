@@ -91,7 +91,7 @@ async fn fetch_remaining(client: &AdminClient, address: &str) -> Vec<AccountItem
     };
     let is_relevant = |kind: &str| REMAINING_KINDS.contains(&kind);
     reply.missing_kinds.retain(|missing| is_relevant(&missing.kind));
-    items::report_missing(&reply.missing_kinds);
+    let _ = items::report_missing(&reply.missing_kinds);
     reply.items.retain(|item| is_relevant(&item.kind));
     reply.items
 }

@@ -86,7 +86,7 @@ pub(super) fn print_report(
             note(&output::escaped(&format!("failed to {}: {error}", step.text)));
         }
     }
-    report_missing(&report.missing_kinds);
+    let _ = report_missing(&report.missing_kinds);
     Ok(report.is_complete())
 }
 

@@ -32,7 +32,7 @@ pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<Re
             account: removed.account.0,
             addresses: record.addresses().map(ToString::to_string).collect(),
             removed_ms: record.removed_ms,
-            kept_until_ms: Some(kept_until_ms).filter(|_| !record.is_erased),
+            kept_until_ms: (!record.is_erased).then_some(kept_until_ms),
             is_list: record.kind.is_list(),
             is_shared: record.kind.is_shared(),
         }

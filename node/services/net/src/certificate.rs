@@ -217,7 +217,9 @@ mod tests {
     async fn serves(server: &TlsAcceptor, certificate: &CertificateDer<'static>) -> bool {
         let mut roots = RootCertStore::empty();
         roots.add(certificate.clone()).unwrap();
-        let client = ClientConfig::builder()
+        let client = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
             .with_root_certificates(roots)
             .with_no_client_auth();
         let (client_side, server_side) = tokio::io::duplex(1 << 16);

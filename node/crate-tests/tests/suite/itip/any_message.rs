@@ -30,7 +30,7 @@ pub(crate) fn check(bytes: &[u8]) -> usize {
         return 0;
     };
     let stored = Calendar::parse(STORED).unwrap();
-    let stored = Some(&stored).filter(|_| incoming.uid() == "a");
+    let stored = (incoming.uid() == "a").then_some(&stored);
     let mut changed = 0;
     for (owner, from, stored) in [("bob", "ann", None), ("bob", "ann", stored), ("ann", "bob", stored)] {
         let receive = |from: &str, trust: Trust| {

@@ -3,7 +3,7 @@
 use calendar::CalendarError;
 use itip::{Answer, Incoming, Mail, Method, Person, Trust};
 use mail_model::InternalDate;
-use mail_parser::{MessageParser, MimeHeaders};
+use mail_parser::MessageParser;
 
 use super::{NOW, ONCE, User, WEEKLY, accepted, address, meeting_text};
 
@@ -48,7 +48,7 @@ fn s2_4_calendar_is_an_alternative_that_names_its_method() {
         parsed.sender().unwrap().first().unwrap().address(),
         Some("soren@a.test")
     );
-    let types = Vec::from_iter(parsed.parts.iter().map(|part| part.content_type().unwrap()));
+    let types = Vec::from_iter(parsed.parts().map(|part| part.content_type().unwrap()));
     assert!(
         types
             .iter()
@@ -56,7 +56,7 @@ fn s2_4_calendar_is_an_alternative_that_names_its_method() {
             .eq(["alternative", "plain", "calendar"])
     );
     assert_eq!(types[2].attribute("method"), Some("REQUEST"));
-    let calendar = String::from_utf8_lossy(parsed.parts[2].contents());
+    let calendar = parsed.part(2).unwrap().text().unwrap();
     assert!(
         calendar.trim_end().lines().eq(posts[0].message.calendar.lines()),
         "{calendar}"

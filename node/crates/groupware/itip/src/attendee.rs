@@ -142,7 +142,7 @@ impl Scheduler {
                 if is_checked && known.is_some_and(|known| item.version.sequence <= known) {
                     return Err(Refusal::AttendeeChange);
                 }
-                let stamp = Some(change.stamp).filter(|_| !item.is_cancelled);
+                let stamp = (!item.is_cancelled).then_some(change.stamp);
                 self.owner.edit(&mut item.component, |line| {
                     let is_answered = Answer::of(line) != Answer::NeedsAction || self.refusal_stamp.is_some();
                     set_answered(line, stamp.filter(|_| is_answered));

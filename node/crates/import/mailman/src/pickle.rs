@@ -37,9 +37,10 @@ fn language<'a>(nodes: &'a [Node<'_>], root: usize) -> Option<&'a [u8]> {
         _ => None,
     };
     let Node::Dict(items) = &nodes[root] else { return None };
+    let (pairs, _) = items.as_chunks::<2>();
     bytes(
-        items
-            .chunks_exact(2)
+        pairs
+            .iter()
             .rfind(|pair| bytes(pair[0]) == Some(b"preferred_language"))?[1],
     )
 }
@@ -82,7 +83,7 @@ impl Tree<'_> {
         // A map allocates room for about a dozen entries at once.
         self.spend(24 * size_of::<Value>())?;
         let mut map = Map::new();
-        for pair in items.chunks_exact(2) {
+        for pair in items.as_chunks::<2>().0 {
             let key = match self.expand(pair[0])? {
                 Value::String(key) => key,
                 Value::Number(key) => key.to_string(),

@@ -15,7 +15,7 @@ use mail_model::Address;
 
 use crate::limits::SHEET_TITLE_ROWS_MAX;
 
-const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+const SEPARATORS: [u8; 4] = *b",;\t|";
 
 /// A table with headings.
 #[derive(Debug, PartialEq, Eq)]

@@ -4,8 +4,7 @@
 //! result does not depend on how the input is chunked, as long as lines stay within `CHARSET_LINE_BYTES_MAX`.
 
 use encoding_rs::{Decoder, Encoding, REPLACEMENT, UTF_8, WINDOWS_1252};
-use mail_parser::decoders::charsets::DecoderFnc;
-use mail_parser::decoders::charsets::map::charset_decoder;
+use mail_parser::decoders::charsets::{DecoderFnc, charset_decoder};
 
 use crate::limits::CHARSET_LINE_BYTES_MAX;
 

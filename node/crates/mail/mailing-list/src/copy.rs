@@ -73,7 +73,7 @@ impl CopyFrame {
             "" => (Vec::new(), Vec::new()),
             footer => draft.wrap(footer, boundary),
         };
-        let post_id = Some(post_id).filter(|_| !draft.header.refuses_archive());
+        let post_id = (!draft.header.refuses_archive()).then_some(post_id);
         let mut fields = links.shared_fields(settings, post_id);
         if known.is_from_parent_list {
             draft.keep_fields_of_parent(&mut fields);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::GroupId;
-use parking_lot::RwLock;
+use parking_lot::RecursiveRwLock;
 
 use crate::error::{ArchiveError, Fault, FaultKind, map_read_error, run_blocking, split_fault};
 use crate::frame::FileHeader;
@@ -102,7 +102,7 @@ impl CatalogBuilder {
             archive: archive.clone(),
             group,
             packs: self.packs.into(),
-            pieces: Arc::new(RwLock::new(self.pieces)),
+            pieces: Arc::new(RecursiveRwLock::new(self.pieces)),
         }
     }
 }
@@ -113,7 +113,7 @@ pub(crate) struct Catalog {
     archive: Archive,
     group: GroupId,
     packs: Arc<[Pack]>,
-    pieces: Arc<RwLock<PieceTable>>,
+    pieces: Arc<RecursiveRwLock<PieceTable>>,
 }
 
 /// The pieces that one request reads, each with its position in the caller's list.
@@ -163,7 +163,7 @@ impl Catalog {
 
     /// The copies of a piece, the one in the latest pack first.
     pub(crate) fn copies(&self, piece: PieceName) -> Result<Vec<PieceCopy>, ArchiveError> {
-        let values = self.pieces.read_recursive().get(piece)?;
+        let values = self.pieces.read().get(piece)?;
         let mut copies = Vec::from_iter(values.into_iter().map(PieceCopy::decode));
         copies.sort_by_key(|copy| Reverse(self.packs[copy.pack].name));
         Ok(copies)

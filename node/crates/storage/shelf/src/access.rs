@@ -67,7 +67,7 @@ impl Shelf {
         let Some(dirs @ ShelfDirs { own, fast }) = &core.dirs else {
             return Ok(());
         };
-        let log_dir = Some(dirs.database_dir()).filter(|_| !core.call_tracker.take_has_synced());
+        let log_dir = (!core.call_tracker.take_has_synced()).then(|| dirs.database_dir());
         for dir in log_dir.into_iter().chain(fast.as_ref().map(|_| own)) {
             let write = || crashsafe::write_file(dir, IDLE_PROBE, b"\n");
             match core.call_tracker.watch("write test file", write) {

@@ -78,7 +78,7 @@ impl Worker for QueueWorker {
         Box::pin(async move {
             let mut ticker = tokio::time::interval(QUEUE_POLL_INTERVAL);
             ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-            for round in 0_u32.. {
+            for round in 0..=u32::MAX {
                 ticker.tick().await;
                 self.run_round(now_ms()).await;
                 if round % QUEUE_COUNT_INTERVAL_ROUNDS == 0 {

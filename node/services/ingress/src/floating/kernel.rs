@@ -16,8 +16,8 @@ use nix::net::if_::InterfaceFlags;
 use nix::sys::socket::{
     AddressFamily, LinkAddr, MsgFlags, SockFlag, SockProtocol, SockType, SockaddrStorage, bind, sendto, socket,
 };
-use rtnetlink::packet_route::address::{AddressAttribute, AddressFlags, CacheInfo};
-use rtnetlink::{AddressAddRequest, Handle};
+use rtnetlink::packet_route::address::AddressFlags;
+use rtnetlink::{AddressMessageBuilder, Handle};
 use tokio::time::Instant;
 
 use super::frames::{ProbeFlags, announcement, segment};
@@ -91,26 +91,21 @@ impl Kernel {
 
     /// Adds or renews an address. The kernel drops the address at `expires_at`.
     pub(super) async fn add(&self, binding: &InterfaceBinding, expires_at: Instant) -> anyhow::Result<()> {
-        let mut lifetime = CacheInfo::default();
-        lifetime.ifa_valid = expires_at
-            .saturating_duration_since(Instant::now())
-            .as_secs()
-            .try_into()?;
-        ensure!(
-            lifetime.ifa_valid > 0,
-            "the lease expired before the directory answered"
-        );
-        let mut request = self
-            .request(binding.address, binding.link.ifindex().try_into()?)
-            .replace();
+        let lifetime_s = expires_at.saturating_duration_since(Instant::now()).as_secs();
+        ensure!(lifetime_s > 0, "the lease expired before the directory answered");
         // Only the current holder adds the address, so there is no duplicate, and duplicate address detection would take a
         // second.
-        let flags = AddressAttribute::Flags(AddressFlags::Nodad | AddressFlags::Noprefixroute);
-        request
-            .message_mut()
-            .attributes
-            .extend([AddressAttribute::CacheInfo(lifetime), flags]);
-        let added = request.execute().await.map_err(io_error);
+        let message = address_message(binding.address, binding.link.ifindex().try_into()?)
+            .lifetimes(0, lifetime_s.try_into()?)
+            .flags(AddressFlags::NoDad | AddressFlags::NoPrefixRoute)
+            .build();
+        let added = self
+            .netlink
+            .address()
+            .replace(message)
+            .execute()
+            .await
+            .map_err(io_error);
         added.with_context(|| format!("add {}", binding.address))
     }
 
@@ -130,13 +125,8 @@ impl Kernel {
         }
     }
 
-    fn request(&self, address: IpAddr, interface: u32) -> AddressAddRequest {
-        let bits = if address.is_ipv4() { 32 } else { 128 };
-        self.netlink.address().add(interface, address, bits)
-    }
-
     async fn delete(&self, address: IpAddr, interface: u32) -> io::Result<()> {
-        let message = self.request(address, interface).message_mut().clone();
+        let message = address_message(address, interface).build();
         let deleted = self.netlink.address().del(message).execute().await.map_err(io_error);
         deleted.or_else(|error| match error.raw_os_error().map(Errno::from_raw) {
             Some(Errno::EADDRNOTAVAIL | Errno::ENODEV | Errno::ENXIO) => Ok(()),
@@ -163,6 +153,13 @@ pub(super) fn send_probes(connections: &[FloatingConnection], flags: ProbeFlags)
         }
     }
     Ok(())
+}
+
+fn address_message(address: IpAddr, interface: u32) -> AddressMessageBuilder<IpAddr> {
+    let bits = if address.is_ipv4() { 32 } else { 128 };
+    AddressMessageBuilder::<IpAddr>::new()
+        .ifindex(interface)
+        .address(address, bits)
 }
 
 fn io_error(error: rtnetlink::Error) -> io::Error {

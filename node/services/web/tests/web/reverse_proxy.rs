@@ -31,7 +31,10 @@ impl Node {
             let never = get(std::future::pending::<()>);
             Router::new().route("/", get(show)).route("/never", never)
         };
-        let tls = ServerConfig::builder().with_no_client_auth();
+        let tls = ServerConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth();
         let tls = tls.with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()));
         let proxies = ReverseProxies {
             x_forwarded_for_from: Networks::loopback(),

@@ -27,7 +27,10 @@ fn server() -> WebServer {
     };
     let routes = Router::new().route("/", post(async |body: String| body));
     let routes = routes.merge(RouteKind::Transfer.apply_to(Router::new().route("/upload", post(upload))));
-    let tls = ServerConfig::builder().with_no_client_auth();
+    let tls = ServerConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_no_client_auth();
     let tls = tls.with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()));
     WebServer::new(routes, Router::new(), tls, Networks::default())
 }

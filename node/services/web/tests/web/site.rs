@@ -149,7 +149,10 @@ impl Site {
 
     pub(crate) fn new(node: TestNode, web: WebContext, routes: impl FnOnce(&Arc<WebContext>) -> Router) -> Self {
         let web = Arc::new(web);
-        let tls = ServerConfig::builder().with_no_client_auth();
+        let tls = ServerConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth();
         let tls = tls.with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()));
         let limits = AdmissionLimits::total(2 * STRANGERS_MAX).with_client_max(STRANGERS_MAX);
         Self {

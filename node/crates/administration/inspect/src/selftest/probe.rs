@@ -444,7 +444,10 @@ mod tests {
             stream.shutdown().await?;
             stream.read_to_end(&mut Vec::new()).await
         });
-        let tls = ClientConfig::builder().with_root_certificates(RootCertStore::empty());
+        let tls = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_root_certificates(RootCertStore::empty());
         let checks = probe(port, &Arc::new(tls.with_no_client_auth()).into(), &config.service).await;
         checks.into_iter().map(|check| (check.state, check.reason)).collect()
     }

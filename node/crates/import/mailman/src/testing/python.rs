@@ -180,6 +180,6 @@ impl Writer {
     }
 
     fn line(&mut self, line: &str) {
-        self.out.extend(line.bytes().chain([b'\n']));
+        self.out.extend(line.bytes().chain(*b"\n"));
     }
 }

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use mail_builder::encoders::{Base64Encoder, QuotedPrintableEncoder};
+use encodify::{base64, qp};
 use mail_message::limits::{ENCODED_LINE_BYTES_MAX, OUTPUT_LINE_BYTES_MAX};
 
 /// An encoded body.
@@ -58,11 +58,9 @@ pub(super) fn of_blob<'a>(media_type: &str, bytes: &'a [u8], ends_message: bool)
             };
         }
     }
-    let mut encoded = Vec::new();
-    Base64Encoder::new().wrap_lines().encode_into(bytes, &mut encoded);
     Content {
         encoding: "base64",
-        bytes: encoded.into(),
+        bytes: base64::MIME.encode(bytes).into_bytes().into(),
     }
 }
 
@@ -75,10 +73,7 @@ fn quoted_printable(bytes: &[u8], ends_with_soft_break: bool) -> Option<Vec<u8>>
     if !is_mostly_ascii || has_controls {
         return None;
     }
-    let mut encoded = Vec::new();
-    QuotedPrintableEncoder::new()
-        .preserve_line_breaks()
-        .encode_into(bytes, &mut encoded);
+    let mut encoded = qp::BODY.encode(bytes).into_bytes();
     if ends_with_soft_break {
         let last_line = encoded.rsplit(|byte| *byte == b'\n').next().unwrap_or_default();
         if last_line.len() >= ENCODED_LINE_BYTES_MAX {

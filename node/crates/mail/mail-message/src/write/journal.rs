@@ -184,7 +184,7 @@ mod tests {
             "Bcc: dan@c.org, Forwarded: dan@a.org",
         ];
         assert_eq!(Vec::from_iter(text.trim_end().lines()), expected);
-        assert!(parsed.attachment(0).unwrap().is_message());
+        assert!(parsed.attachments().next().unwrap().is_message());
         assert!(bytes.ends_with(format!("8bit\r\n\r\n{message}\r\n--b1--\r\n").as_bytes()));
     }
 }

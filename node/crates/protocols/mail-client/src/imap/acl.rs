@@ -133,7 +133,7 @@ fn entry(name: &str, letters: &[u8], is_rfc_4314: bool) -> AclEntry {
         }
     }
     // In RFC 2086 either of the two may include deleting the folder.
-    let old_letters = [b'c', b'd'].iter().filter(|letter| letters.contains(letter)).count();
+    let old_letters = b"cd".iter().filter(|letter| letters.contains(letter)).count();
     if !is_rfc_4314 && (old_letters == 2 || is_negative && old_letters == 1) {
         entry.rights |= Rights::DELETE_MAILBOX;
     }

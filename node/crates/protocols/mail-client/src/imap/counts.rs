@@ -153,7 +153,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         let asking = self.run_for("QUOTA", Command::new("GETQUOTAROOT").syntax(INBOX), |data| {
             let values = data.values().unwrap_or_default();
             let resources = values.last().map(Value::items).unwrap_or_default();
-            let used = |name: &str| resources.chunks_exact(3).find(|triple| triple[0].is(name))?[1].number::<u64>();
+            let (triples, _) = resources.as_chunks::<3>();
+            let used = |name: &str| triples.iter().find(|triple| triple[0].is(name))?[1].number::<u64>();
             let bytes = used("STORAGE").map(|kibibytes| kibibytes.saturating_mul(1_024));
             // The name of a root is free text. This word is the convention in Dovecot.
             let root = String::from_utf8_lossy(values.first().and_then(Value::text).unwrap_or_default());

@@ -53,8 +53,8 @@ impl Value {
 
     /// In a list of names and values, the value that follows `name`.
     pub(super) fn get(&self, name: &str) -> Option<&Self> {
-        let mut pairs = self.items().chunks_exact(2);
-        pairs.find(|pair| pair[0].is(name)).map(|pair| &pair[1])
+        let (pairs, _) = self.items().as_chunks();
+        pairs.iter().find(|[key, _]| key.is(name)).map(|[_, value]| value)
     }
 }
 

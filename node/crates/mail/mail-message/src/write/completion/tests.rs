@@ -42,10 +42,10 @@ fn multipart(subtype: &str, parts: &[&str]) -> String {
 }
 
 fn contents(message: &mail_parser::Message<'_>) -> Vec<Vec<u8>> {
-    let parts = message.parts.iter();
-    parts
-        .flat_map(|part| part.message().map_or_else(|| vec![part.contents().to_vec()], contents))
-        .collect()
+    let leaves = message
+        .parts()
+        .filter(|part| !part.is_message() && !part.is_multipart());
+    leaves.map(|part| part.decoded().into_owned()).collect()
 }
 
 #[track_caller]

@@ -107,7 +107,7 @@ impl<C: GroupTypes> Replica<C> {
             let subtract_purged = |log_bytes: u64| Some(log_bytes.saturating_sub(purged_bytes));
             let _ = self
                 .appended_bytes
-                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, subtract_purged);
+                .try_update(Ordering::Relaxed, Ordering::Relaxed, subtract_purged);
         }
     }
 
