@@ -57,5 +57,5 @@ fn redirect(method: &Method, location: String) -> Response {
     } else {
         StatusCode::TEMPORARY_REDIRECT
     };
-    (status, [(header::LOCATION, location)]).into_response()
+    (status, [(header::LOCATION, location.into_bytes())]).into_response()
 }

@@ -79,9 +79,10 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
     let sole_recipient = recipients.first().filter(|_| recipients.len() == 1);
     fields.extend(sole_recipient.map(|address| ("Deliver-To", address.to_string())));
     // Omit a field that contains a control character. Treating it as an error would let the message bypass the filter.
+    // Values are passed as bytes, because `http` refuses a string that is not ASCII.
     let values = fields
         .into_iter()
-        .filter_map(|(name, value)| Some((name, HeaderValue::try_from(value).ok()?)));
+        .filter_map(|(name, value)| Some((name, HeaderValue::try_from(value.into_bytes()).ok()?)));
     let request = values.fold(Request::post("/checkv2"), |request, (name, value)| {
         request.header(name, value)
     });
@@ -99,7 +100,12 @@ pub(super) async fn learn(
 ) -> anyhow::Result<()> {
     let request = Request::post(if is_spam { "/learnspam" } else { "/learnham" });
     let request = with_password(request, password_file).await?;
-    let (status, answer) = send(host, request.header("Deliver-To", address.to_string()), content).await?;
+    let (status, answer) = send(
+        host,
+        request.header("Deliver-To", address.to_string().into_bytes()),
+        content,
+    )
+    .await?;
     // Status 204 means that the message is too short to learn from. 208 (404 in some versions) means that it was already learned.
     let is_done = status.is_success() || answer.contains("has been already learned");
     is_done
@@ -132,7 +138,7 @@ async fn with_password(request: Builder, password_file: Option<PathBuf>) -> anyh
         return Ok(request);
     };
     let password = spawn_blocking(move || text::read_password(&file)).await??;
-    Ok(request.header("Password", password.expose()))
+    Ok(request.header("Password", password.expose().as_bytes()))
 }
 
 pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {

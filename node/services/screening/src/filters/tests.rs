@@ -211,6 +211,7 @@ async fn captured_request(kind: FilterKind) -> String {
         client: Some([192, 0, 2, 1].into()),
         is_direct: true,
         client_name: Domain::new("out.far.test").ok(),
+        hello: Some("bücher.test".to_owned()),
         received: "Received: by us\r\n".to_owned(),
         ..envelope()
     };
@@ -235,6 +236,12 @@ async fn captured_request(kind: FilterKind) -> String {
 async fn rspamd_gets_the_confirmed_client_name() {
     let request = captured_request(FilterKind::Rspamd).await;
     assert!(request.contains("\r\nhostname: out.far.test\r\n"), "{request}");
+}
+
+#[tokio::test]
+async fn rspamd_gets_fields_that_are_not_ascii() {
+    let request = captured_request(FilterKind::Rspamd).await;
+    assert!(request.contains("\r\nhelo: bücher.test\r\n"), "{request}");
 }
 
 #[tokio::test]
