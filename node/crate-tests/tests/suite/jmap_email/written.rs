@@ -43,6 +43,8 @@ fn every_part_property_reads_back_equal() {
     for (name, location) in [
         ("\u{e4}".repeat(384), long_location.as_str()),
         (" =?a?q?b?= ".into(), "a \u{e4}.png"),
+        (format!("{:<768}", "=?utf-8?q?a?="), "a"),
+        ("a \"b\"".repeat(128), "a"),
     ] {
         let part = json!({
             "type": "text/csv", "charset": "latin1", "name": name, "disposition": "inline", "cid": "a@b",

@@ -113,16 +113,8 @@ impl MimeProperties<'_> {
         let Some(kind) = self.tokens("disposition", 1)?.or(needs_default.then_some("attachment")) else {
             return Ok(false);
         };
-        let mut value = ContentType::new(kind);
-        value
-            .attributes
-            .extend(name.map(|name| ("filename".into(), name.into())));
-        self.add(
-            header,
-            "disposition",
-            "Content-Disposition",
-            built("Content-Disposition", &value),
-        )?;
+        let value = built_with_name("Content-Disposition", ContentType::new(kind), "filename", name);
+        self.add(header, "disposition", "Content-Disposition", value)?;
         Ok(true)
     }
 
@@ -142,8 +134,8 @@ impl MimeProperties<'_> {
         value
             .attributes
             .extend(charset.map(|charset| ("charset".into(), charset.into())));
-        value.attributes.extend(name.map(|name| ("name".into(), name.into())));
-        self.add(header, "type", "Content-Type", built("Content-Type", &value))
+        let value = built_with_name("Content-Type", value, "name", name);
+        self.add(header, "type", "Content-Type", value)
     }
 
     /// Checks that Content-Type fits the body, and adds the charset that a body value needs.
@@ -211,12 +203,27 @@ fn file_name(value: &Value) -> Result<String, String> {
     if name.len() > DRAFT_NAME_BYTES_MAX {
         return Err(format!("longer than {DRAFT_NAME_BYTES_MAX} octets"));
     }
-    // mail-builder uses RFC 2231 only for text that is not ASCII.
-    Ok(if name.is_ascii() && needs_encoded_words(&name) {
-        encoded_words(&name).replace("\r\n", "")
-    } else {
-        name
-    })
+    Ok(name)
+}
+
+/// Writes `value`, with a file name as its last parameter.
+fn built_with_name<'a>(field: &str, value: ContentType<'a>, parameter: &'a str, name: Option<&'a str>) -> String {
+    /// Escaped, this many bytes fit into a line with the name of the parameter.
+    const SECTION_BYTES: usize = 18;
+    match name {
+        // mail-builder escapes by RFC 2231 only text that is not ASCII, and a reader would trim or decode this name.
+        Some(name) if name.is_ascii() && needs_encoded_words(name) => {
+            let mut text = built(field, &value);
+            for (number, section) in name.as_bytes().chunks(SECTION_BYTES).enumerate() {
+                let charset = if number == 0 { "utf-8''" } else { "" };
+                text.push_str(&format!(";\r\n {parameter}*{number}*={charset}"));
+                text.extend(section.iter().map(|byte| format!("%{byte:02X}")));
+            }
+            text
+        }
+        Some(name) => built(field, &value.attribute(parameter, name)),
+        None => built(field, &value),
+    }
 }
 
 fn languages(value: &Value) -> Result<String, String> {
