@@ -2,7 +2,7 @@
 
 use mail_index::limits::{MESSAGE_WORD_BYTES_MAX, RECORD_BYTES_MAX, SEGMENT_MESSAGES_MAX};
 use mail_index::{Builder, Column, Error, Query, Scope, Segment};
-use mail_message::{Accents, TextMatch, TextPlace, TextSink, fold_ignoring_accents, text_version};
+use mail_message::{Accents, TextMatch, TextPlace, TextSink, fold_ignoring_accents};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
@@ -142,18 +142,10 @@ fn words_are_decided_with_and_without_accents() {
 }
 
 #[test]
-fn a_file_whose_filters_know_only_accented_words_still_decides() {
-    // Release 0.24.0 wrote it. Its second message has "ÖBB Saint-Exupéry".
+fn a_file_with_an_older_text_version_is_outdated() {
     let bytes = &include_bytes!("mail_index/release_0_24.bin")[..];
     let opened = Segment::open(bytes, "content 1; 2-2/1-1798738749");
-    if text_version() != "text 1, parser 4, Unicode ((17, 0, 0), (18, 0, 0))" {
-        return assert!(matches!(opened, Err(Error::Outdated)));
-    }
-    let segment = opened.unwrap();
-    let expected = Vec::from_iter((0..segment.uids().len()).map(|message| Some(message == 1)));
-    for (key, accents) in [("exupery", Accents::Ignored), ("exupéry", Accents::Significant)] {
-        assert_eq!(look_up(&segment, Scope::Body, key, accents).unwrap(), expected, "{key}");
-    }
+    assert!(matches!(opened, Err(Error::Outdated)));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use mail_message::{Preview, TextPlace, TextReader, TextSink, collation_key, fold
 
 use crate::mail_message::support::read;
 
-const PINNED_VERSION: &str = "text 1, parser 4, Unicode ((17, 0, 0), (18, 0, 0))";
+const PINNED_VERSION: &str = "text 2, parser 4, Unicode ((18, 0, 0), (18, 0, 0))";
 const PINNED_CHECKSUM: u64 = 0xa803_5695_f2c0_dcf7;
 
 const PREFIX: &[u8] = b"Return-Path: <a@b>\r\nReceived: from x\r\n\tby y\r\n";

@@ -24,7 +24,7 @@ use crate::record::PARSER_VERSION;
 use crate::transfer::TransferEncoding;
 
 /// Incremented whenever the same message gives another text, preview or collation key, or [`crate::fold`] changes.
-const TEXT_VERSION: u32 = 1;
+const TEXT_VERSION: u32 = 2;
 
 /// Names the rules by which text is extracted and folded. Stored data that has another version is outdated.
 #[must_use]
