@@ -19,7 +19,7 @@ const CONTENT_TESTS: &str = concat!(
 impl Generator {
     /// A test with `:mime`.
     pub(crate) fn part_test(&mut self, allows_any_child: bool) -> String {
-        let scope = Some(self.pick(":mime|:mime :anychild")).filter(|_| allows_any_child);
+        let scope = allows_any_child.then_some(self.pick(":mime|:mime :anychild"));
         let (scope, (tags, keys)) = (scope.unwrap_or(":mime"), self.comparison());
         match self.below(8) {
             0 => format!("exists {scope} {}", self.pick(PART_FIELDS)),
