@@ -48,7 +48,10 @@ impl ArchiveFixture {
             RecoveryKey::generate().unwrap(),
         );
         fs::write(dir.path().join("recovery"), recovery.to_string()).unwrap();
-        let (authority, sealing) = (rcgen::KeyPair::generate().unwrap(), key.sealing_key().unwrap());
+        let (authority, sealing) = (
+            rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap(),
+            key.sealing_key().unwrap(),
+        );
         let label = Label {
             cluster,
             key: sealing.id(),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use auth::limits::{GUESSES_MAX, SCRAM_ITERATIONS};
 use auth::{LoginError, ScramProof, without_scram};
-use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::digest::{SHA384, digest};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::Networks;
@@ -138,7 +138,8 @@ async fn rfc_9266_2_and_rfc_5802_6_channel_binding_must_match_the_session() {
             session.denial(BINDING_MISMATCH)
         );
     }
-    let hash = digest(&SHA256, &certificate);
+    // The certificate is signed with SHA-384.
+    let hash = digest(&SHA384, &certificate);
     assert_eq!(
         session
             .scram_with("p=tls-server-end-point,,", hash.as_ref(), "user1", PASSWORD)

@@ -55,7 +55,11 @@ pub struct Signer {
 impl Signer {
     /// Generates an ES256 key pair with the key id `id`.
     pub fn new(id: &'static str) -> Self {
-        let key = EncodingKey::from_ec_der(&rcgen::KeyPair::generate().expect("a key").serialize_der());
+        let key = EncodingKey::from_ec_der(
+            &rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
+                .expect("a key")
+                .serialize_der(),
+        );
         Self { id, key }
     }
 

@@ -54,7 +54,10 @@ impl Ca {
     fn new() -> Self {
         let mut params = CertificateParams::default();
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-        Self(CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap())
+        Self(
+            CertifiedIssuer::self_signed(params, KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap())
+                .unwrap(),
+        )
     }
 
     fn admit(&self, node: u8, admission: u64) -> Member {
@@ -62,7 +65,10 @@ impl Ca {
     }
 
     fn admit_until(&self, node: u8, admission: u64, year: i32) -> Member {
-        let (dir, key) = (tempfile::tempdir().unwrap(), KeyPair::generate().unwrap());
+        let (dir, key) = (
+            tempfile::tempdir().unwrap(),
+            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap(),
+        );
         let mut params = CertificateParams::new([tls::node_name(id(node))]).unwrap();
         (params.serial_number, params.not_after) = (Some(admission.into()), date_time_ymd(year, 1, 1));
         let certificate = params.signed_by(&key, &self.0).unwrap();
@@ -260,7 +266,7 @@ async fn node_cannot_renew_the_key_of_another_node() {
     let (peer, victim, thief) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
     let signer = KeyPair::try_from(thief.1.keys().private_keys().next().unwrap()).unwrap();
     let params = CertificateParams::new([tls::node_name(id(2))]).unwrap();
-    let key = KeyPair::generate().unwrap();
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let forged = params.signed_by(&key, &Issuer::from_params(&params, signer)).unwrap();
     for rest in [victim.1.keys(), thief.1.keys()] {
         let chain = [&[forged.der().clone()], rest.chain()].concat();
