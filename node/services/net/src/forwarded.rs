@@ -161,7 +161,7 @@ mod tests {
         for (name, value) in lines.lines().map(|line| line.split_once(": ").unwrap()) {
             headers.append(
                 name.parse::<hyper::header::HeaderName>().unwrap(),
-                value.parse().unwrap(),
+                value.as_bytes().try_into().unwrap(),
             );
         }
         request_origin(&proxies, peer.parse().unwrap(), &headers)

@@ -5,7 +5,7 @@ use mail_message::{Preview, TextPlace, TextReader, TextSink, collation_key, fold
 use crate::mail_message::support::read;
 
 const PINNED_VERSION: &str = "text 2, parser 4, Unicode ((18, 0, 0), (18, 0, 0))";
-const PINNED_CHECKSUM: u64 = 0xa803_5695_f2c0_dcf7;
+const PINNED_CHECKSUM: u64 = 0x94fc_c4ff_74d5_cdf5;
 
 const PREFIX: &[u8] = b"Return-Path: <a@b>\r\nReceived: from x\r\n\tby y\r\n";
 

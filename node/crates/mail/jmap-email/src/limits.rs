@@ -36,6 +36,8 @@ pub const DRAFT_HEADER_BYTES_MAX: usize = 256 << 10;
 
 /// Longest file name of a created body part, in bytes of UTF-8.
 pub const DRAFT_NAME_BYTES_MAX: usize = 768;
+/// Bytes of a file name in one section of RFC 2231. They fit into a line even if all are escaped.
+pub(crate) const DRAFT_NAME_SECTION_BYTES: usize = 18;
 
 /// Bytes of the report in a read receipt. As many are read of its text.
 pub const MDN_PART_BYTES_MAX: usize = 64 << 10;
@@ -51,5 +53,5 @@ const _: () = assert!(message::PREVIEW_CHARACTERS_MAX <= 256);
 mail_model::limits_table!("jmap-email":
     EMAIL_PROPERTIES_MAX, BODY_PROPERTIES_MAX, KEPT_HEADER_BYTES_MAX, HEADER_JSON_BYTES_MAX, JSON_OBJECT_BYTES,
     BODY_VALUES_BYTES_MAX, DECODED_PIECE_BYTES, DRAFT_PARTS_MAX, DRAFT_NEST_MAX, DRAFT_HEADER_BYTES_MAX,
-    DRAFT_NAME_BYTES_MAX, MDN_PART_BYTES_MAX,
+    DRAFT_NAME_BYTES_MAX, DRAFT_NAME_SECTION_BYTES, MDN_PART_BYTES_MAX,
 );

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use super::field::{Header, built, check, joined, message_id, needs_encoded_words, printable, string};
 use super::part::{Body, DraftPart};
 use crate::body_part::{has_disposition, media_type};
-use crate::limits::DRAFT_NAME_BYTES_MAX;
+use crate::limits::{DRAFT_NAME_BYTES_MAX, DRAFT_NAME_SECTION_BYTES};
 
 /// The path of a property, and why it is invalid.
 type Problem = (String, String);
@@ -208,13 +208,11 @@ fn file_name(value: &Value) -> Result<String, String> {
 
 /// Writes `value`, with a file name as its last parameter.
 fn built_with_name<'a>(field: &str, value: ContentType<'a>, parameter: &'a str, name: Option<&'a str>) -> String {
-    /// Escaped, this many bytes fit into a line with the name of the parameter.
-    const SECTION_BYTES: usize = 18;
     match name {
         // mail-builder escapes by RFC 2231 only text that is not ASCII, and a reader would trim or decode this name.
         Some(name) if name.is_ascii() && needs_encoded_words(name) => {
             let mut text = built(field, &value);
-            for (number, section) in name.as_bytes().chunks(SECTION_BYTES).enumerate() {
+            for (number, section) in name.as_bytes().chunks(DRAFT_NAME_SECTION_BYTES).enumerate() {
                 let charset = if number == 0 { "utf-8''" } else { "" };
                 text.push_str(&format!(";\r\n {parameter}*{number}*={charset}"));
                 text.extend(section.iter().map(|byte| format!("%{byte:02X}")));
