@@ -372,7 +372,7 @@ jmap-clients.packages = jmap
 jmap-clients.root = yes
 define jmap-clients.run
 python3 -m pip install --quiet --upgrade --target $(JMAP_LIBRARIES)/python jmapc==0.4.0
-npm install --silent --prefix $(JMAP_LIBRARIES) jmap-jam@0.13.1 eventsource@3
+npm install --silent --prefix $(JMAP_LIBRARIES) jmap-jam@0.13.1 eventsource@5
 cp $(CLIENTS)/jmap/with_jam.mjs $(JMAP_LIBRARIES)
 cargo build --locked --manifest-path $(CLIENTS)/jmap/with-crate/Cargo.toml --target-dir $(JMAP_LIBRARIES)
 $(if $(CORPUS),env -C $(SCRIPTS) python3 -B -m peers.cyrus)
