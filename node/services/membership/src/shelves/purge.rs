@@ -350,5 +350,6 @@ mod tests {
         purger.interval = Duration::from_secs(7 * DAY_S);
         assert_eq!(purger.purge_if_due(101 * DAY_S).await.unwrap(), []);
         assert_eq!(purger.shelf.purge_schedule().unwrap().unwrap().due_s, 108 * DAY_S);
+        assert!(purger.shelf.close(Duration::from_secs(120)));
     }
 }
