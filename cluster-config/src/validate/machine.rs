@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use super::Report;
+use super::node::includes;
 use crate::config::NodeConfig;
 use crate::file::NodeTable;
 use crate::listener::{Listener, ListenerBinding, Transport};
@@ -172,8 +173,7 @@ fn check_ports(report: &mut Report<'_>, node: &LocatedNode<'_>, same_host: &[&Lo
 }
 
 fn bindings_overlap(binding: &ListenerBinding, other: &ListenerBinding) -> bool {
-    let overlap =
-        |a: &IpAddr, b: &IpAddr| a == b || (a.is_ipv4() == b.is_ipv4() && (a.is_unspecified() || b.is_unspecified()));
+    let overlap = |a: &IpAddr, b: &IpAddr| includes(*a, *b) || includes(*b, *a);
     binding.port == other.port && binding.bind.iter().any(|a| other.bind.iter().any(|b| overlap(a, b)))
 }
 

@@ -215,15 +215,27 @@ fn base_port(table: &NodeTable) -> u16 {
     table.base_port.as_ref().map_or(0, |port| *port.get_ref())
 }
 
-/// Validates a list of bind addresses. Returns `None` if the list is absent.
+/// Validates a list of bind addresses, and drops those that another one includes, because a port cannot be bound twice. Returns
+/// `None` if the list is absent.
 fn addresses(report: &mut Report<'_>, key: &str, list: Option<&Spanned<Vec<Spanned<String>>>>) -> Option<Vec<IpAddr>> {
     let list = list?;
     let advice = "write local addresses, as [\"192.0.2.1\"], [\"0.0.0.0\", \"::\"] for all";
     if list.get_ref().is_empty() {
         report.add(Some(list.span()), key, "there is no address", advice);
     }
-    let parsed = list.get_ref().iter().filter_map(|text| report.value(key, text, advice));
-    Some(parsed.collect())
+    let mut addresses: Vec<IpAddr> = Vec::new();
+    for address in list.get_ref().iter().filter_map(|text| report.value(key, text, advice)) {
+        if !addresses.iter().any(|earlier| includes(*earlier, address)) {
+            addresses.retain(|earlier| !includes(address, *earlier));
+            addresses.push(address);
+        }
+    }
+    Some(addresses)
+}
+
+/// Whether a socket that is bound to `address` also gets the connections for `other`.
+pub(super) fn includes(address: IpAddr, other: IpAddr) -> bool {
+    address == other || address.is_unspecified() && address.is_ipv4() == other.is_ipv4()
 }
 
 /// The path is also the name of a failure domain, which the directory stores.

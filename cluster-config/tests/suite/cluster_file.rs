@@ -127,6 +127,19 @@ fn valid_file_is_parsed_with_expected_values() {
 }
 
 #[test]
+fn bind_address_that_another_one_includes_is_bound_once() {
+    for (written, expected) in [
+        (r#""0.0.0.0", "127.0.0.1""#, "[0.0.0.0]"),
+        (r#""127.0.0.1", "::1", "0.0.0.0""#, "[::1, 0.0.0.0]"),
+        (r#""::", "192.0.2.2", "::1", "192.0.2.2""#, "[::, 192.0.2.2]"),
+    ] {
+        let config = parse(&TWO_NODES.replace(r#""192.0.2.2", "2001:db8::2""#, written)).unwrap();
+        let bind = &config.node("n2").unwrap().listeners[&Listener::Imap].bind;
+        assert_eq!(format!("{bind:?}"), expected);
+    }
+}
+
+#[test]
 fn role_name_falls_back_to_the_first_service_name() {
     let file_with = |lines: &str| TWO_NODES.replacen("[service]", &format!("[service]\n{lines}"), 1);
     let roles = "smtp_names = [\"SMTP.example.org.\", \"old.example.org\"]\npop_names = [\"old.example.org\"]";
