@@ -197,8 +197,8 @@ pub(super) enum Account {
     Trust(trust::Trust),
     /// Set the password of an account, end its sessions and revoke its app passwords
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org\n\n\
-        It lists what stays, such as a second factor, forwarding, scripts and identities. For a stolen password, use holdfast \
-        account secure instead.")]
+        It lists what stays, such as a second factor, forwarding, scripts and identities. If the password is set but that list is \
+        incomplete, it exits with status 3. For a stolen password, use holdfast account secure instead.")]
     Passwd {
         /// An address of the account
         address: String,
@@ -274,7 +274,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             address,
             password,
             must_change_password,
-        } => passwd::run(global, &client, address, password, *must_change_password),
+        } => return passwd::run(global, &client, address, password, *must_change_password),
         Account::Quota { accounts, size, yes } => return set_quota(global, &client, accounts, *size, *yes),
     };
     result.map(|()| ExitCode::SUCCESS)

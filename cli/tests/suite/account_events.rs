@@ -1,4 +1,5 @@
-//! Tests of `account secure`, `remove`, `erase`, `report` and `export` against mock nodes: what they say when they cannot do everything.
+//! Tests of `account secure`, `passwd`, `remove`, `erase`, `report` and `export` against mock nodes: what they say when they cannot
+//! do everything.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -41,6 +42,26 @@ fn secure_succeeds_and_prints_a_password_only_if_it_has_set_one() {
             status == 3 && report["password"].is_null() && stderr.contains(advice),
             "{report} {stderr}"
         );
+    }
+}
+
+#[test]
+fn passwd_that_cannot_list_what_stays_exits_with_3() {
+    let items = |kind: &str| Some(json!({"missing_kinds": [{"kind": kind, "error": "no leader"}]}));
+    for (items, expected) in [(items("team"), 0), (items("own_forwarding"), 3), (None, 3)] {
+        let site = site(move |path| match path {
+            "/v1/account/items" => items.clone(),
+            _ => Some(json!({})),
+        });
+        fs::write(site.path("password"), "some unrelated words\n").unwrap();
+        let output = site
+            .command(&["account", "passwd", "u1@a.org", "--password-stdin", "--json"])
+            .stdin(fs::File::open(site.path("password")).unwrap())
+            .output()
+            .unwrap();
+        assert_eq!(output.status.code(), Some(expected), "{output:?}");
+        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+        assert_eq!(report["done"], "password set");
     }
 }
 

@@ -94,9 +94,13 @@ impl Site {
     }
 
     pub(super) fn output(&self, arguments: &[&str]) -> Output {
+        self.command(arguments).output().unwrap()
+    }
+
+    pub(super) fn command(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(tool());
         command.arg("--dir").arg(self.dir.path()).args(arguments);
-        command.output().unwrap()
+        command
     }
 }
 

@@ -1,5 +1,7 @@
 //! `holdfast account passwd`: sets a password, and lists what a new password does not undo.
 
+use std::process::ExitCode;
+
 use admin_api::{AccountItem, AccountSettings, SetPassword};
 use anyhow::Context;
 use serde::Serialize;
@@ -8,6 +10,7 @@ use super::password::PasswordSource;
 use super::{call_for_account, items, settings};
 use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global, note};
+use crate::exit::NEEDS_ATTENTION;
 use crate::{output, shell};
 
 /// The kinds of items that act for an account, or guard it, whatever its password.
@@ -39,7 +42,7 @@ pub(super) fn run(
     address: &str,
     password: &PasswordSource,
     must_change: bool,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<ExitCode> {
     let call = SetPassword {
         address: address.to_owned(),
         password: password.read(client.config(), address)?,
@@ -51,8 +54,8 @@ pub(super) fn run(
     };
     settings::change(global, client, address, settings)
         .context("the password is set, but --must-change-password could not be applied")?;
-    let remaining = if global.quiet && !global.json {
-        Vec::new()
+    let (remaining, status) = if global.quiet && !global.json {
+        (Vec::new(), ExitCode::SUCCESS)
     } else {
         global.block_on(fetch_remaining(client, address))?
     };
@@ -77,21 +80,20 @@ pub(super) fn run(
             shell::quote(address)
         ));
     }
-    Ok(())
+    Ok(status)
 }
 
-/// The password is set by now, so a failure is only a note.
-async fn fetch_remaining(client: &AdminClient, address: &str) -> Vec<AccountItem> {
+/// Returns the items with the exit status. The password is set by now, so a failure is no error, but needs attention.
+async fn fetch_remaining(client: &AdminClient, address: &str) -> (Vec<AccountItem>, ExitCode) {
     let mut reply = match items::fetch(client, address).await {
         Ok(reply) => reply.unwrap_or_default(),
         Err(error) => {
             note(&format!("failed to list the settings that stay: {error}"));
-            return Vec::new();
+            return (Vec::new(), NEEDS_ATTENTION.into());
         }
     };
     let is_relevant = |kind: &str| REMAINING_KINDS.contains(&kind);
     reply.missing_kinds.retain(|missing| is_relevant(&missing.kind));
-    let _ = items::report_missing(&reply.missing_kinds);
     reply.items.retain(|item| is_relevant(&item.kind));
-    reply.items
+    (reply.items, items::report_missing(&reply.missing_kinds))
 }
