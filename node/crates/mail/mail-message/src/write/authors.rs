@@ -69,6 +69,8 @@ fn addresses(value: &[u8]) -> Option<Vec<Address>> {
             SpanPosition::InBrackets | SpanPosition::Alone => match split_address(&span.text) {
                 // The first half of a name with a comma: `Ann @ Shop, Inc. <ann@shop.example>`.
                 Some((_, host)) if may_be_name && !String::from_utf8_lossy(&host).contains(DOTS) => continue,
+                // Clients disagree about which at sign begins the domain. Those of a source route are not in `local`.
+                Some((local, _)) if local.contains(&b'@') && count_unquoted_at_signs(&span.text) > 1 => return None,
                 Some((local, host)) => vec![parse(&local, &host)?],
                 None => continue,
             },
@@ -110,6 +112,11 @@ fn addresses_in_name(name: &[u8]) -> Option<Vec<Address>> {
         }
     }
     Some(found)
+}
+
+fn count_unquoted_at_signs(text: &[u8]) -> usize {
+    let text = String::from_utf8_lossy(text);
+    text.matches(unquoted(|letter| letter == '@')).count()
 }
 
 /// A pattern for one forward search, which matches only outside of quotes.
@@ -228,6 +235,9 @@ mod tests {
             ("From: team: boss@a.org;", "boss@a.org"),
             ("From: boss@a..org, <ann@a.org>", "unreadable"),
             ("From: \"boss@a.org\"", "unreadable"),
+            ("From: boss@a.org ann@b.org", "unreadable"),
+            ("From: boss@a.org:ann@b.org", "unreadable"),
+            ("From: <boss@a.org@b.org>", "unreadable"),
             ("From: ann@a.org\r\nFrom: The Boss", "name The Boss"),
             ("From boss@a.org Mon Jan 1 10:00:00 2024", ""),
         ] {
@@ -237,6 +247,12 @@ mod tests {
             formatted_authors(&"From: ann@a.org\r\n".repeat(AUTHORS_MAX + 1)),
             "unreadable"
         );
+    }
+
+    #[test]
+    fn quoted_at_sign_belongs_to_the_local_part() {
+        let found = formatted_authors("From: \"boss@a.org\"@b.org");
+        assert_eq!(found.replace('"', ""), "boss@a.org@b.org");
     }
 
     #[test]

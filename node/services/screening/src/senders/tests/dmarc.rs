@@ -97,6 +97,8 @@ async fn no_form_of_from_gets_past_the_policy() {
         ("From: ann@bank..test", Action::Junk),
         ("From:\r\n ann@ｂank.test", Action::Junk),
         ("From: ann@bank.test <a@thief.test>", Action::Junk),
+        ("From: ann@bank.test a@thief.test", Action::Junk),
+        ("From: <ann@bank.test@thief.test>", Action::Junk),
         ("From: =?utf-8?q?ann=40bank.test?=", Action::Junk),
         ("From: a@thief.test, b@thief.test", Action::Pass),
         ("From: Team @ Far <a@thief.test>", Action::Pass),
