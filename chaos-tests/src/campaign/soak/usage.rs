@@ -1,11 +1,15 @@
 //! Measures a node's memory, open files and threads, and the disk use of the cluster, and checks that they have stopped growing.
 //!
 //! The first half of a run fills the caches. The check compares the median of the third quarter with that of the fourth, so that a
-//! compaction or a rebuild during a few samples does not count as growth.
+//! compaction or a rebuild during a few samples does not count as growth. The cache of open packs fills more slowly than that, so
+//! packs count as open files only beyond its size.
 
 use std::fmt;
 use std::fs;
+use std::path::PathBuf;
 use std::time::Duration;
+
+use shelf::limits::OPEN_PACKS_MAX;
 
 use crate::campaign::Violation;
 use crate::campaign::limits::{SHELVES, SOAK_JUDGED_DURATION_MIN};
@@ -33,7 +37,12 @@ impl Sample {
             let number = value.and_then(|value| value.split_whitespace().next()?.parse().ok());
             number.expect("the kernel reports it")
         };
-        let files = fs::read_dir(format!("{process}/fd")).expect("the node runs").count();
+        let descriptors = fs::read_dir(format!("{process}/fd")).expect("the node runs");
+        let paths = Vec::from_iter(descriptors.filter_map(|entry| fs::read_link(entry.ok()?.path()).ok()));
+        // A deleted pack counts as a leak: the kernel then adds " (deleted)" to its path.
+        let is_pack = |path: &&PathBuf| path.extension().is_some_and(|extension| extension == "pack");
+        let packs = paths.iter().filter(is_pack).count();
+        let files = paths.len() - packs.min(OPEN_PACKS_MAX * usize::from(SHELVES));
         let shelves = cluster
             .nodes()
             .flat_map(|node| (1..=SHELVES).map(move |shelf| cluster.shelf(node, shelf)));
