@@ -326,7 +326,7 @@ routes.root = yes
 define routes.run
 $(CHAOS) routes
 python3 -m venv $(PARSEDMARC)
-$(PARSEDMARC)/bin/pip install --quiet parsedmarc==11.1.0
+$(PARSEDMARC)/bin/pip install --quiet parsedmarc==11.3.0
 /usr/bin/python3 -B $(SCRIPTS)/reports_outgoing.py $(HOLDFAST_PROGRAMS) $(PARSEDMARC)/bin/parsedmarc
 /usr/bin/python3 -B $(SCRIPTS)/features.py $(HOLDFAST_PROGRAMS) reports-incoming opendmarc
 endef
@@ -389,7 +389,7 @@ carddav-clients.root = yes
 define carddav-clients.run
 python3 -B $(SCRIPTS)/carddav_clients.py $(HOLDFAST_PROGRAMS) $(SEED)
 python3 -m venv $(CALDAV_TESTER)
-$(CALDAV_TESTER)/bin/pip install --quiet caldav-server-tester==1.7.0 caldav==3.7.0 vobject==0.9.13
+$(CALDAV_TESTER)/bin/pip install --quiet caldav-server-tester==1.7.0 caldav==3.7.0 vobject==0.9.15
 $(CALDAV_TESTER)/bin/python -B $(SCRIPTS)/caldav_cyrus.py $(HOLDFAST_PROGRAMS)
 endef
 
