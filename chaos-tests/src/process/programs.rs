@@ -59,15 +59,24 @@ pub fn directory() -> PathBuf {
     dir.expect("the binaries are in a directory").to_owned()
 }
 
-/// Returns cargo's output directory for the profile that this executable was built with.
-pub(super) fn profile_dir() -> PathBuf {
-    let current_exe = std::env::current_exe().expect("this program has a path");
-    let dir = current_exe.parent().expect("the executable is in a directory");
-    if dir.ends_with("deps") {
-        dir.parent().expect("deps is below the profile's directory").to_owned()
-    } else {
-        dir.to_owned()
-    }
+/// Returns cargo's output directory for the profile that this executable was built with. Cargo puts programs into it, and
+/// tests somewhere below it.
+#[must_use]
+pub fn profile_dir() -> PathBuf {
+    let own_dir = own_dir();
+    let locked = own_dir.ancestors().find(|dir| dir.join(".cargo-lock").exists());
+    locked.unwrap_or(&own_dir).to_owned()
+}
+
+/// Whether this executable is a test, and not a program such as `chaos`.
+pub(super) fn is_test() -> bool {
+    own_dir() != profile_dir()
+}
+
+fn own_dir() -> PathBuf {
+    let mut path = std::env::current_exe().expect("this program has a path");
+    path.pop();
+    path
 }
 
 /// Whether the program exists and is at least as new as each source file in cargo's dependency list beside it.

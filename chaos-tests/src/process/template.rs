@@ -15,7 +15,7 @@ use nix::fcntl::{Flock, FlockArg};
 
 use super::cluster::{Cluster, Shape};
 use super::limits::TEMPLATE_TTL;
-use super::programs::profile_dir;
+use super::programs::{is_test, profile_dir};
 
 const CLUSTER_DIR: &str = "cluster";
 const RECOVERY_KEY_FILE: &str = "recovery-key";
@@ -23,9 +23,8 @@ const RECOVERY_KEY_FILE: &str = "recovery-key";
 /// Identifies the test run. cargo-nextest starts a process for each test, and gives all of them one id. Under `cargo test`, a run
 /// is one process. Programs that are not tests, such as `chaos`, have no id.
 static RUN_ID: LazyLock<Option<String>> = LazyLock::new(|| {
-    let is_test = env::current_exe().ok()?.parent()?.ends_with("deps");
     let own_id = || format!("{}-{}", std::process::id(), jiff::Timestamp::now().as_millisecond());
-    is_test.then(|| env::var("NEXTEST_RUN_ID").unwrap_or_else(|_| own_id()))
+    is_test().then(|| env::var("NEXTEST_RUN_ID").unwrap_or_else(|_| own_id()))
 });
 
 /// A complete template.

@@ -1,10 +1,16 @@
-//! Detecting a program that is older than its sources.
+//! Finding the programs, and detecting one that is older than its sources.
 
 use std::fs;
 use std::fs::File;
 use std::time::{Duration, SystemTime};
 
-use chaos_tests::process::programs::is_fresh;
+use chaos_tests::process::programs::{is_fresh, profile_dir};
+
+#[test]
+fn test_finds_the_directory_of_the_programs() {
+    let dir = profile_dir();
+    assert!(dir.join("chaos").exists(), "{}", dir.display());
+}
 
 #[test]
 fn program_is_stale_when_a_source_changes_or_is_deleted() {
