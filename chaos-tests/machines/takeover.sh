@@ -40,16 +40,22 @@ came_once_from_another() {
 
 # The far side answers the old leader at last, after the others have sent its mail.
 a_leader_that_is_cut_off_sends_nothing_more() {
-    local old
-    old=$(await leader)
-    keep_waiting cut "$old"
+    local old name
+    # The nodes rebalance their leaders some seconds after the start.
+    for name in cut cut-second cut-third; do
+        old=$(await leader)
+        keep_waiting "$name" "$old"
+        [ "$(leader)" != "$old" ] || break
+        go_on "$old"
+        await is_queue_empty
+    done
     [ "$(leader)" = "$old" ]
     wall add "$old"
-    PATIENCE=120 await have_arrived cut
+    PATIENCE=120 await have_arrived "$name"
     go_on "$old"
     await has_no_connection "$old"
     wall delete "$old"
-    came_once_from_another cut "$old"
+    came_once_from_another "$name" "$old"
     echo "$old led and was cut off: its $MESSAGES messages came once, from other senders"
 }
 
