@@ -112,6 +112,8 @@ describe('the composer', () => {
     await composer(page)
       .locator('input[type=file]')
       .setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a') });
+    // While the page is still saving, Chromium under the test driver may report an error in `window.open`.
+    await saved(page);
     const opening = page.waitForEvent('popup');
     await button(page, 'Open in a new window').click();
     const popup = await opening;

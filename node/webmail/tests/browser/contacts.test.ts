@@ -124,7 +124,7 @@ describe('contacts', () => {
     await rows(page).waitFor();
     await inspect(page, 'contacts-phone-list');
     await rows(page).click();
-    await page.waitForFunction('document.querySelector(".contacts-photo")?.naturalWidth === 1');
+    await page.waitForFunction(() => document.querySelector<HTMLImageElement>('.contacts-photo')?.naturalWidth === 1);
     await inspect(page, 'contacts-phone-card');
     await button(page, 'Edit').click();
     await field(page, 'Email 1').fill('berg@example.org');
