@@ -251,13 +251,25 @@ describe('reading offline', () => {
     await page.goto(site.url);
     await waitUntil('the new release is stored', () => hasNewPage(page));
     // Its code is neither on the node nor in the HTTP cache.
-    await (await page.context().newCDPSession(page)).send('Network.clearBrowserCache');
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send('Network.clearBrowserCache');
     await old.evaluate('window.isOld = true');
     await old.getByRole('link', { name: 'Contacts', exact: true }).click();
     await old.getByLabel('Search contacts').waitFor();
     assert.equal(await old.evaluate('window.isOld'), true);
 
     await old.close();
+    // Under the test driver, the old worker may keep running, and a reload during the delayed takeover gets no answer.
+    await devTools.send('ServiceWorker.enable');
+    await waitUntil('the new service worker is active', async () => {
+      const state = await page.evaluate(async () => {
+        const registration = await navigator.serviceWorker.ready;
+        await registration.update();
+        return (registration.installing ?? registration.waiting ?? registration.active)?.state;
+      });
+      if (state === 'installed') await devTools.send('ServiceWorker.stopAllWorkers');
+      return state === 'activated';
+    });
     await page.reload();
     await waitUntil('the old release is gone', async () => (await releases(page)).length === 1);
     setReachable(site, false);
