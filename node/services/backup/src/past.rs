@@ -380,12 +380,28 @@ impl Scratch {
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        let (shelf, dir) = (self.shelf.clone(), self.dir.take());
-        let remove = move || drop((shelf.close(SCRATCH_CLOSE_TIMEOUT), dir));
-        match tokio::runtime::Handle::try_current() {
-            Ok(runtime) => drop(runtime.spawn_blocking(remove)),
-            Err(_) => remove(),
+        let removal = Removal {
+            shelf: self.shelf.clone(),
+            _dir: self.dir.take(),
+        };
+        if let Ok(runtime) = tokio::runtime::Handle::try_current() {
+            runtime.spawn_blocking(move || drop(removal));
         }
+    }
+}
+
+/// Closes a scratch shelf on drop, and then removes its directory. Blocks.
+///
+/// A runtime that shuts down drops its queued blocking tasks without running them. The shelf has to be closed even then, because
+/// RocksDB aborts a process that exits while a database is still closing.
+struct Removal {
+    shelf: Shelf,
+    _dir: Option<TempDir>,
+}
+
+impl Drop for Removal {
+    fn drop(&mut self) {
+        let _ = self.shelf.close(SCRATCH_CLOSE_TIMEOUT);
     }
 }
 
