@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io::Read;
 use std::path::{Path, PathBuf};
+use std::process::Output;
 
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::{Cluster, Shape};
@@ -28,6 +29,7 @@ const CARD: &str = "vqkzjwxhfbmy";
 const SCRIPT: &str = "zjwqvkxypgnb";
 const WORDS: [&str; 5] = [BODY, SUBJECT, FOLDER, CARD, SCRIPT];
 const KEPT: &str = "xwjkqzvfymbh";
+const HELD_FOR_N3: &str = "held for the lagging replica on n3/shelf1";
 
 fn run(cluster: &Cluster, arguments: &[&str]) -> String {
     let output = cluster.tool(arguments);
@@ -147,11 +149,17 @@ fn erased_account_leaves_every_file_of_every_shelf_also_after_a_move() {
         output.status.code() == Some(3) && text.contains("not purged: n3: "),
         "{output:?}"
     );
-    assert!(text.contains("held for the lagging replica on n3/shelf1"), "{text}");
+    assert!(text.contains(HELD_FOR_N3), "{text}");
     cluster.start_node(3);
     cluster.wait_until_up(3);
     cluster.wait_until_fully_replicated();
-    run(&cluster, &["shelf", "purge"]);
+    // Each node finds out for itself that n3 is back. Until then a leader does not wait for the replica there.
+    let is_held = |output: &Output| String::from_utf8_lossy(&output.stdout).contains(HELD_FOR_N3);
+    let purge = || {
+        let output = cluster.tool(&["shelf", "purge"]);
+        output.status.success().then_some(()).ok_or(output)
+    };
+    retry_while_temporary(is_held, purge).expect("the purge finishes");
     for node in cluster.nodes() {
         assert_eq!(search(&cluster, node, &WORDS), BTreeSet::new(), "n{node}");
         assert!(!search(&cluster, node, &[KEPT]).is_empty(), "n{node}");
