@@ -139,9 +139,7 @@ fn read_backup_request<T: DeserializeOwned>() -> anyhow::Result<T> {
 }
 
 fn check_backup() -> anyhow::Result<()> {
-    let (request, scratch) = (read_backup_request()?, env::temp_dir());
-    let check = Box::pin(backup::check_by_replay(&request, &scratch));
-    let findings = tokio::runtime::Runtime::new()?.block_on(check)?;
+    let findings = backup::check_by_replay(&read_backup_request()?)?;
     Ok(serde_json::to_writer(io::stdout().lock(), &findings)?)
 }
 

@@ -14,6 +14,7 @@ mod job;
 mod kept_copies;
 pub mod limits;
 mod missing;
+mod offline;
 mod past;
 mod plan;
 mod readback;

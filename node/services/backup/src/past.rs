@@ -6,7 +6,9 @@
 //! Invariant: a damaged file counts as missing. The replay starts again without it, from an older base snapshot or up to a gap.
 
 use std::collections::BTreeMap;
+use std::fs::Permissions;
 use std::io;
+use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -353,6 +355,14 @@ async fn index_rows(base: &Arc<BaseReader>, progress: impl Fn(usize)) -> Result<
     Ok(BaseRows::new(first_keys, read))
 }
 
+/// Creates a directory that only this user can read, because it gets decrypted mail and password hashes.
+pub(super) fn create_scratch_dir(parent: &Path) -> io::Result<TempDir> {
+    tempfile::Builder::new()
+        .prefix(SCRATCH_PREFIX)
+        .permissions(Permissions::from_mode(0o700))
+        .tempdir_in(parent)
+}
+
 /// A shelf in a temporary directory that is removed on drop.
 struct Scratch {
     shelf: Shelf,
@@ -368,7 +378,7 @@ impl Scratch {
     ) -> Result<(Self, ReplicaStore), PastError> {
         let (dir, pool) = (dir.to_owned(), pool.clone());
         let open = tokio::task::spawn_blocking(move || {
-            let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(dir)?;
+            let dir = create_scratch_dir(&dir)?;
             let (shelf, dir) = (shelf::open_scratch(dir.path(), &pool, base)?, Some(dir));
             let scratch = Self { shelf, dir };
             let store = scratch.shelf.create_replica(ReplicaId(1), group)?;

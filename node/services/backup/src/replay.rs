@@ -16,13 +16,18 @@ use shelf::SharedPool;
 use super::inventory::{DirectoryAccounts, directory_accounts};
 use super::limits::REPLAY_CACHE_BYTES;
 use super::missing::lost_bodies;
+use super::offline::run_with_scratch_dir;
 use super::{Past, PastGroup};
 
-/// Checks an archive, with scratch shelves within `scratch`.
+/// Checks an archive. The rows are stored in the temporary directory meanwhile. Blocks.
 ///
 /// # Errors
 /// The archive cannot be opened, or its storage or the scratch directory fails. Damage to the archive is in the report.
-pub async fn check_by_replay(input: &BackupCheckInput, scratch: &Path) -> anyhow::Result<BackupCheckOutput> {
+pub fn check_by_replay(input: &BackupCheckInput) -> anyhow::Result<BackupCheckOutput> {
+    run_with_scratch_dir(async |scratch| check(input, scratch).await)
+}
+
+async fn check(input: &BackupCheckInput, scratch: &Path) -> anyhow::Result<BackupCheckOutput> {
     let credential = input.archive.place_password.as_ref();
     let credential = credential.map(|text| serde_json::from_str::<Credential>(&text.0).ok());
     let credential = credential.flatten().unwrap_or_default();

@@ -2,8 +2,6 @@
 //! files.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::Permissions;
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -26,6 +24,7 @@ use super::comparison::Comparison;
 use super::inventory::{DirectoryAccounts, Inventories, Inventory, directory_accounts, markers_of};
 use super::kept_copies::KeptCopies;
 use super::missing::lost_bodies;
+use super::offline::run_with_scratch_dir;
 use super::relocations::Copies;
 use super::seed::apply_first_entries;
 use super::source::open_reader;
@@ -37,11 +36,7 @@ use super::{Past, PastError, PastGroup};
 /// # Errors
 /// When the backup cannot be read, or has no directory. The error says what to do.
 pub fn survey(request: &SurveyRequest) -> anyhow::Result<BackupSurvey> {
-    let private = Permissions::from_mode(0o700);
-    let scratch = tempfile::Builder::new().permissions(private).tempdir();
-    let scratch = scratch.context("make a scratch directory in $TMPDIR or /tmp")?;
-    let runtime = tokio::runtime::Runtime::new()?;
-    runtime.block_on(read(request, scratch.path()))
+    run_with_scratch_dir(async |scratch| read(request, scratch).await)
 }
 
 async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupSurvey> {
