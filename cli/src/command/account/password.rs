@@ -1,6 +1,6 @@
 //! Reads a new password, and warns if it is weak.
 
-use std::io::{Read, stdin};
+use std::io::{self, Read, stdin};
 
 use admin_api::Password;
 use anyhow::{Context, bail};
@@ -31,12 +31,8 @@ impl PasswordSource {
             line
         } else {
             // Read from the terminal itself: standard input may be a list of accounts that a shell loop reads.
-            let prompt_result = rpassword::prompt_password("Password: ");
-            let password = prompt_result.context(
-                "there is no terminal to ask for the password, and nothing was changed: \
-                give it as one line with --password-stdin",
-            )?;
-            if rpassword::prompt_password("Again: ")? != password {
+            let password = check_typed(rpassword::prompt_password("Password: "))?;
+            if check_typed(rpassword::prompt_password("Again: "))? != password {
                 bail!("the two passwords differ, and nothing was changed: try again");
             }
             password
@@ -54,5 +50,36 @@ impl PasswordSource {
             None => {}
         }
         Ok(Password(password))
+    }
+}
+
+/// Explains a failed prompt, and refuses a password that is not what was typed.
+fn check_typed(prompted: io::Result<String>) -> anyhow::Result<String> {
+    match prompted {
+        // rpassword replaces bytes that are not UTF-8, together with the characters after them.
+        Ok(password) if password.contains(char::REPLACEMENT_CHARACTER) => {
+            bail!("the terminal sent a character that is not UTF-8, and nothing was changed: set the terminal to UTF-8")
+        }
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+            bail!("no password was entered, and nothing was changed")
+        }
+        prompted => prompted.context(
+            "there is no terminal to ask for the password, and nothing was changed: \
+            give it as one line with --password-stdin",
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn prompt_refuses_another_encoding_and_names_the_cause_of_a_failure() {
+        let error = |prompted| check_typed(prompted).unwrap_err().to_string();
+        assert_eq!(check_typed(Ok("päss".to_owned())).unwrap(), "päss");
+        assert!(error(Ok("p\u{FFFD}".to_owned())).contains("not UTF-8"));
+        assert!(error(Err(io::ErrorKind::UnexpectedEof.into())).starts_with("no password was entered"));
+        assert!(error(Err(io::ErrorKind::NotFound.into())).starts_with("there is no terminal"));
     }
 }
