@@ -243,10 +243,15 @@ fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_li
     let stderr = String::from_utf8(refused.stderr).unwrap();
     let last_moment = stderr.split("--at ").nth(1).and_then(|rest| rest.split(' ').next());
     assert_eq!(refused.status.code(), Some(1), "{stderr}");
-    assert_eq!(
-        restore(OTHER, &["--at", last_moment.unwrap(), "--in-place"])["messages"],
-        1
-    );
+    let at = ["--at", last_moment.unwrap(), "--in-place"];
+    let warned = [OTHER, USER].map(|account| {
+        let command = ["backup", "restore", destination, "--dry-run", "--account", account];
+        let output = cluster.tool(&[&command[..], &at].concat());
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8_lossy(&output.stderr).contains("was created after that time")
+    });
+    assert_eq!(warned, [true, false]);
+    assert_eq!(restore(OTHER, &at)["messages"], 1);
 
     let target = 3 - cluster.tool_json(&["account", "show", USER])["group"].as_u64().unwrap();
     run(&["backup", "run"]);

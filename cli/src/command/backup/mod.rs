@@ -5,6 +5,7 @@ mod archived;
 mod check;
 mod key;
 mod list;
+mod new_holder;
 mod prune;
 pub(super) mod rebuild;
 mod replay;

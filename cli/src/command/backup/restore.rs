@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep};
 
 use super::access::{KeyOption, LocationOptions};
 use super::rebuild::{self, RestoreSource};
-use super::restored_members;
+use super::{new_holder, restored_members};
 use crate::admin_client::{AdminClient, CallError, if_known};
 use crate::command::mailbox::deleted::{counted, describe_existing_copies, non_empty_text};
 use crate::command::{Global, block_on, moment, note};
@@ -238,6 +238,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
     if let Some(at_ms) = restore.at.filter(|_| !global.quiet) {
         note(&format!("the exact time is --at {}", moment::format_exact(at_ms)));
     }
+    new_holder::confirm(global, &client, &call.order)?;
     let (progress, mut report) = (global.progress(), RestoreReport::default());
     let follow_result = block_on(&progress, async {
         let job = restore.start(&client, node, &call).await?;
