@@ -133,6 +133,11 @@ pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
         let world = Arc::new(world::World::new(seed, shape));
         levels::assign_mixed_releases(&world);
         world.start_all().await?;
+        // New groups adopt one level after the other, which takes longer than the faults last. Until they have finished, the
+        // cluster's level cannot be raised. The other runs have faults from the very start.
+        if world.random(4) > 0 {
+            nemesis::heal(&world).await?;
+        }
         let load = client::start_with_lulls(&world);
         let faults = nemesis::inject_faults(&world, FAULT_DURATION).await?;
         load.stop().await;

@@ -6,7 +6,6 @@ use chaos_tests::scenarios::simulation::{
     add_and_resize_groups, change_nodes_and_shelves, mark_shelves_unfit, run_seeds,
 };
 use chaos_tests::sim::growth::{self, AcceptedRisk, Change};
-use chaos_tests::sim::journal::NEXT_LEVEL;
 use chaos_tests::sim::level_rules::{self, LevelRule};
 use chaos_tests::sim::rules::{self, Rule};
 use chaos_tests::sim::sites::{self, Mode};
@@ -15,7 +14,8 @@ use chaos_tests::sim::{self, Report, Shape, Violation};
 #[test]
 fn raising_the_level_under_faults_loses_and_duplicates_nothing() {
     let mut reports = (5..13).flat_map(|seed| run_seeds(seed..seed + 1, Shape::THREE_NODES));
-    assert!(reports.any(|report| report.level == NEXT_LEVEL), "no level was raised");
+    let is_raised = reports.any(|report| report.faults.contains_key("level raised"));
+    assert!(is_raised, "no level was raised under faults");
 }
 
 #[test]
