@@ -59,6 +59,8 @@ pub struct Cluster {
     ports: Ports,
     /// The programs with which the next demo and the next node start.
     programs: Programs,
+    /// Environment variables for the next demo, which its nodes inherit.
+    demo_environment: Vec<(&'static str, &'static str)>,
     demo: Option<Demo>,
     /// Known if a demo of this run bootstrapped the cluster.
     recovery_key: Option<String>,
@@ -213,6 +215,7 @@ impl Cluster {
             demo: None,
             recovery_key: None,
             has_template_ports: false,
+            demo_environment: Vec::new(),
             children: Vec::new(),
             mounts: BTreeMap::new(),
             new_disks: Vec::new(),
@@ -333,6 +336,11 @@ impl Cluster {
         fs::write(&file, format!("{before}{heading}{line}\n{after}")).expect("the cluster file can be written");
     }
 
+    /// Sets an environment variable for demos that start from now on, and for their nodes.
+    pub fn set_demo_variable(&mut self, name: &'static str, value: &'static str) {
+        self.demo_environment.push((name, value));
+    }
+
     /// The mount that a shelf is on.
     ///
     /// # Panics
@@ -391,7 +399,7 @@ impl Cluster {
         // Reset SIGHUP to its default: if the tests run under nohup, the demo would inherit that.
         let mut demo = Command::new("env");
         demo.arg("--default-signal=HUP").arg(&self.programs.tool);
-        demo.arg("--dir").arg(&self.dir);
+        demo.arg("--dir").arg(&self.dir).envs(self.demo_environment.clone());
         demo.args(["demo", "--nodes", &nodes.to_string(), "--shelves", &shelves.to_string()])
             .args(["--groups", &groups.to_string(), "--accounts", &accounts.to_string()])
             .args(["--base-port", &self.ports.base.to_string()])

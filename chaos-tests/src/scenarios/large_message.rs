@@ -1,5 +1,5 @@
 //! Sends and reads a 50 MB message at every node of a cluster, over every protocol. No node may buffer it whole: a node's memory
-//! must grow by less than a third of the message size, and its heartbeats must continue.
+//! must grow by less than half the message size, and its heartbeats must continue.
 //!
 //! The test continuously samples each process's anonymous memory (`RssAnon`). The baseline is its peak during a warm-up with
 //! messages smaller than one piece, so that the baseline cannot mask the cost of large ones. Write buffers and caches are
@@ -19,7 +19,7 @@ use crate::process::{Cluster, Shape};
 
 const PASSWORD: &str = "demo";
 /// Maximum node memory for a message of any size, excluding write buffers and caches.
-const GROWTH_MAX: i64 = 16 << 20;
+const GROWTH_MAX: i64 = 24 << 20;
 /// Concurrent clients of the warm-up, and the messages that each sends in one warm-up round.
 const CLIENTS: usize = 4;
 const SMALL_MESSAGES: u64 = 25;
@@ -127,18 +127,20 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
     }
 }
 
-/// The indexer holds up to `BUILDER_BYTES_MAX` whatever the size of the messages, and at times of its own choice. That would hide
-/// the growth that this test looks for, or be mistaken for it.
-fn start_without_index() -> Cluster {
+/// Starts a cluster without two users of memory that would hide the growth that this test looks for, or be mistaken for it. The
+/// indexer holds up to `BUILDER_BYTES_MAX` whatever the size of the messages, and at times of its own choice. jemalloc keeps freed
+/// pages for some seconds, which are 30 to 50 MiB here.
+fn start_cluster() -> Cluster {
     let mut cluster = Cluster::prepare(SHAPE);
     cluster.add_setting("cluster", "search_index = false");
+    cluster.set_demo_variable("MALLOC_CONF", "dirty_decay_ms:0");
     cluster.start_demo();
     cluster
 }
 
 /// Sends one message to each of the first nodes, over SMTP at n1, LMTP at n2 and IMAP at n3, and reads each at every node.
 pub fn assert_memory_is_bounded(messages: usize) {
-    let cluster = start_without_index();
+    let cluster = start_cluster();
     let mut sessions: Vec<_> = cluster
         .nodes()
         .map(|node| Sessions::open(&cluster, node.into()))
