@@ -25,6 +25,9 @@ use rand::seq::SliceRandom;
 
 use self::rig::{Layout, Outcome, Rig, Stop};
 
+/// Cases between two lines of progress.
+const PROGRESS_INTERVAL: usize = 500;
+
 /// Which cases to run.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample {
@@ -99,12 +102,16 @@ pub fn run(program: &Path, sample: Sample) -> Report {
         let rig = Rig::new(program, layout, stop);
         let mut all_cases = cases::all(&rig);
         all_cases.shuffle(&mut StdRng::seed_from_u64(sample.seed));
-        let mut started_per_kind = BTreeMap::<_, usize>::new();
-        for case in all_cases {
-            let count = started_per_kind.entry(case.kind).or_default();
+        let mut seen_per_kind = BTreeMap::<_, usize>::new();
+        all_cases.retain(|case| {
+            let count = seen_per_kind.entry(case.kind).or_default();
             *count += 1;
-            if *count > sample.per_kind {
-                continue;
+            *count <= sample.per_kind
+        });
+        for (index, case) in all_cases.iter().enumerate() {
+            if index.is_multiple_of(PROGRESS_INTERVAL) {
+                let (total, failed) = (all_cases.len(), report.failures.len());
+                println!("{layout:?}, {stop:?}: {index} of {total} cases done, {failed} failed so far");
             }
             let tally = report.kinds.entry(case.kind).or_default();
             match rig.run(&case.fault) {
