@@ -98,6 +98,11 @@ pub(super) enum Extra {
     Preview(for<'a> fn(&'a Visit) -> Step<'a, Vec<Part>>),
     /// May refuse the change, right before its call.
     Check(for<'a> fn(&'a Visit) -> Step<'a, ()>),
+    /// Both `Load` and `Check`.
+    LoadAndCheck(
+        for<'a> fn(&'a mut Visit) -> Step<'a, ()>,
+        for<'a> fn(&'a Visit) -> Step<'a, ()>,
+    ),
     /// Makes further calls after the first has succeeded.
     Finish(for<'a> fn(&'a Visit) -> Step<'a, ()>),
 }
@@ -182,7 +187,8 @@ pub(super) async fn serve(action: &'static dyn AnyAction, mut visit: Visit) -> R
             visit.input.preset(field.name, "");
         }
     }
-    if let (Extra::Load(load) | Extra::Edit(load), false) = (action.extra(), visit.is_post)
+    if let (Extra::Load(load) | Extra::Edit(load) | Extra::LoadAndCheck(load, _), false) =
+        (action.extra(), visit.is_post)
         && let Err(fault) = load(&mut visit).await
     {
         return visit.respond(Err(fault));
@@ -250,7 +256,7 @@ async fn advance(action: &'static dyn AnyAction, visit: &Visit) -> Result<Progre
 
 async fn run(action: &'static dyn AnyAction, visit: Visit) -> Result<Outcome, Fault> {
     // The call itself refuses somebody who may not make it, and records that.
-    if let Extra::Check(check) = action.extra()
+    if let Extra::Check(check) | Extra::LoadAndCheck(_, check) = action.extra()
         && visit.allows(&action.info())
     {
         check(&visit).await?;
@@ -305,7 +311,7 @@ fn form_page(action: &dyn AnyAction, input: &Input, fault: Option<Fault>) -> Pag
     match action.extra() {
         Extra::Preview(_) => (form.submit, form.class) = ("Show what will change", "primary"),
         Extra::Edit(_) => form.submit = "Save",
-        Extra::None | Extra::Load(_) | Extra::Check(_) | Extra::Finish(_) => {}
+        Extra::None | Extra::Load(_) | Extra::Check(_) | Extra::LoadAndCheck(..) | Extra::Finish(_) => {}
     }
     let status = fault.as_ref().map_or(StatusCode::OK, |fault| fault.status);
     let section = Section::plain()

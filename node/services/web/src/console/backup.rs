@@ -1,9 +1,10 @@
 //! The state of the backup, and restoring one account from it.
 
 use admin_api::{
-    BackupGroupRow, BackupReport, Call, GetBackupStatus, GetLabel, GetNode, GetRestore, ListRestores, Password,
-    RestoreSpec, RestoredAccount, RunBackup, ScheduleBackup, StartRestore, StopRestore,
+    BackupGroupRow, BackupReport, Call, FindAccount, GetBackupStatus, GetLabel, GetNode, GetRestore, ListRestores,
+    Password, RestoreSpec, RestoredAccount, RunBackup, ScheduleBackup, StartRestore, StopRestore,
 };
+use axum::http::StatusCode;
 use cluster_config::limits::RESTORED_DAYS_DEFAULT;
 use inspect::amounts;
 
@@ -18,6 +19,8 @@ pub(super) static ACTIONS: &[&dyn AnyAction] = &[&RUN, &SCHEDULE, &RESTORE, &STO
 
 const NO_BACKUP: &str =
     "The destination needs the administrator's certificate, so it is set with the tool: holdfast backup run --help";
+
+const ACCEPT_NEWER: Field = Field::check("newer", "Restore even if the account was created after that time");
 
 pub(super) async fn show(visit: Visit) -> Shown {
     let (status, restores) = tokio::join!(visit.call(&GetBackupStatus {}), restores(&visit));
@@ -173,6 +176,24 @@ async fn load_archive(visit: &mut Visit) -> Result<(), Fault> {
         }
     }
     Err(fault)
+}
+
+/// If the account that had the address at the chosen time is gone, the node restores its mail into the present one.
+async fn ensure_same_holder(visit: &Visit) -> Result<(), Fault> {
+    let input = &visit.input;
+    let (Some(at_ms), false) = (input.time_ms("at")?, input.has(ACCEPT_NEWER.name)) else {
+        return Ok(());
+    };
+    let address = input.string("address");
+    match visit.call(&FindAccount { address }).await {
+        Ok(account) if account.created_ms > at_ms => Err(Fault::invalid(
+            "This account was created after that time, so the mail may be another person's. If both accounts belong \
+             to the same person, check the box below.",
+        )),
+        // A former address has no account.
+        Err(fault) if fault.status != StatusCode::NOT_FOUND => Err(fault),
+        _ => Ok(()),
+    }
 }
 
 fn restore(input: &Input) -> Result<StartRestore, Fault> {
@@ -354,6 +375,7 @@ pub(super) static RESTORE: Action<StartRestore> = Action {
         fields: &[
             Field::text("address", "Account").required(),
             Field::new("at", "As it was at", Control::Line("datetime-local")).hint("Empty for the latest state."),
+            ACCEPT_NEWER,
             Field::text("folder", "Only this folder").hint("Empty for all."),
             Field::choice(
                 "into",
@@ -371,7 +393,10 @@ pub(super) static RESTORE: Action<StartRestore> = Action {
         done: "",
         back: "/backup",
     },
-    extra: Extra::Load(|visit| Box::pin(load_archive(visit))),
+    extra: Extra::LoadAndCheck(
+        |visit| Box::pin(load_archive(visit)),
+        |visit| Box::pin(ensure_same_holder(visit)),
+    ),
     call: restore,
     outcome: |input, job| {
         Outcome::Elsewhere(url(

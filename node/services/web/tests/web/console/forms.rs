@@ -205,6 +205,30 @@ async fn refused_form_says_why_and_keeps_its_input_but_no_secret() {
 }
 
 #[tokio::test]
+async fn restore_into_a_newer_account_needs_a_confirmation() {
+    let site = Site::new().await;
+    let boss = site.administrator().await;
+    site.admin.account("ann@demo.test").await;
+    // The node's own refusal of the key shows that the console has made the call.
+    for (fields, expected) in [
+        (
+            "address=ann@demo.test&at=1980-01-01T00:00",
+            "was created after that time",
+        ),
+        (
+            "address=ann@demo.test&at=1980-01-01T00:00&newer=yes",
+            "backup key must begin",
+        ),
+        ("address=ann@demo.test&at=2200-01-01T00:00", "backup key must begin"),
+        ("address=ann@demo.test", "backup key must begin"),
+        ("address=former@demo.test&at=1980-01-01T00:00", "backup key must begin"),
+    ] {
+        let fields = format!("node=n1&place=/nowhere&key=k&{fields}");
+        boss.post("restore", &fields).await.has(422, expected);
+    }
+}
+
+#[tokio::test]
 async fn event_changes_nothing_before_its_preview_is_confirmed() {
     let site = Site::new().await;
     let boss = site.administrator().await;
