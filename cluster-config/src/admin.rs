@@ -302,6 +302,9 @@ pub struct NodeReport {
     /// The groups of which this node knows a damaged piece of a message that another shelf may still have intact.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups_awaiting_repair: Vec<u32>,
+    /// The groups of which this node knows a damaged piece of a message that no shelf has intact.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups_with_damaged_mail: Vec<u32>,
     /// The replicas of this node that receive a copy of their group, or wait for space for it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub incoming_copies: Vec<IncomingCopy>,

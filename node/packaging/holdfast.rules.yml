@@ -253,6 +253,14 @@ groups:
           summary: "A group lacks the mailboxes of some accounts, so their logins and deliveries fail"
           description: "`holdfast status` names the accounts."
           runbook: "docs/admin/runbooks.md#accounts-missing"
+      - alert: HoldfastMailDamaged
+        expr: max(holdfast_problems{kind="mail-damaged"}) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Some mail is damaged in all its copies, and cannot be opened"
+          description: "`holdfast check --mail` names the messages."
+          runbook: "docs/admin/runbooks.md#mail-damaged"
       - alert: HoldfastNewerReplica
         expr: max(holdfast_problems{kind="newer-replica"}) > 0
         for: 5m

@@ -135,6 +135,7 @@ impl NodeStatus {
             unchecked_accounts,
             newer_replicas: node_context.newer_replicas(),
             groups_awaiting_repair: node_context.groups_awaiting_repair(),
+            groups_with_damaged_mail: node_context.groups_with_damaged_mail(),
             incoming_copies: node_context.incoming_copies(),
             pending_repairs: node_context.pending_repairs(),
             full_groups: node_context.full_groups(),

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use chaos_tests::process::client::{ClientError, Imap, Pop3, retry_while_temporary};
 use chaos_tests::process::run_python_scenario;
-use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::process::{Cluster, Shape, wait_until};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
@@ -356,6 +356,14 @@ fn lost_pack_loses_only_its_messages_and_check_lists_them() {
         imap.fetch("10", "BODY.PEEK[]").unwrap()[0].octets,
         BASE_SNAPSHOT_MESSAGE
     );
+
+    let has_damaged_mail = || cluster.status().0.to_string().contains("mail-damaged");
+    wait_until("status reports the damaged mail", has_damaged_mail);
+    imap.untagged("STORE 1:9 +FLAGS (\\Deleted)").unwrap();
+    imap.untagged("EXPUNGE").unwrap();
+    assert!(has_damaged_mail(), "undelete still keeps the damaged mail");
+    assert!(cluster.tool(&["mailbox", "forget", USER, "--all"]).status.success());
+    wait_until("status no longer reports it", || !has_damaged_mail());
 }
 
 /// Backs up a cluster whose group 1 has lost bodies.

@@ -72,6 +72,11 @@ impl NodeContext {
         Vec::from_iter(self.replicator.groups_awaiting_repair().iter().map(|group| group.0))
     }
 
+    /// See [`NodeReport::groups_with_damaged_mail`].
+    pub fn groups_with_damaged_mail(&self) -> Vec<u32> {
+        Vec::from_iter(self.replicator.groups_with_lost_pieces().iter().map(|group| group.0))
+    }
+
     /// See [`NodeReport::incoming_copies`].
     pub fn incoming_copies(&self) -> Vec<IncomingCopy> {
         let snapshots = self.replicator.incoming_snapshots().into_iter();

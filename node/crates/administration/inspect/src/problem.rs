@@ -36,6 +36,8 @@ pub enum ProblemKind {
     ShelfDown,
     /// A group that runs lacks accounts that the directory lists.
     AccountsMissing,
+    /// A message is damaged in all its copies.
+    MailDamaged,
     /// An account is suspected of being stolen.
     AccountSuspected,
     /// A smarthost fails or has reached a limit, or no MX host can be reached.
@@ -96,7 +98,7 @@ pub enum ProblemKind {
 
 impl ProblemKind {
     /// All kinds.
-    pub const ALL: [Self; 35] = [
+    pub const ALL: [Self; 36] = [
         Self::NoLeader,
         Self::SitePromotion,
         Self::SiteWaiting,
@@ -104,6 +106,7 @@ impl ProblemKind {
         Self::NodeDown,
         Self::ShelfDown,
         Self::AccountsMissing,
+        Self::MailDamaged,
         Self::AccountSuspected,
         Self::RouteFailing,
         Self::FilterFailing,
@@ -155,6 +158,7 @@ impl ProblemKind {
             Self::NodeDown => ("node-down", "down"),
             Self::ShelfDown => ("shelf-down", "down"),
             Self::AccountsMissing => ("accounts-missing", "missing"),
+            Self::MailDamaged => ("mail-damaged", "damaged"),
             Self::AccountSuspected => ("account-suspected", "suspected"),
             Self::RouteFailing => ("route-failing", "sending"),
             Self::FilterFailing => ("filter-failing", "screening"),

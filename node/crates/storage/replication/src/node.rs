@@ -281,6 +281,17 @@ impl<C: Runtime> Replicator<C> {
         Box::pin(self.node.requests.repair_known_damage()).await;
     }
 
+    /// The groups of which this node knows a piece that no shelf has intact.
+    #[must_use]
+    pub fn groups_with_lost_pieces(&self) -> BTreeSet<GroupId> {
+        self.node.requests.groups_with_lost_pieces()
+    }
+
+    /// Removes a group from those once all its lost pieces have been deleted. Cancel safe.
+    pub async fn forget_deleted_damage(&self) {
+        Box::pin(self.node.requests.forget_deleted_damage()).await;
+    }
+
     /// Replaces a local replica's damaged piece with an intact copy. Returns once the piece is replaced or no longer referenced.
     ///
     /// # Errors

@@ -13,6 +13,7 @@ pub(super) async fn repair_known_damage(replicator: &NodeReplicator) {
     let (mut due, mut delay) = (Instant::now(), LAST_REPAIR_RETRY_DELAY);
     loop {
         sleep(PLACEMENT_INTERVAL).await;
+        replicator.forget_deleted_damage().await;
         let current = (replicator.groups_awaiting_repair(), replicator.health());
         if current != previous {
             delay = LAST_REPAIR_RETRY_DELAY;

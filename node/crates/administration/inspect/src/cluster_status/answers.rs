@@ -108,7 +108,7 @@ impl ClusterStatus {
     /// Whether a problem keeps some mail from being read, received or sent while every group works.
     fn stops_mail(&self, problem: &Problem) -> bool {
         match problem.kind {
-            Kind::AccountsMissing | Kind::RouteFailing => true,
+            Kind::AccountsMissing | Kind::MailDamaged | Kind::RouteFailing => true,
             Kind::MailHeld => problem.subject != QueueRow::JOURNAL,
             Kind::Migration => problem.subject == "import",
             Kind::FilterFailing => self.filters.iter().any(|row| {

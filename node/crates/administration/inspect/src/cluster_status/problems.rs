@@ -24,6 +24,7 @@ pub(super) fn from_reports(reports: &[&NodeReport]) -> Vec<Problem> {
     problems.extend(reports.iter().filter_map(|report| invalid_file(report)));
     problems.extend(differing_files(reports));
     problems.extend(missing_accounts(reports));
+    problems.extend(damaged_mail(reports));
     problems.extend(newer_replicas(reports));
     problems.extend(suspected_accounts(reports));
     problems.extend(mail_report_problems(reports));
@@ -496,6 +497,16 @@ fn missing_accounts(reports: &[&NodeReport]) -> Vec<Problem> {
         problems.push(Problem::new(Kind::AccountsMissing, &subject, &description, advice));
     }
     problems
+}
+
+/// One problem for each group, so that damage in a further group causes a new alert.
+fn damaged_mail(reports: &[&NodeReport]) -> impl Iterator<Item = Problem> {
+    let groups = BTreeSet::from_iter(reports.iter().flat_map(|report| &report.groups_with_damaged_mail));
+    groups.into_iter().map(|group| {
+        let description = format!("group {group} has mail that is damaged in all its copies, and cannot be opened");
+        let advice = "holdfast check --mail names the messages. Restore them from the backup";
+        Problem::new(Kind::MailDamaged, &group.to_string(), &description, advice)
+    })
 }
 
 fn newer_replicas(reports: &[&NodeReport]) -> Vec<Problem> {

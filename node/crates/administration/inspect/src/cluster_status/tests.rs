@@ -466,6 +466,18 @@ fn newer_replica_is_a_problem() {
 }
 
 #[test]
+fn damaged_mail_is_one_problem_for_each_group_and_blocks_no_restart() {
+    let status = status_after(|[n1, n2, ..]| {
+        n1.groups_with_damaged_mail = vec![1];
+        n2.groups_with_damaged_mail = vec![1, 2];
+    });
+    let problems = status.problems.iter();
+    let problems = Vec::from_iter(problems.map(|problem| (problem.kind.as_str(), problem.subject.as_str())));
+    assert_eq!(problems, [("mail-damaged", "1"), ("mail-damaged", "2")]);
+    assert!(status.is_healthy_for_restart("n1"));
+}
+
+#[test]
 fn accounts_that_their_group_lacks_are_a_problem() {
     let status = status_after(|[n1, ..]| {
         n1.missing_accounts.push(cluster_config::admin::MissingAccounts {

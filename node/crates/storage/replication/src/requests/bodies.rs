@@ -141,6 +141,7 @@ impl<C: GroupTypes> Requests<C> {
         for replica in damaged_replicas {
             replica.repair_blob(id.index, piece.record.clone());
         }
+        self.known_damage.lock().forget_lost(id);
         Ok(piece)
     }
 

@@ -4,14 +4,14 @@
 //! | state | next |
 //! |---|---|
 //! | awaiting repair | forgotten, once it is repaired or deleted; lost, if every shelf works and none has an intact copy |
-//! | lost | none. No disk is worth keeping for it, and the nodes stop asking each other |
+//! | lost | forgotten, once it is deleted, repaired or read after all. No disk is worth keeping for it, and the nodes stop asking each other |
 //!
 //! Nothing is stored. Below level 30 no piece counts as lost, because retired replicas cannot be asked.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use mail_model::{BlobId, GroupId, Level};
+use mail_model::{BlobId, GroupId, Level, LogIndex};
 
 use super::{RepairPieceError, Requests};
 use crate::api::ReadError;
@@ -38,14 +38,56 @@ impl KnownDamage {
             self.lost.insert(blob);
         }
     }
+
+    pub(super) fn forget_lost(&mut self, blob: BlobId) {
+        self.lost.remove(&blob);
+    }
+
+    fn first_lost(&self, group: GroupId) -> Option<BlobId> {
+        let index = LogIndex(0);
+        let next = self.lost.range(BlobId { group, index }..).next();
+        next.copied().filter(|blob| blob.group == group)
+    }
 }
 
 impl<C: GroupTypes> Requests<C> {
     /// See [`crate::Replicator::groups_awaiting_repair`].
     pub(crate) fn groups_awaiting_repair(&self) -> BTreeSet<GroupId> {
-        let mut groups = BTreeSet::from_iter(self.known_damage.lock().awaiting_repair.iter().map(|blob| blob.group));
+        self.local_groups(|damage| &damage.awaiting_repair)
+    }
+
+    /// See [`crate::Replicator::groups_with_lost_pieces`].
+    pub(crate) fn groups_with_lost_pieces(&self) -> BTreeSet<GroupId> {
+        self.local_groups(|damage| &damage.lost)
+    }
+
+    fn local_groups(&self, pieces: fn(&KnownDamage) -> &BTreeSet<BlobId>) -> BTreeSet<GroupId> {
+        let mut groups = BTreeSet::from_iter(pieces(&self.known_damage.lock()).iter().map(|blob| blob.group));
         groups.retain(|group| !self.replicas.of_group(*group).is_empty());
         groups
+    }
+
+    /// See [`crate::Replicator::forget_deleted_damage`]. Stops at each group's first piece that is still needed.
+    pub(crate) async fn forget_deleted_damage(&self) {
+        for group in self.groups_with_lost_pieces() {
+            let first_lost = || self.known_damage.lock().first_lost(group);
+            while let Some(blob) = first_lost()
+                && self.is_deleted(blob).await
+            {
+                self.known_damage.lock().forget_lost(blob);
+            }
+        }
+    }
+
+    /// Reads only the group's state, because a read of a damaged piece is slow and counts against its disk.
+    async fn is_deleted(&self, blob: BlobId) -> bool {
+        let mut replicas = self.replicas.of_group(blob.group).into_iter();
+        let Some(replica) = replicas.find(|replica| replica.has_applied(blob.index)) else {
+            return false;
+        };
+        let machine = replica.machine().clone();
+        let shelf = machine.store().shelf().clone();
+        matches!(shelf.run_io(move || machine.refers_to(blob.index)).await, Ok(false))
     }
 
     /// See [`crate::Replicator::repair_known_damage`].

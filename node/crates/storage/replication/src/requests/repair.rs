@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use mail_model::{GroupId, LogIndex, ReplicaId};
+use mail_model::{BlobId, GroupId, LogIndex, ReplicaId};
 use shelf::ShelfError;
 
 use super::Requests;
@@ -34,9 +34,13 @@ impl<C: GroupTypes> Requests<C> {
         let machine = replica.machine().clone();
         let shelf = machine.store().shelf().clone();
         match self.fetch_blob(group, index, timeout).await {
-            Ok(record) => Ok(shelf
-                .run_io(move || machine.store().restore_blob(index, record))
-                .await?),
+            Ok(record) => {
+                shelf
+                    .run_io(move || machine.store().restore_blob(index, record))
+                    .await?;
+                self.known_damage.lock().forget_lost(BlobId { group, index });
+                Ok(())
+            }
             Err(error) => {
                 if shelf.run_io(move || machine.refers_to(index)).await? {
                     Err(error.into())

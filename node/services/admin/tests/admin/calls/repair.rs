@@ -189,6 +189,7 @@ async fn damaged_piece_awaits_repair_until_it_is_repaired_or_no_shelf_has_it() {
     assert!(read(pieces[0].0).await.is_err() && read(pieces[1].0).await.is_err());
     replicator.repair_known_damage().await;
     assert_eq!(Vec::from_iter(replicator.groups_awaiting_repair()), [group]);
+    assert!(replicator.groups_with_lost_pieces().is_empty());
 
     add_retired(&admin, 90, group, &pieces[..1].to_vec());
     replicator.mark_shelf_available(absent);
@@ -196,6 +197,29 @@ async fn damaged_piece_awaits_repair_until_it_is_repaired_or_no_shelf_has_it() {
     assert_eq!(store.blob(pieces[0].0).unwrap(), Some(pieces[0].1.clone()));
     assert!(read(pieces[1].0).await.is_err());
     assert!(replicator.groups_awaiting_repair().is_empty());
+    assert_eq!(Vec::from_iter(replicator.groups_with_lost_pieces()), [group]);
+}
+
+#[tokio::test]
+async fn piece_counts_as_lost_until_it_is_read_or_repaired() {
+    let admin = AdminNode::new().await;
+    let (store, pieces) = store_message(&admin).await;
+    let (replicator, group) = (&admin.node.replicator, store.group());
+    let read = async |index| replicator.read_blob(BlobId { group, index }, TIMEOUT).await;
+    let is_lost = async || {
+        replicator.repair_known_damage().await;
+        replicator.forget_deleted_damage().await;
+        replicator.groups_with_lost_pieces().contains(&group)
+    };
+    lose(&store, &pieces);
+    assert!(read(pieces[0].0).await.is_err() && read(pieces[1].0).await.is_err());
+    assert!(is_lost().await);
+
+    add_retired(&admin, 90, group, &pieces);
+    read(pieces[0].0).await.unwrap();
+    assert!(is_lost().await);
+    replicator.repair_piece(store.id(), pieces[1].0, TIMEOUT).await.unwrap();
+    assert!(!is_lost().await);
 }
 
 /// Registers a node that has no replicas and does not run.
