@@ -185,7 +185,11 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
 fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_list() {
     const OTHER: &str = "user2@demo.test";
     const LIST: &str = "news@demo.test";
-    let cluster = Cluster::bootstrap(Shape { groups: 2, ..SHAPE });
+    let cluster = Cluster::bootstrap(Shape {
+        groups: 2,
+        accounts: 3,
+        ..SHAPE
+    });
     let (dir, csv) = (
         cluster.dir().with_file_name("archive"),
         cluster.dir().with_file_name("members.csv"),
@@ -252,6 +256,16 @@ fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_li
     });
     assert_eq!(warned, [true, false]);
     assert_eq!(restore(OTHER, &at)["messages"], 1);
+
+    // An account that already existed at that time is somebody else's.
+    run(&["account", "remove", OTHER]);
+    run(&["account", "erase", OTHER]);
+    run(&["account", "rename", "user3@demo.test", OTHER]);
+    let refused = cluster.tool(&[&["backup", "restore", destination, "--account", OTHER], &at[..]].concat());
+    let stderr = String::from_utf8(refused.stderr).unwrap();
+    assert_eq!(refused.status.code(), Some(1), "{stderr}");
+    assert!(stderr.contains("now belongs to another account"), "{stderr}");
+    assert_eq!(restore(OTHER, &[&at[..], &["--to", OTHER]].concat())["messages"], 1);
 
     let target = 3 - cluster.tool_json(&["account", "show", USER])["group"].as_u64().unwrap();
     run(&["backup", "run"]);

@@ -294,8 +294,10 @@ impl Job {
         };
         // Until the backup has the removal, `sources` does not see that the address has changed hands.
         let is_successor = self.to.is_none() && id != source.id && !holders.is_other_cluster;
+        // An account that existed beside the former one is not its replacement, but has taken over the address.
+        let may_be_replacement = self.spec.at_ms.is_some_and(|at_ms| account.created_ms > at_ms);
         ensure!(
-            !is_successor || self.spec.at_ms.is_some(),
+            !is_successor || may_be_replacement,
             "{} now belongs to another account than in the backup. To give it the mail of the former one, name it with --to as well",
             source.address
         );
