@@ -1,5 +1,7 @@
 //! OpenLDAP's command line tools as clients.
 
+use std::process::Stdio;
+
 use ldap_server::serve;
 use net::connection::Connection;
 use net::peer::Peer;
@@ -19,6 +21,7 @@ async fn run(site: &Site, tool: &str, arguments: &str) -> (i32, String) {
     });
     let mut command = Command::new(tool);
     command
+        .stdin(Stdio::null())
         .env("LDAPTLS_REQCERT", "never")
         .args(["-x", "-ZZ", "-H", &url, "-D", WIKI, "-w", "secret"]);
     let output = command.args(arguments.split_whitespace()).output().await;
@@ -46,19 +49,26 @@ async fn openldap_tools_bind_search_page_sort_and_compare() {
     )
     .await;
     assert_eq!(found, (0, format!("dn: {ANN} mail: user1@demo.test memberOf: {team}")));
-    for (control, expected_code, expected) in [
+    for (control, expected_result, expected) in [
         ("!pr=2/noprompt", 0, &["eve", "cat", "ann"][..]),
-        // After its window, ldapsearch asks for those at the offsets 1, 2, 3 and 4. The last is out of range.
-        ("!vlv=0/1:cat", 76, &["cat", "ann", "eve", "cat", "cat", "ann", "ann"]),
+        ("!vlv=0/1:cat", 0, &["cat", "ann"]),
+        ("!vlv=0/1/1/3", 0, &["eve", "cat"]),
+        ("!vlv=0/1/3/3", 0, &["ann"]),
+        // The offset is out of range.
+        ("!vlv=0/1/4/3", 76, &[]),
     ] {
-        let (code, text) = run(
+        let (_, text) = run(
             &site,
             "ldapsearch",
             &format!("-b {BASE} -E !sss=-uid -E {control} (uid=*) uid"),
         )
         .await;
-        let uids = Vec::from_iter(text.split(" uid: ").skip(1).filter_map(|rest| rest.split(' ').next()));
-        assert_eq!((code, uids.as_slice()), (expected_code, expected), "{text}");
+        // After a window, ldapsearch prompts for the next one. Without input, some releases go on and others quit.
+        let text = text.split("Press [").next().unwrap();
+        let words_after = |label| text.split(label).skip(1).filter_map(|rest| rest.split(' ').next());
+        let result = words_after(" result: ").last().and_then(|code| code.parse().ok());
+        let uids = Vec::from_iter(words_after(" uid: "));
+        assert_eq!((result, uids.as_slice()), (Some(expected_result), expected), "{text}");
     }
     let (code, text) = run(&site, "ldapdelete", ANN).await;
     assert!(code == 53 && text.contains("holdfast account"), "{text}");
