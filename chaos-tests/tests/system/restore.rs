@@ -260,11 +260,34 @@ fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_li
     // An account that already existed at that time is somebody else's.
     run(&["account", "remove", OTHER]);
     run(&["account", "erase", OTHER]);
+    run(&["account", "address", "add", "user3@demo.test", "desk@demo.test"]);
+    run(&["account", "address", "remove", "desk@demo.test"]);
+    let without_holder = restore_point();
     run(&["account", "rename", "user3@demo.test", OTHER]);
-    let refused = cluster.tool(&[&["backup", "restore", destination, "--account", OTHER], &at[..]].concat());
-    let stderr = String::from_utf8(refused.stderr).unwrap();
-    assert_eq!(refused.status.code(), Some(1), "{stderr}");
+    for address in ["desk@demo.test", "unused@demo.test"] {
+        run(&["account", "address", "add", USER, address]);
+    }
+    let refusal = |account: &str, options: &[&str]| {
+        let refused = cluster.tool(&[&["backup", "restore", destination, "--account", account], options].concat());
+        let stderr = String::from_utf8(refused.stderr).unwrap();
+        assert_eq!(refused.status.code(), Some(1), "{account} {options:?}: {stderr}");
+        stderr
+    };
+    let stderr = refusal(OTHER, &at);
     assert!(stderr.contains("now belongs to another account"), "{stderr}");
+
+    // Nor is it taken for the former holder when the mail goes to a third account.
+    run(&["backup", "run"]);
+    let too_late = ["--dry-run", "--to", USER, "--at", &without_holder];
+    for options in [&too_late[..3], &too_late] {
+        let stderr = refusal(OTHER, options);
+        let advised = stderr.split("removed: --at ").nth(1).expect(&stderr);
+        let advised = ["--dry-run", "--to", USER, "--at", advised.split(' ').next().unwrap()];
+        assert_eq!(restore(OTHER, &advised)["messages"], 1);
+    }
+    let stderr = refusal("desk@demo.test", &too_late);
+    assert!(stderr.contains(&format!("has it now as {USER}")), "{stderr}");
+    assert_eq!(restore("unused@demo.test", &too_late)["messages"], 1);
     assert_eq!(restore(OTHER, &[&at[..], &["--to", OTHER]].concat())["messages"], 1);
 
     let target = 3 - cluster.tool_json(&["account", "show", USER])["group"].as_u64().unwrap();

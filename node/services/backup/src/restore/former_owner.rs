@@ -1,5 +1,5 @@
 //! Finds the removed account that had an address. The latest state has forgotten it once it is erased, and its address may lead to
-//! a new, empty account.
+//! a new, empty account, or to a colleague.
 
 use std::sync::Arc;
 
@@ -15,16 +15,20 @@ use crate::{Past, PastError};
 pub(super) struct PastDirectories<'a> {
     pub(super) reader: &'a Reader,
     pub(super) disks: &'a ScratchDisks,
-    /// The latest one.
-    pub(super) latest: &'a Directory,
+    /// The one that the restore reads.
+    pub(super) restored: &'a Directory,
 }
 
 impl PastDirectories<'_> {
-    /// The last millisecond of the account that had `address` in a base snapshot before `before_ms`, if it was removed since.
+    /// The last millisecond in which a removed account had `address`. It is looked for where the directory says that the address
+    /// was given up, and in the base snapshots before `before_ms`, because the directory records that only from level 30 on.
     pub(super) async fn last_moment_of(&self, address: &Address, before_ms: u64) -> anyhow::Result<Option<u64>> {
         let history = self.reader.archive().history(GroupId::SYSTEM).await?;
         let mut times = Vec::from_iter(history.bases().iter().map(|base| base.time_ms));
+        let released_ms = self.restored.release_time(address, Read::Fresh).await?;
+        let released_ms = released_ms.filter(|released_ms| times.iter().any(|time_ms| time_ms < released_ms));
         times.retain(|time_ms| *time_ms < before_ms);
+        times.extend(released_ms.map(|released_ms| released_ms - 1));
         let mut gone_ms = history.latest().map_or(0, |latest| latest.time_ms);
         for mut alive_ms in times.into_iter().rev().take(FORMER_OWNER_BASES_MAX) {
             let Some((directory, _)) = self.open(alive_ms).await? else {
@@ -33,13 +37,13 @@ impl PastDirectories<'_> {
             let Some(owner) = directory.account_of(address, Read::Fresh).await? else {
                 continue;
             };
-            if self.latest.account(owner, Read::Fresh).await?.is_some() {
+            if self.restored.account(owner, Read::Fresh).await?.is_some() {
                 return Ok(None);
             }
             while alive_ms + 1 < gone_ms {
                 let middle_ms = alive_ms.midpoint(gone_ms);
                 match self.open(middle_ms).await? {
-                    Some((directory, _)) if directory.account(owner, Read::Fresh).await?.is_some() => {
+                    Some((directory, _)) if directory.account_of(address, Read::Fresh).await? == Some(owner) => {
                         alive_ms = middle_ms
                     }
                     Some((_, state_ms)) => gone_ms = state_ms,

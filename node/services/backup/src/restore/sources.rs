@@ -1,7 +1,7 @@
 //! Finds the accounts that a restore names in the past directory.
 //!
-//! Invariant: without a time, an address that has led to two accounts of the archive is refused. The present one may be an empty
-//! successor, or another person.
+//! Invariant: an address that a removed account of the archive has had needs a time at which it led to the wanted account. Its
+//! present holder may be an empty successor, or another person.
 
 use anyhow::{Context, bail, ensure};
 use cluster_directory::{Directory, Read};
@@ -41,15 +41,15 @@ impl Job {
         let mut sources = Vec::new();
         for address in addresses {
             let found = find_account(past_directory, address).await?;
-            if self.spec.at_ms.is_none() {
+            if self.spec.at_ms.is_none() || found.is_none() {
                 let directories = PastDirectories {
                     reader: &self.reader,
                     disks,
-                    latest: past_directory,
+                    restored: past_directory,
                 };
                 let created_ms = found.as_ref().map(|(_, account)| account.created_ms);
                 if let Some(last_ms) = directories
-                    .last_moment_of(address, created_ms.unwrap_or(u64::MAX))
+                    .last_moment_of(address, created_ms.unwrap_or(self.moment_ms()))
                     .await?
                 {
                     bail!(describe_former_owner(address, last_ms, created_ms));
@@ -62,9 +62,17 @@ impl Job {
                     Some((_, current)) if is_too_new(current.created_ms) => {
                         bail!("found no account {address}: {}", self.describe_end(state_ms))
                     }
-                    Some((id, current)) => find_same_account(past_directory, id, current.created_ms)
-                        .await?
-                        .map(|past_account| (id, past_account)),
+                    Some((id, current)) => {
+                        let past_account = find_same_account(past_directory, id, current.created_ms).await?;
+                        if let Some(former_address) = past_account.as_ref().and_then(|account| account.primary()) {
+                            ensure!(
+                                self.directory.release_time(address, Read::Fresh).await?.is_none(),
+                                "no account had the address {address} at that time, and it has had several holders: give \
+                                 another --at, or name the account that has it now as {former_address}"
+                            );
+                        }
+                        past_account.map(|past_account| (id, past_account))
+                    }
                     None => None,
                 },
             };
@@ -86,11 +94,11 @@ fn describe_former_owner(address: &Address, last_ms: u64, created_ms: Option<u64
     let present = created_ms.map(|created_ms| {
         format!(
             ". For the account that has the address now, give a time after {}",
-            format_exact_time(created_ms)
+            format_exact_time(created_ms.max(last_ms))
         )
     });
     format!(
-        "{address} was the address of an account that has been removed: --at {} restores its last state{}",
+        "{address} was the address of an account that has been removed: --at {} restores its last state with that address{}",
         format_exact_time(last_ms),
         present.unwrap_or_default()
     )
