@@ -1,10 +1,12 @@
 //! What the files may contain, and when they are written and removed.
 
-use std::fs;
+use std::time::Duration;
+use std::{fs, io, thread};
 
 use indexer::{Depth, UpdateError};
 use mail_index::{Builder, Query, Scope};
 use mail_message::Accents;
+use mailbox::index::UidSpan;
 use mailstore::front::{DeletedFilter, Freshness};
 use mailstore::testing::uid;
 use tokio::time::Instant;
@@ -101,6 +103,30 @@ async fn nothing_is_written_to_a_bare_mount_point() {
     fs::write(&shelf_file, "").unwrap();
     fixture.update(Depth::Changes).await;
     assert_eq!(fixture.file_names("INBOX").await, ["1-40"]);
+}
+
+#[tokio::test]
+async fn shelf_that_vanishes_during_a_write_is_not_created_again() {
+    let fixture = Fixture::with_messages(40).await;
+    let (mailbox, span) = (fixture.mailbox_key("INBOX").await, UidSpan { first: 1, last: 40 });
+    let (dir, elsewhere) = (fixture.dir.path().to_owned(), tempfile::tempdir().unwrap());
+    let is_created = fixture.shelf.run(TIMEOUT, move |files| {
+        let unplugged = elsewhere.path().join("shelf");
+        thread::scope(|scope| {
+            let writer = scope.spawn(|| (0..5_000).for_each(|_| drop(files.write(mailbox, span, b""))));
+            while !writer.is_finished() {
+                fs::rename(&dir, &unplugged)?;
+                thread::sleep(Duration::from_micros(200));
+                if dir.exists() {
+                    return Ok(true);
+                }
+                fs::rename(&unplugged, &dir)?;
+                thread::sleep(Duration::from_micros(200));
+            }
+            io::Result::Ok(false)
+        })
+    });
+    assert!(!is_created.await.unwrap());
 }
 
 #[tokio::test]

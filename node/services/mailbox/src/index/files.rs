@@ -94,15 +94,27 @@ impl Files {
 
     /// Writes a segment, and deletes those that it replaces.
     pub fn write(&self, mailbox: MailboxKey, span: UidSpan, bytes: &[u8]) -> io::Result<()> {
-        if !shelf::is_shelf(&self.shelf_dir) {
-            return Err(io::Error::other("the shelf is gone; is its disk mounted?"));
-        }
-        let dir = self.root.join(mailbox.path());
-        fs::create_dir_all(&dir)?;
-        let new_file = dir.join(NEW_FILE);
+        let new_file = self.create_mailbox_dir(mailbox)?.join(NEW_FILE);
         let written =
             fs::write(&new_file, bytes).and_then(|()| fs::rename(&new_file, self.root.join(span.path(mailbox))));
         written.and(self.remove_leftovers(mailbox))
+    }
+
+    /// The disk may vanish just after the check. So the folder `index` is created only if it was missing before the check, and no
+    /// folder creates its parents.
+    fn create_mailbox_dir(&self, mailbox: MailboxKey) -> io::Result<PathBuf> {
+        let missing_root = Some(&self.root).filter(|root| !root.is_dir());
+        if !shelf::is_shelf(&self.shelf_dir) {
+            return Err(io::Error::other("the shelf is gone; is its disk mounted?"));
+        }
+        let (account_dir, dir) = (self.root.join(mailbox.account.path()), self.root.join(mailbox.path()));
+        for dir in missing_root.into_iter().chain([&account_dir, &dir]) {
+            match fs::create_dir(dir) {
+                Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
+                _ => {}
+            }
+        }
+        Ok(dir)
     }
 
     /// Deletes all files of a mailbox that [`Self::segments`] does not list.
