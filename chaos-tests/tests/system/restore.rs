@@ -260,6 +260,8 @@ fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_li
     // An account that already existed at that time is somebody else's.
     run(&["account", "remove", OTHER]);
     run(&["account", "erase", OTHER]);
+    run(&["alias", "add", OTHER, USER]);
+    run(&["alias", "remove", OTHER]);
     run(&["account", "address", "add", "user3@demo.test", "desk@demo.test"]);
     run(&["account", "address", "remove", "desk@demo.test"]);
     let without_holder = restore_point();

@@ -97,7 +97,7 @@ pub const RESTORED_MEMBERS_PER_REPLY: usize = 5_000;
 pub const LEFT_OUT_NAMES_MAX: usize = 100;
 /// How often a restore compares an account that changes meanwhile, or whose group does not answer.
 pub const RESTORE_COMPARISONS_MAX: usize = 3;
-/// Base snapshots of the directory in which a restore looks for the former owner of an address.
+/// Former holders of an address, and base snapshots of the directory, among which a restore looks for a removed account.
 pub const FORMER_OWNER_BASES_MAX: usize = 32;
 /// How closely a restore approaches the time at which a group deleted a moved account. The group has kept it for longer.
 pub const MOVE_SEARCH_PRECISION_MS: u64 = 1_000;

@@ -20,15 +20,35 @@ pub(super) struct PastDirectories<'a> {
 }
 
 impl PastDirectories<'_> {
-    /// The last millisecond in which a removed account had `address`. It is looked for where the directory says that the address
-    /// was given up, and in the base snapshots before `before_ms`, because the directory records that only from level 30 on.
-    pub(super) async fn last_moment_of(&self, address: &Address, before_ms: u64) -> anyhow::Result<Option<u64>> {
+    /// The last millisecond in which a removed account had `address`. Follows the times at which the address was given up, which
+    /// the directory records from level 30 on.
+    pub(super) async fn last_recorded_moment_of(&self, address: &Address) -> anyhow::Result<Option<u64>> {
+        let history = self.reader.archive().history(GroupId::SYSTEM).await?;
+        let is_archived = |released_ms: &u64| history.bases().iter().any(|base| base.time_ms < *released_ms);
+        let mut directory = self.restored.clone();
+        for _ in 0..FORMER_OWNER_BASES_MAX {
+            let Some(released_ms) = directory.release_time(address, Read::Fresh).await?.filter(is_archived) else {
+                break;
+            };
+            let Some((earlier, _)) = self.open(released_ms - 1).await? else {
+                break;
+            };
+            if let Some(owner) = earlier.account_of(address, Read::Fresh).await?
+                && self.restored.account(owner, Read::Fresh).await?.is_none()
+            {
+                return Ok(Some(released_ms - 1));
+            }
+            directory = earlier;
+        }
+        Ok(None)
+    }
+
+    /// The same without those records, for an account that had `address` in a base snapshot before `before_ms`. This may load many
+    /// states.
+    pub(super) async fn last_moment_in_bases(&self, address: &Address, before_ms: u64) -> anyhow::Result<Option<u64>> {
         let history = self.reader.archive().history(GroupId::SYSTEM).await?;
         let mut times = Vec::from_iter(history.bases().iter().map(|base| base.time_ms));
-        let released_ms = self.restored.release_time(address, Read::Fresh).await?;
-        let released_ms = released_ms.filter(|released_ms| times.iter().any(|time_ms| time_ms < released_ms));
         times.retain(|time_ms| *time_ms < before_ms);
-        times.extend(released_ms.map(|released_ms| released_ms - 1));
         let mut gone_ms = history.latest().map_or(0, |latest| latest.time_ms);
         for mut alive_ms in times.into_iter().rev().take(FORMER_OWNER_BASES_MAX) {
             let Some((directory, _)) = self.open(alive_ms).await? else {

@@ -47,12 +47,17 @@ impl Job {
                     disks,
                     restored: past_directory,
                 };
-                let created_ms = found.as_ref().map(|(_, account)| account.created_ms);
-                if let Some(last_ms) = directories
-                    .last_moment_of(address, created_ms.unwrap_or(self.moment_ms()))
-                    .await?
-                {
-                    bail!(describe_former_owner(address, last_ms, created_ms));
+                let mut last_ms = directories.last_recorded_moment_of(address).await?;
+                if last_ms.is_none() && self.spec.at_ms.is_none() {
+                    let created_ms = found.as_ref().map_or(u64::MAX, |(_, account)| account.created_ms);
+                    last_ms = directories.last_moment_in_bases(address, created_ms).await?;
+                }
+                if let Some(last_ms) = last_ms {
+                    bail!(
+                        "{address} was the address of an account that has been removed: --at {} restores its last state with \
+                         that address. For a later holder, give a time at which that account had the address",
+                        format_exact_time(last_ms)
+                    );
                 }
             }
             let found = match found {
@@ -88,20 +93,6 @@ impl Job {
         }
         Ok(sources)
     }
-}
-
-fn describe_former_owner(address: &Address, last_ms: u64, created_ms: Option<u64>) -> String {
-    let present = created_ms.map(|created_ms| {
-        format!(
-            ". For the account that has the address now, give a time after {}",
-            format_exact_time(created_ms.max(last_ms))
-        )
-    });
-    format!(
-        "{address} was the address of an account that has been removed: --at {} restores its last state with that address{}",
-        format_exact_time(last_ms),
-        present.unwrap_or_default()
-    )
 }
 
 /// Leaves out the accounts with the copies of a case, which only its search may change.
