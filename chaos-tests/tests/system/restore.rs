@@ -258,6 +258,7 @@ fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_li
     assert_eq!(restore(OTHER, &at)["messages"], 1);
 
     // An account that already existed at that time is somebody else's.
+    run(&["account", "address", "add", OTHER, "second@demo.test"]);
     run(&["account", "remove", OTHER]);
     run(&["account", "erase", OTHER]);
     run(&["alias", "add", OTHER, USER]);
@@ -287,6 +288,8 @@ fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_li
         let advised = ["--dry-run", "--to", USER, "--at", advised.split(' ').next().unwrap()];
         assert_eq!(restore(OTHER, &advised)["messages"], 1);
     }
+    let stderr = refusal("second@demo.test", &too_late);
+    assert!(stderr.contains(&format!("a further address of {OTHER}")), "{stderr}");
     let stderr = refusal("desk@demo.test", &too_late);
     assert!(stderr.contains(&format!("has it now as {USER}")), "{stderr}");
     assert_eq!(restore("unused@demo.test", &too_late)["messages"], 1);

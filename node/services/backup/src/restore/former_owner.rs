@@ -7,6 +7,7 @@ use backup_archive::Reader;
 use cluster_directory::{Directory, Read};
 use mail_model::{Address, GroupId};
 
+use super::sources::find_account;
 use crate::limits::FORMER_OWNER_BASES_MAX;
 use crate::scratch::ScratchDisks;
 use crate::{Past, PastError};
@@ -73,6 +74,15 @@ impl PastDirectories<'_> {
             return Ok(Some(alive_ms));
         }
         Ok(None)
+    }
+
+    /// The primary address of the account that had `address` at a time.
+    pub(super) async fn primary_at(&self, address: &Address, moment_ms: u64) -> anyhow::Result<Option<Address>> {
+        let Some((directory, _)) = self.open(moment_ms).await? else {
+            return Ok(None);
+        };
+        let found = find_account(&directory, address).await?;
+        Ok(found.and_then(|(_, account)| account.primary().cloned()))
     }
 
     /// The directory at a time, and the time of its last change. `None` if the archive has lost it.

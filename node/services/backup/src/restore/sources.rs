@@ -53,11 +53,8 @@ impl Job {
                     last_ms = directories.last_moment_in_bases(address, created_ms).await?;
                 }
                 if let Some(last_ms) = last_ms {
-                    bail!(
-                        "{address} was the address of an account that has been removed: --at {} restores its last state with \
-                         that address. For a later holder, give a time at which that account had the address",
-                        format_exact_time(last_ms)
-                    );
+                    let primary = directories.primary_at(address, last_ms).await?;
+                    bail!(describe_former_owner(address, primary.as_ref(), last_ms));
                 }
             }
             let found = match found {
@@ -82,7 +79,7 @@ impl Job {
                 },
             };
             let (id, past_account) = found.with_context(|| {
-                format!("no account had the address {address} at that time; for a removed one, give an earlier --at")
+                format!("no account had the address {address} at that time; for a former holder, give an earlier --at")
             })?;
             sources.push(Source {
                 address: address.clone(),
@@ -93,6 +90,18 @@ impl Job {
         }
         Ok(sources)
     }
+}
+
+fn describe_former_owner(address: &Address, primary: Option<&Address>, last_ms: u64) -> String {
+    let owner = match primary {
+        Some(primary) if primary != address => format!("a further address of {primary}, which"),
+        _ => "the address of an account that".to_owned(),
+    };
+    format!(
+        "{address} was {owner} has been removed: --at {} restores its last state with that address. For an earlier or a later \
+         holder, give a time at which that account had the address",
+        format_exact_time(last_ms)
+    )
 }
 
 /// Leaves out the accounts with the copies of a case, which only its search may change.
