@@ -532,7 +532,7 @@ SCENARIOS += cargo-install-test
 cargo-install-test.help = install the last commit with cargo install --git, as the README does, and run a cluster with these programs
 cargo-install-test.build = packages
 cargo-install-test.root = yes
-cargo-install-test.run = python3 -B $(SCRIPTS)/cargo_install.py $(CARGO_TARGET_DIR)/cargo-install
+cargo-install-test.run = python3 -B $(SCRIPTS)/cargo_install.py
 
 SCENARIOS += proxies
 proxies.help = run a cluster behind nginx and HAProxy as the manual configures them, and its outgoing HTTPS through Tinyproxy

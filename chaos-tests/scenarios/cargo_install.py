@@ -1,14 +1,9 @@
 """Installs the last commit with the README's `cargo install`, outside the checkout. A cluster of three nodes then runs
 with these programs, and serves mail while a node is killed. Needs root.
-
-usage: cargo_install.py TARGET_DIR
-
-TARGET_DIR keeps the compiled libraries for the next run.
 """
 
 import os
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
@@ -21,13 +16,15 @@ from rig.wait import until
 REPOSITORY = Path(__file__).resolve().parents[2]
 
 
-def install(root: Path, target_dir: str) -> None:
+def install(root: Path) -> None:
     # A user has none of the settings with which the tests are built.
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("RUSTC_", "MAKE"))}
     environment.pop("CARGO_TARGET_DIR", None)
     if os.uname().machine == "x86_64":
         environment["CXXFLAGS"] = "-msse4.2"
     command = ["cargo", "install", "--locked", "--git", REPOSITORY.as_uri(), "cli", "node"]
+    # In a directory with the build of another commit, cargo would install that build: rust-lang/cargo#13259.
+    target_dir = root / "target"
     started = time.monotonic()
     subprocess.run([*command, "--root", root, "--target-dir", target_dir], cwd=root, env=environment, check=True)
     print(f"ok: cargo install took {(time.monotonic() - started) / 60:.0f} minutes", flush=True)
@@ -53,6 +50,6 @@ def serve_with_a_killed_node(demo: Demo) -> None:
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        install(Path(directory), sys.argv[1])
+        install(Path(directory))
         with workplace() as work, Demo(Path(directory) / "bin", work / "demo").running() as running:
             serve_with_a_killed_node(running)
