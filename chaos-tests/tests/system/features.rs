@@ -34,6 +34,11 @@ fn incoming_reports_count_once_although_their_leader_is_killed() {
 }
 
 #[test]
+fn notice_of_a_restore_goes_to_the_owner_and_not_to_the_next_holder_of_the_address() {
+    run_python_scenario("features.py", &["restore-notice"]);
+}
+
+#[test]
 fn person_with_every_kind_of_item_is_renamed_secured_removed_and_replaced() {
     run_python_scenario("one_person.py", &[]);
 }

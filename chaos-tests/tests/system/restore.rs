@@ -290,6 +290,9 @@ fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_li
     }
     let stderr = refusal("second@demo.test", &too_late);
     assert!(stderr.contains(&format!("a further address of {OTHER}")), "{stderr}");
+    let advised = stderr.split("removed: --at ").nth(1).expect(&stderr);
+    let stderr = refusal("second@demo.test", &["--at", advised.split(' ').next().unwrap()]);
+    assert!(stderr.contains(&format!("name it with --account {OTHER}")), "{stderr}");
     let stderr = refusal("desk@demo.test", &too_late);
     assert!(stderr.contains(&format!("has it now as {USER}")), "{stderr}");
     assert_eq!(restore("unused@demo.test", &too_late)["messages"], 1);

@@ -10,7 +10,6 @@ use backup::{Job, LiveArchive, Unattended};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
 use cluster_config::limits::RESTORED_DAYS_MAX;
-use cluster_directory::Read;
 use delivery::security_notice::SecurityChange;
 use mail_model::MailboxName;
 use mailstore::front::RestoreFilter;
@@ -68,20 +67,11 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         let text = format_args!("restored folders stay for 1 to {RESTORED_DAYS_MAX} days");
         return Err(ApiError::refused(text));
     }
-    let mut notice = None;
     if let Some(to) = &order.to {
         if order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
             return Err(ApiError::refused("--to takes the mail of one account"));
         }
-        let (receiver, _) = accounts::find(&node, to).await?;
-        if let Some([text]) = order.accounts.as_deref()
-            && !order.dry_run
-        {
-            let owner = node.directory.account_of(&address(text)?, Read::Local).await?;
-            notice = owner
-                .filter(|owner| *owner != receiver)
-                .map(|owner| (owner, SecurityChange::RestoredInto(to.clone())));
-        }
+        accounts::find(&node, to).await?;
     }
     if order.with_members && order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
         return Err(ApiError::refused("a restore reports the members of one list"));
@@ -108,7 +98,12 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         }),
         _ => None,
     };
+    let notifier = node.clone();
     let job = Job {
+        notify_owner: Box::new(move |owner, to| {
+            let (node, change) = (notifier.clone(), SecurityChange::RestoredInto(to.to_string()));
+            Box::pin(async move { tell_owner(&node, owner, change).await })
+        }),
         stalled: if is_own_archive {
             snapshot.stalled_groups()
         } else {
@@ -133,11 +128,7 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         spec: order,
     };
     let started = node.restores.start(job, unattended);
-    let number = started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))?;
-    if let Some((owner, change)) = notice {
-        tell_owner(&node, owner, change).await;
-    }
-    Ok(number)
+    started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
 }
 
 pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<RestoreReport, ApiError> {

@@ -4,6 +4,7 @@
 //! Invariants
 //! - Mail goes to the account that owned it. If that account is gone and an administrator names its address, the mail goes to the
 //!   account that now has this primary address.
+//! - The notice of a copy to another account goes to the owner of the mail, whoever has the named address now.
 //! - A failure in one account or group does not stop the others.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,8 +16,9 @@ use cluster_config::admin::{
     LeftOut, MissingBodyRow, RemainingCopiesRow, RestoreSpec, RestoredAccount, RestoredFolder, RestoredItems,
 };
 use cluster_directory::{Directory, Read};
+use futures::future::BoxFuture;
 use inspect::amounts::bytes;
-use mail_model::{Address, CollectionKind, GroupId, Level, LogIndex, LogPosition, MailboxId, Uid};
+use mail_model::{AccountId, Address, CollectionKind, GroupId, Level, LogIndex, LogPosition, MailboxId, Uid};
 use mailstore::front::{Freshness, RestoreError, RestoreFilter, RestoreMode, RestoreProgress, RestoreSelection};
 use mailstore::{Account, Mailstore};
 use scheduling::Scheduling;
@@ -36,6 +38,9 @@ use crate::limits::{MISSING_BODIES_LISTED_MAX, ON_DEMAND_ACCOUNTS_MAX};
 use crate::scratch::ScratchDisks;
 use crate::{Loading, Past, PastError};
 
+/// Tells the owner of an account that its mail is being copied to the account with an address.
+type NotifyOwner = Box<dyn Fn(AccountId, &Address) -> BoxFuture<'static, ()> + Send + Sync>;
+
 /// The inputs of one restore.
 pub struct Job {
     /// The current directory.
@@ -52,6 +57,8 @@ pub struct Job {
     pub accounts: Option<Vec<Address>>,
     /// The address of the account that receives the mail. `None` restores each account to itself.
     pub to: Option<Address>,
+    /// Called before the mail of an account that still exists is copied to another one.
+    pub notify_owner: NotifyOwner,
     /// Selects the mail in the backup that is restored.
     pub filter: RestoreFilter,
     /// The last archived position of each group that the cluster currently cannot archive. No file shows that gap yet.
@@ -287,10 +294,13 @@ impl Job {
             (None, Some(account)) => (source.id, account),
             (None, None) => (find_account(directory, &source.address).await?)
                 .filter(|(_, current)| self.accounts.is_some() && current.primary() == Some(&source.address))
-                .context(
-                    "the account is gone: make it again with holdfast account add (a shared one with holdfast shared add) \
-                     and name it with --account, or give its mail to another one with --to",
-                )?,
+                .with_context(|| {
+                    format!(
+                        "the account is gone: give its mail to another one with --to, or create it again with holdfast account \
+                         add (a shared one with holdfast shared add) and name it with --account {}",
+                        source.primary
+                    )
+                })?,
         };
         // Until the backup has the removal, `sources` does not see that the address has changed hands.
         let is_successor = self.to.is_none() && id != source.id && !holders.is_other_cluster;
@@ -381,6 +391,14 @@ impl Job {
         if self.spec.dry_run {
             space.subtract(size);
         } else {
+            if let Some(to) = &self.to
+                && filter.is_for_other_account
+                && find_same_account(&self.directory, source.id, source.created_ms)
+                    .await?
+                    .is_some()
+            {
+                (self.notify_owner)(source.id, to).await;
+            }
             let lacking = copy_mail((&past, &account), &selection, space, row, &activity).await?;
             activity("metadata, scripts, address books and calendars");
             let (accounts, title) = ((&past, &account), self.title(state_ms));

@@ -13,7 +13,9 @@ use crate::scratch::ScratchDisks;
 
 /// An account in the backup.
 pub(super) struct Source {
+    /// The address that the request names, or else the primary one.
     pub(super) address: Address,
+    pub(super) primary: Address,
     pub(super) id: AccountId,
     pub(super) group: GroupId,
     pub(super) created_ms: u64,
@@ -83,6 +85,7 @@ impl Job {
             })?;
             sources.push(Source {
                 address: address.clone(),
+                primary: past_account.primary().unwrap_or(address).clone(),
                 id,
                 group: past_account.group,
                 created_ms: past_account.created_ms,
@@ -107,8 +110,10 @@ fn describe_former_owner(address: &Address, primary: Option<&Address>, last_ms: 
 /// Leaves out the accounts with the copies of a case, which only its search may change.
 async fn all_accounts(directory: &Directory) -> anyhow::Result<Vec<Source>> {
     let source = |summary: cluster_directory::AccountSummary| {
+        let primary = summary.addresses.into_iter().next()?;
         Some(Source {
-            address: summary.addresses.into_iter().next()?,
+            address: primary.clone(),
+            primary,
             id: summary.account,
             group: summary.group,
             created_ms: summary.created_ms,
