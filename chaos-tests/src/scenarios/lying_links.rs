@@ -82,12 +82,10 @@ fn use_shelf(task: &str, root: &Path) {
             };
             shelf::init(&config.name, &config.dir, &identity, &pool).expect("made");
         }
-        "write" => {
-            let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&config, &pool) else {
-                panic!("not sound")
-            };
-            write_forever(&shelf);
-        }
+        "write" => match shelf::open(&config, &pool).expect("the shelf opens") {
+            OpenOutcome::Trusted(shelf, _) => write_forever(&shelf),
+            OpenOutcome::Doubtful(doubtful) => panic!("the shelf is doubtful: {}", doubtful.verdict()),
+        },
         "open" => println!("{}", open(&config, &pool)),
         "judge" => examine_and_open(&config, &pool),
         _ => unreachable!("no such task"),
@@ -241,19 +239,21 @@ impl Rig {
         stdout.lines().last().unwrap_or_default().to_owned()
     }
 
+    /// The contents of the files with high-water marks. A new file is empty until its directory is synced.
+    fn marks(&self) -> Vec<Vec<u8>> {
+        let files = std::fs::read_dir(self.dir.path().join("state/marks"))
+            .into_iter()
+            .flatten();
+        let marks = files.filter_map(|file| std::fs::read(file.ok()?.path()).ok());
+        marks.filter(|mark| !mark.is_empty()).collect()
+    }
+
     /// Writes entries until a high-water mark on another disk records that the first entries were acknowledged, then cuts the
     /// power. All unsynced data is lost.
     fn write_until_high_water_mark(&self) -> u64 {
-        let marks = || {
-            let marks = std::fs::read_dir(self.dir.path().join("state/marks"))
-                .into_iter()
-                .flatten();
-            let marks = marks.filter_map(|mark| std::fs::read(mark.ok()?.path()).ok());
-            marks.collect::<Vec<_>>()
-        };
-        let (mut last, mut changes) = (marks(), 0);
+        let (mut last, mut changes) = (self.marks(), 0);
         self.write_while(Loss::Everything, |acknowledged| {
-            let current_marks = marks();
+            let current_marks = self.marks();
             // The first high-water mark may reflect an earlier state.
             changes += u32::from(acknowledged >= ACKNOWLEDGED_ENTRIES && current_marks != last);
             last = current_marks;
@@ -263,7 +263,10 @@ impl Rig {
 
     /// Writes entries and cuts the power in the middle. Returns how many were acknowledged.
     fn write_and_cut_power(&self, seed: u64) -> u64 {
-        self.write_while(Loss::Some { seed }, |acknowledged| acknowledged < ACKNOWLEDGED_ENTRIES)
+        // No write waits for the first high-water mark, and a shelf without one is not trusted after a power cut.
+        self.write_while(Loss::Some { seed }, |acknowledged| {
+            acknowledged < ACKNOWLEDGED_ENTRIES || self.marks().is_empty()
+        })
     }
 
     /// Writes entries while `should_continue` returns true for the number acknowledged so far, then cuts the power. Returns the
