@@ -11,7 +11,6 @@ import http.client
 import itertools
 import json
 import os
-import ssl
 import statistics
 import subprocess
 import sys
@@ -21,14 +20,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from rig.admin_api import REQUEST_TIMEOUT_S, connect, create_token, exchange, request
 from rig.demo import ANN, BOB, CID, Demo
 from rig.host import is_listening, resolve_on_loopback, workplace
 from rig.wait import until
+from rig.web import CONSOLE_HOST
 
-# Not every resolver knows this name, so the clients connect to localhost and send it in the Host header.
-CONSOLE = "console.localhost"
 NEW_PASSWORD = "lantern gravel mitten orbit"
-REQUEST_TIMEOUT_S = 60
 EXAMPLES_PER_CALL = 3
 TIMED_CALLS = 100
 KILLS = 6
@@ -69,38 +67,6 @@ def before_call(context, case, kwargs):
 """
 
 
-def create_token(demo: Demo, options: str) -> str:
-    token = demo.tool(f"token create {options}").strip()
-    demo.wait_until_applied()
-    return token
-
-
-def connect(demo: Demo, node: int = 1, source: str = "127.0.0.1") -> http.client.HTTPSConnection:
-    context = ssl.create_default_context(cafile=demo.ca_file)
-    return http.client.HTTPSConnection(
-        "localhost", demo.port(node, 443), context=context, source_address=(source, 0), timeout=REQUEST_TIMEOUT_S
-    )
-
-
-def exchange(
-    connection: http.client.HTTPSConnection, path: str, body: Any, token: str, **headers: str
-) -> tuple[int, Any]:
-    """The status and the JSON of the reply. Without a body, the method is GET."""
-    headers = {"Host": CONSOLE, **headers} | ({"Authorization": f"Bearer {token}"} if token else {})
-    method, content = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
-    connection.request(method, f"/api/v1/{path}", content, headers)
-    response = connection.getresponse()
-    data = response.read()
-    return response.status, json.loads(data) if response.getheader("content-type") == "application/json" else data
-
-
-def request(
-    demo: Demo, path: str, body: Any, token: str = "", *, node: int = 1, source: str = "127.0.0.1", **headers: str
-) -> tuple[int, Any]:
-    with contextlib.closing(connect(demo, node, source)) as connection:
-        return exchange(connection, path, body, token, **headers)
-
-
 def failure(reply: tuple[int, Any]) -> tuple[int, str]:
     return reply[0], reply[1]["code"]
 
@@ -139,7 +105,7 @@ def check_statuses(demo: Demo) -> None:
 def check_tool(demo: Demo, work: Path) -> None:
     """The tool gets nothing but the token, the URL and the CA. The demo's second account is at the help desk."""
     (work / "token").write_text(create_token(demo, f"desk --account {BOB} --role administrator"))
-    options = {"HOLDFAST_API_URL": f"https://{CONSOLE}:{demo.port(1, 443)}/", "HOLDFAST_API_CA": str(demo.ca_file)}
+    options = {"HOLDFAST_API_URL": f"https://{CONSOLE_HOST}:{demo.port(1, 443)}/", "HOLDFAST_API_CA": str(demo.ca_file)}
 
     def run(command: str, token: str = "@token", status: int = 0) -> str:
         environment = os.environ | options | {"HOLDFAST_TOKEN": token}
@@ -191,13 +157,13 @@ def tools(programs: str, work: Path, python: Path) -> None:
         (work / "client.json").write_text('{"post_hooks": []}')
         options = "--path openapi.json --config client.json --meta none --output-path holdfast_client --fail-on-warning"
         run("openapi-python-client", "generate", *options.split())
-        run("python", "-c", GENERATED_CLIENT, url, CONSOLE, demo.ca_file, token, NEW_PASSWORD)
+        run("python", "-c", GENERATED_CLIENT, url, CONSOLE_HOST, demo.ca_file, token, NEW_PASSWORD)
         (work / "schemathesis.toml").write_text(SCHEMATHESIS_CONFIG)
         (work / "hooks.py").write_text(SCHEMATHESIS_HOOKS)
         run(
             "schemathesis",
             *f"run openapi.json --url {url} --tls-verify {demo.ca_file} --phases fuzzing --seed 1 --no-shrink".split(),
-            *("-H", f"Host: {CONSOLE}", "-H", f"Authorization: Bearer {token}", "-n", str(EXAMPLES_PER_CALL)),
+            *("-H", f"Host: {CONSOLE_HOST}", "-H", f"Authorization: Bearer {token}", "-n", str(EXAMPLES_PER_CALL)),
             *("--request-timeout", str(REQUEST_TIMEOUT_S)),
             # A string that fits the schema need not be an address.
             *"--exclude-checks positive_data_acceptance --suppress-health-check all --warnings off".split(),

@@ -11,6 +11,7 @@ mail        messages, SMTP and IMAP
 imap_lines  IMAP line by line, with IDLE
 remember    what mail clients can cache of an account
 web         the account page and JMAP
+admin_api   the HTTP API for administrators, with a token
 passkey     a WebAuthn authenticator for the account page
 ldap        OpenLDAP's clients
 chromium    a real browser; needs Selenium

@@ -1,37 +1,36 @@
 """A token restores mail into another account, by an address that has changed hands. A step of `features.py`."""
 
-import json
 import time
-import urllib.request
 from pathlib import Path
 from typing import Any
 
+from rig.admin_api import create_token, request
 from rig.demo import ANN, BOB, CID, Demo
 from rig.mail import message, send, subject_of
 from rig.wait import until
-from rig.web import CONSOLE_HOST, https_opener
 
 DESK = "desk@demo.test"
 NOTICE = "Your mail is being copied to another account"
 
 
-def restore(demo: Demo, token: str, **options: Any) -> None:
+def restore(demo: Demo, token: str, **options: Any) -> str | None:
+    """Returns why the account was not restored, or None if it was."""
+
     def call(path: str, body: dict[str, Any]) -> Any:
-        url = f"https://localhost:{demo.port(1, 443)}/api/v1/{path}?node=n1"
-        headers = {"Host": CONSOLE_HOST, "Authorization": f"Bearer {token}"}
-        request = urllib.request.Request(url, json.dumps(body).encode(), headers)
-        with https_opener(demo.ca_file).open(request, timeout=60) as response:
-            return json.load(response)
+        status, reply = request(demo, f"{path}?node=n1", body, token)
+        assert status == 200, reply
+        return reply
 
     def final_report() -> Any:
         report = call("backup/restore/progress", {"job": job, "known": 0})
         return report["is_over"] and report
 
     key = (demo.directory / "admin/backup.key").read_text().strip()
-    switches = dict.fromkeys(["accept_gap", "copies", "over_quota", "show"], False)
-    job = call("backup/restore", {"key_password": key, "folders": [], "keep_days": 14, **switches, **options})
-    report = until("the restore has ended", final_report)
-    assert [account["trouble"] for account in report["accounts"]] == [None], report
+    switches = dict.fromkeys(["accept_gap", "copies", "dry_run", "over_quota", "show"], False)
+    defaults = {"key_password": key, "folders": [], "keep_days": 14, "in_place": True, **switches}
+    job = call("backup/restore", defaults | options)
+    [account] = until("the restore has ended", final_report)["accounts"]
+    return account["trouble"]
 
 
 def run(demo: Demo, work: Path) -> None:
@@ -52,12 +51,15 @@ def run(demo: Demo, work: Path) -> None:
     demo.tool(f"account address remove {DESK}")
     demo.tool(f"account address add {BOB} {DESK}")
     demo.tool("backup run")
-    token = demo.tool("token create restores --role administrator").strip()
-    demo.wait_until_applied()
+    token = create_token(demo, "restores --role administrator")
 
-    options = {"place": archive, "accounts": [DESK], "at_ms": before_handover_ms, "to": CID, "in_place": True}
-    for dry_run in (True, False):
-        restore(demo, token, dry_run=dry_run, **options)
+    options = {"place": archive, "accounts": [DESK], "at_ms": before_handover_ms, "to": CID}
+    refusal = restore(demo, token, **options | {"folders": ["Missing"]})
+    assert refusal and "Missing" in refusal, refusal
+    # Only the last one copies mail to another account, so only it sends a notice.
+    for change in ({"dry_run": True}, {"accounts": [BOB], "to": BOB}, {}):
+        refusal = restore(demo, token, **options | change)
+        assert refusal is None, (change, refusal)
     until("the mail is restored", lambda: "for the desk" in subjects(CID))
     until("somebody has the notice", lambda: NOTICE in subjects(ANN) + subjects(BOB))
     notices = [subjects(address).count(NOTICE) for address in (ANN, BOB, CID)]
