@@ -63,7 +63,7 @@ STEPS = {
     "websites": Step(websites.run, accounts=4),
     # Mail and a new password of user1.
     "sign-in": Step(sign_in.run, accounts=1),
-    # A backup, mail of user1 to user3, and a further address of user2.
+    # A backup, mail of user1 to user3, a further address of user3, and a role of user1.
     "restore-notice": Step(restore_notice.run, accounts=3),
     # The account for reports, and sums. These two switch on the checks of senders, so run them without the others.
     "reports-incoming": Step(reports_incoming.run, accounts=1),

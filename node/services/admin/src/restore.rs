@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use admin_api::{
-    Done, GetLabel, GetRestore, LabelRow, ListRestores, RestoreReport, RestoreRow, StartCalendarsRestore,
-    StartContactsRestore, StartRestore, StopRestore,
+    Call, Done, GetLabel, GetRestore, LabelRow, ListRestores, RestoreReport, RestoreRow, StartCalendarsRestore,
+    StartContactsRestore, StartRestore, StopRestore, Subject,
 };
 use backup::{Job, LiveArchive, Unattended};
 use backup_archive::destination::{Address, Credential, connect};
@@ -15,6 +15,7 @@ use mail_model::MailboxName;
 use mailstore::front::RestoreFilter;
 use node_base::clock::now_ms;
 
+use super::authorize::authorize;
 use super::failure::{ApiError, address};
 use super::owner_notice::tell_owner;
 use super::{CallContext, Identity, accounts};
@@ -98,8 +99,15 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         }),
         _ => None,
     };
-    let notifier = node.clone();
+    let (authorizer, notifier) = (node.clone(), node.clone());
     let job = Job {
+        authorize: Box::new(move |account| {
+            let (mut node, subjects) = (authorizer.clone(), Subject::AccountId(account.0).into());
+            Box::pin(async move {
+                let outcome = authorize(&mut node, &StartRestore::INFO, &subjects).await;
+                outcome.map_err(|error| anyhow::anyhow!("{error}"))
+            })
+        }),
         notify_owner: Box::new(move |owner, to| {
             let (node, change) = (notifier.clone(), SecurityChange::RestoredInto(to.to_string()));
             Box::pin(async move { tell_owner(&node, owner, change).await })

@@ -80,6 +80,12 @@ impl<T> Values<T> for Option<Vec<T>> {
     }
 }
 
+impl From<Subject> for Subjects {
+    fn from(subject: Subject) -> Self {
+        Self(vec![subject])
+    }
+}
+
 impl Subjects {
     /// The subjects, in the order of their declaration.
     #[must_use]

@@ -3,7 +3,7 @@
 //! Invariant: an address that a removed account of the archive has had needs a time at which it led to the wanted account. Its
 //! present holder may be an empty successor, or another person.
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, anyhow, bail, ensure};
 use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, Address, GroupId};
 
@@ -83,6 +83,7 @@ impl Job {
             let (id, past_account) = found.with_context(|| {
                 format!("no account had the address {address} at that time; for a former holder, give an earlier --at")
             })?;
+            self.check_access(address, id, past_account.created_ms).await?;
             sources.push(Source {
                 address: address.clone(),
                 primary: past_account.primary().unwrap_or(address).clone(),
@@ -92,6 +93,16 @@ impl Job {
             });
         }
         Ok(sources)
+    }
+
+    /// The request was authorized for the present holder of `address`, which may be another account than `id`, or none.
+    async fn check_access(&self, address: &Address, id: AccountId, created_ms: u64) -> anyhow::Result<()> {
+        let is_holder = self.directory.account_of(address, Read::Fresh).await? == Some(id);
+        if is_holder || find_same_account(&self.directory, id, created_ms).await?.is_none() {
+            return Ok(());
+        }
+        let outcome = (self.authorize)(id).await;
+        outcome.map_err(|error| anyhow!("cannot restore the account that had the address {address}: {error}"))
     }
 }
 
