@@ -6,7 +6,7 @@ use admin_api::{
     Call, Done, GetLabel, GetRestore, LabelRow, ListRestores, RestoreReport, RestoreRow, StartCalendarsRestore,
     StartContactsRestore, StartRestore, StopRestore, Subject,
 };
-use backup::{Job, LiveArchive, Unattended};
+use backup::{Authorize, Job, LiveArchive, Unattended};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
 use cluster_config::limits::RESTORED_DAYS_MAX;
@@ -99,15 +99,9 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         }),
         _ => None,
     };
-    let (authorizer, notifier) = (node.clone(), node.clone());
+    let notifier = node.clone();
     let job = Job {
-        authorize: Box::new(move |account| {
-            let (mut node, subjects) = (authorizer.clone(), Subject::AccountId(account.0).into());
-            Box::pin(async move {
-                let outcome = authorize(&mut node, &StartRestore::INFO, &subjects).await;
-                outcome.map_err(|error| anyhow::anyhow!("{error}"))
-            })
-        }),
+        authorize: (!node.caller.is_certificate()).then(|| authorizer(node.clone())),
         notify_owner: Box::new(move |owner, to| {
             let (node, change) = (notifier.clone(), SecurityChange::RestoredInto(to.to_string()));
             Box::pin(async move { tell_owner(&node, owner, change).await })
@@ -137,6 +131,17 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
     };
     let started = node.restores.start(job, unattended);
     started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
+}
+
+/// Repeats the check of the call for an account that the job has found in the archive.
+fn authorizer(node: CallContext) -> Authorize {
+    Box::new(move |account| {
+        let (mut node, subjects) = (node.clone(), Subject::AccountId(account.0).into());
+        Box::pin(async move {
+            let outcome = authorize(&mut node, &StartRestore::INFO, &subjects).await;
+            outcome.map_err(|error| anyhow::anyhow!("{error}"))
+        })
+    })
 }
 
 pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<RestoreReport, ApiError> {

@@ -37,8 +37,8 @@ pub use self::past::{Loading, Past, PastError, PastGroup};
 pub use self::replay::check_by_replay;
 pub use self::report::{BackupSnapshot, without_absent_nodes};
 pub use self::restore::{
-    Job, KeptReplica, LOST_CALL_KIND, LiveArchive, Merge, MergeMode, Restores, Unattended, directory_changes,
-    kept_replicas, review_recovery,
+    Authorize, Job, KeptReplica, LOST_CALL_KIND, LiveArchive, Merge, MergeMode, Restores, Unattended,
+    directory_changes, kept_replicas, review_recovery,
 };
 pub use self::schedule::{BackupScheduler, next_run_ms};
 pub use self::seed::{Seeder, accounts_of};

@@ -4,7 +4,7 @@
 //! Invariants
 //! - Mail goes to the account that owned it. If that account is gone and an administrator names its address, the mail goes to the
 //!   account that now has this primary address.
-//! - A restore reads an existing account only if the caller may restore that account, whoever has the named address now.
+//! - The caller must have access to each named account that is read, whoever has its address now.
 //! - The notice of a copy to another account goes to the owner of the mail, whoever has the named address now.
 //! - A failure in one account or group does not stop the others.
 
@@ -40,7 +40,7 @@ use crate::scratch::ScratchDisks;
 use crate::{Loading, Past, PastError};
 
 /// Fails if the caller may not restore an account.
-type Authorize = Box<dyn Fn(AccountId) -> BoxFuture<'static, anyhow::Result<()>> + Send + Sync>;
+pub type Authorize = Box<dyn Fn(AccountId) -> BoxFuture<'static, anyhow::Result<()>> + Send + Sync>;
 
 /// Tells the owner of an account that its mail is being copied to the account with an address.
 type NotifyOwner = Box<dyn Fn(AccountId, &Address) -> BoxFuture<'static, ()> + Send + Sync>;
@@ -61,8 +61,8 @@ pub struct Job {
     pub accounts: Option<Vec<Address>>,
     /// The address of the account that receives the mail. `None` restores each account to itself.
     pub to: Option<Address>,
-    /// Called for each account that still exists, but no longer has the address by which the request names it.
-    pub authorize: Authorize,
+    /// Called for each named account that is found in the archive. `None` if the caller has a certificate.
+    pub authorize: Option<Authorize>,
     /// Called before the mail of an account that still exists is copied to another one.
     pub notify_owner: NotifyOwner,
     /// Selects the mail in the backup that is restored.

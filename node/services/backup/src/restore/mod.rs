@@ -42,7 +42,7 @@ use tokio::time::{Instant, sleep_until};
 pub use self::archive_end::LiveArchive;
 pub use self::ended_access::MergeMode;
 use self::gauge::ClusterGauge;
-pub use self::job::Job;
+pub use self::job::{Authorize, Job};
 pub use self::kept_replicas::{KeptReplica, kept_replicas};
 pub use self::merge::Merge;
 pub use self::merge_directory::{LOST_CALL_KIND, directory_changes};

@@ -8,7 +8,7 @@ use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, Address, GroupId};
 
 use super::former_owner::PastDirectories;
-use super::job::{Job, format_exact_time};
+use super::job::{Authorize, Job, format_exact_time};
 use crate::scratch::ScratchDisks;
 
 /// An account in the backup.
@@ -83,7 +83,9 @@ impl Job {
             let (id, past_account) = found.with_context(|| {
                 format!("no account had the address {address} at that time; for a former holder, give an earlier --at")
             })?;
-            self.check_access(address, id, past_account.created_ms).await?;
+            if let Some(authorize) = &self.authorize {
+                check_access(authorize, past_directory, address, id).await?;
+            }
             sources.push(Source {
                 address: address.clone(),
                 primary: past_account.primary().unwrap_or(address).clone(),
@@ -94,16 +96,22 @@ impl Job {
         }
         Ok(sources)
     }
+}
 
-    /// The request was authorized for the present holder of `address`, which may be another account than `id`, or none.
-    async fn check_access(&self, address: &Address, id: AccountId, created_ms: u64) -> anyhow::Result<()> {
-        let is_holder = self.directory.account_of(address, Read::Fresh).await? == Some(id);
-        if is_holder || find_same_account(&self.directory, id, created_ms).await?.is_none() {
-            return Ok(());
-        }
-        let outcome = (self.authorize)(id).await;
-        outcome.map_err(|error| anyhow!("cannot restore the account that had the address {address}: {error}"))
-    }
+/// The request was authorized for the present holder of `address`, which may be another account than `id`, or none.
+async fn check_access(
+    authorize: &Authorize,
+    past_directory: &Directory,
+    address: &Address,
+    id: AccountId,
+) -> anyhow::Result<()> {
+    // Once the case is closed, only the archive knows what this account was.
+    ensure!(
+        !past_directory.case_auditors(Read::Local).await?.contains_key(&id),
+        "{address} held the copies of a case: restoring them needs an administrator's certificate"
+    );
+    let outcome = authorize(id).await;
+    outcome.map_err(|error| anyhow!("cannot restore the account that had the address {address}: {error}"))
 }
 
 fn describe_former_owner(address: &Address, primary: Option<&Address>, last_ms: u64) -> String {
@@ -164,8 +172,8 @@ mod tests {
 
     use super::*;
 
-    #[tokio::test]
-    async fn restore_of_all_accounts_leaves_out_the_copies_of_a_case() {
+    /// Also returns the auditor, and the account with the copies.
+    async fn directory_with_a_case() -> (Directory, AccountId, AccountId) {
         let directory = Directory::new(empty_group_at(Level::MAX_SUPPORTED));
         bootstrap_with_domain(&directory, "a.org").await;
         let ann = add_active_account(&directory, "ann@a.org").await.account;
@@ -188,6 +196,24 @@ mod tests {
         let case = directory.case("tender", Read::Fresh).await.unwrap().unwrap();
         let publish = step(CaseStep::Publish(case.progress.version));
         directory.change(publish).await.unwrap();
+        let (copies, _) = directory.case_auditors(Read::Fresh).await.unwrap().pop_first().unwrap();
+        (directory, ann, copies)
+    }
+
+    #[tokio::test]
+    async fn role_cannot_restore_the_copies_of_a_case_that_only_the_archive_knows() {
+        let (past, ann, copies) = directory_with_a_case().await;
+        let allow_all: Authorize = Box::new(|_| Box::pin(async { Ok(()) }));
+        check_access(&allow_all, &past, &address("ann@a.org"), ann)
+            .await
+            .unwrap();
+        let refusal = check_access(&allow_all, &past, &address("case-tender@a.org"), copies).await;
+        assert!(refusal.unwrap_err().to_string().contains("held the copies of a case"));
+    }
+
+    #[tokio::test]
+    async fn restore_of_all_accounts_leaves_out_the_copies_of_a_case() {
+        let (directory, ann, _) = directory_with_a_case().await;
         assert_eq!(crate::past::finished_accounts(&directory).await.unwrap().len(), 2);
 
         let sources = all_accounts(&directory).await.unwrap();
