@@ -21,7 +21,7 @@ from steps import (
     jmap_push,
     list_post,
     reports_incoming,
-    restore_notice,
+    restore_by_token,
     sharing_nodes,
     sieve,
     sign_in,
@@ -63,8 +63,8 @@ STEPS = {
     "websites": Step(websites.run, accounts=4),
     # Mail and a new password of user1.
     "sign-in": Step(sign_in.run, accounts=1),
-    # A backup, mail of user1 to user3, a further address of user3, and a role of user1.
-    "restore-notice": Step(restore_notice.run, accounts=3),
+    # A backup, mail of user1 to user3, a further address of user3, a role of user1, and a case. It removes user4.
+    "restore-by-token": Step(restore_by_token.run, accounts=4),
     # The account for reports, and sums. These two switch on the checks of senders, so run them without the others.
     "reports-incoming": Step(reports_incoming.run, accounts=1),
     "opendmarc": Step(reports_incoming.run_opendmarc, accounts=1),

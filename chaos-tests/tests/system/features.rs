@@ -34,8 +34,8 @@ fn incoming_reports_count_once_although_their_leader_is_killed() {
 }
 
 #[test]
-fn notice_of_a_restore_goes_to_the_owner_and_not_to_the_next_holder_of_the_address() {
-    run_python_scenario("features.py", &["restore-notice"]);
+fn restore_by_a_token_authorizes_and_notifies_the_owner_and_not_the_next_holder_of_the_address() {
+    run_python_scenario("features.py", &["restore-by-token"]);
 }
 
 #[test]

@@ -1,13 +1,16 @@
-"""A token restores mail into another account, by an address that has changed hands. A step of `features.py`."""
+"""A token restores mail into another account, by an address that has changed hands. The job checks the token's rights
+against the owner of that mail, and notifies the owner. A step of `features.py`.
+"""
 
 import time
 from pathlib import Path
 from typing import Any
 
 from rig.admin_api import create_token, request
-from rig.demo import ANN, BOB, CID, Demo
+from rig.demo import ANN, BOB, CID, EVE, Demo
 from rig.mail import message, send, subject_of
 from rig.wait import until
+from rig.web import CONSOLE_HOST, Browser
 
 DESK = "desk@demo.test"
 LEGAL = "legal@demo.test"
@@ -37,6 +40,16 @@ def restore(demo: Demo, token: str, **options: Any) -> str | None:
     return account["trouble"]
 
 
+def open_case(demo: Demo) -> None:
+    demo.tool("case enable")
+    demo.tool(f"case open inquiry --reason Inquiry --auditor {EVE} --account {CID} --word first")
+    console = Browser(demo, 1, CONSOLE_HOST)
+    console.sign_in("Overview")
+    assert console.open("/do/approve-case?name=inquiry") == 200
+    console.submit("The case is approved", "/do/approve-case", name="inquiry", confirmed="yes")
+    demo.tool("case show inquiry --wait")
+
+
 def run(demo: Demo, work: Path) -> None:
     def subjects(address: str) -> list[str]:
         return [subject_of(data) for data in demo.inbox(1, address)]
@@ -49,6 +62,7 @@ def run(demo: Demo, work: Path) -> None:
     for address, subject in [(LEGAL, "confidential"), (CID, "first"), (DESK, "for the desk")]:
         send(demo.port(1, 25), "zoe@example.net", address, message(subject))
     until("the mail has arrived", lambda: "for the desk" in subjects(BOB) and "confidential" in subjects(ANN))
+    open_case(demo)
     archive = str(work / "archive")
     demo.tool(f"backup run --to {archive}")
     before_handover_ms = time.time_ns() // 1_000_000
@@ -57,13 +71,15 @@ def run(demo: Demo, work: Path) -> None:
     demo.tool(f"account address remove {LEGAL}")
     demo.tool(f"account address remove {DESK}")
     demo.tool(f"account address add {CID} {DESK}")
+    demo.tool(f"account remove {EVE}")
     demo.tool("backup run")
     token = create_token(demo, "restores --role administrator")
 
     options = {"place": archive, "accounts": [DESK], "at_ms": before_handover_ms, "to": CID}
-    # An administrator lacks the permissions of a compliance officer, also if no account has the named address now.
-    refusal = restore(demo, token, **options | {"accounts": [LEGAL]})
-    assert refusal and "permissions that you lack" in refusal, refusal
+    # The token lacks the permissions of a compliance officer or an auditor, also if no account has their address now.
+    for address in (LEGAL, EVE):
+        refusal = restore(demo, token, **options | {"accounts": [address]})
+        assert refusal and "permissions that you lack" in refusal, (address, refusal)
     refusal = restore(demo, token, **options | {"folders": ["Missing"]})
     assert refusal and "Missing" in refusal, refusal
     # Only the last one copies mail to another account, so only it sends a notice.
