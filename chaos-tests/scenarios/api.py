@@ -129,6 +129,13 @@ def check_tool(demo: Demo, work: Path) -> None:
         run(command, everything)
     calls = [row["call"] for row in demo.told(f"audit --account {CID}") if row["via"] == "token"]
     assert calls.count("mail/transfer") == 1 and "account/unlock" in calls, calls
+    demo.tool(f"backup run --to {work / 'archive'}")
+    options_of_restore = f"--key {demo.directory / 'admin/backup.key'} --account {CID} --dry-run"
+    assert CID in run(f"backup restore {work / 'archive'} {options_of_restore}", everything)
+    assert "does not write to" in run(f"backup restore {work / 'other'} {options_of_restore}", everything, status=1)
+    refusal = run(f"backup restore s3://other/mail {options_of_restore}", everything, status=1)
+    assert "does not write to" in refusal and "@versions" not in refusal, refusal
+    demo.tool("backup stop")
     demo.tool(f"account lock {BOB}")
     assert "needs the permission" in run("account list", status=1)
     demo.tool("token revoke everything")
@@ -277,13 +284,16 @@ def kills(programs: str, work: Path, _: Path) -> None:
 
 
 def main(programs: str, python: str, *names: str) -> None:
+    parts = {part.__name__: part for part in [usage, tools, cost, kills]}
+    if not set(names) <= parts.keys():
+        sys.exit(f"usage: api.py PROGRAMS PYTHON [PART...], where a part is one of: {' '.join(parts)}")
     with workplace() as work:
         resolve_on_loopback(work)
-        for part in [usage, tools, cost, kills]:
-            if not names or part.__name__ in names:
+        for name, part in parts.items():
+            if not names or name in names:
                 start = time.monotonic()
                 part(programs, work, Path(python).absolute())
-                print(f"{part.__name__}: passed in {time.monotonic() - start:.0f} s", flush=True)
+                print(f"{name}: passed in {time.monotonic() - start:.0f} s", flush=True)
 
 
 if __name__ == "__main__":

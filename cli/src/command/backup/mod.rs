@@ -59,6 +59,8 @@ pub(super) fn run(global: &Global, backup: &Backup) -> anyhow::Result<ExitCode> 
         Backup::Check(check) => access::advise_versions(&check.place, check::run(global, check)),
         Backup::Prune(prune) => prune::run(global, prune),
         Backup::Serve(serve) => serve::run(serve).map(|()| ExitCode::SUCCESS),
+        // A token may not read the older versions.
+        Backup::Restore(restore) if global.token_options.is_wanted() => restore::run(global, restore),
         Backup::Restore(restore) => access::advise_versions(&restore.place, restore::run(global, restore)),
         Backup::Key(key) => key::run(global, key).map(|()| ExitCode::SUCCESS),
     }

@@ -193,6 +193,8 @@ pub(in crate::command) fn reach_archive<'c>(
     key: &KeyOption,
 ) -> anyhow::Result<(&'c NodeConfig, GetLabel, Password)> {
     let credential = match options.credential(place) {
+        // A token may only use the node's credential, also for a directory, and whatever the environment has.
+        _ if client.has_token() && !options.is_specified() => None,
         Err(_) if !options.is_specified() => None,
         credential => Some(serde_json::to_string(&credential?)?),
     };
