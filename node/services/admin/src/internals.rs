@@ -14,7 +14,7 @@ macro_rules! export {
 
 export! {
     account_items, account_moves, accounts, audit, audit_log, authorize, calendars, cases, check, collections, config,
-    default_quota, drain, failure, forward, handlers, incoming_reports, messages, outgoing_reports, passkeys, patterns,
-    personal_data, persons, plan, posix, promotion, purge, queue, recovery_review, resize, script_outline,
+    default_quota, drain, failure, forward, handlers, incoming_reports, job_access, messages, outgoing_reports, passkeys,
+    patterns, personal_data, persons, plan, posix, promotion, purge, queue, recovery_review, resize, script_outline,
     shared_domains, statistics, team_members, teams, tokens, trace, usage, view, weak_passwords
 }

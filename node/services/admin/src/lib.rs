@@ -69,6 +69,7 @@ mod index;
 #[cfg(feature = "testing")]
 pub mod internals;
 mod inventory;
+mod job_access;
 mod joined_holds;
 mod ldap_source;
 mod level;

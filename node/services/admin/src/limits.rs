@@ -269,6 +269,9 @@ pub const API_TOKEN_NAME_BYTES_MAX: usize = 64;
 /// Milliseconds after which another use of it is stored.
 pub const API_TOKEN_USE_INTERVAL_MS: u64 = 600_000;
 
+/// How often a restore or a merge checks that its caller still has access.
+pub const JOB_ACCESS_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+
 /// The items of one list in a call that the journal and the audit log show. Of more, they record the number.
 pub const AUDIT_ADDRESSES_MAX: usize = 100;
 
@@ -342,6 +345,7 @@ mail_model::limits_table!("node":
     AUDIT_ROWS_DEFAULT, AUDIT_ROWS_MAX, AUDIT_SEARCH_PAGES_MAX, AUDIT_ACCOUNTS_SHOWN_MAX, API_TOKEN_DAYS_DEFAULT,
     AUDIT_IMPORT_PERCENT,
     AUDIT_CHANGE_BYTES_MAX, AUDIT_REPLY_BYTES_MAX, API_TOKEN_NAME_BYTES_MAX, API_TOKEN_USE_INTERVAL_MS,
+    JOB_ACCESS_CHECK_INTERVAL,
     POSIX_ASSIGN_CONCURRENCY, JOURNAL_CATCH_UP_TIMEOUT,
     HOLD_ACCOUNTS_PER_CALL, HOLD_PENDING_SHOWN_MAX, HOLD_RELEASE_DELAY_MS, CASE_ACCOUNT_FOLDERS_MAX,
     CASE_NAME_BYTES_MAX, CASE_WORDS_MAX, CASE_ADDRESSES_MAX, CASE_POLL_INTERVAL, CASE_SEARCH_STEP,

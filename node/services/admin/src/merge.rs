@@ -12,8 +12,8 @@ use cluster_directory::{GroupMerge, Read, RecoveryFork, SiteMerge};
 use mail_model::GroupId;
 use placement::SiteRole;
 
-use super::CallContext;
 use super::failure::ApiError;
+use super::{CallContext, job_access};
 
 /// The state of the merge, this node's kept replicas, and what it cannot read.
 async fn read_kept(node: &CallContext) -> Result<(SiteMerge, Vec<KeptReplica>, Vec<String>), ApiError> {
@@ -143,6 +143,7 @@ pub(super) async fn start(node: CallContext, call: StartMerge) -> Result<u64, Ap
         replicas: replicas?,
         spec: call,
     };
-    let started = node.restores.start_merge(merge);
+    let access_ended = Box::pin(job_access::watch(&node)).await?;
+    let started = node.restores.start_merge(merge, access_ended);
     started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
 }

@@ -18,7 +18,7 @@ use node_base::clock::now_ms;
 use super::authorize::authorize;
 use super::failure::{ApiError, address};
 use super::owner_notice::tell_owner;
-use super::{CallContext, Identity, accounts};
+use super::{CallContext, Identity, accounts, job_access};
 
 pub(super) async fn label(node: CallContext, call: GetLabel) -> Result<LabelRow, ApiError> {
     let label = open(&node, &call).await?.label().clone();
@@ -129,7 +129,8 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         scheduling: node.scheduling(),
         spec: order,
     };
-    let started = node.restores.start(job, unattended);
+    let access_ended = Box::pin(job_access::watch(&node)).await?;
+    let started = node.restores.start(job, unattended, access_ended);
     started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
 }
 

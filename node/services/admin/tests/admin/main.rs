@@ -16,6 +16,7 @@ mod drain;
 mod entrances;
 mod handlers;
 mod incoming_reports;
+mod job_access;
 mod messages;
 mod outgoing_reports;
 mod patterns;

@@ -3,7 +3,8 @@
 //!
 //! Invariants
 //! - A node runs one job at a time. The others wait.
-//! - A job ends when the node stops, or when nobody polls it and it is not [`Unattended`]. Only its scratch shelves need cleanup.
+//! - A job ends when the node stops, when its caller loses access, or when nobody polls it and it is not [`Unattended`]. Only its
+//!   scratch shelves need cleanup.
 //! - The backup key exists only in the memory of its job.
 
 mod account_page;
@@ -31,6 +32,7 @@ use std::sync::Arc;
 
 use backup_archive::Reader;
 use cluster_config::admin::{FormerMember, GetRestore, RestoreReport, RestoredAccount};
+use futures::future::BoxFuture;
 use mail_model::GroupId;
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
@@ -122,14 +124,19 @@ impl Restores {
         self.jobs.lock()
     }
 
-    /// Starts a job and returns its number, or `None` if too many jobs are unfinished.
-    pub fn start(self: &Arc<Self>, job: Job, unattended: Option<Unattended>) -> Option<u64> {
-        self.spawn(Work::Restore(Box::new(job)), unattended)
+    /// Starts a job and returns its number, or `None` if too many jobs are unfinished. The job stops when `access_ended` completes.
+    pub fn start(
+        self: &Arc<Self>,
+        job: Job,
+        unattended: Option<Unattended>,
+        access_ended: BoxFuture<'static, ()>,
+    ) -> Option<u64> {
+        self.spawn(Work::Restore(Box::new(job)), unattended, access_ended)
     }
 
     /// Like [`Self::start`], for a merge.
-    pub fn start_merge(self: &Arc<Self>, merge: Merge) -> Option<u64> {
-        self.spawn(Work::Merge(Box::new(merge)), None)
+    pub fn start_merge(self: &Arc<Self>, merge: Merge, access_ended: BoxFuture<'static, ()>) -> Option<u64> {
+        self.spawn(Work::Merge(Box::new(merge)), None, access_ended)
     }
 
     /// Replays the latest readable state of a group on a scratch shelf. Replays run one at a time, but wait for no job,
@@ -146,7 +153,12 @@ impl Restores {
         Ok(ArchivedCopy::new(past).await?)
     }
 
-    fn spawn(self: &Arc<Self>, work: Work, unattended: Option<Unattended>) -> Option<u64> {
+    fn spawn(
+        self: &Arc<Self>,
+        work: Work,
+        unattended: Option<Unattended>,
+        access_ended: BoxFuture<'static, ()>,
+    ) -> Option<u64> {
         let (number, progress) = (rand::random::<u64>(), Arc::new(JobProgress::new()));
         let mut jobs = self.jobs();
         if jobs.values().filter(|other| !other.is_over()).count() >= RESTORE_JOBS_MAX {
@@ -154,7 +166,7 @@ impl Restores {
         }
         forget_oldest_results(&mut jobs);
         let (restores, job_progress) = (self.clone(), progress.clone());
-        let task = tokio::spawn(async move {
+        let run = async move {
             let _permit = restores.run_permit.acquire().await;
             let space = SpaceGuard::new(restores.gauge.clone());
             let outcome = match work {
@@ -162,6 +174,13 @@ impl Restores {
                 Work::Merge(merge) => Box::pin(merge.run(space, &job_progress)).await,
             };
             outcome.map_err(|error| error.to_string())
+        };
+        let task = tokio::spawn(async move {
+            tokio::select! {
+                biased;
+                () = access_ended => Err("the restore was stopped, because whoever started it has lost permissions".to_owned()),
+                outcome = run => outcome,
+            }
         });
         let (restores, is_polled) = (self.clone(), unattended.is_none());
         let handle = JobHandle {

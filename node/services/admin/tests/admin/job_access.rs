@@ -1,0 +1,72 @@
+//! When the access of a job's caller ends.
+
+use std::time::Duration;
+
+use admin::Caller;
+use admin::internals::authorize::authorize;
+use admin::internals::job_access::watch;
+use admin::limits::JOB_ACCESS_CHECK_INTERVAL;
+use admin::testing::{AdminNode, certificate};
+use admin_api::{
+    Call, CreateToken, Permission, RevokeRole, RevokeToken, Role, RoleHolder, Scope, StartRestore, Subject,
+};
+use futures::future::BoxFuture;
+use tokio::time::timeout;
+
+const ANN: &str = "ann@demo.test";
+
+async fn start_job(admin: &AdminNode, caller: Caller) -> BoxFuture<'static, ()> {
+    let mut node = admin.dispatcher.context().for_caller(caller);
+    let subjects = Subject::Needs(StartRestore::INFO.permission).into();
+    authorize(&mut node, &StartRestore::INFO, &subjects).await.unwrap();
+    watch(&node).await.unwrap()
+}
+
+async fn has_ended(access: &mut BoxFuture<'static, ()>) -> bool {
+    timeout(JOB_ACCESS_CHECK_INTERVAL * 2, access).await.is_ok()
+}
+
+async fn create_token(admin: &AdminNode, creator: &Caller, name: &str) -> Caller {
+    let call = CreateToken {
+        name: name.to_owned(),
+        permissions: vec![StartRestore::INFO.permission, Permission::Queue],
+        ..CreateToken::default()
+    };
+    let secret = admin.dispatcher.call(creator, &call).await.unwrap().token.0;
+    let caller = admin.dispatcher.authenticate(&secret, [192, 0, 2, 1].into()).await;
+    caller.unwrap()
+}
+
+#[tokio::test(start_paused = true)]
+async fn access_ends_with_the_token_although_a_new_one_has_its_name() {
+    let admin = AdminNode::new().await;
+    let mut revoked = start_job(&admin, create_token(&admin, &certificate(), "script").await).await;
+    let mut other = start_job(&admin, create_token(&admin, &certificate(), "other").await).await;
+    assert!(!has_ended(&mut revoked).await);
+
+    let name = "script".to_owned();
+    admin.call(RevokeToken { name }).await;
+    // The creation time comes from the system clock, in milliseconds.
+    std::thread::sleep(Duration::from_millis(2));
+    create_token(&admin, &certificate(), "script").await;
+    assert!(has_ended(&mut revoked).await);
+    assert!(!has_ended(&mut other).await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn access_of_a_person_and_of_their_token_ends_with_their_role() {
+    let admin = AdminNode::new().await;
+    let role = Role::Administrator;
+    let ann = admin.person(ANN, &[(role, Scope::Cluster)]).await;
+    let mut of_token = start_job(&admin, create_token(&admin, &ann, "script").await).await;
+    let mut of_person = start_job(&admin, ann).await;
+    let mut of_certificate = start_job(&admin, certificate()).await;
+    assert!(!has_ended(&mut of_token).await);
+    assert!(!has_ended(&mut of_person).await);
+
+    let holder = RoleHolder::Account(ANN.to_owned());
+    admin.call(RevokeRole { holder, role }).await;
+    assert!(has_ended(&mut of_token).await);
+    assert!(has_ended(&mut of_person).await);
+    assert!(!has_ended(&mut of_certificate).await);
+}
