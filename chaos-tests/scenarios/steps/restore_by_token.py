@@ -1,8 +1,12 @@
 """A token restores mail into another account, by an address that has changed hands. The job checks the token's rights
-against the owner of that mail, and notifies the owner. A step of `features.py`.
+against the owner of that mail, notifies the owner, and stops when the token is revoked. A step of `features.py`.
 """
 
+import fcntl
+import signal
 import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -17,27 +21,49 @@ LEGAL = "legal@demo.test"
 NOTICE = "Your mail is being copied to another account"
 
 
-def restore(demo: Demo, token: str, **options: Any) -> str | None:
-    """Returns why the job or its one account has failed, or None."""
+def call(demo: Demo, token: str, path: str, body: dict[str, Any]) -> Any:
+    status, reply = request(demo, f"{path}?node=n1", body, token)
+    assert status == 200, reply
+    return reply
 
-    def call(path: str, body: dict[str, Any]) -> Any:
-        status, reply = request(demo, f"{path}?node=n1", body, token)
-        assert status == 200, reply
-        return reply
 
-    def final_report() -> Any:
-        report = call("backup/restore/progress", {"job": job, "known": 0})
-        return report["is_over"] and report
-
+def start_restore(demo: Demo, token: str, **options: Any) -> int:
     key = (demo.directory / "admin/backup.key").read_text().strip()
     switches = dict.fromkeys(["accept_gap", "copies", "dry_run", "over_quota", "show"], False)
     defaults = {"key_password": key, "folders": [], "keep_days": 14, "in_place": True, **switches}
-    job = call("backup/restore", defaults | options)
+    return call(demo, token, "backup/restore", defaults | options)
+
+
+def wait_for_job(demo: Demo, token: str, job: int) -> str | None:
+    """Returns why the job or its one account has failed, or None."""
+
+    def final_report() -> Any:
+        report = call(demo, token, "backup/restore/progress", {"job": job, "known": 0})
+        return report["is_over"] and report
+
     report = until("the restore has ended", final_report)
     if report["trouble"]:
         return report["trouble"]
     [account] = report["accounts"]
     return account["trouble"]
+
+
+def restore(demo: Demo, token: str, **options: Any) -> str | None:
+    return wait_for_job(demo, token, start_restore(demo, token, **options))
+
+
+@contextmanager
+def blocked_reads(directory: Path) -> Iterator[None]:
+    """Holds a lease on each file below `directory`, so that another process that opens one has to wait."""
+    paths = [path for path in directory.rglob("*") if path.is_file()]
+    assert paths, f"{directory} has no files"
+    with ExitStack() as files:
+        for path in paths:
+            file = files.enter_context(path.open("rb"))
+            # The default signal would end this process. This one is ignored.
+            fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)
+            fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        yield
 
 
 def open_case(demo: Demo) -> None:
@@ -82,6 +108,12 @@ def run(demo: Demo, work: Path) -> None:
         assert refusal and "permissions that you lack" in refusal, (address, refusal)
     refusal = restore(demo, token, **options | {"folders": ["Missing"]})
     assert refusal and "Missing" in refusal, refusal
+    leaked = create_token(demo, "leaked --role administrator")
+    with blocked_reads(Path(archive, "groups/0/bases")):
+        job = start_restore(demo, leaked, **options)
+        demo.tool("token revoke leaked")
+        refusal = wait_for_job(demo, token, job)
+    assert refusal and "has lost permissions" in refusal, refusal
     # Only the last one copies mail to another account, so only it sends a notice.
     for change in ({"dry_run": True}, {"to": BOB}, {}):
         refusal = restore(demo, token, **options | change)
