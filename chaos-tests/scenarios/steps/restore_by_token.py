@@ -113,7 +113,7 @@ def run(demo: Demo, work: Path) -> None:
         job = start_restore(demo, leaked, **options)
         demo.tool("token revoke leaked")
         refusal = wait_for_job(demo, token, job)
-    assert refusal and "has lost permissions" in refusal, refusal
+    assert refusal and "has lost access" in refusal, refusal
     # Only the last one copies mail to another account, so only it sends a notice.
     for change in ({"dry_run": True}, {"to": BOB}, {}):
         refusal = restore(demo, token, **options | change)

@@ -132,6 +132,7 @@ pub(super) async fn directory(node: CallContext, call: MergeDirectory) -> Result
 }
 
 pub(super) async fn start(node: CallContext, call: StartMerge) -> Result<u64, ApiError> {
+    let access_ended = Box::pin(job_access::watch(&node)).await?;
     let (state, kept, _) = read_kept(&node).await?;
     let replicas: Result<Vec<_>, ApiError> = call.replicas.iter().map(|id| find(&kept, *id, false)).collect();
     let merge = Merge {
@@ -143,7 +144,6 @@ pub(super) async fn start(node: CallContext, call: StartMerge) -> Result<u64, Ap
         replicas: replicas?,
         spec: call,
     };
-    let access_ended = Box::pin(job_access::watch(&node)).await?;
     let started = node.restores.start_merge(merge, access_ended);
     started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
 }

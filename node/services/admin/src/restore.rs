@@ -63,6 +63,7 @@ fn without_mail(mut call: StartRestore, what: &str) -> Result<StartRestore, ApiE
 
 /// `collections` may select address books or calendars in place of mail.
 async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFilter) -> Result<u64, ApiError> {
+    let access_ended = Box::pin(job_access::watch(&node)).await?;
     let order = call.order;
     if !(1..=RESTORED_DAYS_MAX).contains(&order.keep_days) {
         let text = format_args!("restored folders stay for 1 to {RESTORED_DAYS_MAX} days");
@@ -129,7 +130,6 @@ async fn start_job(node: CallContext, call: StartRestore, collections: RestoreFi
         scheduling: node.scheduling(),
         spec: order,
     };
-    let access_ended = Box::pin(job_access::watch(&node)).await?;
     let started = node.restores.start(job, unattended, access_ended);
     started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
 }

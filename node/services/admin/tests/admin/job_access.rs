@@ -8,7 +8,8 @@ use admin::internals::job_access::watch;
 use admin::limits::JOB_ACCESS_CHECK_INTERVAL;
 use admin::testing::{AdminNode, certificate};
 use admin_api::{
-    Call, CreateToken, Permission, RevokeRole, RevokeToken, Role, RoleHolder, Scope, StartRestore, Subject,
+    Call, CreateToken, Password, Permission, RevokeRole, RevokeToken, Role, RoleHolder, Scope, SecureAccount,
+    StartRestore, Subject,
 };
 use futures::future::BoxFuture;
 use tokio::time::timeout;
@@ -69,4 +70,22 @@ async fn access_of_a_person_and_of_their_token_ends_with_their_role() {
     assert!(has_ended(&mut of_token).await);
     assert!(has_ended(&mut of_person).await);
     assert!(!has_ended(&mut of_certificate).await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn access_of_a_person_ends_when_the_account_is_secured() {
+    let admin = AdminNode::new().await;
+    let ann = admin.person(ANN, &[(Role::Administrator, Scope::Cluster)]).await;
+    let mut stolen = start_job(&admin, ann.clone()).await;
+    assert!(!has_ended(&mut stolen).await);
+
+    admin
+        .call(SecureAccount {
+            address: ANN.to_owned(),
+            password: Some(Password("a long and new password".to_owned())),
+            must_change: false,
+        })
+        .await;
+    assert!(has_ended(&mut stolen).await);
+    assert!(!has_ended(&mut start_job(&admin, ann).await).await);
 }

@@ -178,7 +178,7 @@ impl Restores {
         let task = tokio::spawn(async move {
             tokio::select! {
                 biased;
-                () = access_ended => Err("the restore was stopped, because whoever started it has lost permissions".to_owned()),
+                () = access_ended => Err("the restore was stopped, because whoever started it has lost access".to_owned()),
                 outcome = run => outcome,
             }
         });

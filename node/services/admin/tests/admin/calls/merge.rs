@@ -92,7 +92,7 @@ pub(super) async fn merge_with(
     let changes = directory_changes(&kept[0], &node.directory, row_of(GroupId::SYSTEM).fork, mode);
     let changes = Box::pin(changes).await.unwrap();
     let groups = kept.iter().map(|replica| (replica.group, row_of(replica.group)));
-    let job = node.restores.start_merge(Merge {
+    let merge = Merge {
         directory: node.directory.clone(),
         store: node.store.clone(),
         scheduling: node.scheduling(),
@@ -106,7 +106,8 @@ pub(super) async fn merge_with(
             lost_accounts: changes.lost_accounts.clone(),
             ..spec
         },
-    });
+    };
+    let job = node.restores.start_merge(merge, Box::pin(std::future::pending()));
     let call = GetRestore {
         job: job.unwrap(),
         known: 0,

@@ -90,7 +90,7 @@ async fn merge(live: &AdminNode, kept: &KeptReplica) -> RestoredAccount {
         },
         ..GroupMerge::default()
     };
-    let job = node.restores.start_merge(Merge {
+    let merge = Merge {
         directory: node.directory.clone(),
         store: node.store.clone(),
         scheduling: node.scheduling(),
@@ -101,7 +101,8 @@ async fn merge(live: &AdminNode, kept: &KeptReplica) -> RestoredAccount {
         },
         replicas: vec![kept.clone()],
         spec: StartMerge::default(),
-    });
+    };
+    let job = node.restores.start_merge(merge, Box::pin(std::future::pending()));
     let call = GetRestore {
         job: job.unwrap(),
         known: 0,
