@@ -178,7 +178,10 @@ impl Restores {
         let task = tokio::spawn(async move {
             tokio::select! {
                 biased;
-                () = access_ended => Err("the restore was stopped, because whoever started it has lost access".to_owned()),
+                () = access_ended => {
+                    tracing::info!(job = number, "stopped a restore or a merge, because its caller has lost access");
+                    Err("the restore was stopped, because whoever started it has lost access".to_owned())
+                }
                 outcome = run => outcome,
             }
         });
