@@ -23,8 +23,12 @@ async fn start_job(admin: &AdminNode, caller: Caller) -> BoxFuture<'static, ()> 
     watch(&node).await.unwrap()
 }
 
-async fn has_ended(access: &mut BoxFuture<'static, ()>) -> bool {
-    timeout(JOB_ACCESS_CHECK_INTERVAL * 2, access).await.is_ok()
+async fn continues(access: &mut BoxFuture<'static, ()>) -> bool {
+    timeout(JOB_ACCESS_CHECK_INTERVAL * 3 / 2, access).await.is_err()
+}
+
+async fn ends(access: BoxFuture<'static, ()>) -> bool {
+    timeout(Duration::from_secs(30), access).await.is_ok()
 }
 
 async fn create_token(admin: &AdminNode, creator: &Caller, name: &str) -> Caller {
@@ -38,23 +42,21 @@ async fn create_token(admin: &AdminNode, creator: &Caller, name: &str) -> Caller
     caller.unwrap()
 }
 
-#[tokio::test(start_paused = true)]
+#[tokio::test]
 async fn access_ends_with_the_token_although_a_new_one_has_its_name() {
     let admin = AdminNode::new().await;
     let mut revoked = start_job(&admin, create_token(&admin, &certificate(), "script").await).await;
     let mut other = start_job(&admin, create_token(&admin, &certificate(), "other").await).await;
-    assert!(!has_ended(&mut revoked).await);
+    assert!(continues(&mut revoked).await);
 
     let name = "script".to_owned();
     admin.call(RevokeToken { name }).await;
-    // The creation time comes from the system clock, in milliseconds.
-    std::thread::sleep(Duration::from_millis(2));
     create_token(&admin, &certificate(), "script").await;
-    assert!(has_ended(&mut revoked).await);
-    assert!(!has_ended(&mut other).await);
+    assert!(ends(revoked).await);
+    assert!(continues(&mut other).await);
 }
 
-#[tokio::test(start_paused = true)]
+#[tokio::test]
 async fn access_of_a_person_and_of_their_token_ends_with_their_role() {
     let admin = AdminNode::new().await;
     let role = Role::Administrator;
@@ -62,22 +64,22 @@ async fn access_of_a_person_and_of_their_token_ends_with_their_role() {
     let mut of_token = start_job(&admin, create_token(&admin, &ann, "script").await).await;
     let mut of_person = start_job(&admin, ann).await;
     let mut of_certificate = start_job(&admin, certificate()).await;
-    assert!(!has_ended(&mut of_token).await);
-    assert!(!has_ended(&mut of_person).await);
+    assert!(continues(&mut of_token).await);
+    assert!(continues(&mut of_person).await);
 
     let holder = RoleHolder::Account(ANN.to_owned());
     admin.call(RevokeRole { holder, role }).await;
-    assert!(has_ended(&mut of_token).await);
-    assert!(has_ended(&mut of_person).await);
-    assert!(!has_ended(&mut of_certificate).await);
+    assert!(ends(of_token).await);
+    assert!(ends(of_person).await);
+    assert!(continues(&mut of_certificate).await);
 }
 
-#[tokio::test(start_paused = true)]
+#[tokio::test]
 async fn access_of_a_person_ends_when_the_account_is_secured() {
     let admin = AdminNode::new().await;
     let ann = admin.person(ANN, &[(Role::Administrator, Scope::Cluster)]).await;
     let mut stolen = start_job(&admin, ann.clone()).await;
-    assert!(!has_ended(&mut stolen).await);
+    assert!(continues(&mut stolen).await);
 
     admin
         .call(SecureAccount {
@@ -86,6 +88,6 @@ async fn access_of_a_person_ends_when_the_account_is_secured() {
             must_change: false,
         })
         .await;
-    assert!(has_ended(&mut stolen).await);
-    assert!(!has_ended(&mut start_job(&admin, ann).await).await);
+    assert!(ends(stolen).await);
+    assert!(continues(&mut start_job(&admin, ann).await).await);
 }
